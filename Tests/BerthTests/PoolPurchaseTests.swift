@@ -44,6 +44,19 @@ struct PoolPurchaseTests {
         #expect(try self.bought([pool] + pods) == ["1 p5.48xlarge"])
     }
 
+    @Test("a pod whose host port a DaemonSet takes on every new node is told so")
+    func hostPort() {
+        let ports = #""ports":[{"containerPort":9400,"hostPort":9400}],"#
+        let daemon = """
+            {"apiVersion":"apps/v1","kind":"DaemonSet","metadata":{"name":"agent"},"spec":{"selector":{"matchLabels":{"a":"b"}},\
+            "template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{\(ports)"name":"c","image":"x"}]}}}}
+            """
+        let pod = Manifest.pod("p", gpus: "8").replacing(#""image":"x","#, with: #""image":"x","# + ports)
+        let text = self.plan(
+            [daemon, pod], configuration: "pools: [{name: p, instanceTypes: [p5.48xlarge], zones: [a]}]")
+        #expect(text.contains("would not fit it after its DaemonSets"))
+    }
+
     @Test("minimums of pools keep to the limit that they share")
     func sharedLimitOfMinimums() throws {
         let pools = ["a", "b"].map {

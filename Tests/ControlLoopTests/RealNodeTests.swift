@@ -91,13 +91,16 @@ struct RealNodeTests {
         var pool = CapacityWorld.pool()
         pool.daemons = [Self.agent]
         pool.daemons[0].constraints.hostPorts = [HostPort(port: 9400)]
-        func purchases(port: Int) -> Int {
+        func world(port: Int) -> CapacityWorld {
             var pod = Self.pod()
             pod.state.constraints.hostPorts = [HostPort(port: port)]
-            return Self.purchases(CapacityWorld(pods: [pod], pool: pool)).count
+            return CapacityWorld(pods: [pod], pool: pool)
         }
-        #expect(purchases(port: 9400) == 0)
-        #expect(purchases(port: 9401) == 1)
+        let taken = world(port: 9400)
+        #expect(Self.purchases(taken) == [])
+        let shortfall = taken.loop.published?.purchases?.unserved.first?.shortfall
+        #expect(shortfall?.reasons == [.hostPortConflict(HostPort(port: 9400))])
+        #expect(Self.purchases(world(port: 9401)).count == 1)
     }
 
     /// A world whose one bought node is in use, and runs a pod that no known DaemonSet describes.

@@ -46,8 +46,10 @@ extension PlanReport {
     }
 
     func text(of shortfall: OfferingShortfall, _ pending: PendingPod) -> String {
-        let isForAmounts = shortfall.reasons.allSatisfy { if case .insufficient = $0 { true } else { false } }
-        let shown = shortfall.node.map { ", as node \($0) shows" } ?? (isForAmounts ? " after its DaemonSets" : "")
+        let isForDaemons = shortfall.reasons.allSatisfy { reason in
+            if case .insufficient = reason { true } else { reason.code == .hostPortConflict }
+        }
+        let shown = shortfall.node.map { ", as node \($0) shows" } ?? (isForDaemons ? " after its DaemonSets" : "")
         let lacks = self.lacks(of: shortfall, pending)
         return "No node is bought: \(shortfall.offering) of pool \(shortfall.pool) would not fit it\(shown)"
             + (lacks.isEmpty ? "" : ": \(lacks)")

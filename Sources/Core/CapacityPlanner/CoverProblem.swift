@@ -85,10 +85,11 @@ struct CoverProblem {
         return problem
     }
 
-    /// Whether the node's labels, taints and volumes allow the pod, ignoring capacity.
+    /// Whether the node's labels, taints, volumes and reserved host ports allow the pod, ignoring capacity.
     private static func isOpen(_ node: NodeState, to pod: PodState) -> Bool {
         pod.constraints.selects(node) && pod.constraints.untoleratedTaint(of: node) == nil
             && pod.constraints.volumes.allow(node)
+            && !node.reservedPorts.contains { pod.constraints.hostPorts.contains(where: $0.conflicts) }
     }
 
     /// Whether the pod fits on an empty node.
