@@ -45,6 +45,32 @@ struct OrderedNodeTests {
         #expect(world.asked.contains { $0.kind == .launch(claim) } == isOrdered)
     }
 
+    @Test("nodes that register after their order failed are reported once, up to the number that it lacked")
+    func leftOver() {
+        var pool = CapacityWorld.pool()
+        pool.launchWaitSeconds = 900
+        pool.offerings.removeLast()
+        pool.groupLabels = ["group": "gpus"]
+        var world = CapacityWorld(pods: [Self.member("a"), Self.member("b")], groups: Self.pair, pool: pool)
+        world.write()
+        world.launch(.underWay)
+        world.pass(5000)
+        world.launch(.refused(.noCapacity))
+        func register(_ name: String, group: String? = "gpus") -> [String] {
+            var node = CapacityWorld.node(name)
+            node.labels["node.kubernetes.io/instance-type"] = "box-8"
+            node.labels["group"] = group
+            world.apply(.nodeChanged(node))
+            return world.loop.takeLeftOverNodes().map { "\($0.node) of \($0.launch)" }
+        }
+        #expect(register("other", group: "cpus") == [])
+        #expect(register("plain", group: nil) == [])
+        #expect(register("m1") == ["m1 of t-1"])
+        #expect(register("m1") == [])
+        #expect(register("m2") == ["m2 of t-1"])
+        #expect(register("m3") == [])
+    }
+
     private static func slice(_ pods: [ObservedPod]) -> CapacityWorld {
         var world = CapacityWorld.bought(2, pods: pods, groups: Self.pair)
         for name in ["m1", "m2"] {

@@ -339,6 +339,7 @@ public actor Controller {
         self.reportStatus()
         self.performPoolActions()
         self.settleSpending()
+        self.reportLeftOverNodes()
         self.sleepUntilDeadline()
     }
 

@@ -116,6 +116,9 @@ public struct ControlLoop: Sendable {
     /// What happened to bought machines since the last call. Call it after every `apply`.
     public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.takeMachineEvents() }
 
+    /// The nodes of failed orders that have registered since the last call. Call it after every `apply`.
+    package mutating func takeLeftOverNodes() -> [LeftOverNode] { self.outbox.takeLeftOverNodes() }
+
     private mutating func note(_ event: Event, _ now: Int64) {
         switch event {
         case .observed(let cluster): guard self.replaceAll(by: cluster, now) else { return }

@@ -11,6 +11,7 @@ struct Outbox: Sendable {
     private var releaseRecords: [DecisionRecord] = []
     private var noticeRecords: [NoticeRecord] = []
     private var machineEvents: [MachineEvent] = []
+    private var leftOverNodes: [LeftOverNode] = []
     private var wantsCycle = false
     private var lastActionID: UInt64 = 0
     private var generator: SeededGenerator
@@ -62,6 +63,8 @@ struct Outbox: Sendable {
 
     mutating func record(_ notice: NoticeRecord) { self.noticeRecords.append(notice) }
 
+    mutating func record(_ node: LeftOverNode) { self.leftOverNodes.append(node) }
+
     mutating func record(_ kind: MachineEvent.Kind, of claim: LaunchClaim, count: Int = 1) {
         self.machineEvents.append(MachineEvent(kind: kind, pool: claim.pool, offering: claim.offering, count: count))
     }
@@ -85,6 +88,7 @@ struct Outbox: Sendable {
         self.poolActions = []
         self.noticeRecords = []
         self.machineEvents = []
+        self.leftOverNodes = []
     }
 
     // MARK: Taking
@@ -94,5 +98,6 @@ struct Outbox: Sendable {
     mutating func takeReleaseRecords() -> [DecisionRecord] { exchange(&self.releaseRecords, with: []) }
     mutating func takeNoticeRecords() -> [NoticeRecord] { exchange(&self.noticeRecords, with: []) }
     mutating func takeMachineEvents() -> [MachineEvent] { exchange(&self.machineEvents, with: []) }
+    mutating func takeLeftOverNodes() -> [LeftOverNode] { exchange(&self.leftOverNodes, with: []) }
     mutating func takeCycleRequest() -> Bool { exchange(&self.wantsCycle, with: false) }
 }

@@ -87,6 +87,8 @@ public struct NodePool: Hashable, Sendable {
     public var bootSeconds: Int64 = 0
     /// How long the provider may wait for capacity before it abandons a launch; 0 if it knows at once.
     public var launchWaitSeconds: Int64 = 0
+    /// The labels that distinguish the autoscaler's node group from others with the same machines.
+    package var groupLabels: [String: String] = [:]
     /// The most restrictive of the budgets that apply at a time counts.
     public var disruptionBudgets: [NodeDisruptionBudget] = []
     /// Whether the machines belong to a group that automatically replaces each lost machine.

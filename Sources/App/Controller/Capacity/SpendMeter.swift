@@ -1,3 +1,4 @@
+import ClusterImport
 import ControlLoop
 import SchedulingModel
 
@@ -54,6 +55,25 @@ extension Controller {
         }
     }
 
+    /// Logs and counts the nodes that registered after their ProvisioningRequest had failed. They cost money until they are removed.
+    func reportLeftOverNodes() {
+        // Prometheus sees the first increase only if the series exists before.
+        for pool in self.configuration.pools where self.buysNodes {
+            guard case .provisioningRequests? = pool.provider, let type = pool.capacityTypes.first else { continue }
+            self.metrics.add(.machineEvents, [pool.name, type.rawValue, "left_over"], by: 0)
+        }
+        for found in self.loop.takeLeftOverNodes() {
+            self.metrics.add(.machineEvents, [found.pool, found.offering.capacityType.rawValue, "left_over"], by: 1)
+            self.journal.log(
+                .warning,
+                "node registered after its request failed; cluster-autoscaler removes it if it stays unneeded",
+                [
+                    ("node", found.node.rawValue), ("launch", found.launch), ("pool", found.pool),
+                    ("offering", "\(found.offering)"),
+                ])
+        }
+    }
+
     private static func labels(_ machines: HeldMachines) -> [String] {
         [machines.pool, machines.capacityType.rawValue]
     }
@@ -91,7 +111,8 @@ extension Metrics.Family {
         "Total running time of all bought machines in seconds")
     static let machineEvents = Self(
         "berth_machine_events_total", .counter, labels: ["pool", "capacity_type", "event"],
-        "Bought machines: launched, joined as usable nodes, interrupted, given_back (scaled down), lost")
+        "Bought machines: launched, joined as usable nodes, interrupted, given_back (scaled down), lost, left_over from a failed request"
+    )
     static let bootTime = Self(
         "berth_node_boot_seconds", .histogram, labels: ["pool"], bounds: Metrics.waitBounds,
         "Time from a machine's launch until its node is usable")

@@ -83,6 +83,7 @@ extension ControlLoop {
 
     mutating func noteNode(_ node: NodeState, _ now: Int64) {
         self.cluster.noteMachine(of: node)
+        self.launches.noteIfLeftOver(node, self.poolView, &self.outbox)
         self.interruptions.forgetRecommendation(of: node.name)
         if let notice = node.machine.flatMap({ self.interruptions.joined($0) }) { self.take(notice, now) }
         if self.isLeader, !node.taints.isEmpty || self.interruptions.concerns(node.name) {

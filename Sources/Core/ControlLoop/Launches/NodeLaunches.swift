@@ -14,6 +14,7 @@ struct NodeLaunches: Sendable {
     private(set) var unusable = UnusableOfferings()
     private(set) var unclaimed = UnclaimedMachines()
     private(set) var tombstones = Tombstones()
+    private var failedOrders = FailedOrders()
     /// How many tokens this process has made.
     private(set) var tokenCount = 0
     /// Whether the claims are taken as the complete list of machines.
@@ -43,6 +44,7 @@ struct NodeLaunches: Sendable {
         self.lists = PoolLists()
         self.backoff = PoolBackoffs(self.configuration)
         self.unclaimed = UnclaimedMachines()
+        self.failedOrders = FailedOrders()
     }
 
     /// For a replica that only shows what it would buy, and does not ask the provider.
@@ -151,6 +153,13 @@ struct NodeLaunches: Sendable {
     /// Forgets a launch whose claim was removed or is about to be.
     private mutating func drop(_ token: String, _ now: Int64) {
         self.tombstones.add(claim: token, version: self.byToken.removeValue(forKey: token)?.claim.version ?? 0, now)
+    }
+
+    /// Records the node if it is left over from an order that failed.
+    mutating func noteIfLeftOver(_ node: NodeState, _ view: PoolView, _ outbox: inout Outbox) {
+        guard !self.failedOrders.isEmpty else { return }
+        let launching = self.all.map(\.claim).filter { $0.phase == .launching }
+        if let found = self.failedOrders.takeLeftOver(node, besides: launching, view) { outbox.record(found) }
     }
 
     // MARK: Next steps
@@ -378,6 +387,7 @@ struct NodeLaunches: Sendable {
             launch.claim.phase = .closing
             self.backoff.block(claim, because: .invalid, view)
         }
+        self.noteEnd(ofOrder: launch, view)
         self.byToken[claim.token] = launch
         self.endCall(claim.token, failed: isFailed, &outbox, now)
         outbox.requestCycle()
@@ -399,9 +409,15 @@ struct NodeLaunches: Sendable {
             launch.claim.phase = .closing
             launch.uncertainUntil = now + self.configuration.doubtMillis
             self.backoff.block(launch.claim, because: .noCapacity, view)
+            self.noteEnd(ofOrder: launch, view)
             outbox.requestCycle()
         }
         self.byToken[token] = launch
+    }
+
+    private mutating func noteEnd(ofOrder launch: Launch, _ view: PoolView) {
+        guard launch.isOrdered else { return }
+        self.failedOrders.note(launch.claim, untilMillis: view.now + self.configuration.joinMillis, view)
     }
 
     mutating func forgot(

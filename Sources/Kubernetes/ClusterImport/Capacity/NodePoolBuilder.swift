@@ -50,6 +50,7 @@ public struct NodePoolBuilder: Sendable {
             pool.replacesLostMachines = settings.provider?.replacesLostMachines ?? false
             if case .provisioningRequests(let requests)? = settings.provider {
                 pool.launchWaitSeconds = requests.waitSeconds
+                pool.groupLabels = requests.nodeSelector
             }
             if case .nodeClaims? = settings.provider { pool.launchesFailLate = true }
             pool.limits = settings.limits
