@@ -36,9 +36,12 @@ struct PoolPurchaseTests {
             try self.bought([pool] + (0..<pods).map { Manifest.pod("p\($0)", gpus: "1") }) == ["\(nodes) g5.2xlarge"])
     }
 
-    @Test("the pools for the values of a NodePool's own label share its limit")
-    func sharedLimit() throws {
+    @Test(
+        "the pools for the values of a NodePool's own label share its limit",
+        arguments: ["nvidia.com/gpu: 8", "nodes: 1"])
+    func sharedLimit(limit: String) throws {
         let pool = self.nodePool("node.kubernetes.io/instance-type", "p5.48xlarge")
+            .replacing("nvidia.com/gpu: 8", with: limit)
             .replacing("requirements: [", with: "requirements: [{key: team, operator: In, values: [a, b]}, ")
         let pods = ["a", "b"].map { Manifest.pod($0, gpus: "8", more: #""nodeSelector":{"team":"\#($0)"},"#) }
         #expect(try self.bought([pool] + pods) == ["1 p5.48xlarge"])

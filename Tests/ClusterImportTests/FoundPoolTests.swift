@@ -75,6 +75,15 @@ struct FoundPoolTests {
         #expect(try #require(self.pools(Self.nodePool + own).first).settings.maxNodes == 5)
     }
 
+    @Test("the pools for the values of a label share the NodePool's limit on nodes")
+    func sharedNodeLimit() {
+        let text = Self.nodePool.replacing("limits: {nvidia.com/gpu: \"40\"}", with: "limits: {nodes: 3}")
+            .replacing("requirements:", with: "requirements:\n      - {key: tier, operator: In, values: [a, b]}")
+        let settings = self.pools(text).map(\.settings)
+        #expect(settings.map(\.limits) == [[.nodes: 3], [.nodes: 3]])
+        #expect(settings.map(\.limitGroup) == ["trainers", "trainers"])
+    }
+
     @Test("a node group without nodes is remembered with all its zones")
     func emptied() {
         let group = self.node(

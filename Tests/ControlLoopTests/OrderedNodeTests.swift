@@ -99,10 +99,12 @@ struct OrderedNodeTests {
         #expect(world.loop.movingGangs == [Self.pair[0].key])
     }
 
-    @Test("machines that are already bought count towards the pool's limits", arguments: [(15, 0), (16, 1)])
-    func limits(limit: Int64, launches: Int) {
+    @Test(
+        "machines that are already bought count towards the pool's limits",
+        arguments: [(ResourceName.nvidiaGPU, 15, 0), (.nvidiaGPU, 16, 1), (.nodes, 1, 0), (.nodes, 2, 1)])
+    func limits(resource: ResourceName, limit: Int64, launches: Int) {
         var pool = CapacityWorld.pool()
-        pool.limits = [.nvidiaGPU: limit]
+        pool.limits = [resource: limit]
         for index in pool.offerings.indices { pool.offerings[index].capacity[.nvidiaGPU] = 8 }
         let world = CapacityWorld.bought(
             1, pods: [Self.member("a", on: "m1"), Self.member("b")], groups: Self.pair, pool: pool)

@@ -7,8 +7,9 @@ extension NodePool {
     /// The limit that allows the fewest machines of the offering; of equal ones the first by name. An exceeded limit allows none.
     func tightestLimit(_ offering: NodeOffering) -> (count: Int, resource: ResourceName)? {
         if self.limits.isEmpty { return nil }
-        return self.limits.filter { offering.capacity[$0.key] > 0 || self.used[$0.key] > $0.value }.map { name, limit in
-            (Int(clamping: max(0, limit - self.used[name]) / max(1, offering.capacity[name])), name)
+        func size(_ name: ResourceName) -> Int64 { name == .nodes ? 1 : offering.capacity[name] }
+        return self.limits.filter { size($0.key) > 0 || self.used[$0.key] > $0.value }.map { name, limit in
+            (Int(clamping: max(0, limit - self.used[name]) / max(1, size(name))), name)
         }.min(by: <)
     }
 
@@ -23,7 +24,9 @@ extension [NodePool] {
     {
         self[position].nodeCount += count
         let group = self[position].limitGroup
-        guard group != nil || !self[position].limits.isEmpty, let capacity = capacity() else { return }
+        guard group != nil || !self[position].limits.isEmpty else { return }
+        var capacity = capacity() ?? ResourceAmounts()
+        capacity[.nodes] = 1
         for pool in self.indices where pool == position || group != nil && self[pool].limitGroup == group {
             for _ in 0..<Swift.max(0, count) { self[pool].used.add(capacity) }
         }

@@ -43,6 +43,8 @@ public struct ResourceName: Hashable, Comparable, Sendable, CustomStringConverti
     public static let memory = ResourceName("memory")
     public static let ephemeralStorage = ResourceName("ephemeral-storage")
     public static let pods = ResourceName("pods")
+    /// In the limits of a pool: the number of its machines.
+    package static let nodes = ResourceName("nodes")
     public static let nvidiaGPU = ResourceName("nvidia.com/gpu")
 
     /// Extended resources have a domain in their name. Hugepages do not; they are counted like memory.

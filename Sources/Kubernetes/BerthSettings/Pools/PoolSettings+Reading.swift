@@ -1,5 +1,5 @@
 public import KubernetesAPI
-import SchedulingModel
+package import SchedulingModel
 
 extension PoolSettings: ObjectReadable {
     public init?(reading fields: ObjectReader) {
@@ -31,8 +31,8 @@ extension PoolSettings: ObjectReadable {
         self.limitGroup = fields.string("limitGroup")
         let limits = fields.quantities("limits")
         if limits.values.contains(where: \.isNegative) { fields.report("limits", expected: "amounts from 0") }
-        if limits.keys.contains(where: { $0 != "cpu" && $0 != "memory" && !ResourceName($0).isAccelerator }) {
-            fields.report("limits", expected: "cpu, memory, or an accelerator such as nvidia.com/gpu")
+        if limits.keys.contains(where: { !Self.mayLimit(ResourceName($0)) }) {
+            fields.report("limits", expected: "cpu, memory, nodes, or an accelerator such as nvidia.com/gpu")
         }
         let amounts = ResourceAmounts(offered: limits)
         for name in limits.keys { self.limits[ResourceName(name)] = amounts[ResourceName(name)] }
@@ -41,6 +41,11 @@ extension PoolSettings: ObjectReadable {
         self.machineTypes = fields.objects("machineTypes", as: MachineSetting.self)
         self.provider = fields.object("provider", as: ProviderSetting.self)
         self.checkNames(fields)
+    }
+
+    /// Whether `limits` may name the resource.
+    package static func mayLimit(_ resource: ResourceName) -> Bool {
+        [.cpu, .memory, .nodes].contains(resource) || resource.isAccelerator
     }
 
     private static func capacityTypes(_ fields: ObjectReader) -> [CapacityType] {

@@ -107,11 +107,6 @@ struct KarpenterNodePool {
             pool.notes.append(
                 "requirements on \(open.map(\.key).joined(separator: ", ")) are not evaluated: check instanceTypes")
         }
-        if self.spec?["limits"]?["nodes"] != nil,
-            Self.requirements(of: self.spec).contains(where: { $0.isOwnLabel && $0.values.count > 1 })
-        {
-            pool.notes.append("the limit on nodes holds for each value of the NodePool's own labels: check maxNodes")
-        }
         if settings.zones.isEmpty { pool.notes.append("no zone is known: add some under zones") }
         return pool
     }
@@ -172,7 +167,7 @@ struct KarpenterNodePool {
             let fitting = machines.filter { amount($0) <= rest }
             let sizes = Set(fitting.map(amount))
             if sizes.count == 1, let size = sizes.first, size > 0 { most = min(most, Int(clamping: rest / size)) }
-            if key == "cpu" || key == "memory" || ResourceName(key).isAccelerator {
+            if PoolSettings.mayLimit(ResourceName(key)) {
                 left[ResourceName(key)] = key == "cpu" ? min(rest, 1 << 40) * 1000 : rest
             }
             if !self.keepsTypes { machines = fitting }
