@@ -14,6 +14,16 @@ struct NodePoolTests {
         return (built.pools, built.findings.map(\.found))
     }
 
+    @Test("a pool does not grow beyond its TPU slice", arguments: [4, 8])
+    func tpuSlice(maxNodes: Int) {
+        let pools = self.pools(
+            "{name: a, instanceTypes: [ct5lp-hightpu-4t], zones: [x], maxNodes: \(maxNodes), "
+                + "prices: [{instanceType: ct5lp-hightpu-4t, capacityType: spot, usdPerHour: 2}], "
+                + "labels: {cloud.google.com/gke-tpu-topology: 4x4}}"
+        ).pools
+        #expect(pools.map(\.maxNodes) == [4])
+    }
+
     @Test("each type is offered in each zone and capacity type with a price, as the node that it would become")
     func offerings() throws {
         let (pools, findings) = self.pools("{name: a, instanceTypes: [p4d.24xlarge, p3.16xlarge], zones: [x, z]}")

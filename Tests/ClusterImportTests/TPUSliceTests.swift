@@ -60,6 +60,21 @@ struct TPUSliceTests {
         )
     }
 
+    @Test("pods that would share a host cannot start")
+    func partOfHost() {
+        let lines = GangWorld(self.pods(8, topology: "4x4", chips: 2)).lines
+        #expect(lines.count == 1)
+        #expect(lines[0].contains("found 2 google.com/tpu for each pod of TPU slice 4x4, expected all chips of a host"))
+    }
+
+    @Test("requests whose sum overflows select no slice")
+    func overflow() {
+        let container = "{name: c, resources: {limits: {google.com/tpu: \"\(Int.max)\"}}}"
+        let pods = self.pods(2, topology: "4x4", chips: .max)
+            .replacing(container, with: "\(container), \(container.replacing("name: c", with: "name: d"))")
+        #expect(!GangWorld(pods).lines.joined().contains("TPU slice"))
+    }
+
     @Test("a slice with one host adds no constraint")
     func oneHost() {
         #expect(TPUSlice(topology: "2x2", chipsPerHost: 4) == nil)

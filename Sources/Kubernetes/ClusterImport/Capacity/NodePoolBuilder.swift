@@ -24,6 +24,7 @@ public struct NodePoolBuilder: Sendable {
         var findings: [Finding] = []
         let pools = self.configuration.pools.map { settings in
             var offerings: [NodeOffering] = []
+            var maxNodes = settings.maxNodes
             for name in settings.instanceTypes {
                 guard let machine = Self.machine(name, settings) else {
                     findings.append(
@@ -37,10 +38,15 @@ public struct NodePoolBuilder: Sendable {
                     findings.append(
                         Self.finding(settings, "prices", "\(name) without a price", "a price for it in prices"))
                 }
+                // A node pool of GKE is one TPU slice and cannot grow beyond it.
+                if let slice = TPUSlice(labels: settings.labels, chipsPerHost: machine.deviceCount) {
+                    maxNodes = min(maxNodes, slice.hostCount)
+                }
                 offerings += found
             }
             var pool = NodePool(
-                name: settings.name, offerings: offerings, minNodes: settings.minNodes, maxNodes: settings.maxNodes)
+                name: settings.name, offerings: offerings, minNodes: min(settings.minNodes, maxNodes),
+                maxNodes: maxNodes)
             pool.priority = settings.priority
             pool.warmNodes = settings.warmNodes
             pool.movesPods = settings.consolidation == .whenUnderUsed

@@ -8,10 +8,13 @@ struct TPUSlice: Equatable {
     static let topologyLabel = "cloud.google.com/gke-tpu-topology"
     static let nodePoolLabel = "cloud.google.com/gke-nodepool"
     private static let resource = "google.com/tpu"
+    /// The numbers of chips that a host can have if its slice has several hosts.
+    private static let hostSizes = [4, 8]
 
     /// Chips in each dimension, for example `4x4`.
     let topology: String
     let hostCount: Int
+    let chipsPerHost: Int
 
     /// Nil if one host has the whole slice, or if the numbers do not match.
     init?(topology: String, chipsPerHost: Int) {
@@ -23,15 +26,22 @@ struct TPUSlice: Equatable {
         guard chips > chipsPerHost, chips % chipsPerHost == 0 else { return nil }
         self.topology = topology
         self.hostCount = chips / chipsPerHost
+        self.chipsPerHost = chipsPerHost
+    }
+
+    /// The slice that nodes with these labels are hosts of.
+    init?(labels: [String: String], chipsPerHost: Int) {
+        guard let topology = labels[Self.topologyLabel] else { return nil }
+        self.init(topology: topology, chipsPerHost: chipsPerHost)
     }
 
     /// The slice that the pod selects by node labels. The pod needs a whole host of it.
     init?(selectedBy pod: Pod) {
         guard let topology = Self.topology(selectedBy: pod) else { return nil }
-        let chips = pod.spec.containers.reduce(0) { sum, container in
-            sum + Int(clamping: container.resources.limits[Self.resource]?.units(rounding: .up) ?? 0)
+        let chips = pod.spec.containers.reduce(Int64(0)) { sum, container in
+            sum.addingSaturated(container.resources.limits[Self.resource]?.units(rounding: .up) ?? 0)
         }
-        self.init(topology: topology, chipsPerHost: chips)
+        self.init(topology: topology, chipsPerHost: Int(clamping: chips))
     }
 
     /// The value in the node selector, else the one value that every term of the required node affinity allows.
@@ -57,10 +67,8 @@ struct TPUSlice: Equatable {
     /// slices.
     func bind(_ group: inout GangNode, _ topology: Topology) {
         let total = max(group.desiredMembers ?? group.members.count, group.minMember)
-        guard total % self.hostCount == 0 else {
-            group.problem =
-                group.problem
-                ?? "found \(total) pods for TPU slices of \(self.topology), expected a multiple of \(self.hostCount), the number of hosts in a slice"
+        if let problem = self.problem(podCount: total) {
+            group.problem = group.problem ?? problem
             return
         }
         let constraint = TopologyConstraint(axis: topology.axis(ofLabel: NodeState.sliceLabel), isRequired: true)
@@ -70,5 +78,15 @@ struct TPUSlice: Equatable {
         } else {
             group.topology.add([constraint])
         }
+    }
+
+    private func problem(podCount: Int) -> String? {
+        guard Self.hostSizes.contains(self.chipsPerHost) else {
+            return "found \(self.chipsPerHost) \(Self.resource) for each pod of TPU slice \(self.topology), "
+                + "expected all chips of a host, 4 or 8"
+        }
+        guard podCount % self.hostCount != 0 else { return nil }
+        return "found \(podCount) pods for TPU slices of \(self.topology), "
+            + "expected a multiple of \(self.hostCount), the number of hosts in a slice"
     }
 }

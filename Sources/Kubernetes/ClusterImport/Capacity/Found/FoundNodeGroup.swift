@@ -62,9 +62,7 @@ struct FoundNodeGroup {
         }
         settings.provider = Self.provider(name, nodes, platform)
         var mostNodes = settings.maxNodes
-        if let topology = first.labels[TPUSlice.topologyLabel],
-            let slice = TPUSlice(topology: topology, chipsPerHost: first.machine?.deviceCount ?? 0)
-        {
+        if let slice = TPUSlice(labels: first.labels, chipsPerHost: first.machine?.deviceCount ?? 0) {
             // The group is a single TPU slice and cannot grow. Nodes that Berth bought are subtracted later.
             mostNodes = slice.hostCount
             settings.maxNodes = max(0, mostNodes - nodes.count { $0.labels[NodePool.label] == nil })
