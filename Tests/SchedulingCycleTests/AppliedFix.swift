@@ -84,7 +84,8 @@ struct AppliedFix {
         case .correctObject, .createAgain, .raiseBackoffLimit: return false
         case .relaxConstraint(.nodeUnschedulable, _): self.openNodes { $0 == .unschedulable }
         case .relaxConstraint(.nodeNotReady, _): self.openNodes { $0.key == Taint.notReady.key }
-        case .addTolerations, .lowerRequest, .lowerDeviceMemory, .shareDevices, .relaxConstraint, .honorNodeTaints:
+        case .addTolerations, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory, .shareDevices, .relaxConstraint,
+            .honorNodeTaints:
             for index in self.pods.indices where self.pods[index].node == nil && isAffected(self.pods[index]) {
                 self.pods[index].change(as: fix)
             }
@@ -121,6 +122,13 @@ extension PodState {
             for index in self.deviceRequests.indices where self.deviceRequests[index].resource == resource {
                 self.deviceRequests[index].count = min(self.deviceRequests[index].count, Int(amount))
             }
+        case .lowerDeviceCount(let name, let request, let count):
+            guard let position = self.constraints.deviceClaims.firstIndex(where: { $0.name == name }) else { return }
+            var claim = self.constraints.deviceClaims[position]
+            for index in claim.requests.indices where claim.requests[index].name == request {
+                claim.requests[index].alternatives[0].count = count
+            }
+            self.constraints.deviceClaims[position] = claim
         case .lowerDeviceMemory(let resource, let amount):
             for index in self.deviceRequests.indices where self.deviceRequests[index].resource == resource {
                 self.deviceRequests[index].memoryMiBPerDevice = amount

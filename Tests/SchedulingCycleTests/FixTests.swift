@@ -11,6 +11,33 @@ struct FixTests {
         OracleRun(demand: demand, count: 120).expect(Self.everyFixHelps)
     }
 
+    @Test("help pods that claim devices, too", .longCalculation)
+    func claims() {
+        var fixes: [Fix] = []
+        for seed in 1...60 as ClosedRange<UInt64> {
+            var maker = ClaimWorldMaker(seed: seed)
+            let snapshot = maker.snapshot()
+            #expect(Self.everyFixHelps(snapshot) == nil, "seed \(seed)")
+            fixes += Self.planner.unverifiedPlan(snapshot).pending.compactMap(\.fix)
+        }
+        #expect(fixes.contains { if case .lowerDeviceCount = $0 { true } else { false } })
+    }
+
+    @Test("lower a claim that is larger than any node, for a pod and for a gang", arguments: [(1, 8), (2, 6), (3, 4)])
+    func largeClaim(memberCount: Int, count: Int) {
+        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: memberCount)
+        let pods = (0..<memberCount).map { index in
+            var pod = PodState.claiming("p\(index)", 9)
+            if memberCount > 1 { pod.group = gang.key }
+            return pod
+        }
+        let snapshot = ClusterSnapshot(
+            nodes: [.claimable("a", .gpus(8)), .claimable("b", .gpus(6))], pods: pods,
+            groups: memberCount > 1 ? [gang] : [])
+        let fix = Fix.lowerDeviceCount(claim: "gpu", request: "gpu", to: count)
+        #expect(Self.planner.unverifiedPlan(snapshot).pending.map(\.fix) == pods.map { _ in fix })
+    }
+
     private static func everyFixHelps(_ snapshot: ClusterSnapshot) -> String? {
         let plan = Self.planner.unverifiedPlan(snapshot)
         for pending in plan.pending {

@@ -153,6 +153,8 @@ extension PlanReport {
         case .lowerMinMember(let minMember): [.init("minMember", .integer(minMember))]
         case .lowerRequest(let resource, let amount):
             [.init("resource", .string(resource.rawValue)), .init("amount", .integer(amount))]
+        case .lowerDeviceCount(let claim, let request, let count):
+            [.init("claim", .string(claim)), .init("request", .string(request)), .init("count", .integer(count))]
         case .lowerDeviceMemory(let resource, let amount):
             [.init("resource", .string(resource.rawValue)), .init("memoryMiB", .integer(amount))]
         case .shareDevices(let nodeCount): [.init("nodeCount", .integer(nodeCount))]
@@ -178,6 +180,7 @@ extension Fix {
         case .widenTopology: "WidenTopology"
         case .lowerMinMember: "LowerMinMember"
         case .lowerRequest: "LowerRequest"
+        case .lowerDeviceCount: "LowerDeviceCount"
         case .lowerDeviceMemory: "LowerGPUMemory"
         case .shareDevices: "ShareGPUs"
         case .relaxConstraint: "RelaxConstraint"

@@ -122,7 +122,8 @@ extension Fix {
     fileprivate var makesRoom: Bool {
         switch self {
         case .waitForTermination, .movePods, .preempt, .freePods, .addNodes: true
-        case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceMemory, .shareDevices,
+        case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory,
+            .shareDevices,
             .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
             false
         }

@@ -61,6 +61,8 @@ extension ReasonText {
             return "lower its minimum to \(AmountText.count(minMember, "member")) (berth.dev/min-member), which fit"
         case .lowerRequest(let resource, let amount):
             return "lower the request for \(resource) to \(AmountText.amount(amount, of: resource))"
+        case .lowerDeviceCount(let claim, let request, let count):
+            return "create claim \(claim) or its template again, with count \(count) in request \(request)"
         case .lowerDeviceMemory(let resource, let amount):
             return "lower the memory declared for each \(resource) to \(amount) MiB"
         case .shareDevices(let nodeCount):

@@ -46,6 +46,14 @@ extension FixSearch {
         return nil
     }
 
+    /// The most claimed devices with which all members fit.
+    mutating func groupFewerDevices(_ top: Int) -> Fix? {
+        guard let member = self.pending(top).first(where: { self.snapshot.pods[$0].claimsDevices }) else { return nil }
+        return self.smallerClaims(member, podsPerNode: self.pending(top).count).first { fix in
+            self.places(top, changing: { $0.change(as: fix) })
+        }
+    }
+
     /// Whether a fix found for one member lets it join the running members. The gang may have to stay within their domain.
     mutating func letsJoin(_ fix: Fix, _ pod: Int, _ top: Int) -> Bool {
         guard fix.changesTheWork else { return self.makesRoom(fix, forGroup: top) }
@@ -120,6 +128,34 @@ extension FixSearch {
         guard trial.bestNode(for: pod) != nil else { return nil }
         return .lowerDeviceMemory(resource: best.resource, toMiB: best.freeMiB)
     }
+
+    /// The most claimed devices with which the pod fits.
+    mutating func fewerDevices(_ pod: Int) -> Fix? {
+        self.smallerClaims(pod, podsPerNode: 1).first { fix in
+            var trial = SolverState(self.snapshot(changing: [pod]) { $0.change(as: fix) })
+            return trial.bestNode(for: pod) != nil
+        }
+    }
+
+    /// Counts to try for a request: the devices that are free for it on nodes with no other obstacle, most first.
+    ///
+    /// - Parameter podsPerNode: Up to this many pods may divide the devices of a node among them.
+    private mutating func smallerClaims(_ pod: Int, podsPerNode: Int) -> [Fix] {
+        let claims = self.snapshot.pods[pod].constraints.deviceClaims
+        var fixes: [(count: Int, fix: Fix)] = []
+        for reasons in self.rejections(pod).answers where reasons.count == 1 {
+            guard case .devicesUnavailable(let shortage) = reasons[0], shortage.free > 0,
+                let requested = shortage.requested, let claim = claims.first(where: { $0.name == shortage.claim }),
+                claim.replacedResource == nil,
+                claim.requests.contains(where: { $0.name == shortage.request && $0.alternatives.count == 1 })
+            else { continue }
+            for count in (1...min(podsPerNode, shortage.free)).map({ shortage.free / $0 }) where count < requested {
+                let fix = Fix.lowerDeviceCount(claim: shortage.claim, request: shortage.request, to: count)
+                if !fixes.contains(where: { $0.fix == fix }) { fixes.append((count, fix)) }
+            }
+        }
+        return fixes.sorted { $0.count > $1.count }.prefix(Self.changeLimit).map(\.fix)
+    }
 }
 
 extension RejectionReason {
@@ -164,6 +200,7 @@ extension PodState {
         case .addTolerations(let taints, _): self.constraints.tolerations += FixSearch.tolerating(taints)
         case .lowerRequest(let resource, let amount): self.ask(for: resource, atMost: amount)
         case .lowerDeviceMemory(let resource, let amount): self.declareMemory(of: resource, atMostMiB: amount)
+        case .lowerDeviceCount(let claim, let request, let count): self.claim(atMost: count, by: request, of: claim)
         case .shareDevices: self.acceptSharing()
         case .relaxConstraint(let code, _): self.constraints.relax(code)
         case .honorNodeTaints: self.constraints.honorNodeTaints()
@@ -184,6 +221,14 @@ extension PodState {
         for index in self.deviceRequests.indices where self.deviceRequests[index].resource == resource {
             self.deviceRequests[index].count = min(self.deviceRequests[index].count, Int(clamping: amount))
         }
+    }
+
+    private mutating func claim(atMost count: Int, by request: String, of name: String) {
+        guard let claim = self.constraints.deviceClaims.firstIndex(where: { $0.name == name }),
+            let index = self.constraints.deviceClaims[claim].requests.firstIndex(where: { $0.name == request }),
+            let wanted = self.constraints.deviceClaims[claim].requests[index].alternatives.first?.count
+        else { return }
+        self.constraints.deviceClaims[claim].requests[index].alternatives[0].count = min(wanted, count)
     }
 
     fileprivate mutating func declareMemory(of resource: ResourceName, atMostMiB amount: Int64) {

@@ -50,7 +50,8 @@ extension FixSearch {
         case .movePods(let pods, let nodes): (leaving, targets) = (pods, nodes)
         // A new node takes no capacity from other pods.
         case .addNodes: return true
-        case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceMemory, .shareDevices,
+        case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory,
+            .shareDevices,
             .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
             return false
         }

@@ -18,9 +18,10 @@ extension FixSearch {
             if let fix = self.groupRelaxed(top, explanation.reason) { return fix }
         default: break
         }
-        return self.roomForGroup(top, explanation.evidence) ?? self.groupSharing(top) ?? self.groupToleration(top)
+        if let fix = self.roomForGroup(top, explanation.evidence) { return fix }
+        return self.groupSharing(top) ?? self.groupToleration(top)
             ?? self.groupRelaxed(top, .nodeUnschedulable) ?? self.groupRelaxed(top, .nodeNotReady)
-            ?? self.fewerMembers(top) ?? self.groupSmallerRequest(top, explanation)
+            ?? self.fewerMembers(top) ?? self.groupSmallerRequest(top, explanation) ?? self.groupFewerDevices(top)
     }
 
     /// Fixes that leave the gang unchanged, except that its topology constraint may be widened.

@@ -61,20 +61,33 @@ struct FixSearch {
         case .insufficientGPUs, .insufficientCPU, .insufficientMemory, .insufficientResource, .insufficientGPUMemory,
             .tooManyPods, .unsuitableGPUs, .tooManyVolumes, .volumeInUse, .insufficientDevices,
             .insufficientDeviceCounters, .insufficientDeviceCapacity:
-            let nodes = self.nodesShortOfRoom(pod)
-            return self.termination(pod, nodes) ?? self.move(pod, nodes) ?? self.preemption(pod, nodes)
-                ?? self.newNodes(pod) ?? self.sharing(pod) ?? self.toleration(pod)
-                ?? self.relaxed(pod, .nodeUnschedulable) ?? self.relaxed(pod, .nodeNotReady)
-                ?? self.smallerRequest(pod, explanation) ?? self.lessMemory(pod)
+            return self.moreCapacity(pod) ?? self.openingNodes(pod) ?? self.lowerDemand(pod, explanation)
+        case .noMatchingDevices: return self.fewerDevices(pod)
         case .volumeUnavailable, .invalidRequest, .groupInvalid, .claimMissing, .deviceClassMissing,
             .deviceSelectorFailed, .tooManyDevices:
             return .correctObject
         case .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .topologyDomainTooSmall, .domainOccupied,
-            .tooFewMembers, .siblingsUnplaced, .noMatchingDevices, .deviceConstraintUnsatisfied,
+            .tooFewMembers, .siblingsUnplaced, .deviceConstraintUnsatisfied,
             .untoleratedDeviceTaint, .incompleteDevicePool, .claimBeingDeleted, .claimAllocatedElsewhere,
             .deviceSelectorUndecided:
             return nil
         }
+    }
+
+    private mutating func moreCapacity(_ pod: Int) -> Fix? {
+        let nodes = self.nodesShortOfRoom(pod)
+        return self.termination(pod, nodes) ?? self.move(pod, nodes) ?? self.preemption(pod, nodes)
+            ?? self.newNodes(pod)
+    }
+
+    /// Lets the pod use nodes that are closed to it now.
+    private mutating func openingNodes(_ pod: Int) -> Fix? {
+        self.sharing(pod) ?? self.toleration(pod) ?? self.relaxed(pod, .nodeUnschedulable)
+            ?? self.relaxed(pod, .nodeNotReady)
+    }
+
+    private mutating func lowerDemand(_ pod: Int, _ explanation: Diagnosis.Explanation) -> Fix? {
+        self.smallerRequest(pod, explanation) ?? self.lessMemory(pod) ?? self.fewerDevices(pod)
     }
 
     /// Toleration fixes that are sufficient alone: fewest taints first, then those that open the most nodes.

@@ -257,6 +257,8 @@ public enum Fix: Hashable, Sendable {
     case lowerMinMember(to: Int)
     /// The workload fits if it requests this much of the resource.
     case lowerRequest(resource: ResourceName, to: Int64)
+    /// The workload fits if this request of its claim asks for this many devices.
+    case lowerDeviceCount(claim: String, request: String, to: Int)
     /// The workload fits if it declares this much memory on each of these devices.
     case lowerDeviceMemory(resource: ResourceName, toMiB: Int64)
     /// The workload fits on this many nodes if it accepts devices that other pods may share.
@@ -275,7 +277,8 @@ public enum Fix: Hashable, Sendable {
     /// Whether the fix changes the workload itself, so that it fits into the free capacity.
     public var changesTheWork: Bool {
         switch self {
-        case .addTolerations, .lowerRequest, .lowerDeviceMemory, .shareDevices, .relaxConstraint, .honorNodeTaints,
+        case .addTolerations, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory, .shareDevices, .relaxConstraint,
+            .honorNodeTaints,
             .widenTopology, .lowerMinMember, .correctObject, .createAgain, .raiseBackoffLimit:
             true
         case .waitForTermination, .movePods, .preempt, .freePods, .addNodes: false

@@ -140,6 +140,7 @@ extension ScenarioRenderer {
         case .lowerMinMember(let count): return "lower min to \(count)"
         case .lowerRequest(let resource, let amount):
             return "ask for \(Self.amount(amount, of: resource)) \(Self.short(resource))"
+        case .lowerDeviceCount(let claim, let request, let count): return "claim \(count) for \(claim)/\(request)"
         case .lowerDeviceMemory(let resource, let amount):
             return "declare \(amount) MiB of \(Self.short(resource))"
         case .shareDevices(let count): return "share devices of \(count) nodes"

@@ -74,6 +74,8 @@ function fixText(fix) {
       return `Add ${count(fix.count, 'node')}`;
     case 'LowerRequest':
       return `Request ${amount(fix.resource, fix.amount)} ${resourceName(fix.resource, fix.amount)}`;
+    case 'LowerDeviceCount':
+      return `Claim ${count(fix.count, 'device')}`;
     case 'AddToleration':
       return `Tolerate ${fix.taint.key}: ${count(fix.nodeCount, 'node')}`;
     case 'LowerGPUMemory':
