@@ -98,6 +98,18 @@ struct DeviceClaimTests {
         #expect(try await Self.claim(cluster) == first)
     }
 
+    @Test("that cannot get their finalizer are not allocated, and the message says what to do")
+    func refusedFinalizer() async throws {
+        let cluster = try await Self.cluster()
+        cluster.transport.add(.answer(422), to: "PATCH", "/resourceclaims/c")
+        guard case .rejected(let message) = try await Self.bind("p", on: cluster) else {
+            Issue.record("the binding was not rejected")
+            return
+        }
+        #expect(message.hasSuffix("create it or its template again with kubectl"))
+        #expect(try await Self.claim(cluster)[path: ["status", "allocation"]] == nil)
+    }
+
     @Test("may be shared: the second pod is added to the users of the devices")
     func shared() async throws {
         let cluster = try await Self.cluster(pods: ["p", "q"])

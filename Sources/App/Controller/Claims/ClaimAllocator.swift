@@ -135,7 +135,13 @@ struct ClaimAllocator: Sendable {
             guard status.isServed(by: devices) else {
                 return .rejected("\(object.title) no longer has the devices that it had when the pod was planned")
             }
-            object = try await self.protect(object, path)
+            do throws(KubernetesError) { object = try await self.protect(object, path) } catch {
+                guard error.status?.code == 422 else { throw error }
+                // The API server stores opaque parameters as they were sent, but compacts them in a patch. It then sees a changed spec.
+                return .rejected(
+                    "\(object.title) cannot get its finalizer (\(error)). If its opaque parameters were sent as JSON with spaces, "
+                        + "create it or its template again with kubectl")
+            }
         }
         let reach = DeviceReach(of: devices, on: node, slices: claim.allocation == nil ? self.slices(of: devices) : [])
         guard let written = status.status(reservedFor: user, devices, reach) else {
