@@ -21,7 +21,7 @@ struct BoundPodClasses: Sendable {
         let isTerminating: Bool
     }
 
-    private struct Key: Sendable {
+    private struct Key: PodClassKey {
         let shape: ShapeKey
         let knowsDevices: Bool
         let isTerminating: Bool
@@ -36,9 +36,7 @@ struct BoundPodClasses: Sendable {
     private(set) var kinds: [Kind] = []
     private(set) var rows: [Int32] = []
     private(set) var amounts: [Int64] = []
-    private var keys: [Key] = []
-    private var numbersByFingerprint: [UInt64: [Int32]] = [:]
-    private var last = 0
+    private var equalPods = EqualPods<Key>()
 
     /// The position in `kinds` for a bound pod that is about to be booked.
     ///
@@ -48,12 +46,8 @@ struct BoundPodClasses: Sendable {
     mutating func number(
         of pod: Int, in pods: [PodState], rowByResource: [ResourceName: Int], poolRowByResource: [ResourceName: Int]
     ) -> Int32 {
-        if self.last < self.keys.count, self.keys[self.last].isKey(of: pod, in: pods) { return Int32(self.last) }
-        let fingerprint = ShapeKey.fingerprint(of: pod, in: pods)
-        let known = self.numbersByFingerprint[fingerprint]?.first { self.keys[Int($0)].isKey(of: pod, in: pods) }
-        let number = known ?? self.add(pods[pod], fingerprint, rowByResource, poolRowByResource)
-        self.last = Int(number)
-        return number
+        if let known = self.equalPods.number(of: pod, in: pods) { return Int32(known) }
+        return self.add(pods[pod], ShapeKey.fingerprint(of: pod, in: pods), rowByResource, poolRowByResource)
     }
 
     private mutating func add(
@@ -76,9 +70,6 @@ struct BoundPodClasses: Sendable {
                 poolRow: Int32(first.flatMap { poolRowByResource[$0.resource] } ?? -1),
                 deviceRequestCount: Int32(pod.deviceRequests.count), holdsPortsOrVolumes: pod.holdsPortsOrVolumes,
                 claimsDevices: pod.claimsDevices, knowsDevices: key.knowsDevices, isTerminating: key.isTerminating))
-        let number = Int32(self.keys.count)
-        self.keys.append(key)
-        self.numbersByFingerprint[fingerprint, default: []].append(number)
-        return number
+        return Int32(self.equalPods.add(key, fingerprint: fingerprint))
     }
 }

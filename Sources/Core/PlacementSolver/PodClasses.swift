@@ -10,10 +10,7 @@ struct PodClasses: Sendable {
     /// The requested amounts of all shapes. `ShapeRule.requests` is the range of one shape.
     private(set) var requestRows: [Int32] = []
     private(set) var requestAmounts: [Int64] = []
-    private var keys: [ShapeKey] = []
-    /// Classes by the fingerprint of their keys.
-    private var classesByFingerprint: [UInt64: [Int32]] = [:]
-    private var last = 0
+    private var equalPods = EqualPods<ShapeKey>()
     private var classByPod: [Int32]
     /// The class of each kind of bound pods; -1 if not computed yet. May be shorter than the list of kinds.
     private var classByKind: [Int32] = []
@@ -27,18 +24,13 @@ struct PodClasses: Sendable {
     /// Finds the class of a pod that `known` does not know yet. Nil if no such pod was seen before.
     ///
     /// - Parameter kind: The pod's position in `BoundPodClasses`; -1 for a pod that was never bound.
-    func find(_ pod: Int, kind: Int, in pods: [PodState]) -> Int? {
+    mutating func find(_ pod: Int, kind: Int, in pods: [PodState]) -> Int? {
         if self.classByKind.indices.contains(kind), self.classByKind[kind] >= 0 { return Int(self.classByKind[kind]) }
-        // Equal pods are adjacent, so the most recently found class is tried first.
-        if self.last < self.keys.count, self.keys[self.last].isKey(of: pod, in: pods) { return self.last }
-        return self.classesByFingerprint[ShapeKey.fingerprint(of: pod, in: pods)]?.first {
-            self.keys[Int($0)].isKey(of: pod, in: pods)
-        }.map { Int($0) }
+        return self.equalPods.number(of: pod, in: pods)
     }
 
     /// Remembers the class of a pod, and of all pods of its kind.
     mutating func assign(_ number: Int, to pod: Int, kind: Int) {
-        self.last = number
         self.classByPod[pod] = Int32(number)
         guard kind >= 0 else { return }
         while self.classByKind.count <= kind { self.classByKind.append(-1) }
@@ -61,15 +53,12 @@ struct PodClasses: Sendable {
             self.requestRows.append(Int32(request.row))
             self.requestAmounts.append(request.amount)
         }
-        let number = self.shapes.count
         self.rules.append(
             ShapeRule(
                 shape, requests: start..<Int32(self.requestRows.count), meetsSoftTaints: meetsSoftTaints,
                 hasCoupledClaims: hasCoupledClaims, levelRow: levelRow))
         self.shapes.append(shape)
-        self.keys.append(key)
-        self.classesByFingerprint[fingerprint, default: []].append(Int32(number))
-        return number
+        return self.equalPods.add(key, fingerprint: fingerprint)
     }
 
     /// Forgets the class of one pod, because another pod takes its place in the snapshot.

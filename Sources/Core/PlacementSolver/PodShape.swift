@@ -40,7 +40,7 @@ extension DeviceRequest.Kind {
 }
 
 /// The part of a pod that determines its shape, stored as the first pod found with it.
-struct ShapeKey: Sendable {
+struct ShapeKey: PodClassKey {
     private let example: PodState
     private let looksAtPods: Bool
 
@@ -56,8 +56,6 @@ struct ShapeKey: Sendable {
     var namespace: String { self.looksAtPods ? self.example.key.namespace : "" }
 
     /// Whether the pod has this key. This is fast for pods of one owner, because they share storage.
-    ///
-    /// Takes the array and an index, because passing the pod itself would copy it.
     @inline(__always)
     func isKey(of pod: Int, in pods: [PodState]) -> Bool {
         guard self.example.requests == pods[pod].requests, self.example.deviceRequests == pods[pod].deviceRequests,
