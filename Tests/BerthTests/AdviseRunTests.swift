@@ -29,6 +29,17 @@ struct AdviseRunTests {
     private static let traffic =
         "time,requests\n" + (0..<40).map { "\(1_700_000_000 + $0 * 60),\($0 % 7 == 0 ? 900 : 60)\n" }.joined()
 
+    @Test("the advice is the same on one core and on all")
+    func cores() {
+        let traffic = Traffic(startSeconds: 0, requests: (0..<600).map { Double($0 % 7) })
+        let advisor = ServingAdvisor(traffic: traffic, workload: Workload(), pools: [])
+        let advice = advisor.advice(using: ConcurrentTrialRunner())
+        #expect(advice.assumptions.count > 1)
+        let serial = advisor.advice()
+        #expect(advice.assumptions == serial.assumptions)
+        #expect(advice.turningPoints == serial.turningPoints)
+    }
+
     @Test("the simulated berth.yaml has no findings and gives the same answer")
     func configuration() async throws {
         for workload in ["{secondsPerRequest: 0.2, latencySeconds: 5}", "{gpuMemory: 12Gi, machine: g5.xlarge}"] {

@@ -2,6 +2,18 @@
 public struct WeeklyWindow: Hashable, Sendable {
     public enum Day: String, Hashable, CaseIterable, Sendable {
         case mon, tue, wed, thu, fri, sat, sun
+
+        fileprivate var daysSinceMonday: Int {
+            switch self {
+            case .mon: 0
+            case .tue: 1
+            case .wed: 2
+            case .thu: 3
+            case .fri: 4
+            case .sat: 5
+            case .sun: 6
+            }
+        }
     }
 
     /// Days on which the window begins; it may end on the following day.
@@ -59,10 +71,8 @@ public struct WeeklyWindow: Hashable, Sendable {
         return waits.min().map { (Self.floorMinute(seconds) + Int64($0)) * 60 }
     }
 
-    private var starts: [Int] {
-        Day.allCases.enumerated().filter { self.days.contains($0.element) }
-            .map { $0.offset * Self.minutesOfDay + self.startMinute }
-    }
+    /// The minutes of the week at which the window begins, in no particular order.
+    private var starts: [Int] { self.days.map { $0.daysSinceMonday * Self.minutesOfDay + self.startMinute } }
 
     private static func minutes(from: Int, to: Int) -> Int { (to - from + Self.minutesOfWeek) % Self.minutesOfWeek }
 

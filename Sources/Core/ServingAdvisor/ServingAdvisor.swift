@@ -1,7 +1,7 @@
 public import SchedulingModel
 
 /// Simulates recorded traffic on each way to run a service, and compares costs and latencies.
-public struct ServingAdvisor {
+public struct ServingAdvisor: Sendable {
     let traffic: Traffic
     let workload: Workload
     let pools: [NodePool]
@@ -22,8 +22,12 @@ public struct ServingAdvisor {
         self.seed = seed
     }
 
-    /// - Parameter progress: Called with a description at the start of each step.
-    public func advice(progress: (String) -> Void = { _ in }) -> Advice {
+    /// - Parameters:
+    ///   - runner: Runs the trials with other traffic rates and assumptions. The advice does not depend on it.
+    ///   - progress: Called with a description at the start of each step.
+    public func advice(
+        using runner: some TrialRunner = SerialTrialRunner(), progress: (String) -> Void = { _ in }
+    ) -> Advice {
         progress("replaying \(Int(self.traffic.requestCount)) requests on each option")
         let load = Load(self.traffic, self.workload)
         let packings = ReplicaPacking.all(for: self.workload, load, in: self.pools)
@@ -32,14 +36,13 @@ public struct ServingAdvisor {
             seed: self.seed, sampleLimit: self.sampleLimit, keepsHistory: true)
         let options = trial.options()
         let choice = self.choice(among: options, self.workload)
-        progress("looking for the rate at which the recommendation changes")
-        let points = choice.map { self.turningPoints(from: options[$0.index], load, packings) } ?? []
-        progress("trying half and twice of each assumed value")
         let recommended = choice.map { options[$0.index] }
+        progress("trying other rates, and half and twice of each assumed value")
+        let found = self.variations(from: recommended, load, packings, runner)
         // These trials simulate fewer requests, which alone may change the recommendation. Only differences from `alike` count.
-        let alike = self.workload.assumedValues.isEmpty ? nil : self.best(self.workload, load, packings)
-        let assumptions = self.workload.assumedValues.map { value in
-            var assumption = self.assumption(value, packings)
+        let alike = found.lazy.compactMap(\.unchanged).first
+        let assumptions = found.compactMap(\.assumption).map { assumption in
+            var assumption = assumption
             for index in assumption.changes.indices where assumption.changes[index].option == alike?.name {
                 assumption.changes[index].option = recommended?.name
                 if assumption.changes[index].dollarsPerMonth == alike?.figures?.dollarsPerMonth {
@@ -50,7 +53,7 @@ public struct ServingAdvisor {
         }
         return Advice(
             options: options, recommended: choice?.index, meetsLatency: choice?.meetsLatency ?? false,
-            turningPoints: points, assumptions: assumptions,
+            turningPoints: found.flatMap(\.turningPoints), assumptions: assumptions,
             traffic: Self.figures(load, startSeconds: self.traffic.startSeconds))
     }
 
@@ -76,6 +79,27 @@ public struct ServingAdvisor {
     }
 
     // MARK: Variations
+
+    /// What one trial has found.
+    private struct Variation {
+        var turningPoints: [TurningPoint] = []
+        var assumption: Assumption?
+        /// The best option without any change, by a sample as small as that for the assumptions.
+        var unchanged: ServingOption?
+    }
+
+    private func variations(
+        from recommended: ServingOption?, _ load: Load, _ packings: [ReplicaPacking], _ runner: some TrialRunner
+    ) -> [Variation] {
+        var trials: [@Sendable () -> Variation] = []
+        if let recommended {
+            trials.append { Variation(turningPoints: self.turningPoints(from: recommended, load, packings)) }
+        }
+        let values = self.workload.assumedValues
+        for value in values { trials.append { Variation(assumption: self.assumption(value, packings)) } }
+        if !values.isEmpty { trials.append { Variation(unchanged: self.best(self.workload, load, packings)) } }
+        return runner.results(of: trials)
+    }
 
     private func best(_ workload: Workload, _ load: Load, _ packings: [ReplicaPacking]) -> ServingOption? {
         let options = ServingTrial(

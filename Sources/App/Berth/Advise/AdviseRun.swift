@@ -98,7 +98,7 @@ struct AdviseRun {
         let (pools, findings) = NodePoolBuilder(configuration: settings, topology: Topology()).pools()
         let advice = ServingAdvisor(
             traffic: loaded.traffic, workload: workload, pools: pools, seed: self.seed
-        ).advice(progress: self.progress)
+        ).advice(using: ConcurrentTrialRunner(), progress: self.progress)
         var report = AdviceReport(workload: workload, training: TrainingReport(jobs: training))
         report.advice = advice
         report.traffic = loaded

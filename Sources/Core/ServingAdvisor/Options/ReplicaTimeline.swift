@@ -72,11 +72,8 @@ struct ReplicaTimeline {
         self.backlog.reserveCapacity(load.work.count)
         for step in load.work.indices {
             let (now, seconds) = (Double(step * Load.stepSeconds), load.seconds(of: step))
-            self.booting.removeAll { $0.seconds <= now }
-            self.starting.removeAll { pods in
-                if pods.seconds <= now { readyCount += pods.count }
-                return pods.seconds <= now
-            }
+            _ = Self.takeDue(&self.booting, now)
+            readyCount += Self.takeDue(&self.starting, now)
             let chance = Double(nodes) * terms.packing.offering.interruptionsPerHour * seconds / 3600
             if chance > 0, random.unit() < chance {
                 // A replacement node is bought as soon as the notice arrives.
@@ -109,6 +106,14 @@ struct ReplicaTimeline {
             if kept > nodes { self.booting.append((later + terms.bootSeconds, kept - nodes)) }
             nodes = kept
         }
+    }
+
+    /// Removes the entries that are ready by now, and returns their total count.
+    private static func takeDue(_ entries: inout [(seconds: Double, count: Int)], _ now: Double) -> Int {
+        // In most steps nothing is due, and `contains` is much faster than `removeAll`.
+        guard entries.contains(where: { $0.seconds <= now }) else { return 0 }
+        defer { entries.removeAll { $0.seconds <= now } }
+        return entries.reduce(0) { $0 + ($1.seconds <= now ? $1.count : 0) }
     }
 
     /// Replicas that fit on running nodes start at once. The others wait for new nodes.
