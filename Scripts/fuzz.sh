@@ -2,7 +2,7 @@
 # Feeds random bytes to everything that reads what came from outside: Scripts/fuzz.sh [RUNS [TARGET…]], 20,000 runs of each target by default.
 # Targets: manifest (files to the planner's snapshot), watch (the framing of watches), kubeconfig, json (the decoder and its copies), expression (CEL).
 # Each starts from Fuzz/corpus-TARGET with a fixed seed and ends after its runs, however long the machine takes, so equal code gives an equal run.
-# A target that is not through after fifteen minutes fails. What is found goes to .build-fuzz and is printed as a command that replays it.
+# The targets run side by side; one that is not through after half an hour fails. What is found goes to .build-fuzz and is printed as a command that replays it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 runs=${1:-20000}
@@ -48,15 +48,15 @@ declare -A programs=([manifest]=ManifestFuzz [watch]=WatchFuzz [kubeconfig]=Kube
     [expression]=ExpressionFuzz)
 # LeakSanitizer would report what the Swift runtime keeps for its own lifetime.
 export ASAN_OPTIONS=detect_leaks=0
-for target in "${targets[@]}"; do
-    source=${programs[$target]:?no such target: $target}
+fuzz() {
+    local target=$1 source=${programs[$1]}
     swiftc "${swift_flags[@]}" -module-name "$source" -emit-object -o "$scratch/$source.o" "Fuzz/$source.swift"
     swiftc -sanitize=fuzzer,address -use-ld=lld "$scratch/$source.o" "$scratch"/objects/*.o -lsimdjson -lcurl -lstdc++ \
         -o "$scratch/$target-fuzz"
     mkdir -p "$scratch/corpus-$target"
     dictionary=()
     [ ! -f "Fuzz/$target.dict" ] || dictionary=("-dict=Fuzz/$target.dict")
-    if ! "$scratch/$target-fuzz" -runs="$runs" -max_total_time=900 -timeout=60 -seed=1 -rss_limit_mb=2048 -max_len=8192 \
+    if ! "$scratch/$target-fuzz" -runs="$runs" -max_total_time=1800 -timeout=60 -seed=1 -rss_limit_mb=2048 -max_len=8192 \
         "${dictionary[@]}" -artifact_prefix="$scratch/" -print_final_stats=0 \
         "$scratch/corpus-$target" "Fuzz/corpus-$target" >"$scratch/$target.log" 2>&1; then
         tail -n 40 "$scratch/$target.log" >&2
@@ -69,4 +69,14 @@ for target in "${targets[@]}"; do
         exit 1
     fi
     echo "fuzz: $target: $done_runs runs in $seconds s, nothing found"
+}
+
+for target in "${targets[@]}"; do : "${programs[$target]:?no such target: $target}"; done
+pids=()
+for target in "${targets[@]}"; do
+    fuzz "$target" &
+    pids+=($!)
 done
+failed=0
+for pid in "${pids[@]}"; do wait "$pid" || failed=1; done
+exit "$failed"
