@@ -22,7 +22,8 @@ struct ReleasingTests {
     }
 
     private static func leader(
-        _ pods: [ObservedPod], nodes: [String] = ["n1", "n2"], minMember: Int = 2, planned preempts: Bool = true
+        _ pods: [ObservedPod], nodes: [String] = ["n1", "n2"], minMember: Int = 2, planned preempts: Bool = true,
+        node: (String) -> NodeState = { .gpu($0, count: 8) }
     ) -> (loop: ControlLoop, actions: [Action]) {
         var configuration = ControlLoopConfiguration()
         configuration.debounceMillis = 0
@@ -31,7 +32,7 @@ struct ReleasingTests {
         var loop = ControlLoop(configuration: configuration)
         _ = loop.apply(.leadershipGained, atMillis: 0)
         let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "gang"), minMember: minMember)
-        let cluster = ObservedCluster(nodes: nodes.map { .gpu($0, count: 8) }, pods: pods, groups: [gang])
+        let cluster = ObservedCluster(nodes: nodes.map(node), pods: pods, groups: [gang])
         let actions = loop.apply(.observed(cluster), atMillis: 0)
         return (loop, actions)
     }
@@ -90,6 +91,25 @@ struct ReleasingTests {
         #expect(actions.steps == ["nominate b n2"])
         #expect(Self.confirm(actions, in: &loop, atMillis: 1030).isEmpty)
         #expect(loop.apply(.tick, atMillis: 1130).steps == ["release a n1", "release b n2"])
+    }
+
+    @Test(
+        "a gang is not released if another claim has taken its devices, whether or not its own claims have names",
+        arguments: [true, false])
+    func lostDevices(hasNamedClaims: Bool) {
+        let pods = ["a", "b"].map { name in
+            var state = PodState.claiming(name, 8, isAllocatedByPlanner: false)
+            state.group = PodGroupKey(namespace: "ml", name: "gang")
+            if hasNamedClaims { state.constraints.deviceClaims[0].sharedName = "ml/\(name)" }
+            return ObservedPod(state: state, uid: name, version: 1, mechanism: .gate)
+        }
+        var (loop, actions) = Self.leader(pods) { .claimable($0, .gpus(8)) }
+        #expect(actions.count == 2)
+        _ = Self.confirm(actions, in: &loop, atMillis: 10)
+        let rival = ObservedPod(
+            state: .claiming("rival", 1, on: "n2", holding: [0]), uid: "rival", version: 50, mechanism: .scheduler)
+        actions = loop.apply(.podChanged(rival), atMillis: 50) + loop.apply(.tick, atMillis: 110)
+        #expect(!actions.steps.contains { $0.hasPrefix("release") })
     }
 
     @Test("if a gang's node is taken before the nomination, the gang is planned again, and no member is released")
