@@ -36,7 +36,7 @@ struct SavedClusterTests {
         arguments: [
             ("gpus-not-advertised", "cluster.json", "check the driver and the device plugin"),
             ("volume-in-other-zone", "cluster.yaml", "volume pvc-5d1f of claim study-home"),
-            ("two-claims-one-disk", "cluster.yaml", "without a volume yet: "),
+            ("two-claims-one-disk", "cluster.yaml", "without a volume yet: k1 and k2"),
             ("large-init-container", "cluster.yaml", "its init container warmup"),
             ("runtime-class-conflict", "cluster.yaml", "as required by RuntimeClass"),
         ])

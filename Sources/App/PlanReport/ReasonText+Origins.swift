@@ -91,7 +91,7 @@ extension ReasonText {
     /// Names the claims that compete for free volumes.
     private func claimsWithoutVolumes(_ pending: PendingPod) -> String {
         let isShort = pending.evidence.bestNodeReasons.contains { if case .noFreeVolume = $0 { true } else { false } }
-        let claims = (self.pod(pending)?.origins.volumes ?? []).filter { $0.volume == nil }.map(\.claim)
+        let claims = self.pod(pending)?.origins.unboundClaims ?? []
         return isShort && !claims.isEmpty ? "; without a volume yet: \(AmountText.list(claims))" : ""
     }
 

@@ -67,6 +67,8 @@ public struct DemandOrigins: Hashable, Sendable {
     }
 
     public var volumes: [Volume] = []
+    /// Claims that will bind to one of the existing free volumes.
+    package var unboundClaims: [String] = []
     /// Requests for accelerators, if several containers have them.
     public var shares: [Share] = []
     /// The overhead that the runtime class adds to the containers' requests.
@@ -74,7 +76,9 @@ public struct DemandOrigins: Hashable, Sendable {
 
     public init() {}
 
-    public var isEmpty: Bool { self.volumes.isEmpty && self.shares.isEmpty && self.overhead.isEmpty }
+    public var isEmpty: Bool {
+        self.volumes.isEmpty && self.unboundClaims.isEmpty && self.shares.isEmpty && self.overhead.isEmpty
+    }
 }
 
 /// Origins, stored out of line because most pods have none.

@@ -16,7 +16,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         var nominatedNodeName: String?
         var allocations: [ContainerAllocation] = []
         var claimStatus: PodClaimStatus?
-        /// Only for a pod without a UID, which nothing else may show to be exported.
+        /// Set only for a pod without a UID: its status may be the only sign that it was exported from a cluster.
         var hasStatus = false
         var hasErrors: Bool
         var refusal: Refusal?
