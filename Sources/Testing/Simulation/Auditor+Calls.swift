@@ -4,8 +4,9 @@ import SchedulingModel
 /// Checks how often the API server and the cloud are called, and that running pods are not evicted without need.
 extension Auditor {
     private static let burstMillis: Int64 = 10_000
-    /// A failed call is repeated after half a second at the earliest, and later after each further failure. A launch in progress is queried
-    /// every two seconds. The rest of the limit is for several decisions in a row.
+    /// The most calls about one object within `burstMillis`. Retries start after at least half a second and back off,
+    /// and a launch in progress is polled every two seconds. The rest of the limit allows for several decisions in a
+    /// row.
     private static let burstLimit = 15
 
     /// No process may repeat calls about one object too often, whatever the answers are.

@@ -12,8 +12,8 @@ extension Auditor {
         if self.launched.insert(token).inserted { self.launchCount += 1 }
         guard now > self.forgiveUntilMillis else { return }
         guard let pool = world.cloud.pools.first(where: { $0.name == name }) else { return }
-        // Only machines that a launch bought count. Berth may not know yet about those that a group created, and drained ones are being
-        // removed.
+        // Count only machines that a launch bought and that are not being drained. Berth may not know yet about
+        // replacements that a node group created.
         let count = world.cloud.living.count {
             $0.pool == name && !$0.token.isEmpty && $0.drainedSinceMillis == nil
         }
@@ -72,14 +72,15 @@ extension Auditor {
         return self.unbought(world)
     }
 
-    /// Whether a group created the machine in place of one whose claim somebody else had removed, before Berth could write it again. Nothing
-    /// then shows that Berth bought the first one, so the second may be anybody's.
+    /// Whether the machine replaces one that was lost after another client had removed its launch claim, and before
+    /// Berth wrote the claim again. Nothing then shows that Berth bought the lost machine, so Berth cannot adopt the
+    /// replacement.
     private func isUntraceable(_ machine: SimulatedCloud.Instance, _ cloud: SimulatedCloud) -> Bool {
         guard let lost = machine.predecessor.flatMap({ cloud.instances[$0] }) else { return false }
         return self.forgottenMachines.contains(lost.id) || self.isUntraceable(lost, cloud)
     }
 
-    /// Whether the pool keeps exactly as many empty nodes as it should.
+    /// Returns a finding if the pool has more or fewer empty nodes than `warmNodes` and `minNodes` require.
     private func keptFinding(
         _ pool: NodePool, _ living: [SimulatedCloud.Instance], _ world: ChaosWorld
     ) -> String? {
@@ -89,7 +90,7 @@ extension Auditor {
         let used = Set(living.map(\.id)).subtracting(empty.map(\.id)).subtracting(leaving)
         let kept = max(pool.warmNodes, pool.minNodes - used.count)
         if empty.count > kept, let machine = empty.first { return "machine \(machine.id) is paid for nothing" }
-        // Berth counts these too, although it cannot delete them.
+        // Berth counts untraceable machines towards the pool's size, although it cannot delete them.
         let untraceable = world.cloud.living.count { $0.pool == pool.name && self.isUntraceable($0, world.cloud) }
         if living.count + untraceable >= pool.maxNodes || empty.count + untraceable >= kept { return nil }
         return "\(pool.name) has \(living.count) nodes, \(empty.count) of them empty, and keeps \(kept)"

@@ -38,7 +38,7 @@ extension Auditor {
         self.checkRoom(for: keys, besides: node, of: replica, atMillis: now)
     }
 
-    /// Without the node all moved pods must fit, if no other pod comes or goes.
+    /// Checks that all moved pods fit on the other nodes, assuming that no other pod is added or removed.
     private mutating func checkRoom(
         for moved: Set<PodKey>, besides node: NodeName, of replica: SimulatedReplica, atMillis now: Int64
     ) {

@@ -1,7 +1,7 @@
 import ControlLoop
 import SchedulingModel
 
-/// Checks that an action which may still take effect counts as a fact in every plan of the process that requested it.
+/// Checks that a replica's plans treat its releases, bindings and evictions as done while they may still take effect.
 extension Auditor {
     mutating func checkFacts(_ replica: SimulatedReplica, _ store: SimulatedStore, atMillis now: Int64) {
         guard now > self.forgiveUntilMillis, let snapshot = replica.loop.published?.snapshot else { return }

@@ -8,8 +8,8 @@ extension Auditor {
     /// checked again only when no late call can still arrive.
     private static let claimMillis = NodeClaimOrder.patienceSeconds * 1000 + 120_000
 
-    /// No NodeClaim may stay without a machine while a leader exists and its calls are answered: until then Karpenter buys nothing for
-    /// other pods.
+    /// No NodeClaim may stay without a machine for longer than `claimMillis` while a leader exists and its calls are
+    /// answered. Such a claim keeps Karpenter from buying nodes for other pods.
     mutating func checkWaitingClaims(_ world: ChaosWorld) {
         let (now, since) = (world.now, max(world.leaderSinceMillis, world.turnedAwayUntilMillis))
         guard world.leaseHolder != nil, now > self.forgiveUntilMillis else { return }

@@ -11,10 +11,10 @@ extension Auditor {
         guard world.now > self.forgiveUntilMillis, replica.isBuying(actions),
             let published = replica.loop.published, let purchases = published.purchases?.purchases, !purchases.isEmpty
         else { return }
-        // A process that takes over a claim waits for its machines once more from the start.
+        // A replica that takes over a launch claim restarts the wait for its machines, so allow twice the join time.
         let settled = world.now - 2 * replica.loop.configuration.joinMillis
         for purchase in purchases {
-            // So does one that learns late that an order is complete.
+            // The wait also restarts if the replica learns late that a launch is complete.
             let isAwaited = replica.view.claims.values.contains {
                 $0.offering == purchase.offering && $0.phase == .launched && $0.sinceMillis > settled
             }
@@ -58,11 +58,12 @@ extension Auditor {
 
     /// Decisions of the replica that the auditor does not know, so it tries all combinations.
     private struct Assumptions {
-        /// Whether the replica uses nodes again from which it is moving pods away.
+        /// Whether the replica may place pods on nodes that it is emptying.
         let usesEmptyingNodes: Bool
         /// Whether the replica still counts on late machines and on nodes that are being scaled down.
         let countsUncertainNodes: Bool
-        /// Whether the replica still expects what the pool's settings promise, because no node has shown otherwise.
+        /// Whether the replica still expects new nodes to match the pool's configuration, because it has seen no node
+        /// that differs.
         let trustsSettings: Bool
 
         static func all(trustingSettings: [Bool]) -> [Self] {

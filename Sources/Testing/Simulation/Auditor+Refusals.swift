@@ -1,7 +1,8 @@
 import ControlLoop
 import SchedulingModel
 
-/// The offerings that each process was refused, and when by its own clock. A process that becomes leader again starts without them.
+/// For each process, the offerings whose launches were refused, and when by that process's clock. A process that
+/// becomes leader again starts with an empty record.
 struct RefusalRecord {
     struct Refused {
         var count = 0
@@ -42,7 +43,8 @@ struct RefusalRecord {
 
 /// Checks the back-off after refused purchases.
 extension Auditor {
-    /// A refused offering must not be bought again for at least half of the first wait, which doubles with each further refusal.
+    /// A refused offering must not be bought again before half of its back-off has passed. The back-off doubles with
+    /// each refusal.
     mutating func checkRefusals(
         _ actions: [PoolAction], from process: String, atMillis time: Int64, _ world: ChaosWorld
     ) {

@@ -2,7 +2,7 @@ import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
-/// Checks after every step what must never happen, and at the end what must have happened.
+/// Checks invariants after every step of a simulation, and the final state at its end.
 struct Auditor {
     private(set) var finding: String?
     /// Two leaders at the same time may assign the same capacity twice. Until this time only the final state is checked.
@@ -18,9 +18,9 @@ struct Auditor {
     var emptiedCount = 0
     /// The number of questions to the extender.
     var questionCount = 0
-    /// Claims that something other than Berth has removed.
+    /// Tokens of the launch claims that a client other than Berth has removed.
     var removedClaims: Set<String> = []
-    /// The machines of these launches that are in no claim since then.
+    /// Machines of `removedClaims` that Berth has not yet recorded in a launch claim again.
     var forgottenMachines: Set<MachineID> = []
     var refusals = RefusalRecord()
     /// The times of recent calls, by process and object.
@@ -31,7 +31,8 @@ struct Auditor {
 
     // MARK: Steps
 
-    /// Members of a gang may be released or bound only if at least its minimum runs or is released.
+    /// Checks a replica's actions. A gang member may be released or bound only if at least `minMember` members are then
+    /// bound or released.
     mutating func check(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         var going = replica.committed
         var gangs: Set<PodGroupKey> = []
@@ -94,7 +95,7 @@ struct Auditor {
         for pod in world.store.podsByKey where pod.state.node == nil && pod.state.nominatedNode != nil {
             // The pod is pinned to a node that has shrunk. Deleting it would make its Job fail, so it waits there.
             if pod.observed.pinnedNode == pod.state.nominatedNode, self.endsJob([pod.state]) { continue }
-            // A restarted kube-scheduler takes its own nominations for those of others, and keeps them.
+            // A restarted kube-scheduler does not recognize its earlier nominations as its own, so it keeps them.
             if pod.observed.mechanism == .scheduler, pod.observed.pinnedNode == nil,
                 world.scheduler.nominated[pod.observed.uid] == nil
             {

@@ -18,7 +18,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     /// The extender loses its plan when it is asked about another pod.
     case forgetsPlanWhenAsked
 
-    /// Deadlines from this time on never come, and a run does not wait for them.
+    /// Deadlines at or after this time count as never. A run does not wait for them.
     static let neverMillis: Int64 = 1 << 50
 
     func apply(to configuration: inout ControlLoopConfiguration) {

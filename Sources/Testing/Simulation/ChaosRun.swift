@@ -2,7 +2,7 @@
 public struct ChaosOptions: Hashable, Sendable {
     /// How long faults occur, in simulated time.
     public var chaosMillis: Int64 = 180_000
-    /// How long after the last fault the cluster may take to come to rest.
+    /// How long after the last fault the cluster may take to reach a steady state.
     public var quietMillis: Int64 = 1_800_000
     /// One in this many calls fails or is disturbed.
     public var callFaultOdds = 6
@@ -11,11 +11,12 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Steps after which a run counts as a livelock.
     public var stepLimit = 60_000
     public var keepsTrace = false
-    /// Nil to let the seed decide; half of the worlds then have no seller.
+    /// How Berth gets new nodes. Nil to let the seed decide; Berth then buys no nodes in half of the worlds.
     public var seller: NodeSeller?
     /// Whether pods claim devices (Dynamic Resource Allocation). Nil to let the seed decide.
     public var deviceClaims: Bool?
-    /// Whether bought nodes have less than Berth's configuration promises: less CPU, and a label too few. Nil to let the seed decide.
+    /// Whether bought nodes have less CPU than Berth's configuration declares, and lack one of its labels. Nil to let
+    /// the seed decide.
     public var nodesFallShort: Bool?
     /// Whether DaemonSets run pods on all nodes. Nil to let the seed decide.
     public var hasDaemonSets: Bool?
@@ -27,7 +28,7 @@ public struct ChaosOptions: Hashable, Sendable {
 
 /// The mechanism by which Berth gets the nodes of a world.
 public enum NodeSeller: String, Hashable, Sendable, CaseIterable {
-    /// The cloud itself, or a group of machines there.
+    /// The cloud's API, directly or through a node group.
     case cloud
     /// Karpenter, through NodeClaims.
     case karpenter

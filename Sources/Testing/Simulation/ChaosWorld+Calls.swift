@@ -14,7 +14,7 @@ extension ChaosWorld {
     enum Fate: CaseIterable {
         case done, delayed, lostAfter, lostBefore, late, unavailable, conflict, rejected, crash
 
-        /// Whether the call never arrives. A crashed replica does not need its answers, so a crash does not count.
+        /// Whether the call certainly has no effect. False for a crash, because the call may still arrive.
         var isLost: Bool {
             switch self {
             case .done, .delayed, .lostAfter, .late, .crash: false
@@ -38,7 +38,7 @@ extension ChaosWorld {
         guard self.generator.once(in: self.options.callFaultOdds) else { return .done }
         let fates = Fate.allCases.filter { $0 != .done }
         let fate = self.generator.pick(fates)
-        // Refusals by a policy and crashes are rarer than network problems.
+        // Make refusals by a policy rarer than the other faults.
         return fate == .rejected && !self.generator.once(in: 3) ? .delayed : fate
     }
 

@@ -139,7 +139,7 @@ extension ChaosWorld {
         self.count("spot interruption")
         self.note("\(machine) is taken in \(lead / 1000) s")
         self.queue.schedule(.take(machine), atMillis: self.now + Int64(lead))
-        // Karpenter learns of it, too, and drains the node at once.
+        // Karpenter may get the interruption notice, too. It then drains the node at once.
         if let name = self.karpenter.name(of: machine), lead > 0, self.generator.once(in: 2) {
             return self.endClaim(name)
         }
@@ -159,7 +159,7 @@ extension ChaosWorld {
         self.auditor.removedClaims.insert(token)
         let machines = self.cloud.instances.values.filter { $0.token == token }
         self.auditor.forgottenMachines.formUnion(machines.map(\.id))
-        // A later leader sees what has been written again meanwhile.
+        // Only current leaders need this update: a later leader reads the claims from the API server.
         for index in self.replicas.indices where self.replicas[index].loop.isLeader {
             self.replicas[index].purchases.noteRemoved(token)
         }

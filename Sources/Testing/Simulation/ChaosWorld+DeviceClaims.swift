@@ -78,7 +78,7 @@ extension ChaosWorld {
         return true
     }
 
-    /// Deallocates devices of pods that then found no node, as the controller does after each plan.
+    /// Schedules the deallocation of devices that pending pods still hold, as Berth does after each plan.
     mutating func releaseDevices(of index: Int) {
         let replica = self.replicas[index]
         guard self.deviceAllocator == .berth, replica.loop.isLeader, let plan = replica.loop.published?.plan else {

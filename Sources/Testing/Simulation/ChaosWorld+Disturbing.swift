@@ -169,7 +169,7 @@ extension ChaosWorld {
 
     // MARK: Final phase
 
-    /// Ends all faults. From here on the cluster must come to rest.
+    /// Ends all faults. The cluster must then reach a steady state.
     mutating func heal() {
         self.isHealing = true
         self.note("no more faults")

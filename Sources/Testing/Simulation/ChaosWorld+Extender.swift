@@ -117,7 +117,8 @@ extension ChaosWorld {
         return (passing.map { offered[$0] }, passing.isEmpty ? nil : Self.tornGang(plan, pod))
     }
 
-    /// A gang member that is not released yet may pass only with a plan that places at least the gang's minimum.
+    /// Returns a finding if a gang member that is not released yet passes the extender although the plan places fewer
+    /// than `minMember` members.
     static func tornGang(_ published: PublishedPlan, _ pod: ObservedPod) -> String? {
         guard pod.pinnedNode == nil, let key = pod.state.group,
             let group = published.snapshot.groups.first(where: { $0.key == key })

@@ -16,8 +16,8 @@ extension ChaosWorld {
         return self.store.claims[token] != nil || self.replicas.contains { $0.isAlive && $0.loop.knows(machine) }
     }
 
-    /// Claims that can be removed without losing track of a machine. A machine that is gone is in no list, and one that a group created has
-    /// no token.
+    /// Launch claims that can be removed without Berth losing track of a machine. Excludes claims with a lost machine,
+    /// which the cloud no longer lists, or with a replacement machine, which has no token.
     var removableClaims: [String] {
         self.store.claims.values.filter { claim in
             claim.lost.isEmpty

@@ -8,7 +8,7 @@ struct SimulatedJob {
     var countsEvictions: Bool
     /// Pods that count towards the limit.
     var failureCount = 0
-    /// All lost pods. Each doubles the wait.
+    /// The number of lost pods. Each loss doubles the back-off.
     var lossCount = 0
     var replacesAtMillis: Int64 = 0
 

@@ -42,8 +42,8 @@ extension ChaosWorld {
         return true
     }
 
-    /// Registers the node, at first without its devices. On some nodes agents keep a taint for longer; for these a second call ends the
-    /// start.
+    /// Registers the node, at first without its devices. Some nodes also have a startup taint, which a second call
+    /// removes.
     mutating func boot(_ machine: MachineID) {
         if self.cloud.endStart(machine) {
             self.note("\(machine) has started")

@@ -1,7 +1,8 @@
 import ControlLoop
 import SchedulingModel
 
-/// What a process remembers of a launch that it has ordered through Kubernetes objects, because deleted objects show nothing.
+/// What a process remembers about a launch through NodeClaims or a ProvisioningRequest. The API server cannot provide
+/// this information after those objects are deleted.
 struct OrderMemory {
     /// Names of the objects that are known to have existed.
     var created: Set<String> = []

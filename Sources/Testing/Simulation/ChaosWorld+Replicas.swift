@@ -33,7 +33,7 @@ extension ChaosWorld {
         self.take(change, by: index)
     }
 
-    /// Updates the replica's view, and tells its loop what follows from the change.
+    /// Applies the change to the replica's view, and passes the resulting events to its control loop.
     mutating func take(_ change: SimulatedStore.Change, by index: Int) {
         let before = self.replicas[index].view.devices
         self.replicas[index].view.take(change)

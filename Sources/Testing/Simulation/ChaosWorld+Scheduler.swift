@@ -7,19 +7,19 @@ import SchedulingModel
 /// no node has capacity, pods of lower priority are deleted, even against their budgets.
 struct SimulatedScheduler {
     private(set) var view = SimulatedReplica.View()
-    /// The nodes to which it has decided to bind pods, until its watch shows the bindings.
+    /// The node that the scheduler has chosen for each pod, until its watch shows the binding.
     var assumed: [PodKey: (uid: String, node: NodeName)] = [:]
     var lastDelivery = Array(repeating: Int64(0), count: 7)
     var isDue = false
-    /// When it tries again after an error, without any event.
+    /// When the scheduler retries after an error, even if no event arrives.
     var retryMillis: Int64 = 0
-    /// UIDs of the pods that are put aside.
+    /// UIDs of the pods in the unschedulable queue.
     var aside: Set<String> = []
-    /// When all pods that are put aside are tried again, without any event.
+    /// When all unschedulable pods are retried, even if no event arrives.
     var flushMillis: Int64?
-    /// Nominations that it has written itself, by UID.
+    /// Nominations that the scheduler has written itself, by pod UID.
     var nominated: [String: NodeName] = [:]
-    /// UIDs of gated pods that have not changed since its start. It does not know their nominations.
+    /// UIDs of gated pods that have not changed since the scheduler restarted. The scheduler ignores their nominations.
     private(set) var unknownNominees: Set<String> = []
 
     /// Simulates a restart: everything in memory is lost.
@@ -31,7 +31,7 @@ struct SimulatedScheduler {
     }
 
     mutating func take(_ change: SimulatedStore.Change) {
-        // If something else has replaced its nomination, the new one counts.
+        // If another client has replaced the scheduler's nomination, the new nomination counts.
         if case .pod(let pod) = change, let known = self.view.pods[pod.state.key]?.state.nominatedNode,
             pod.state.nominatedNode != known, pod.state.nominatedNode != self.nominated[pod.uid]
         {
@@ -174,8 +174,8 @@ extension ChaosWorld {
         self.wakeScheduler()
     }
 
-    /// Schedules the next attempt for the pods that are put aside: five minutes after the first of them. After the last fault this is not
-    /// needed, because the cluster must come to rest without it.
+    /// Schedules a retry of the unschedulable pods in five minutes, unless one is already scheduled. Does nothing after
+    /// the last fault, because the cluster must reach a steady state without this retry.
     mutating func flushLater() {
         guard !self.isHealing, !self.scheduler.aside.isEmpty, self.scheduler.flushMillis ?? 0 <= self.now else {
             return
@@ -189,8 +189,8 @@ extension ChaosWorld {
         self.wakeScheduler()
     }
 
-    /// Evicts the victims of the lowest priority and keeps their capacity by a nomination. If there are none, its own earlier nomination is
-    /// removed.
+    /// Evicts the victims of the lowest priority and nominates the pod to their node. If there are no victims, removes
+    /// the scheduler's earlier nomination of the pod.
     private mutating func preempt(for pod: ObservedPod) {
         guard self.store.pod(pod.state.key, uid: pod.uid) != nil else { return }
         let target = PodTarget(key: pod.state.key, uid: pod.uid, version: pod.version)

@@ -41,7 +41,7 @@ struct ChaosWorld {
         /// The DaemonSet controller creates the missing pods of a node.
         case runDaemons(NodeName)
         case schedule
-        /// kube-scheduler tries the pods again that it has put aside.
+        /// kube-scheduler retries its unschedulable pods.
         case flush
         /// The extender updates a pod that it has refused before.
         case callBack(PodKey, uid: String)

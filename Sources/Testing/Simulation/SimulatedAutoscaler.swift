@@ -38,8 +38,8 @@ struct SimulatedAutoscaler {
 
 // MARK: Berth's calls
 
-/// What Berth does with ProvisioningRequests and their nodes. The calls are those of the real provider, and `ProvisioningOrder` makes the
-/// decisions.
+/// Simulates Berth's provider for ProvisioningRequests. It makes the same calls as the real provider, and
+/// `ProvisioningOrder` makes the decisions.
 extension ChaosWorld {
     mutating func orderNodes(_ launch: LaunchClaim, _ memory: inout OrderMemory, atSeconds now: Int64) -> PoolResult {
         let own = self.registered(launch.pool).filter { $0.token == launch.token }.map(\.id)

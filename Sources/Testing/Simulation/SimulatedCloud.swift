@@ -53,7 +53,7 @@ struct SimulatedCloud {
     mutating func launch(_ claim: LaunchClaim, atMost part: Int, atMillis now: Int64) -> PoolResult {
         if let machines = self.launches[claim.token] { return .launched(machines) }
         let free = self.capacity[claim.offering, default: 0]
-        // If a part is useful, the cloud provides what it has.
+        // If the launch accepts fewer machines than it requests, the cloud provides as many as it has.
         let count = min(claim.count, part, claim.minCount < claim.count ? free : .max)
         guard count > 0, free >= count else { return .refused(.noCapacity) }
         let machines = (0..<count).compactMap { _ in
@@ -91,7 +91,7 @@ struct SimulatedCloud {
     /// Deleting a machine reduces the size of its group, even if the machine has just been lost.
     mutating func keepFromReplacing(_ machine: MachineID) { self.instances[machine]?.isReplaceable = false }
 
-    /// Begins the start of the agents on a node. On one machine in three they take some time.
+    /// Starts the agents of the machine's node. On one machine in three they are not ready at once.
     ///
     /// - Returns: How long after its registration the node can be used, in milliseconds; 0 for at once.
     mutating func beginStart(_ machine: MachineID) -> Int64 {

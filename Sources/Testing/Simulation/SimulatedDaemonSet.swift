@@ -9,13 +9,13 @@ struct SimulatedDaemonSet {
     var name: String
     var cpuMillis: Int64
     var nodeSelector: [String: String] = [:]
-    /// What an admission webhook adds to each pod, so that the template does not show it.
+    /// The CPU that an admission webhook adds to each pod. The template does not show it.
     var addedCPUMillis: Int64 = 0
     var addedPort: HostPort?
 
     func podKey(on node: NodeName) -> PodKey { PodKey(namespace: Self.namespace, name: "\(self.name)-\(node)") }
 
-    /// The node that the pod belongs to; nil for other pods.
+    /// The node of a DaemonSet pod, from the pod's name; nil for other pods.
     static func node(of pod: PodKey) -> NodeName? {
         guard pod.namespace == Self.namespace else { return nil }
         return pod.name.split(separator: "-", maxSplits: 1).last.map { NodeName(String($0)) }
@@ -53,7 +53,7 @@ struct SimulatedDaemonSet {
 
 /// Simulates the DaemonSet controller, and changes to DaemonSets.
 extension ChaosWorld {
-    /// The node with less capacity: its DaemonSet pods that are not among `pods` will run there, too.
+    /// The node with capacity and host ports reserved for those of its DaemonSet pods that are not in `pods`.
     ///
     /// - Parameter byTemplates: Whether to leave out what webhooks add, as Berth must until it has seen such a node.
     func completed(_ state: NodeState, beside pods: Set<PodKey> = [], byTemplates: Bool = false) -> NodeState {
@@ -68,7 +68,7 @@ extension ChaosWorld {
         return node
     }
 
-    /// The pools as their new nodes really are.
+    /// The pools with the real capacity of their new nodes, after subtracting DaemonSet pods.
     var realPools: [NodePool] {
         self.cloud.pools.map { pool in
             var pool = pool

@@ -51,7 +51,7 @@ extension DeviceInventory {
     }
 }
 
-/// The part of the import that resource claims need: it combines the data of several kinds of objects.
+/// Simulates how `ClusterImport` adds the allocations of ResourceClaims to pods and nodes.
 struct DeviceImport {
     let nodes: [NodeName: NodeState]
     let pods: [PodKey: ObservedPod]

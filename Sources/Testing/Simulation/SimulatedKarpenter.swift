@@ -48,15 +48,16 @@ struct SimulatedKarpenter {
 }
 
 extension Taint {
-    /// Karpenter drains the node.
+    /// Marks a node that Karpenter is draining.
     static let disrupted = Taint(key: "karpenter.sh/disrupted", effect: .noSchedule)
-    /// cluster-autoscaler removes the node.
+    /// Marks a node that cluster-autoscaler is removing.
     static let removed = Taint(key: "ToBeDeletedByClusterAutoscaler", effect: .noSchedule)
 }
 
 // MARK: Berth's calls
 
-/// What Berth does with NodeClaims. The calls are those of the real provider, and `NodeClaimOrder` makes the decisions.
+/// Simulates Berth's provider for NodeClaims. It makes the same calls as the real provider, and `NodeClaimOrder` makes
+/// the decisions.
 extension ChaosWorld {
     mutating func orderClaims(_ launch: LaunchClaim, _ memory: inout OrderMemory, atSeconds now: Int64) -> PoolResult {
         if let refusal = memory.refusal { return self.undoClaims(of: launch.token, because: refusal) }
@@ -99,7 +100,7 @@ extension ChaosWorld {
         return self.deleteClaims(self.karpenter.names(of: token)) ?? .refused(refusal)
     }
 
-    /// Deletes the claims of machines, which are given by their own names or, if there is no machine yet, by those of the claims.
+    /// Deletes the NodeClaims of these machines. A claim that has no machine yet is identified by its own name.
     mutating func deleteClaims(of machines: [MachineID], in pool: String) -> PoolResult {
         let names = self.karpenter.claims.filter { name, claim in
             claim.pool == pool && machines.contains(claim.machine ?? MachineID(name))

@@ -14,7 +14,7 @@ extension SimulatedReplica {
 
     /// What a leading process has requested for its purchases. The next leader knows only what the API server shows.
     struct Purchases {
-        /// Claims as last requested to be written.
+        /// The launch claims that the process last tried to write, by token.
         private(set) var asked: [String: LaunchClaim] = [:]
         /// Claims and machines that the process has ended.
         private(set) var endedTokens: Set<String> = []

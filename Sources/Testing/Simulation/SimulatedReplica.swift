@@ -9,29 +9,30 @@ struct SimulatedReplica {
     var generation = 0
     /// Increases with every new list. Events of earlier watches are dropped.
     var epoch = 0
-    /// Whether it gets the whole cluster with each change instead of single changes.
+    /// Whether the loop gets the whole cluster after each change, instead of only the change.
     let seesWhole: Bool
     let seed: UInt64
     var view = View()
-    /// The last delivery per kind of object, because a watch keeps its order.
+    /// The time of the last delivery for each kind of object. Keeps the events of each watch in order.
     var lastDelivery = Array(repeating: Int64(0), count: 7)
     var wakeAtMillis: Int64?
     /// How far the process's clock is ahead of the simulation's, after suspensions and jumps.
     var clockOffset: Int64 = 0
-    /// UIDs of the pods that it requested to release or bind.
+    /// UIDs of the pods whose release or binding the process has requested.
     var committed: [PodKey: String] = [:]
-    /// UIDs of the pods that it requested to evict and was not refused, each with the cycle before the request.
+    /// Evictions that the process has requested and that were not refused: the pod's UID, and the last planning cycle
+    /// before the request.
     private var evicted: [ActionID: (uid: String, cycle: UInt64)] = [:]
-    /// Releases, bindings and evictions that it requested and that have arrived or may still arrive.
+    /// The process's releases, bindings and evictions that have taken effect or still may.
     private(set) var calls: [ActionID: Action] = [:]
     /// Pods as shown by reads, which may be newer than the watch.
     private var readPods: [PodKey: ObservedPod] = [:]
 
     var purchases = Purchases()
-    /// Launches that it ordered through Kubernetes objects, by token.
+    /// The process's launches through NodeClaims or ProvisioningRequests, by token.
     var orders: [String: OrderMemory] = [:]
     var extender = SimulatedExtender()
-    /// Nodes for which it received an interruption notice while it was the leader.
+    /// Nodes for which the process received an interruption notice while it was the leader.
     private(set) var heardNotices: Set<NodeName> = []
 
     init(seed: UInt64, seesWhole: Bool) {
@@ -81,7 +82,7 @@ struct SimulatedReplica {
         return published.snapshot.podIndex(of: pod.state.key).map { published.snapshot.pods[$0].isTerminating } ?? true
     }
 
-    /// Members of the group that stay, on existing nodes.
+    /// The number of the group's members that are bound to existing nodes and are not leaving.
     func standingCount(of group: PodGroupKey, isGone: (ObservedPod) -> Bool) -> Int {
         self.view.pods.keys.compactMap(self.pod).count { pod in
             // A member on a deleted node is lost.
@@ -185,7 +186,7 @@ extension SimulatedStore.Change {
         }
     }
 
-    /// Nil for changes that only the import uses.
+    /// The event for the control loop. Nil for changes of ResourceClaims, which only `DeviceImport` uses.
     var event: Event? {
         switch self {
         case .node(let node): .nodeChanged(node)

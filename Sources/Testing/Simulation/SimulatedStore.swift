@@ -231,7 +231,8 @@ struct SimulatedStore {
         }
     }
 
-    /// Evicts the pod, unless a budget of a running pod is exhausted. The budget's status is reduced at once.
+    /// Evicts the pod, unless it is running and its disruption budget is exhausted. Lowers `disruptionsAllowed` at
+    /// once.
     mutating func evict(_ key: PodKey, uid: String) -> ActionResult {
         if let pod = self.pod(key, uid: uid), pod.isRunning, !pod.state.isTerminating,
             let index = self.budgets.firstIndex(where: { $0.covers(pod.state) })

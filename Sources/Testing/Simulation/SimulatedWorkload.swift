@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// A workload that keeps a number of equal pods, always with the same names.
 struct SimulatedWorkload {
-    /// A node label that only the configuration of Berth's pools promises.
+    /// A node label that the configuration of Berth's pools declares, but that real nodes lack.
     static let promisedLabel = "example.com/fast-network"
 
     var name: String

@@ -7,7 +7,8 @@ public struct GangOutcomes: Sendable {
     /// that places at least one more member.
     public struct Outcome: Hashable, Sendable {
         public let placedCount: Int
-        /// All topology axes on which the placed members share a domain, and the labels that the gang requires.
+        /// The axes on which all placed members share a domain. Considers host, NVLink, the topology levels and every
+        /// axis that a group names.
         public let sharedAxes: Set<TopologyAxis>
 
         public init(placedCount: Int, sharedAxes: Set<TopologyAxis>) {
@@ -107,7 +108,7 @@ private struct GangSearch {
     }
 }
 
-/// Equal for states in which the gang has the same further possibilities.
+/// Identifies a search state. States with equal keys allow the same further placements.
 private struct WorldKey: Hashable {
     struct Load: Hashable, Comparable {
         var clients: [Int]

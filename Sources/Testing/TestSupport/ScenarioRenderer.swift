@@ -106,7 +106,7 @@ public struct ScenarioRenderer: Sendable {
         return self.options.showsNotes ? text + group.notes.map { "; note: \($0)" }.joined() : text
     }
 
-    /// The axis and the path. Evidence about the whole cluster uses a special domain for it.
+    /// The domain's axis and path, or `cluster` for the special domain that stands for the whole cluster.
     func domain(_ domain: TopologyDomain) -> String {
         if domain.path == ["(cluster)"] { return "cluster" }
         return "\(self.snapshot.topology.name(of: domain.axis)) \(domain.path.joined(separator: "/"))"

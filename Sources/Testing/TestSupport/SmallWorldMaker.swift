@@ -13,7 +13,7 @@ struct SmallWorldMaker {
     private let isRoomy: Bool
     /// A separate generator for volumes, features and pod limits, so that these do not change the rest of a seed's cluster.
     private var storageGenerator: SeededGenerator
-    /// For rules about single cards, apart for the same reason.
+    /// A separate generator for `addCardRules`, so that it does not change the rest of a seed's cluster.
     private var cardGenerator: SeededGenerator
 
     static let podLimit = 7

@@ -44,7 +44,8 @@ struct SmallWorldPodShape {
         }
     }
 
-    /// For parts of cards: those that want a card for a start, all of its compute, or one of certain cards.
+    /// Adds random rules to a fractional GPU request: it may need an idle GPU, all of a GPU's compute, or one of
+    /// certain GPUs.
     mutating func addCardRules(_ generator: inout SeededGenerator) {
         guard let request = self.pod.deviceRequests.first, request.kind == .fraction else { return }
         self.pod.deviceRequests[0].needsIdleDevices = generator.once(in: 4)

@@ -130,8 +130,8 @@ public struct FragmentationGradientPolicy: ReplayPolicy {
         return sum
     }
 
-    /// The free thousandths that the request cannot use. If it does not fit, these are all of them, otherwise those of GPUs with too little
-    /// left.
+    /// The node's free GPU capacity that the request cannot use, in thousandths. If the request does not fit, this is
+    /// all free capacity. Otherwise it is the free capacity of the GPUs that have too little left.
     private static func unusable(_ request: ReplayCluster.Request, on node: ReplayCluster.Node, free: Int) -> Int {
         guard request.gpuCount > 0, node.cpuMillis >= request.cpuMillis, ReplayCluster.allows(request, node) else {
             return free

@@ -48,7 +48,7 @@ extension ValueSchema {
         return causes + (self.part("not")?.conditionFaults(at: "\(path).not") ?? [])
     }
 
-    /// Nested conditions must not repeat what the schema's structure defines.
+    /// Schemas inside `allOf`, `anyOf`, `oneOf` and `not` must not set structural keys such as `type` and `default`.
     private func conditionFaults(at path: String) -> [Cause] {
         var causes: [Cause] = []
         for key in ["type", "default", "additionalProperties", "nullable", "description"] where self.tree[key] != nil {

@@ -169,7 +169,7 @@ struct AccessRules {
             "system:public-info-viewer", "system:authenticated",
             [
                 ["verbs": ["get"], "nonResourceURLs": ["/healthz", "/livez", "/readyz", "/version", "/version/"]],
-                // This rule is also present in the recorded real server.
+                // The real server from which responses were recorded has this rule, too.
                 ["verbs": ["get"], "nonResourceURLs": ["/.well-known", "/.well-known/*"]],
             ]
         ),

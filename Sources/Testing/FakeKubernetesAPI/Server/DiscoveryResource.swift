@@ -107,7 +107,7 @@ struct DiscoveryResource: Sendable {
         }
     }
 
-    /// Groups that contain only such resources.
+    /// API groups that contain only resources that are not stored.
     static let transientGroups = ["authentication.k8s.io", "authorization.k8s.io"]
 
     // MARK: Writing

@@ -27,7 +27,7 @@ extension FakeAPIServer {
         }
     }
 
-    /// Allocates values that must not be used up by refused objects. Called only after all checks.
+    /// Allocates a Service's addresses. Called after all checks, so that a refused object uses none up.
     mutating func allocate(_ kind: ResourceKind, _ object: inout JSONTree) {
         if kind.builtInKind == "Service" { self.allocateAddresses(&object) }
     }

@@ -39,7 +39,7 @@ extension FakeAPIServer {
         request.headers["Content-Type"]?.hasPrefix("application/apply-patch+yaml") ?? false
     }
 
-    /// The JSON or YAML body, if it can be applied here.
+    /// Parses the JSON or YAML body of an apply request. Throws if it is not valid for the target.
     func configuration(
         _ target: RequestTarget, _ name: String, _ request: HTTPRequest
     ) throws(APIFailure) -> JSONTree {
@@ -155,7 +155,8 @@ extension FakeAPIServer {
         object[path: ["metadata", "managedFields"]] = ownership.entries
     }
 
-    /// The managers of an object's fields. If it has none, all fields belong to a manager that stands for the time before the first apply.
+    /// The managers of an object's fields. If the object has none, all fields belong to the manager
+    /// `before-first-apply`.
     func ownership(of object: JSONTree, _ target: RequestTarget) -> FieldOwnership {
         var ownership = FieldOwnership(of: object)
         guard ownership.fields.isEmpty else { return ownership }

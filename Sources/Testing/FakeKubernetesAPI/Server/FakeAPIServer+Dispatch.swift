@@ -20,7 +20,7 @@ extension FakeAPIServer {
         guard (kind.subresources + kind.uncopiedSubresources).contains(subresource) else {
             throw kind.isCustom ? .notFound(kind, name) : .resourceNotFound
         }
-        // These subresources are the object itself, of which only some fields may change.
+        // These subresources read and write the whole object, but may change only some of its fields.
         let isPart =
             ["status", "resize", "ephemeralcontainers"].contains(subresource)
             || subresource == "finalize" && request.method == "PUT"
@@ -158,7 +158,8 @@ extension FakeAPIServer {
         }
     }
 
-    /// Subresources that a kubelet answers, which are not supported. For a pod without a node the real server's error is known.
+    /// Handles subresources that a kubelet serves, such as `log`. For a pod without a node the response is that of a
+    /// real server. For other pods it is 501.
     private func onNode(_ target: RequestTarget, _ name: String, _ subresource: String) throws(APIFailure) -> Reply {
         let pod = try self.existing(target, name)
         let lists = ["containers", "initContainers", "ephemeralContainers"]

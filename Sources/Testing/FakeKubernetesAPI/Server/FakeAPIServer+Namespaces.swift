@@ -18,7 +18,7 @@ extension FakeAPIServer {
         return written
     }
 
-    /// Whether another component than the namespace controller must still finish its work on the namespace.
+    /// Whether a component other than the namespace controller must still finish its work on the namespace.
     static func isHeld(_ namespace: JSONTree) -> Bool {
         (namespace[path: ["spec", "finalizers"]]?.elements ?? []).contains { $0 != "kubernetes" }
     }

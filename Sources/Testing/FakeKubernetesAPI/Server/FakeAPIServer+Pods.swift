@@ -117,7 +117,8 @@ extension FakeAPIServer {
         return ["kind": "Status", "apiVersion": "v1", "metadata": [:], "status": "Success", "details": details]
     }
 
-    /// Reads a request about a pod whose body is an object of another type that names the pod.
+    /// Reads the body of a request to a pod's subresource, such as an Eviction or a Binding. The body must name the
+    /// pod.
     mutating func readAction(
         _ type: String, _ target: RequestTarget, _ name: String, _ request: HTTPRequest
     ) throws(APIFailure) -> JSONTree {

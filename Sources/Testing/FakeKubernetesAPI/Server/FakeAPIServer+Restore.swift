@@ -8,8 +8,8 @@ extension FakeAPIServer {
         public let description: String
     }
 
-    /// Adds objects. Those from another server are stored unchanged, with their UID, age and status. Others are created as by an
-    /// administrator, with their own status.
+    /// Adds objects. An object with a UID comes from another server and keeps its UID, age and status. Any other object
+    /// is created by an administrator's request, and then gets the status that it contains.
     ///
     /// The order does not matter. Missing namespaces are created. Missing definitions are created too, with a schema that allows
     /// everything.
@@ -45,7 +45,7 @@ extension FakeAPIServer {
     private mutating func createWithStatus(_ object: JSONTree, in collection: String) throws(APIFailure) {
         let reply = self.handle(HTTPRequest(method: "POST", target: collection, body: object.bytes))
         guard case .answer(let code, let answer) = reply else { return }
-        // Every server already has some of these objects.
+        // 409 is not an error: a new server already has some objects, such as the default namespace.
         guard code == 201 || code == 409 else { throw .badRequest(answer["message"]?.string ?? "") }
         guard let status = object["status"], let name = (code == 201 ? answer : object)["metadata"]?["name"]?.string
         else { return }
@@ -80,7 +80,7 @@ extension FakeAPIServer {
             [
                 "metadata": [
                     "name": .string("\(plural).\(group)"),
-                    // For groups of Kubernetes itself.
+                    // Required for definitions in Kubernetes' own API groups.
                     "annotations": ["api-approved.kubernetes.io": "unapproved"],
                 ],
                 "spec": [

@@ -78,7 +78,7 @@ extension FakeAPIServer {
             initial: [["type": "ERROR", "object": failure.status]], toldVersion: version, typeVersion: 0)
     }
 
-    /// Two seconds before the watch ends, or after one interval if that is earlier.
+    /// When the next bookmark is due: after one interval, or two seconds before the watch ends if that is earlier.
     private func nextBookmark(before deadline: Int64?) -> Int64? {
         let regular = self.now() + Self.bookmarkInterval
         guard let last = deadline.map({ $0 - 2 }), last <= regular else { return regular }

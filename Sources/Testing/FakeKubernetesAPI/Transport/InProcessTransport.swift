@@ -54,7 +54,7 @@ public final class InProcessTransport: HTTPTransport {
         for waiter in waiters { waiter.resume() }
     }
 
-    /// The number of watches whose body still exists.
+    /// The number of open watches. A watch closes when its response body is released.
     public var openWatchCount: Int { self.state.withLock { $0.watches.count } }
 
     public func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {

@@ -5,7 +5,7 @@ extension BuiltInType {
 
     func protobuf(_ object: JSONTree) -> [UInt8] { Self.protobuf(object, self.fields, depth: 0) }
 
-    /// - Parameter fields: The fields of one message and of its nested messages that JSON shows as fields of the type itself.
+    /// - Parameter fields: The fields of one message, including those of nested messages that JSON inlines.
     private static func protobuf(_ object: JSONTree, _ fields: [Field], depth: Int) -> [UInt8] {
         var writer = ProtobufWriter()
         let groups = Dictionary(grouping: fields) { $0.holders.count > depth ? $0.holders[depth] : $0.number ?? 0 }

@@ -38,8 +38,7 @@ final class BuiltInType: Sendable {
         let isLeftOutIfZero: Bool
         /// The number in protobuf. Nil if protobuf does not contain the field.
         let number: UInt64?
-        /// The numbers of the messages that contain the field in protobuf, outermost first. For fields that only JSON shows as fields of
-        /// the type itself.
+        /// For a field that JSON inlines: the field numbers of the protobuf messages that contain it, outermost first.
         var holders: [UInt64] = []
     }
 

@@ -72,7 +72,7 @@ extension Defaults {
             }
         }
         guard pod[path: ["spec", "resources", "limits"]] != nil, var spec = pod["spec"] else { return }
-        // The sum of the containers' requests, or else the pod's limits.
+        // Pod-level requests default to the sum of the containers' requests, or else to the pod's limits.
         for resource in ["cpu", "memory"] {
             if let sum = PodResources.sum(of: "requests", resource, spec) {
                 self.setDefault(&spec, ["resources", "requests", resource], sum)

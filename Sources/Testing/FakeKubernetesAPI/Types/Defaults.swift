@@ -2,7 +2,7 @@ import KubernetesAPI
 
 /// The defaults that the server sets whenever it reads an object. They depend on the type, wherever it occurs.
 enum Defaults {
-    /// The defaults of missing fields, by type. If a type has two lines, the second one applies only for a certain value of another field.
+    /// The defaults of missing fields, by type. A type may have several lines.
     private static let table = """
         v1.AzureDiskVolumeSource cachingMode=ReadWrite fsType=ext4 kind=Shared readOnly=false
         v1.ConfigMapVolumeSource defaultMode=420

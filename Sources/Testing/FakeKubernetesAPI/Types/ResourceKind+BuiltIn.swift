@@ -79,7 +79,8 @@ extension ResourceKind {
         ResourceKind("admissionregistration.k8s.io", "v1", plural, kind, namespaced: false, traits)
     }
 
-    /// Kinds that only discovery contains. A new cluster has objects of them, or they are another version of a supported kind.
+    /// Kinds that appear in discovery but are not served. They cannot be served as empty, because a new cluster has
+    /// objects of them or they are another version of a supported kind.
     static let uncopied: [ResourceKind] = [
         .init("", "v1", "componentstatuses", "ComponentStatus", namespaced: false, .plain),
         .init("apiregistration.k8s.io", "v1", "apiservices", "APIService", namespaced: false, .status),

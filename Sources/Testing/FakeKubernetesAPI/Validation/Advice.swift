@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// Warnings about valid objects that are probably not intended.
+/// Warnings about settings that are valid but probably not intended.
 enum Advice {
     /// The warnings for a new object, or for a change if `old` is given.
     static func about(_ object: JSONTree, _ kind: ResourceKind, old: JSONTree? = nil) -> [String] {

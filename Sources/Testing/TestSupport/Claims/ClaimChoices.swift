@@ -33,7 +33,7 @@ enum ClaimChoices {
         let matching = (inventory.selections[wish.selection]?.matching ?? [])
             .filter { inventory.devices[$0].amounts(for: wish.capacities) != nil }
         guard let count = wish.count else {
-            // Shared devices that are full are not among all devices.
+            // A request for all devices skips shared devices that are full, so try every subset of the shared ones.
             let shared = matching.filter { inventory.devices[$0].servesSeveralClaims }
             let others = matching.filter { !shared.contains($0) }
             return (0...shared.count).flatMap { Self.subsets(of: shared[...], size: $0) }.map { (others + $0).sorted() }

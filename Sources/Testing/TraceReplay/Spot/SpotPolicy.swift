@@ -4,8 +4,8 @@ public protocol SpotPolicy {
     var launchesWhole: Bool { get }
     /// Whether gangs write a checkpoint at the first interruption notice.
     var checkpointsOnNotice: Bool { get }
-    /// Whether on-demand nodes are replaced by spot nodes while there is time for another interruption, and gangs with the least spare time
-    /// come first.
+    /// Whether the policy considers deadlines. Gangs with the least spare time then come first, and a gang returns from
+    /// on-demand to spot nodes if it has time for another interruption.
     var weighsDeadlines: Bool { get }
     /// How long an incomplete gang keeps its nodes. Nil: without a limit.
     var partialLimitSeconds: Int64? { get }

@@ -122,7 +122,7 @@ public struct SpotReplay<Policy: SpotPolicy> {
     /// How much more spare time another gang must have before its nodes are taken, as a multiple of the time that an interruption costs.
     private static var takeOverMargin: Int64 { 4 }
 
-    /// Takes the nodes of gangs with much more spare time. These first write a checkpoint, and then wait.
+    /// Takes the nodes of gangs with much more spare time. Those gangs write a checkpoint and then wait.
     ///
     /// The additional nodes of the zone are requested first, all or none, so that no gang stops for a failed launch.
     private mutating func takeOver(_ index: Int, _ tick: Int) {
@@ -201,7 +201,7 @@ public struct SpotReplay<Policy: SpotPolicy> {
     /// Moves a gang back to spot nodes if a zone can hold all of it and an interruption would not make it late.
     private mutating func returnToSpot(_ index: Int, _ tick: Int) {
         guard self.policy.weighsDeadlines, self.spareSeconds(index) > self.interruptionSeconds(index) else { return }
-        // The remaining work is too short to justify a restart.
+        // Stay on demand if the remaining work is too short to justify a restart.
         guard self.gangs[index].job.workSeconds - self.gangs[index].doneSeconds > 2 * self.startDelay(index) else {
             return
         }
