@@ -7,8 +7,8 @@ public struct BerthConfiguration: Hashable, Sendable {
 
     /// Berth places pods whose `schedulerName` is one of these.
     public var schedulerNames = ["default-scheduler", Self.bindingSchedulerName, "berth-extended"]
-    /// The schedulers among them that are kube-schedulers with Berth's extender. Pods bound by them were placed by
-    /// Berth's plan.
+    /// The entries of `schedulerNames` that are kube-schedulers with Berth's extender. Berth assumes that they bind
+    /// pods according to its plan.
     public var extendedSchedulerNames = ["berth-extended"]
     /// The scheduling gate of pods that wait for Berth to release them.
     public var placementGate = "berth.dev/placement"

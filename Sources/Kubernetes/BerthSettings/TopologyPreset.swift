@@ -51,7 +51,7 @@ public enum TopologyPreset: String, Hashable, Sendable, CaseIterable {
     /// Labels that name a multi-node NVLink domain, most specific first.
     ///
     /// Topograph's accelerator domain is not used: on some clouds it is a capacity block, and on a rack that is split
-    /// into cliques it covers both.
+    /// into several NVLink cliques it covers all of them.
     public static let nvlinkLabelKeys = [
         "nvidia.com/gpu.clique", "topology.k8s.aws/ultraserver-id", "ds.coreweave.com/nvlink.domain",
     ]

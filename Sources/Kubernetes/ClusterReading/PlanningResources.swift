@@ -2,12 +2,12 @@ import KubernetesAPI
 public import KubernetesClient
 
 extension APIStatus {
-    /// Whether a list was refused for good: without permission, or because the kind does not exist.
+    /// Whether retrying the list request is pointless: it is forbidden (403), or the kind does not exist (404).
     package var isFinal: Bool { self.code == 403 || self.code == 404 }
 }
 
 extension ResourcePath {
-    /// Whether planning may continue without this collection, which the server did not list.
+    /// Whether planning may continue without this collection after listing it failed with `status`.
     ///
     /// Kinds of other projects can fail alone, for example if their conversion webhook is down. If a kind of Kubernetes itself fails, the
     /// whole server has a problem.

@@ -10,7 +10,8 @@ public struct PoolSources: Sendable {
     /// Kinds that the cluster does not serve or that may not be listed are left out, and so are those that cannot be read now.
     public func objects() async -> [ManifestObject] { await self.read().objects }
 
-    /// - Returns: Also whether that is all: if not, a request has failed that may succeed later.
+    /// - Returns: The objects, and whether they are complete. They are incomplete if a request failed that may succeed
+    ///   later.
     public func read() async -> (objects: [ManifestObject], isComplete: Bool) {
         var objects: [ManifestObject] = []
         var isComplete = true

@@ -64,7 +64,7 @@ extension PoolSettings.PriceSetting: ObjectReadable {
             let capacity = fields.requiredChoice("capacityType", as: CapacityType.self)
         else { return nil }
         guard let price = fields.number("usdPerHour"), price >= 0, price < 1e6 else {
-            fields.report("usdPerHour", expected: "dollars per hour, from 0")
+            fields.report("usdPerHour", expected: "dollars per hour, 0 or more")
             return nil
         }
         self.init(

@@ -8,9 +8,9 @@ public struct PoolSettings: Hashable, Sendable {
     public var capacityTypes: [CapacityType] = [.spot, .onDemand]
     public var minNodes = 0
     public var maxNodes = 1000
-    /// The most that the pool's machines may have together, in the units of `ResourceAmounts`.
+    /// Limits for the total resources of the pool's machines, in the units of `ResourceAmounts`.
     public var limits: [ResourceName: Int64] = [:]
-    /// Pools with the same name here count their machines together towards `limits`.
+    /// Pools with the same `limitGroup` count their machines together towards `limits`.
     public var limitGroup: String?
     /// Pools of higher priority are used first, whatever they cost.
     public var priority = 0
@@ -29,13 +29,13 @@ public struct PoolSettings: Hashable, Sendable {
     public var launchShares: String?
     public var prices: [PriceSetting] = []
     public var machineTypes: [MachineSetting] = []
-    /// Nil: plans show what to buy, and Berth buys nothing.
+    /// How the pool's machines are bought. If nil, plans show what to buy, but Berth buys nothing.
     public var provider: ProviderSetting?
 
     /// When nodes are scaled down.
     public enum Consolidation: String, Hashable, CaseIterable, Sendable {
         case whenEmpty
-        /// Also if their pods fit on other nodes; the pods are then moved.
+        /// Scales down empty nodes, and also nodes whose pods fit on other nodes. Berth moves those pods.
         case whenUnderUsed
     }
 

@@ -10,7 +10,7 @@ public struct PoolSupply: Hashable, Sendable {
     public var labels: [String: String] = [:]
     /// Taints that at least one machine of the pool has.
     public var taints: [Taint] = []
-    /// Questions that the provider did not answer, as text for users. The settings and the catalogue are used instead.
+    /// Provider queries that failed, as text for users. Values from the settings and the catalogue are used instead.
     public var problems: [String] = []
 
     public init() {}

@@ -1,6 +1,6 @@
-/// Marks nodes that other autoscalers must not remove, because Berth does.
+/// Marks nodes that Berth scales down itself, so other autoscalers must not remove them.
 public enum DisruptionOwner {
-    /// On nodes that Berth scales down itself: it put the annotations there that stop other autoscalers, and ignores
-    /// them.
+    /// Set on nodes where Berth added the annotations that stop other autoscalers from removing the node. Berth itself
+    /// ignores those annotations on such nodes.
     public static let annotation = "berth.dev/owns-disruption"
 }

@@ -16,7 +16,7 @@ extension ProviderSetting {
         /// Labels that distinguish the node group from others with the same machines. The offering's own labels are
         /// added.
         public var nodeSelector: [String: String] = [:]
-        /// How long a request may wait for capacity, and its nodes for their start.
+        /// How long a launch may take, including the wait for capacity and the start of its nodes.
         public var waitSeconds: Int64 = 900
         /// When GKE removes the nodes; nil for GKE's default of seven days.
         public var maxRunSeconds: Int64?

@@ -10,10 +10,10 @@ struct NamedNodeReview {
         self.nodes = Dictionary(snapshot.nodes.map { ($0.name, $0) }) { $1 }
     }
 
-    /// The snapshot, with each pod that its node's kubelet would refuse left pending, with the reason.
+    /// Returns the snapshot in which pods that their node's kubelet would refuse are pending, each with the reason.
     ///
-    /// - Parameter objects: The whole input. Pods in one list with nodes belong to an existing cluster and are not
-    ///   checked.
+    /// - Parameter objects: The whole input. Pods in a `List` that also contains nodes come from an existing cluster
+    ///   and are not checked.
     static func reviewed(_ snapshot: ClusterSnapshot, _ objects: [ManifestObject]) -> ClusterSnapshot {
         let manifests = self.manifests(in: objects).union(self.expanded(snapshot, objects))
         if manifests.isEmpty { return snapshot }

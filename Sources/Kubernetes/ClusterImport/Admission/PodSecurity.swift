@@ -26,7 +26,7 @@ struct PodSecurity {
                 return Pod.Refusal(
                     rule, found: "a value that the Pod Security Standard \(self.level) forbids",
                     expected:
-                        "another namespace, or another value of this one's label pod-security.kubernetes.io/enforce")
+                        "another namespace, or a less strict namespace label pod-security.kubernetes.io/enforce")
             }
             open += value.members.map(\.value).filter { $0.isObject || $0.kind == .array }
             open += value.elements.filter { $0.isObject || $0.kind == .array }

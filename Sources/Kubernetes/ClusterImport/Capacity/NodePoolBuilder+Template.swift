@@ -24,7 +24,7 @@ extension NodePoolBuilder {
             let resource = machine.deviceResource
         {
             node.claimableDevices = inventory
-            // Beside a device plugin, NVIDIA's driver may publish only channels.
+            // If a device plugin serves the GPUs, NVIDIA's DRA driver may publish only ComputeDomain channels.
             if inventory.devices.contains(where: { $0.driver != MachineType.channelDriver }) {
                 node.allocatable[resource] = 0
                 node.devicePools.removeAll { $0.resource == resource }

@@ -4,8 +4,8 @@ public import SchedulingModel
 public struct NodeSurroundings: Hashable, Sendable {
     /// One pod per DaemonSet, without a node, sorted by key. Its constraints decide which nodes it runs on.
     public var daemons: [PodState] = []
-    /// Whether GPU feature discovery labels nodes. True if the input has no DaemonSet at all, because then it does not
-    /// tell.
+    /// Whether GPU feature discovery labels new nodes. Assumed to be true if the input says nothing about DaemonSets
+    /// and has no node with NVIDIA GPUs.
     public var labelsGPUs = true
 
     /// By pool and machine type: the devices that DRA drivers will publish.

@@ -1,8 +1,8 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// The device attributes and selectors that claims use. Inventories contain only these, so that nodes with otherwise
-/// different devices can share one.
+/// The device attributes and selectors that claims use. Device inventories contain only these, so that nodes whose
+/// devices differ in other attributes can share one inventory.
 struct ClaimInterest: Hashable {
     var selections: Set<DeviceSelection> = []
     /// Attributes that constraints compare, by full name.
@@ -26,8 +26,8 @@ struct ClaimInterest: Hashable {
     }
 }
 
-/// The interests of all claims and templates together. Each is counted, so that adding a claim equal to others changes
-/// nothing.
+/// The `ClaimInterest` values of all claims and claim templates. Equal values are reference-counted, so adding a claim
+/// that equals an existing one does not change the set.
 struct ClaimInterests {
     private var byObject: [ObjectKey: ClaimInterest] = [:]
     private var counts: [ClaimInterest: Int] = [:]

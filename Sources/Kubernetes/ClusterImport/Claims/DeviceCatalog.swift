@@ -14,13 +14,14 @@ final class DeviceCatalog {
     private var widePools: Set<PublishedPool.ID> = []
     private var interests = ClaimInterests()
     private var builder: InventoryBuilder?
-    /// The nodes whose devices each allocated claim holds; a nil node stands for devices that several nodes can use.
+    /// The pods in each claim's `status.reservedFor`.
     private var usersByClaim: [ObjectKey: [PodKey]] = [:]
     private var claimsByUser: [PodKey: Set<ObjectKey>] = [:]
+    /// The nodes whose devices each allocated claim holds; a nil node stands for devices that several nodes can use.
     private var nodesByClaim: [ObjectKey: Set<String?>] = [:]
     private var claimsByNode: [String?: Set<ObjectKey>] = [:]
 
-    /// Increased when future nodes may get other devices than predicted before.
+    /// Incremented whenever the devices predicted for new nodes may have changed.
     private(set) var revision = 0
 
     private var changedSlices: Set<String> = []
@@ -137,7 +138,8 @@ final class DeviceCatalog {
         }
     }
 
-    /// The devices of claims in use that further pods may join. These pods must go to this node, whatever its driver publishes now.
+    /// The devices of this node that are allocated to claims in use which more pods can share. Those pods have to run
+    /// on this node, even if its driver no longer publishes the devices.
     private func sharedDevices(on node: NodeName) -> [DeviceAllocation.Result] {
         (self.claimsByNode[node.rawValue] ?? []).flatMap { key -> [DeviceAllocation.Result] in
             guard let claim: ResourceClaim = self.objects.stored(.resourceClaim, key.namespace, key.name),
@@ -149,7 +151,7 @@ final class DeviceCatalog {
         .sorted { ($0.driver, $0.pool, $0.device) < ($1.driver, $1.pool, $1.device) }
     }
 
-    /// The drivers of accelerators' makers that publish devices in this cluster.
+    /// The accelerator vendors' DRA drivers that publish devices in this cluster.
     private var publishingDrivers: Set<String> {
         Set(MachineType.drivers.values).filter { driver in
             self.pools.contains { $0.key.driver == driver && !$0.value.devices.isEmpty }
@@ -160,7 +162,8 @@ final class DeviceCatalog {
     ///
     /// - Parameters:
     ///   - hasPlugin: Whether a device plugin serves the machine's kind of accelerator on some existing node.
-    ///   - sharesNVLink: Whether such machines are bought in NVLink domains. The driver of ComputeDomains may not run on others.
+    ///   - sharesNVLink: Whether such machines are bought in NVLink domains. Only then is a ComputeDomain channel
+    ///     predicted, because its driver may not run on other machines.
     func expectedDevices(of machine: MachineType, hasPlugin: Bool, sharesNVLink: Bool) -> DeviceInventory? {
         guard let driver = machine.expectedDriver else { return nil }
         let isServed =

@@ -6,7 +6,7 @@ extension MachineType {
     static let nvidiaDriver = "gpu.nvidia.com"
     static let channelDriver = "compute-domain.nvidia.com"
 
-    /// The driver of each accelerator's maker. Its DeviceClass has the same name.
+    /// The vendor's DRA driver for each accelerator resource. The driver's DeviceClass has the same name as the driver.
     static let drivers: [ResourceName: String] = [
         .nvidiaGPU: Self.nvidiaDriver, ResourceName("amd.com/gpu"): "gpu.amd.com",
         ResourceName("google.com/tpu"): "tpu.google.com", ResourceName("aws.amazon.com/neuron"): "neuron.aws.com",
@@ -15,7 +15,8 @@ extension MachineType {
     var expectedDriver: String? { self.deviceDriver ?? self.deviceResource.flatMap { Self.drivers[$0] } }
 
     /// - Parameter known: Attributes of NVIDIA's GPUs with the same value on all nodes, such as the driver's version.
-    /// - Returns: Nil if the machine's driver is unknown, or too little about its NVIDIA GPUs.
+    /// - Returns: Nil if the machine's driver is unknown, or if the model or memory of its NVIDIA GPUs is unknown and
+    ///   the settings name no driver.
     func publishedPool(on node: NodeName, _ known: [String: DeviceAttribute]) -> PublishedPool? {
         guard let driver = self.expectedDriver else { return nil }
         let isNVIDIA = driver == Self.nvidiaDriver && self.deviceResource == .nvidiaGPU
@@ -27,7 +28,8 @@ extension MachineType {
         // The driver publishes what the card reports, which can be less than the catalogue's round number.
         let reported = product.flatMap(DeviceMemoryTable.memoryMiB(product:)) ?? .max
         let memory = self.memoryMiBPerDevice.map { "memory: {value: \(min($0, reported))Mi}" } ?? ""
-        // The PCIe layout is unknown until the first node has joined. With one root, claims for neighbouring devices get that node.
+        // The PCIe layout is unknown until the first node has joined. Assume one PCIe root, so that claims for devices
+        // under the same root fit the predicted node.
         let devices = (0..<self.deviceCount).map { index in
             """
             {name: gpu-\(index), attributes: {\(model?.attributes ?? "")type: {string: gpu}, uuid: {string: "GPU-\(index)"}, \

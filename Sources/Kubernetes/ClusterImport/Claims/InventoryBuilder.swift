@@ -2,8 +2,8 @@ import CEL
 import KubernetesAPI
 import SchedulingModel
 
-/// Makes the device inventories of nodes. Nodes get the same inventory in memory if their devices are equal in all that
-/// claims look at.
+/// Builds the device inventories of nodes. Nodes share one inventory in memory if their devices differ only in
+/// attributes that no claim uses.
 struct InventoryBuilder {
     private let interest: ClaimInterest
     private let judge: SelectorJudge
@@ -137,7 +137,7 @@ struct InventoryBuilder {
         let isMentioned: Bool
     }
 
-    /// Replaces attribute values that the planner compares by numbers.
+    /// Stores the attribute values that the planner compares in `device`, encoded as numbers.
     ///
     /// - Returns: The attributes that selectors use.
     private mutating func readAttributes(

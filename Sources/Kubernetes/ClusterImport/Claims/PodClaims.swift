@@ -10,7 +10,8 @@ struct PodClaims {
         var devices: [ClaimedDevice] = []
     }
 
-    /// Whether the input tells which devices can be claimed. Files with a DeviceClass and without ResourceSlices tell that there are none.
+    /// Whether the input shows which devices can be claimed. If files contain a DeviceClass but no ResourceSlice, the
+    /// cluster is taken to have no such devices.
     var knowsDevices: Bool {
         !self.objects.saysNothing(about: .resourceSlice)
             || !self.objects.isLive && !self.objects.saysNothing(about: .deviceClass)

@@ -42,7 +42,7 @@ struct SelectorJudge {
         "] !=",
     ]
 
-    /// Why the expression can be evaluated on no device; nil if it can be parsed.
+    /// The syntax error in the expression; nil if it can be parsed.
     static func problem(of expression: String) -> DeviceClaim.Problem? {
         do throws(CELSyntaxError) {
             _ = try CELExpression(parsing: expression)

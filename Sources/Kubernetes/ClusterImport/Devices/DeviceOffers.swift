@@ -8,8 +8,8 @@ public struct DeviceOffers: Sendable {
     private var nodesWithSlots: [ResourceName: Int] = [:]
     private var nodesWithLimit: [String: Int] = [:]
 
-    /// Starts with the nodes that could be bought. Otherwise a pod that is meant for a shared GPU would be misread as
-    /// long as no node has one.
+    /// Starts with the nodes that the configured pools can buy, so that a request for a shared GPU is recognized before
+    /// any such node exists.
     public init(_ configuration: BerthConfiguration) {
         let pools = NodePoolBuilder(configuration: configuration, topology: Topology()).pools().pools
         for pool in pools.flatMap(\.offerings).flatMap(\.template.devicePools) where pool.handsOutSlots {
@@ -37,7 +37,8 @@ public struct DeviceOffers: Sendable {
     }
 
     struct Summary: Hashable, Sendable {
-        /// Resources that on every node are handed out in declared parts. For these, a plain count requests whole GPUs.
+        /// Resources for which every node shares its GPUs by the amount that each pod declares. A request that gives
+        /// only a count gets whole GPUs.
         var onlyInParts: Set<ResourceName> = []
         /// Resources whose plain name means a slot on a shared GPU, or a MIG slice, on some node.
         var slotResources: Set<ResourceName> = []

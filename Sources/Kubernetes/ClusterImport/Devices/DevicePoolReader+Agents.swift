@@ -83,7 +83,7 @@ extension DevicePoolReader {
             uuid: fields[0], clients: Int64(fields[1]), memoryMiB: Int64(fields[2]),
             product: fields.count > productField ? fields[productField] : nil,
             isHealthy: fields.count > healthField ? fields[healthField] != "false" : true)
-        // Only HAMi's entries have this field, between the type and the health.
+        // Only HAMi's entries have a NUMA node field, between the product and the health.
         if healthField == productField + 2, fields.count > healthField {
             device?.numaNode = Int64(fields[productField + 1])
         }
@@ -181,8 +181,8 @@ extension DevicePoolReader {
     static let koordinatorRatio = ResourceName("koordinator.sh/gpu-memory-ratio")
     static let koordinatorMemory = ResourceName("koordinator.sh/gpu-memory")
 
-    /// Koordinator counts GPUs in hundredths. If NVIDIA's plugin also reports them, its pool is used for both.
-    /// Otherwise they get a pool under the plain name `nvidia.com/gpu`, as Koordinator's requests do.
+    /// Koordinator counts GPUs in hundredths. If NVIDIA's plugin reports the same GPUs, the plugin's pool is reused.
+    /// Otherwise a pool is added under `nvidia.com/gpu`, the name that Koordinator's requests are also mapped to.
     mutating func readKoordinator() {
         let hundredths = [Self.koordinatorCore, Self.koordinatorGPU, Self.koordinatorRatio]
             .map { self.facts.allocatable[$0] }.first { $0 >= 100 }

@@ -21,7 +21,7 @@ extension DevicePoolReader {
         for entry in self.facts.allocatable.entries where entry.amount > 0 {
             let name = entry.name.rawValue
             guard name.hasPrefix("nvidia.com/"), entry.name.isAccelerator else { continue }
-            // Another agent already shares the same GPUs by memory, so its pool counts.
+            // Another agent shares the same GPUs by memory and already has a pool for them.
             if entry.name == .nvidiaGPU, self.devices.pools.contains(where: { !$0.resource.isNVIDIA }) { continue }
             if let profile = Self.migProfile(resource: entry.name) {
                 self.addMIG(entry.name, profile: profile, amount: entry.amount)

@@ -100,7 +100,7 @@ struct DevicePoolReader {
 }
 
 extension Int64 {
-    /// The product, or the nearest representable number.
+    /// Multiplies, and clamps the result to `Int64.min` or `Int64.max` on overflow.
     func multipliedSaturated(by other: Int64) -> Int64 {
         let (product, overflow) = self.multipliedReportingOverflow(by: other)
         guard overflow else { return product }

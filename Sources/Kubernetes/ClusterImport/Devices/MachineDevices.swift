@@ -3,7 +3,7 @@ import SchedulingModel
 /// The accelerators that a machine physically has, even if no device plugin reports them.
 struct MachineDevices: Hashable, Sendable {
     var resource: ResourceName
-    /// Nil if it is only known that there are some.
+    /// Nil if the machine has accelerators but their number is unknown.
     var count: Int64?
 
     /// Reads labels of the cloud, Karpenter and hardware discovery, then the machine type. Nil if the machine has no

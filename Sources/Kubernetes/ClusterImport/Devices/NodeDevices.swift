@@ -38,7 +38,7 @@ struct NodeDevices: Hashable, Sendable {
     }
 }
 
-/// Configuration that is used if labels do not tell.
+/// The settings from `berth.yaml` that are needed to read a node's devices.
 struct DeviceRules: Hashable, Sendable {
     /// How the device plugin chooses among shared devices.
     var sharedChooser = DevicePool.Chooser.pluginDistributed

@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// Identifies a gang before it gets its final key, from what its members say.
+/// Identifies a gang by what its pods declare, before the gang gets its unique `PodGroupKey`.
 struct GangIdentity: Hashable {
     let namespace: String
     let source: PodGroup.Source

@@ -87,7 +87,7 @@ extension GangConventions {
     }
 
     /// Why KAI would not start the gang: it names a Topology that does not exist. Nil if the input has no Topology at
-    /// all, because then it does not tell.
+    /// all, because the export may have left them out.
     func problem(ofTopology name: String?) -> String? {
         guard let name, !self.catalog.objects.isEmpty(.kaiTopology),
             self.catalog.objects.entry(.kaiTopology, "", name) == nil

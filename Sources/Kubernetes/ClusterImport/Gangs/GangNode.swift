@@ -117,8 +117,8 @@ struct GangNode {
         self.topology.add(first.constraints(topology))
     }
 
-    /// A cluster may have several `Topology` objects, and only one gives the levels. A required label of another one also
-    /// requires the labels above it.
+    /// For each required label, also requires the labels above it in its `Topology` object. This matters if the cluster
+    /// has several such objects, because only one of them defines Berth's levels.
     mutating func requireWiderLevels(_ declared: DeclaredTopology, _ topology: Topology) {
         for index in self.children.indices { self.children[index].requireWiderLevels(declared, topology) }
         for constraint in self.topology where constraint.isRequired {

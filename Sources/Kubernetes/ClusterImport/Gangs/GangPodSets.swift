@@ -42,8 +42,8 @@ extension GangNode {
         self.divide(into: children)
     }
 
-    /// A group of some of the members. Its minimum is what the whole group's minimum leaves for it if all other members
-    /// run.
+    /// A subgroup with some of the members. Its minimum is this group's minimum minus the number of all other members,
+    /// and at least 0.
     func subgroup(named name: String, _ members: [Member]) -> GangNode {
         let total = max(self.desiredMembers ?? self.members.count, self.minMember)
         return GangNode(

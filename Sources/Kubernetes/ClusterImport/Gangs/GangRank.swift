@@ -52,8 +52,9 @@ extension RankHint {
     /// The ranks of the pods, in the given order. Each rank is used once. Pods with equal hints are ranked in the given
     /// order; pods without a hint come last.
     ///
-    /// If all hints differ, a missing member leaves its rank free: roles follow each other, each as long as its largest
-    /// index. If two pods have the same hint, such as a pod and its replacement, ranks have no gaps.
+    /// If all pods have different hints, a missing member leaves a gap in the ranks: each role takes the ranks up to
+    /// its largest index, and the next role starts after them. Otherwise, as with a pod and its replacement, ranks have
+    /// no gaps.
     static func ranks(_ hints: [RankHint?]) -> [Int] {
         let order = hints.indices.sorted { lhs, rhs in
             switch (hints[lhs], hints[rhs]) {

@@ -65,7 +65,7 @@ struct TopologyWish: Hashable {
         annotations[GangKeys.Berth.topologyRequired] != nil || annotations[GangKeys.Berth.topologyPreferred] != nil
     }
 
-    /// Whether Kueue's annotations apply, which concern one pod set each.
+    /// Whether the request comes from Kueue's annotations, which apply to each pod set separately.
     var isKueue = false
 
     var isEmpty: Bool { self.levels.isEmpty && self.slices.isEmpty && self.problem == nil }

@@ -34,7 +34,7 @@ extension GangCatalog {
         }
         guard wish.isHard else { return tiers.filter { $0 <= highest ?? .max }.reversed().map(constraint) }
         guard let highest, let widest = tiers.last, highest <= widest else { return [] }
-        // A tier below all existing ones: no HyperNode qualifies and no node has the label, so no node fits.
+        // If the tier is below all existing ones, no node has its label, so no node fits.
         return [constraint(tiers.last { $0 <= highest } ?? highest)]
     }
 }

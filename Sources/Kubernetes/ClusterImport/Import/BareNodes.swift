@@ -26,7 +26,7 @@ enum BareNodes {
         let subject = names.count == 1 ? "the node \(names[0])" : "the nodes \(InputDoubt.list(names))"
         return InputDoubt(
             .missingPods,
-            "the input has no pods of \(subject), not even of the DaemonSet \(daemon), so what runs there seems free; "
+            "the input has no pods of \(subject), not even of the DaemonSet \(daemon), so used capacity seems free; "
                 + "export the pods of all nodes with kubectl get pods -A -o yaml", objects: names.map { "Node \($0)" })
     }
 

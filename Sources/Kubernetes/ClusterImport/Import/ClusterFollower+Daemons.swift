@@ -7,14 +7,15 @@ extension ClusterFollower {
     static let gpuFeatureLabel = "nvidia.com/gpu.product"
     private static let gpuFeatureAgent = "gpu-feature-discovery"
 
-    /// Derived from the DaemonSets; if the input lacks those of the cluster, also from the pods that they created.
+    /// Predicts what the cluster adds to new nodes. Uses the DaemonSet objects, and also running DaemonSet pods if the
+    /// input lacks the cluster's DaemonSets.
     func makeSurroundings() -> NodeSurroundings {
         var surroundings = NodeSurroundings()
         let sets: [ReplicaWorkload] = self.objects.all(.daemonSet)
         let podImport = PodImport(self.configuration, self.objects)
         surroundings.daemons = sets.compactMap { Self.daemon(of: $0, podImport) }
         let names = sets.flatMap { [$0.metadata.name] + $0.template.spec.containers.map(\.name) }
-        // A manifest of one more DaemonSet says nothing about those that the cluster has.
+        // Manifests of new DaemonSets (without a UID) do not show which DaemonSets the cluster already has.
         let knowsAll =
             self.objects.isLive
             ? !self.objects.saysNothing(about: .daemonSet) : sets.contains { $0.metadata.uid != nil }
@@ -31,7 +32,7 @@ extension ClusterFollower {
         return surroundings
     }
 
-    /// For the machine types that pools may buy, by pool and type.
+    /// The DRA devices predicted for each machine type that a pool may buy, by pool and machine type.
     private func claimableDevicesByMachine() -> [String: [String: DeviceInventory]] {
         guard !self.configuration.pools.isEmpty, self.devices.revision > 0 else { return [:] }
         let served = Set(self.objects.nodeStates.flatMap(\.allocatable.entries).filter { $0.amount > 0 }.map(\.name))
@@ -72,9 +73,9 @@ extension ClusterFollower {
         return (ends + starts).map { Toleration(key: "node.kubernetes.io/\($0.0)", effect: $0.1) }
     }()
 
-    /// DaemonSets that are only known by their pods. The controller replaces the pods' affinity by the node's name,
-    /// which hides on which nodes the DaemonSet runs. So it counts only if it runs on every node that the pods' other
-    /// constraints allow.
+    /// DaemonSets that are only known by their pods. The DaemonSet controller replaces each pod's node affinity with
+    /// the name of its node, so the original affinity is unknown. A DaemonSet is therefore included only if it runs on
+    /// every node that its pods' other constraints allow.
     private func daemonsByTheirPods() -> [PodState] {
         var pods: [PodKey: [PodState]] = [:]
         for pod in self.pods.values.flatMap(\.values) {

@@ -27,7 +27,7 @@ extension ClusterFollower {
         switch standing {
         case .foreignScheduler(let name):
             return "\(count) of the scheduler \(name) \(verb) not planned (\(InputDoubt.list(pods))); "
-                + "schedulerNames in berth.yaml can include it"
+                + "to include its pods, add the scheduler to schedulerNames in berth.yaml"
         case .gatedElsewhere(let gate):
             return "\(count) behind the scheduling gate \(gate) \(verb) not planned (\(InputDoubt.list(pods)))"
         case .bound, .pending, .invalid: return ""

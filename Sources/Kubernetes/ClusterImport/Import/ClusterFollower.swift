@@ -110,7 +110,7 @@ public final class ClusterFollower {
         self.updateSurroundings(&changes)
     }
 
-    /// Takes pools that were found or completed after the start.
+    /// Replaces the configured pools, for pools that were discovered or updated after startup.
     ///
     /// - Returns: What the cluster adds to their nodes.
     package func use(_ pools: [PoolSettings]) -> NodeSurroundings {
@@ -157,7 +157,7 @@ public final class ClusterFollower {
         if key.kind == .daemonSet { self.surroundings = nil }
     }
 
-    /// Everything that depends on this is imported again.
+    /// Marks all pods and gangs that have this dependency to be imported again.
     private func markDependentsStale(of dependency: Dependency) {
         for pod in self.podDependencies.dependents(of: dependency) { self.markStale(pod) }
         for gang in self.gangDependencies.dependents(of: dependency) { self.markStale(gang) }

@@ -18,6 +18,7 @@ extension ControlLoopConfiguration {
 }
 
 extension BerthConfiguration {
-    /// The least time that machines get to become usable nodes: the boot of the slowest pool, and five minutes.
+    /// The minimum timeout for a machine to become a usable node: the largest `bootSeconds` of any pool plus five
+    /// minutes.
     package var joinSeconds: Int64 { (self.pools.map(\.bootSeconds).max() ?? 0) + 300 }
 }

@@ -1,7 +1,7 @@
 /// Annotations that forbid autoscalers to evict a pod or to remove a node for lower costs.
 enum DisruptionMarks {
-    /// Karpenter also accepts a duration, after which the pod may be evicted. Berth never evicts it, to be on the safe
-    /// side.
+    /// Karpenter also accepts a duration as the value, after which the pod may be evicted. To be safe, Berth treats a
+    /// duration as `true`.
     private static let doNotDisrupt = "karpenter.sh/do-not-disrupt"
     private static let safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
     private static let scaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"

@@ -12,7 +12,7 @@ enum ExportedClusters {
     static func doubt(_ nodes: [ManifestObject]) -> InputDoubt? {
         let listed = nodes.filter { !$0.uid.isEmpty }
         let exports = Dictionary(grouping: listed) { node in
-            // A list is one export, also in a file that joins several. Single nodes of a file are one, too.
+            // Each `List` is one export, even if a file has several. A file's nodes outside any list form one export.
             let document = node.origin.itemIndex == nil ? 0 : node.origin.documentIndex
             return ManifestOrigin(file: node.origin.file, documentIndex: document).description
         }

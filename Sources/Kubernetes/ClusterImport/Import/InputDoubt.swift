@@ -36,8 +36,8 @@ public struct InputDoubt: Hashable, Sendable {
     public let message: String
     /// The affected objects, for example `Pod ml/trainer-0`, sorted; empty if no single object is affected.
     public let objects: [String]
-    /// Whether the plan lacks something that was requested, or is based on wrong facts. Otherwise the user may have
-    /// wanted it this way.
+    /// Whether the plan lacks something that was requested, or is based on wrong facts. False for a notice about
+    /// something that the user may have intended.
     public let isLoss: Bool
 
     public init(_ code: Code, _ message: String, objects: [String] = [], isLoss: Bool = false) {

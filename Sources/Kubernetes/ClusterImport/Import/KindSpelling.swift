@@ -3,7 +3,7 @@ import KubernetesAPI
 /// Recognizes misspelt kinds: wrong letter case, plural, or the API group of another kind. The API server refuses such
 /// objects.
 enum KindSpelling {
-    /// API groups of which all kinds are listed, so that any other kind is a mistake.
+    /// All kinds of some API groups. Any other kind in one of these groups is a mistake.
     private static let kindsByGroup: [String: Set<String>] = [
         "": [
             "Binding", "ComponentStatus", "ConfigMap", "Endpoints", "Event", "LimitRange", "Namespace", "Node",
@@ -80,7 +80,7 @@ enum KindSpelling {
                 expected: "\(apiVersion) \(kind.name), which is assumed here; the API server refuses it"))
     }
 
-    /// Reports files that belong to another command-line option.
+    /// Reports a kubeconfig or a Berth configuration that was passed as a file of objects.
     private static func problem(ofConfiguration object: ManifestObject) -> Problem? {
         switch (object.group, object.kind) {
         case ("", "Config"):

@@ -10,7 +10,8 @@ struct ObjectInventory {
     private(set) var ignoredKinds: [String: Int] = [:]
     /// Objects of unknown kinds.
     private(set) var others: [ManifestObject] = []
-    /// Findings about objects that are not of any known project, so that their content is lost.
+    /// Findings about objects that are ignored because their kind is invalid or not meant as input, such as a
+    /// kubeconfig.
     private(set) var lost: [Finding] = []
     private(set) var findings: [Finding] = []
     /// Names for which there are several different manifests and no existing object.
@@ -112,7 +113,7 @@ struct ObjectInventory {
                     Finding(
                         .error, origin: wanted.origin, object: wanted.title, field: field,
                         found: "a change that the API server refuses",
-                        expected: "what the \(existing.kind) in the cluster has; it stays as it is"))
+                        expected: "the current value; the existing \(existing.kind) is planned unchanged"))
                 return existing
             }
             if existing.isReplaceable, let key = ObjectKey(existing) { self.declaredWorkloads.insert(key) }
@@ -193,7 +194,7 @@ struct ObjectInventory {
             Finding(
                 .warning, origin: left.origin, object: left.title, field: "metadata.uid",
                 found: "a different UID than the object with the same name in \(kept.origin), which is used",
-                expected: "objects of one cluster; if they are, the object was replaced between two exports"))
+                expected: "objects of one cluster, exported at the same time"))
         return true
     }
 

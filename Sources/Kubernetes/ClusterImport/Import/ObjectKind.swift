@@ -74,7 +74,7 @@ enum ObjectKind: String, Hashable, Sendable, CaseIterable {
     /// Without the API group, as in owner references.
     var name: Substring { self.rawValue.prefix { $0 != "." } }
 
-    /// The API server's collection of this kind. Only for kinds whose absence means something.
+    /// The plural resource name, only for kinds for which an empty list has to be distinguished from a missing one.
     var storagePlural: String? {
         switch self {
         case .volume: "persistentvolumes"

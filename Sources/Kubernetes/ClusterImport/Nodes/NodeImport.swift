@@ -104,7 +104,7 @@ extension ResourceAmounts {
     init(offered quantities: [String: Quantity], problems: inout [Problem]) {
         for (name, quantity) in quantities where quantity.isNegative {
             problems.append(
-                .error("status.allocatable[\(name)]", found: quantity.text, expected: "an amount from 0; 0 is used"))
+                .error("status.allocatable[\(name)]", found: quantity.text, expected: "0 or more; 0 is used"))
         }
         self.init(offered: quantities)
     }

@@ -21,8 +21,8 @@ struct DeclaredTopology: Equatable {
         self.hyperNodes.hasMembers ? self.hyperNodes.tiers.reversed().map(HyperNodeTree.label) : []
     }
 
-    /// The labels above this one in every `Topology` that has it, widest first. They are part of its domains' identity:
-    /// racks of one name in two blocks are two racks.
+    /// The labels above this one in every `Topology` that has it, widest first. They are needed to identify a domain:
+    /// two racks with the same name in different blocks are different racks.
     func labels(above key: String) -> [String] {
         let above = self.ladders.filter { $0.contains(key) }.map { $0.prefix { $0 != key } }
         return above.first?.filter { label in above.allSatisfy { $0.contains(label) } } ?? []

@@ -71,7 +71,8 @@ struct HyperNodeTree: Equatable {
     /// The label key that stands for the HyperNodes of a tier.
     static func label(of tier: Int) -> String { "HyperNode tier \(tier)" }
 
-    /// For each tier, the widest HyperNode around the node that is not above the tier. Tiers without one are left out.
+    /// For each tier, the widest HyperNode at or below that tier that contains the node. Tiers without one are left
+    /// out.
     func labels(ofNode name: String, _ labels: [String: String]) -> [String: String] {
         guard !self.tiers.isEmpty else { return [:] }
         let around = self.hyperNodes(around: name, labels)

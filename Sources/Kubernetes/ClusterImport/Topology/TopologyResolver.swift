@@ -7,10 +7,10 @@ struct TopologyResolver {
     private let settings: BerthConfiguration.TopologySettings
     /// The levels that objects of the cluster declare; empty if the configuration already decides.
     private let declared: DeclaredTopology
-    /// Labels that may be levels, with the presets that only use them.
+    /// All label keys that are counted, each with the presets that have it as a fabric level.
     private var presetsByKey: [String: [TopologyPreset]] = [:]
     private var nodeCountByKey: [String: Int] = [:]
-    /// How many nodes carry at least one of the labels that only this preset uses.
+    /// For each preset, the number of nodes that carry at least one of its fabric labels.
     private var nodeCountByPreset: [TopologyPreset: Int] = [:]
 
     init(
@@ -47,7 +47,7 @@ struct TopologyResolver {
 
     func isOnSomeNode(_ key: String) -> Bool { self.nodeCountByKey[key, default: 0] > 0 }
 
-    /// The preset whose own labels most nodes carry. Of equals, the first in `TopologyPreset`.
+    /// The preset whose fabric labels most nodes carry. Ties go to the first in `TopologyPreset`.
     var detectedPreset: TopologyPreset {
         var best = TopologyPreset.onPrem
         var bestCount = 0
@@ -105,9 +105,8 @@ struct TopologyResolver {
 
     /// The label that identifies NVLink domains in this cluster: the first that any node carries.
     ///
-    /// If a more specific label exists on some node, nodes without it are unknown, and less specific labels are not
-    /// used for them. If no node has any of the labels, all keys are returned, so that pods that name one of them still
-    /// mean NVLink.
+    /// Nodes without that label have no known NVLink domain, even if they carry a less specific one. If no node has any
+    /// of the labels, all keys are returned, so that a pod that names one of them still requests an NVLink domain.
     func nvlinkLabelKeys(among keys: [String]) -> [String] {
         keys.first { self.isOnSomeNode($0) }.map { [$0] } ?? keys
     }

@@ -120,7 +120,7 @@ struct JobEvictionIndex {
         return rules
     }
 
-    /// Computes the rules again that a changed object affects.
+    /// Recomputes the rules of the Jobs that a changed object affects.
     ///
     /// - Returns: The dependencies that changed.
     mutating func update(_ key: ObjectKey, _ objects: ObjectDirectory) -> [Dependency] {

@@ -32,7 +32,8 @@ enum TemplateComparison {
         value.string ?? String(decoding: value.text, as: UTF8.self)
     }
 
-    /// The amounts of extended resources. Only the template gives these to a pod.
+    /// The limits for extended resources, by container. These have to equal the template's, because admission does not
+    /// add any.
     private static func devices(_ spec: JSONValue?) -> [String: String] {
         var devices: [String: String] = [:]
         for container in spec?["containers"]?.elements.map(\.self) ?? [] {

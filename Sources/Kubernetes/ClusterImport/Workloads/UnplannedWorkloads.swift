@@ -116,7 +116,7 @@ struct UnplannedWorkloads {
 
     /// KAI's annotations, which replace a resource request.
     private static let shareAnnotations = [DeclaredShare.kaiFractionAnnotation, DeclaredShare.kaiMemoryAnnotation]
-    /// KubeAI's profiles are named for their GPUs; Fleet and Argo have manifests as text.
+    /// Fields whose text may name an accelerator: KubeAI's resource profiles, and manifests embedded by Fleet and Argo.
     private static let textKeys: Set = ["resourceProfile", "content", "podSpecPatch", "manifest"]
 
     /// Whether any `resources` field, at any depth, requests an accelerator.
@@ -174,14 +174,14 @@ private struct Makers {
         }
     }
 
-    /// Whether an object of the input created this one and already counts for it.
+    /// Whether one of the object's owners is in the input. The owner is then planned or reported instead.
     func isMade(_ object: ManifestObject) -> Bool {
         object.value["metadata"]?["ownerReferences"]?.elements.contains { owner in
             self.names.contains(Self.id(owner["kind"]?.string ?? "", object.key.namespace, owner["name"]?.string ?? ""))
         } ?? false
     }
 
-    /// Uses that controllers start their pods' names with their own.
+    /// Whether the input has pods of this object, assuming that their names start with the object's name.
     func hasPods(_ object: ManifestObject) -> Bool {
         self.podNames[object.key.namespace]?.contains { $0.hasPrefix("\(object.key.name)-") } ?? false
     }

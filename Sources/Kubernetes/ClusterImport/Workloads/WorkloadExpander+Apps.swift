@@ -43,8 +43,8 @@ extension WorkloadExpander {
 
     private static let templateHash = "pod-template-hash"
 
-    /// The number of replicas after an autoscaler has raised a new workload to its minimum. In a cluster this has
-    /// already happened, and autoscalers ignore workloads that are scaled to 0.
+    /// The number of replicas, raised to the autoscaler's minimum for a new workload. Existing workloads have been
+    /// scaled already, and autoscalers ignore workloads with 0 replicas.
     private func replicas(_ count: Int, of workload: WorkloadObject) -> Int {
         guard workload.object.uid.isEmpty, count > 0, let minimum = self.minimums[workload.id] else { return count }
         return max(count, minimum)

@@ -56,8 +56,8 @@ extension LeaderWorkerSet {
         return pod
     }
 
-    /// If one pod is left over, the leader joins the first subgroup as an extra pod, unless the policy excludes it from
-    /// all.
+    /// The pod's subgroup; worker 0 is the leader. If dividing the group leaves one pod over, the leader joins the
+    /// first subgroup as an extra pod. With the policy `LeaderExcluded`, the leader is in no subgroup.
     private func subgroupIndex(ofWorker worker: Int) -> Int? {
         guard let subgroupSize else { return nil }
         if self.excludesLeader { return worker == 0 ? nil : (worker - 1) / subgroupSize }

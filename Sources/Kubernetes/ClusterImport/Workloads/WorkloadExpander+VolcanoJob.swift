@@ -2,7 +2,7 @@ import KubernetesAPI
 
 enum VolcanoKeys {
     static let groupName = "scheduling.k8s.io/group-name"
-    /// Volcano also reads this annotation if the first one is missing. Kubeflow Trainer writes it as a label.
+    /// Volcano reads this annotation if `groupName` is missing. Kubeflow Trainer writes it as a label.
     static let ownGroupName = "scheduling.volcano.sh/group-name"
     static let jobName = "volcano.sh/job-name"
     static let task = "volcano.sh/task-spec"

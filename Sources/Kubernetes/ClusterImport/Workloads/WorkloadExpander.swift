@@ -12,7 +12,7 @@ struct WorkloadExpander {
     let claims: Set<PodKey>
     /// The minimum number of pods that autoscalers keep for their workloads.
     let minimums: [WorkloadID: Int]
-    /// For the workloads of this namespace together.
+    /// The maximum number of pods to add for all workloads of this namespace.
     private let podLimit: Int
     private let security: PodSecurity?
     private var quota: ObjectQuota
@@ -109,7 +109,7 @@ struct WorkloadExpander {
         self.pods.append(pod)
     }
 
-    /// The first unused name `<prefix>-<n>`, starting at `next`, which is then moved behind it.
+    /// The first unused name `<prefix>-<n>` with `n` at least `next`. Sets `next` to `n + 1`.
     func freeName(_ prefix: String, in namespace: String, next: inout Int) -> String {
         while true {
             let name = "\(prefix)-\(next)"

@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// What an existing node shows about further nodes of its group.
+/// The properties of an existing node that are used to predict new nodes of its group.
 struct FoundNode {
     let name: String
     let labels: [String: String]

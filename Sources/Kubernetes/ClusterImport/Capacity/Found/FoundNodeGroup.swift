@@ -29,7 +29,8 @@ struct FoundNodeGroup {
         Platform.allCases.lazy.compactMap { labels[$0.label] }.first
     }
 
-    /// Node labels of managed clusters that pods commonly select. Labels that users made up are selected as well.
+    /// Node labels of managed clusters that pods commonly select. A pool copies these and the user's own labels from
+    /// its nodes.
     private static let selected = [
         "cloud.google.com/gke-accelerator", "cloud.google.com/gke-tpu-accelerator", "cloud.google.com/gke-tpu-topology",
         "cloud.google.com/gke-spot", "cloud.google.com/gke-flex-start", "cloud.google.com/gke-queued",

@@ -4,11 +4,11 @@ import SchedulingModel
 /// A pool that Berth derived from the cluster's own objects, without settings in `berth.yaml`.
 public struct FoundPool: Hashable, Sendable {
     public var settings: PoolSettings
-    /// What the pool was found as: `NodePool gpus`, `AKS node pool gpus`.
+    /// The origin of the pool, as text for users: `NodePool gpus`, `AKS node pool gpus`.
     public var source: String
     /// Assumptions about the pool, as text for users.
     public var notes: [String] = []
-    /// Why the pool adds no more nodes; nil if it does. If set, `maxNodes` is 0.
+    /// Why the pool cannot add nodes; nil if it can. If set, `maxNodes` is 0.
     public var closure: String?
     /// The date of the list prices; nil if none are used.
     public var priceDate: String?
@@ -21,7 +21,8 @@ public struct FoundPool: Hashable, Sendable {
         self.source = source
     }
 
-    /// All pools with accelerators: Karpenter NodePools, then Cluster API groups, then node groups of EKS, AKS and GKE.
+    /// All pools with accelerators, sorted by name: Karpenter NodePools, Cluster API groups, and node groups of EKS,
+    /// AKS and GKE.
     ///
     /// - Parameters:
     ///   - objects: All objects of one cluster.
@@ -71,9 +72,9 @@ public struct FoundPool: Hashable, Sendable {
         )
     }
 
-    /// Tells readers of a plan why some found pools add no nodes for pods that they could run.
+    /// Reports why found pools cannot add nodes, although pending pods would fit their machine types.
     ///
-    /// - Parameter names: The pools that could run them.
+    /// - Parameter names: The pools whose machine types fit pending pods.
     public static func closureDoubt(_ pools: [FoundPool], _ names: Set<String>) -> InputDoubt? {
         let closed = pools.filter { names.contains($0.settings.name) }.compactMap { pool in
             pool.closure.map { "\(pool.source) adds no nodes: \($0)" }
@@ -92,7 +93,7 @@ public struct FoundPool: Hashable, Sendable {
             for capacityType in self.settings.capacityTypes where known?.prices[capacityType] == nil {
                 self.settings.prices.append(
                     .init(instanceType: type, capacityType: capacityType, microUSDPerHour: assumed))
-                self.notes.append("the price of \(type) \(capacityType.rawValue) is unknown and assumed")
+                self.notes.append("the price of \(type) \(capacityType.rawValue) is unknown, so an estimate is used")
             }
         }
     }
@@ -105,8 +106,7 @@ public struct FoundPool: Hashable, Sendable {
 }
 
 extension [FoundPool] {
-    /// The found pools, completed from an earlier search whose nodes are gone by now: empty node groups, zones and
-    /// machine types.
+    /// These pools, plus the node groups, zones and machine types from an earlier search that no longer have any node.
     public func keeping(_ before: [FoundPool]) -> [FoundPool] {
         let groups = Dictionary(before.filter { $0.mostNodes != nil }.map { ($0.settings.name, $0) }) { first, _ in
             first

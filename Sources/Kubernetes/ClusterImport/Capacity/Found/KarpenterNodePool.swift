@@ -6,9 +6,9 @@ struct KarpenterNodePool {
     private let name: String
     private let spec: JSONValue?
     private let used: JSONValue?
-    /// Why Karpenter adds no nodes for pending pods; nil if it does.
+    /// Why Karpenter cannot add nodes of this NodePool for pending pods; nil if it can.
     private let closure: String?
-    /// Whether machine types that currently exceed the limits are kept, because nodes of them may be starting.
+    /// Whether to keep machine types that currently exceed the limits, because nodes of these types may be starting.
     private let keepsTypes: Bool
 
     init(_ object: ManifestObject, keepsTypes: Bool) {
@@ -30,7 +30,8 @@ struct KarpenterNodePool {
         return "it is not ready" + (causes.first?["type"]?.string.map { " (\($0) is False)" } ?? "")
     }
 
-    /// One pool for each value of a user's label that pods may select; none if no machine type has accelerators.
+    /// One pool for each combination of values that the NodePool allows for user-defined labels. Empty if no machine
+    /// type has accelerators.
     func pools(besides nodes: [FoundNode]) -> [FoundPool] {
         guard let pool = self.pool(besides: nodes) else { return [] }
         let choices = Self.requirements(of: self.spec).filter { $0.isOwnLabel && $0.operation == "In" }
@@ -107,7 +108,7 @@ struct KarpenterNodePool {
             pool.notes.append(
                 "requirements on \(open.map(\.key).joined(separator: ", ")) are not evaluated: check instanceTypes")
         }
-        if settings.zones.isEmpty { pool.notes.append("no zone is known: add some under zones") }
+        if settings.zones.isEmpty { pool.notes.append("no zone is known: list the pool's zones under zones") }
         return pool
     }
 

@@ -14,7 +14,8 @@ struct MachineRequirement {
         self.values = value["values"].map { $0.elements.compactMap(\.string) } ?? []
     }
 
-    /// Whether the label is a user's own and not about machines. Such nodes get the value that their pods select.
+    /// Whether the label is user-defined and does not describe the machine. For such a label, a new node gets the value
+    /// that its pods select.
     var isOwnLabel: Bool {
         guard let slash = self.key.firstIndex(of: "/") else { return true }
         let domain = self.key[..<slash]
@@ -25,7 +26,7 @@ struct MachineRequirement {
         "kubernetes.io", "k8s.io", "karpenter.sh", "k8s.aws", "amazonaws.com", "azure.com", "google.com",
     ]
 
-    /// Nil if Berth does not know this label for machines.
+    /// Whether the machine type meets the requirement; nil if Berth cannot evaluate it.
     func admits(_ machine: MachineType) -> Bool? {
         guard let known = machine.karpenterLabels[self.key] else {
             // A machine whose GPU has no known name is not bought for a NodePool that names its GPUs.
