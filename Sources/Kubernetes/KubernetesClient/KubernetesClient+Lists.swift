@@ -32,7 +32,8 @@ public struct ResourceList: Sendable {
 extension KubernetesClient {
     /// The maximum number of restarts after the server has discarded a list's version before the last page.
     private static let restartLimit = 3
-    /// The memory of a page is reused for the next one, up to this size in bytes. Allocating it costs as much time as reading.
+    /// The memory of a page is reused for the next one, up to this size in bytes. Allocating it takes as long as
+    /// reading the page.
     private static let keptPageLength = 32 << 20
 
     /// All objects at one version, read page by page. If the version expires during the list (410), the list starts again.

@@ -161,8 +161,8 @@ public struct KubernetesClient: Sendable {
         return request
     }
 
-    /// The time to wait before a retry. Nil if the server did not ask for a retry, or only after a long time. Also nil if a disruption
-    /// budget forbids an eviction, because the caller decides whether to wait for that.
+    /// The time to wait before a retry. Nil if the server did not ask for a retry, or asked for a delay above
+    /// `longestRetryAfter`. Also nil if a disruption budget forbids an eviction: the caller decides whether to wait.
     private func retryDelay(_ status: APIStatus) -> Duration? {
         guard status.code == 429 || status.code >= 500, let seconds = status.retryAfter, seconds > 0,
             !status.causes.contains(where: { $0.reason == "DisruptionBudget" })

@@ -44,7 +44,8 @@ public struct LeaseElection: Sendable {
         case gained
         /// This replica is no longer the leader and must not write.
         case lost(String)
-        /// The lease can be neither read nor acquired. Reported once per reason, and again after a successful attempt.
+        /// The lease can be neither read nor acquired. The same error is reported again only after a successful
+        /// attempt.
         case unavailable(KubernetesError)
         /// The lease is available again after a failure.
         case available
@@ -141,7 +142,7 @@ public struct LeaseElection: Sendable {
         var seen: Observed
     }
 
-    /// Makes an attempt, but stops it when the time for a renewal has passed. A request could otherwise hang for longer than the lease
+    /// Makes one attempt and cancels it at the renew deadline. A request could otherwise hang for longer than the lease
     /// lasts.
     private func attemptInTime(
         _ observed: Observed?, lastRenewal: ContinuousClock.Instant?

@@ -17,7 +17,7 @@ public struct ListDifference: Sendable, Equatable, CustomStringConvertible {
 extension ResourceList {
     /// The differences between this list and the cached objects, sorted by name.
     ///
-    /// A cached object that is newer than the list is no difference, whether listed or not: it came from a more recent response.
+    /// Cached objects that are newer than the list are ignored, because they came from a more recent response.
     public func differences(from known: [ManifestObject.Key: ManifestObject]) -> [ListDifference] {
         var differences: [ListDifference] = []
         var listed: Set<ManifestObject.Key> = []

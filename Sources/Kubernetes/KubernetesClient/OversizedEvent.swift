@@ -1,18 +1,18 @@
 public import KubernetesAPI
 
-/// A watch event that exceeds the size limit, with the identity of its object as far as the beginning contains it.
+/// A watch event that exceeds the size limit. Only its beginning is kept, which usually identifies the object.
 public struct OversizedEvent: Sendable, Equatable, CustomStringConvertible {
-    /// The number of bytes that are kept of the event's line. Servers write an object's name first. For kinds whose fields are sorted
-    /// alphabetically, the name follows the annotations and the managed fields.
+    /// The number of bytes that are kept from the beginning of the event. The object's name usually comes first, but it
+    /// follows the annotations and managed fields in kinds whose fields are sorted alphabetically.
     static let keptLength = 1 << 20
 
     public let byteCount: Int
-    /// `ADDED`, `MODIFIED` or `DELETED`. Nil if the beginning does not contain it.
+    /// `ADDED`, `MODIFIED` or `DELETED`. Nil if the kept bytes do not contain the type.
     public private(set) var type: String?
     public private(set) var namespace = ""
     public private(set) var name: String?
     public private(set) var uid = ""
-    /// Empty if the beginning does not contain it.
+    /// Empty if the kept bytes do not contain the version.
     public private(set) var resourceVersion = ""
 
     init(beginning: [UInt8], byteCount: Int) {
@@ -30,7 +30,7 @@ public struct OversizedEvent: Sendable, Equatable, CustomStringConvertible {
         }
     }
 
-    /// The key of the object, if the beginning contains it.
+    /// The key of the object. Nil if the kept bytes do not contain its name.
     public var key: ManifestObject.Key? {
         self.name.map { ManifestObject.Key(namespace: self.namespace, name: $0) }
     }

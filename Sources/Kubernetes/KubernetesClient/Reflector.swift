@@ -117,7 +117,8 @@ public struct Reflector: Sendable {
         await handle(.replaced(list))
     }
 
-    /// Lists exactly the current version, so that later changes are not reported as differences.
+    /// Checks the cache once `checkInterval` has passed. Lists at the version of the last reported change, so that
+    /// later changes do not show up as differences.
     private func checkIfDue(
         _ position: inout Position, _ handle: @Sendable (ReflectorChange) async -> Void
     ) async {
@@ -127,7 +128,8 @@ public struct Reflector: Sendable {
             position.listedAt = .now
             await handle(.checked(list))
         } catch {
-            // If the version has expired, no check is possible. The next chance comes after the next watch, as after any failure.
+            // An expired version is not reported as a failure. After any error, the check is tried again when the next
+            // watch ends.
             if error.status?.isExpired ?? false || Task.isCancelled { return }
             await handle(.failed(error))
         }

@@ -11,7 +11,7 @@ final class ServerStart: Sendable {
 
     private let lastFailure = Mutex<ContinuousClock.Instant?>(nil)
 
-    /// Records a failed connection, a missing response, or a response that only a server in trouble gives.
+    /// Records a failed connection, a missing response, or a 5xx response.
     func failed(at now: ContinuousClock.Instant) { self.lastFailure.withLock { $0 = now } }
 
     /// How long to wait before a request that was answered with 403 is repeated. Nil if the response is final.

@@ -1,7 +1,7 @@
 /// Macros, which evaluate a part of the expression for each element.
 extension CELEvaluation {
-    /// What the names of a macro stand for, one element after another: with one name the elements of a list or the keys of a map, with two
-    /// names the places or keys, and the values.
+    /// The values of a macro's variables in each iteration. One variable gets the list element or the map key. Two
+    /// variables get the index and the element, or the key and the value.
     private static func rounds(of holder: CELValue, _ nameCount: Int) throws(CELFault) -> [[CELValue]] {
         switch holder {
         case .list(let list) where nameCount == 1: list.map { [$0] }
@@ -40,7 +40,7 @@ extension CELEvaluation {
         }
     }
 
-    /// One element can decide where others fail.
+    /// Evaluates `all` or `exists`. One element can decide the result even if others end with an error.
     private mutating func decision(
         over rounds: [[CELValue]], _ names: [String], _ body: CELNode, deciding: Bool
     ) throws(CELFault) -> Bool {

@@ -82,7 +82,8 @@ struct CELEvaluation {
         return !deciding
     }
 
-    /// The one to report if no other part decides: what is not known here could still have decided.
+    /// Chooses the fault to report if no operand decides the result. `unknown` takes precedence over `failure`, because
+    /// the unsupported operand might have decided the result. `costExceeded` is thrown immediately.
     static func worse(_ known: CELFault?, _ other: CELFault) throws(CELFault) -> CELFault {
         if case .costExceeded = other { throw other }
         guard let known else { return other }

@@ -27,7 +27,8 @@ indirect enum CELNode: Sendable {
         /// The value before the dot is the first argument.
         case call(CELFunction, [CELNode])
         case matches(Pattern)
-        /// With one name for the elements, or two: for keys or places, and values.
+        /// `names` are the macro's variables: one for the element or map key, or two for the index or key and the
+        /// value.
         case macro(Macro, names: [String], CELNode, then: CELNode?)
         case unknown(String)
     }
@@ -38,7 +39,7 @@ indirect enum CELNode: Sendable {
         case existsOneToo = "existsOne"
         case transformList, transformMap, transformMapEntry
 
-        /// How many names it declares at least and at most.
+        /// The minimum and maximum number of variables that the macro declares.
         var nameCounts: ClosedRange<Int> {
             switch self {
             case .all, .exists, .existsOne, .existsOneToo: 1...2
@@ -47,7 +48,7 @@ indirect enum CELNode: Sendable {
             }
         }
 
-        /// Whether a condition may stand before the result.
+        /// Whether the macro accepts a filter before its result expression, as in `map(x, x > 0, x * 2)`.
         var takesCondition: Bool {
             switch self {
             case .map, .transformList, .transformMap, .transformMapEntry: true

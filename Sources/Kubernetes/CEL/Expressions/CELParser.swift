@@ -185,7 +185,7 @@ struct CELParser {
         self.declared.append(try self.tokens.name())
         try self.tokens.expect(",")
         var body = try self.expression()
-        // What looks like the body is a second name if another part follows.
+        // If a plain name is followed by another argument, it is the second variable and not the body.
         if macro.nameCounts.upperBound > 1, case .name(let second) = body, self.tokens.skip(",") {
             self.declared.append(second)
             body = try self.expression()

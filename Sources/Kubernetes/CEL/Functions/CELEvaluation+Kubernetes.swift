@@ -108,7 +108,7 @@ extension CELEvaluation {
             default: throw .noSuchOverload
             }
             let result = function == .add ? quantity.adding(other) : quantity.subtracting(other)
-            guard let result else { throw .unknown("a quantity so large") }
+            guard let result else { throw .unknown("a quantity that is too large") }
             return .quantity(result)
         default: throw .noSuchOverload
         }

@@ -1,4 +1,4 @@
-/// Kubernetes' functions of IP addresses and networks.
+/// Kubernetes' CEL functions for IP addresses and CIDR ranges.
 extension CELEvaluation {
     mutating func network(_ function: CELFunction, _ arguments: [CELValue]) throws(CELFault) -> CELValue {
         guard let first = arguments.first, arguments.count <= 2 else { throw .noSuchOverload }

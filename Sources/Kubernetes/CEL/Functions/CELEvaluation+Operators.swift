@@ -20,7 +20,7 @@ extension CELEvaluation {
             case .list(let elements):
                 // In Kubernetes the result depends on how the list was written.
                 switch left {
-                case .version, .quantity: throw .unknown("a version or quantity looked for in a list")
+                case .version, .quantity: throw .unknown("searching a list for a version or quantity")
                 default: return .boolean(elements.contains { left.equals($0) == true })
                 }
             case .map(let map): return .boolean(map.contains(left))

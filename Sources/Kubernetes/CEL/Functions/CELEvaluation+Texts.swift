@@ -83,7 +83,7 @@ extension CELEvaluation {
             guard case .string(let new) = arguments[2] else { throw .noSuchOverload }
             return try self.replace(
                 other, with: Array(new.unicodeScalars), in: text, limit: arguments.dropFirst(3).first)
-        case (.indexOf, 3), (.lastIndexOf, 3): throw .unknown("\(function.rawValue) from a place")
+        case (.indexOf, 3), (.lastIndexOf, 3): throw .unknown("\(function.rawValue) with a start index")
         default: throw .noSuchOverload
         }
     }

@@ -76,7 +76,7 @@ extension CELValue {
         case .number(let number):
             if let whole = Int64(exactly: number), whole.magnitude < 1 << 53 { return "\(whole)" }
             guard number.isFinite, (1e-4..<1e15).contains(number.magnitude) else {
-                throw .unknown("the text of a number so large or small")
+                throw .unknown("string() of a very large or very small number")
             }
             return "\(number)"
         case .bytes(let bytes):
@@ -86,7 +86,7 @@ extension CELValue {
             return text
         case .address(let address): return address.description
         case .network(let range): return range.description
-        default: throw .unknown("the text of this type of value")
+        default: throw .unknown("string() of this type of value")
         }
     }
 

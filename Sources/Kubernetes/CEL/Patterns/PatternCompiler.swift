@@ -17,7 +17,7 @@ struct PatternCompiler {
 
     mutating func add(_ node: PatternNode) throws(Pattern.Problem) {
         guard self.instructions.count < Self.maximumLength else {
-            throw .unknown("a regular expression of so many repetitions")
+            throw .unknown("a regular expression with too many repetitions")
         }
         switch node {
         case .character(let set): self.instructions.append(.character(set))

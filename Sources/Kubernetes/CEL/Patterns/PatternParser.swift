@@ -68,7 +68,7 @@ struct PatternParser {
         }
     }
 
-    /// Reads a group after its opening bracket. Nil for flags that apply from here on.
+    /// Reads a group after its opening parenthesis. Nil for a group that only sets flags, such as `(?i)`.
     private mutating func group() throws(Pattern.Problem) -> PatternNode? {
         let outer = self.flags
         if self.skip("?P<") || self.skip("?<") {
@@ -110,7 +110,7 @@ struct PatternParser {
         }
         var maximum: Int? = minimum
         if self.skip(",") { maximum = self.number() }
-        // Other text in braces stands for itself.
+        // Braces that do not form a repetition are literal text.
         guard self.skip("}") else {
             self.position = start
             return nil

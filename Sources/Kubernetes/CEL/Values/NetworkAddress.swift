@@ -1,7 +1,7 @@
 /// An IP address.
 public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
     public let isVersion4: Bool
-    /// The last 32 bits for version 4.
+    /// An IPv4 address uses the lowest 32 bits.
     fileprivate let bits: UInt128
 
     fileprivate var width: Int { self.isVersion4 ? 32 : 128 }
@@ -11,7 +11,8 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         self.bits = bits
     }
 
-    /// Nil for other texts, for addresses with a zone, and for those of version 4 written as version 6: Kubernetes refuses them, too.
+    /// Parses an IPv4 or IPv6 address. Nil for invalid text, addresses with a zone and IPv4-mapped IPv6 addresses,
+    /// which Kubernetes also refuses.
     public init?(_ text: String) {
         if !text.utf8.contains(UInt8(ascii: ":")) {
             guard let bits = Self.version4(text[...]) else { return nil }
@@ -35,7 +36,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         return bits
     }
 
-    /// Of at most three digits, without zeros in front.
+    /// Parses a decimal number of at most three digits, without leading zeros.
     fileprivate static func number(_ text: Substring) -> Int? {
         guard (1...3).contains(text.utf8.count), text.utf8.allSatisfy({ (48...57).contains($0) }),
             text.utf8.count == 1 || text.utf8.first != UInt8(ascii: "0")
@@ -43,7 +44,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         return Int(text)
     }
 
-    /// The eight groups of an address of version 6.
+    /// The eight groups of an IPv6 address.
     private static func groups(of text: String) -> [UInt16]? {
         let gap = text.firstRange(of: "::")
         guard let gap else {
@@ -61,7 +62,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false)
         var groups: [UInt16] = []
         for (position, part) in parts.enumerated() {
-            // The last two groups may be written as an address of version 4.
+            // The last two groups may be written as an IPv4 address.
             if position == parts.count - 1, part.contains("."), let bits = Self.version4(part) {
                 groups += [UInt16(bits >> 16), UInt16(truncatingIfNeeded: bits)]
                 continue
@@ -74,7 +75,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         return groups
     }
 
-    /// With the longest row of zeros left out (RFC 5952).
+    /// The address as text. For IPv6, the longest run of zero groups is written as `::` (RFC 5952).
     public var description: String {
         if self.isVersion4 { return [24, 16, 8, 0].map { "\(self.bits >> $0 & 0xFF)" }.joined(separator: ".") }
         let groups = (0..<8).map { UInt16(truncatingIfNeeded: self.bits >> ((7 - $0) * 16)) }

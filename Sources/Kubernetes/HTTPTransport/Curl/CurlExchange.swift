@@ -65,7 +65,8 @@ final class CurlExchange {
             self.handle, CURLOPT_CONNECTTIMEOUT_MS, request.limits.connect.map(Self.milliseconds) ?? Int(Int32.max))
     }
 
-    /// If the certificate has a different name, the URL contains that name, while the connection goes to the real address.
+    /// Sets the URL and the proxy. If `tls.serverName` is set, the URL contains that name, but the connection still
+    /// goes to the server's address.
     private func setServer(_ configuration: CurlConfiguration) throws(HTTPTransportError) {
         var server = configuration.server
         if let name = configuration.tls.serverName {
@@ -79,8 +80,8 @@ final class CurlExchange {
             server = "\(address.scheme)://\(name):\(address.port)\(address.path)"
         }
         ccurl_set_string(self.handle, CURLOPT_URL, server + self.transfer.request.target)
-        // A new stream waits for a connection that is being established, because it may be shared over HTTP/2. Without TLS this is never
-        // possible, and libcurl would delay the stream until the previous one ends, which a watch does not.
+        // With TLS, a new request waits for a connection that is being established, to share it over HTTP/2. Without
+        // TLS there is no HTTP/2, and the request would wait for the previous one to end, which may be a watch.
         let isEncrypted = ServerAddress(server)?.scheme == "https"
         ccurl_set_long(self.handle, CURLOPT_PIPEWAIT, isEncrypted ? 1 : 0)
         switch configuration.proxy {
@@ -148,7 +149,8 @@ final class CurlExchange {
         return [idle, limits.total.map { self.began + $0 }].compactMap(\.self).min()
     }
 
-    /// Whether the timeout of `other` also affects this request: it uses the same connection, or has waited for one at least as long.
+    /// Whether the timeout of `other` also affects this request: both use the same connection, or neither has a
+    /// connection and this request has waited at least as long.
     func isStuck(with other: CurlExchange) -> Bool {
         guard let connection = other.connection else { return self.connection == nil && self.began <= other.began }
         return self.connection == connection

@@ -19,7 +19,7 @@ final class CurlLoop: @unchecked Sendable {
         case start(CurlTransfer)
         case unpause(CurlTransfer)
         case cancel(CurlTransfer)
-        /// Ends the requests without a total time limit that use another client certificate than this one.
+        /// Ends the requests that have no total time limit, such as watches, unless they use this client certificate.
         case endStreams(exceptWith: [UInt8])
         case shutDown
     }
@@ -172,10 +172,11 @@ final class CurlLoop: @unchecked Sendable {
         return Int32(clamping: CurlExchange.milliseconds(nearest) + 1)
     }
 
-    /// Ends an exchange that has exceeded its time limit, and its connection with all other exchanges on it. If any of them received data
-    /// within the last second, only this exchange ends: the request is then slow, but the connection is not dead.
+    /// Ends an exchange that has exceeded its time limit, and closes its connection, which ends all other exchanges on
+    /// it. If the connection received data within the last second, it is not dead, so only this exchange ends.
     ///
-    /// Over HTTP/2 libcurl would end only the stream, and send all later requests over a connection that may be dead.
+    /// Over HTTP/2, libcurl's own timeout would end only the stream, and later requests would reuse a connection that
+    /// may be dead.
     private func timeOut(_ exchange: CurlExchange) {
         var stuck = self.exchanges.values.filter { $0 !== exchange && $0.isStuck(with: exchange) }
         let now = ContinuousClock.now

@@ -18,7 +18,7 @@ final class CurlTransfer: Sendable {
         var head: Head?
         var buffer: [UInt8] = []
         var isPaused = false
-        /// Set once: the end, or the reason for an early end.
+        /// How the exchange ended; nil while it runs. Set only once.
         var end: Result<Void, HTTPTransportError>?
         var waiter: Waiter?
     }
@@ -102,9 +102,11 @@ final class CurlTransfer: Sendable {
 
     // MARK: Resuming
 
-    /// Changes the state, then resumes the waiting task if there is something for it, and the exchange if its full buffer is empty again.
+    /// Changes the state, then resumes the waiting task if its result is ready. Also unpauses the exchange once the
+    /// buffer is empty.
     ///
-    /// The task is resumed outside the lock. Resuming takes the task's own lock, which the runtime holds while it calls `cancel`.
+    /// The task is resumed outside the lock. Resuming takes the task's own lock, which the runtime holds while it calls
+    /// `cancel`.
     private func change<Value: Sendable>(_ body: (inout State) -> Value) -> Value {
         let (value, resume, mustContinue) = self.state.withLock { state in
             let value = body(&state)
@@ -118,7 +120,7 @@ final class CurlTransfer: Sendable {
         return value
     }
 
-    /// - Returns: A call that resumes the waiting task; nil if none waits, or if there is nothing for it.
+    /// - Returns: A closure that resumes the waiting task; nil if no task waits, or if its result is not ready.
     private static func takeAnswer(_ state: inout State) -> (@Sendable () -> Void)? {
         switch state.waiter {
         case nil: return nil

@@ -19,10 +19,11 @@ public final class CurlTransport: HTTPTransport {
 
     deinit { self.loop.post(.shutDown) }
 
-    /// Uses this client certificate for all later requests, over new connections. Running requests with a total time limit go on.
+    /// Uses this client certificate for all later requests, over new connections.
     ///
-    /// Others, such as watches, end with `connectionLost`. They would stay alone on the old connection, where no timeout of a short request
-    /// shows that it has gone silent.
+    /// Running requests with a total time limit continue. Those without one, such as watches, end with
+    /// `connectionLost`. Otherwise they would remain on the old connection, where no short request could time out and
+    /// reveal that the connection is dead.
     public func present(certificate: [UInt8], key: [UInt8]) {
         self.configuration.withLock { configuration in
             guard configuration.tls.clientCertificate != certificate || configuration.tls.clientKey != key else {

@@ -3,7 +3,7 @@ public struct Container: Hashable, Sendable, ObjectReadable {
     public var name: String
     public var resources: ResourceRequirements
     public var ports: [ContainerPort]
-    /// Those of `rankVariables` that have a literal value. Values taken from other objects are left out.
+    /// The `rankVariables` that have a literal value. Values taken from other objects are left out.
     public var environment: [String: String]
     /// `Always` on an init container makes it a sidecar.
     public var restartPolicy: String?
@@ -26,10 +26,10 @@ public struct Container: Hashable, Sendable, ObjectReadable {
     public init?(reading fields: ObjectReader) {
         self.name = fields.string("name") ?? ""
         self.resources = fields.object("resources", as: ResourceRequirements.self) ?? ResourceRequirements()
-        // `limits` or `requests` outside of `resources`: the API server refuses the pod, so it must not count as a pod
-        // without requests.
+        // The API server refuses a pod with `limits` or `requests` outside of `resources`. Reporting them keeps the pod
+        // from being planned as one without requests.
         for key in ["limits", "requests"] where fields.has(key) {
-            fields.report(key, expected: "it below resources")
+            fields.report(key, expected: "this field inside resources")
         }
         self.ports = fields.objects("ports", as: ContainerPort.self)
         self.environment = [:]
@@ -86,12 +86,12 @@ public struct ResourceRequirements: Hashable, Sendable, ObjectReadable {
     public var isEmpty: Bool { self.requests.isEmpty && self.limits.isEmpty }
 }
 
-/// The resources that a running container holds. While it is being resized to less, that is more than it requests.
+/// The resources that a running container holds. During a downward resize, it holds more than it requests.
 public struct ContainerAllocation: Hashable, Sendable, ObjectReadable {
     public var name: String
     /// By resource name: the larger of the amount that the kubelet has reserved and the amount in effect.
     public var amounts: [String: Quantity]
-    /// Whether the node can never provide the requested amounts, so that the container keeps these.
+    /// Whether the pod's pending resize is infeasible, so that the container keeps `amounts`.
     public var isFinal = false
 
     public init?(reading fields: ObjectReader) {
@@ -105,7 +105,7 @@ public struct ContainerAllocation: Hashable, Sendable, ObjectReadable {
 public struct Volume: Hashable, Sendable, ObjectReadable {
     public enum Source: Hashable, Sendable {
         case persistentVolumeClaim(name: String)
-        /// Kubernetes creates its claim with the name `<pod>-<volume>`.
+        /// A generic ephemeral volume. Kubernetes creates its claim with the name `<pod>-<volume>`.
         case ephemeral(storageClassName: String?)
         case inlineDisk(InlineDisk)
         /// A volume that does not restrict where the pod can run.

@@ -67,7 +67,7 @@ public struct ResourceQuota: Hashable, Sendable, ObjectReadable {
     public var hard: [String: Quantity]
     /// The amounts in use when the cluster last counted; empty in a manifest.
     public var used: [String: Quantity]
-    /// A pod counts if it matches all of them.
+    /// The quota applies to a pod that matches all scopes.
     public var scopes: [Scope]
 
     public init?(reading fields: ObjectReader) {

@@ -126,7 +126,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
 
     public func hash(into hasher: inout Hasher) { hasher.combine(self.storage.fields) }
 
-    /// Whether both share the same storage. Equal pods may have separate storage.
+    /// Whether both pods share the same storage. Equal pods may have separate storage.
     public func isIdentical(to other: Pod) -> Bool { self.storage === other.storage }
 
     /// Whether the pod exists in a cluster, judged by fields that only a cluster writes. One of them is enough, because
@@ -134,7 +134,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
     /// status and no creation time.
     public var existsInCluster: Bool { !self.isManifest || self.spec.nodeName != nil }
 
-    /// Whether no field was written by a cluster. Its `nodeName` may have been set by the user.
+    /// Whether the pod has no field that only a cluster writes. `nodeName` does not count, because users can set it.
     public var isManifest: Bool {
         self.metadata.uid == nil && self.metadata.creationSeconds == nil && !self.metadata.isTerminating
             && !self.storage.fields.hasStatus

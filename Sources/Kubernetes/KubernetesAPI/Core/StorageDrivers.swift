@@ -35,7 +35,7 @@ public struct CSIDriver: Hashable, Sendable, ObjectReadable {
 public struct CSIStorageCapacity: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
     public var storageClassName: String
-    /// Selects the nodes; nil for none.
+    /// Selects the nodes that can use this storage. Nil selects no node.
     public var nodes: WireLabelSelector?
     /// The largest volume that can be provisioned; nil if unknown.
     public var largestVolume: Quantity?

@@ -12,7 +12,7 @@ public struct PublishedDevice: Hashable, Sendable, ObjectReadable {
         }
     }
 
-    /// Only claims that tolerate it can get the device.
+    /// A device taint. Only claims that tolerate the taint can get the device.
     public struct Taint: Hashable, Sendable, ObjectReadable {
         public enum Effect: String, Hashable, Sendable, CaseIterable {
             /// For information only: the device can be allocated.

@@ -72,7 +72,7 @@ public struct ResourceClaimTemplate: Hashable, Sendable, ObjectReadable {
 /// `resource.k8s.io` `DeviceClass`: a named kind of device that claims refer to.
 public struct DeviceClass: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
-    /// A device has to match all of them.
+    /// A device has to match all selectors.
     public var selectors: [DeviceSelector]
     /// Passed to the driver with each allocation.
     public var configuration: [DeviceConfiguration]

@@ -25,10 +25,10 @@ public struct ClaimRequest: Hashable, Sendable, ObjectReadable {
         /// Empty if the request has only one alternative.
         public var name: String
         public var deviceClassName: String
-        /// A device has to match all of them, and those of its class.
+        /// A device has to match all of these selectors and all selectors of the device class.
         public var selectors: [DeviceSelector]
         public var mode: Mode
-        /// 1 for `all`, where it is not used.
+        /// The number of devices. Unused, and 1, if the allocation mode is `all`.
         public var count: Int64
         /// Whether the claim gets only administrative access: devices may be in use by others and stay available to
         /// them.

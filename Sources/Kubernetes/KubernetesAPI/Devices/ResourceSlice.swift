@@ -25,7 +25,7 @@ public struct ResourceSlice: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
     public var driver: String
     public var pool: Pool
-    /// Nil if it is not set, or if each device defines its own.
+    /// The nodes that can use the slice's devices. Nil if not set, or if each device defines its own nodes.
     public var reach: Reach?
     public var devices: [PublishedDevice]
     public var sharedCounters: [CounterSet]

@@ -73,7 +73,7 @@ extension KeptMembers.Picked {
 /// payloads of its strings are offsets into `strings`. Each reference to another document is retained once. It is
 /// released by `clear`, or by the document that takes over the tape.
 struct TapeCopy {
-    /// Starts with the element of the root.
+    /// The tape. Its first word is the root element.
     private(set) var words: [UInt64] = []
     private(set) var strings: [UInt8] = []
     private(set) var refersToOthers = false

@@ -44,8 +44,8 @@ public struct JSONWriter {
         }
     }
 
-    /// Checks eight bytes at a time. The highest bit of each byte in the result shows whether it is a control
-    /// character, a quote or a backslash.
+    /// Whether the text contains a control character, a quote or a backslash. Checks eight bytes at a time: a match
+    /// sets the highest bit of a byte in `found`.
     private static func hasEscapes(_ text: UnsafeBufferPointer<UInt8>) -> Bool {
         let bytes = UnsafeRawBufferPointer(text)
         let (ones, highBits) = (0x0101_0101_0101_0101 as UInt64, 0x8080_8080_8080_8080 as UInt64)
@@ -91,7 +91,7 @@ public struct JSONWriter {
 
 /// Splits JSON text that `JSONWriter` has written and that is therefore valid.
 enum WrittenJSON {
-    /// The members of an object: each with its key in quotes, and the whole member.
+    /// The members of an object. `key` is the key with its quotes; `member` is the text of both key and value.
     static func members(of object: [UInt8]) -> [(key: ArraySlice<UInt8>, member: ArraySlice<UInt8>)] {
         self.elements(of: object).map { member in
             (member[member.startIndex..<self.endOfString(in: member)], member)

@@ -12,7 +12,7 @@ enum KeptMembers: Sendable {
     case only(Lasting<Entry>)
     /// All members, except that these have rules of their own.
     case except(Lasting<Entry>)
-    /// Only the array elements that this selects.
+    /// Only the array elements that `Picked` selects.
     case picked(Lasting<Picked>)
     /// Kept by the inner rule, in a separate document that objects with the same value share (`SharedValues`). The
     /// number identifies the field.
@@ -23,7 +23,7 @@ enum KeptMembers: Sendable {
         let rule: KeptMembers
     }
 
-    /// Keeps array elements whose member with this name has one of the texts, and elements without such a member.
+    /// Keeps an array element if its field `member` equals one of `texts`, or is missing or empty.
     struct Picked: Sendable {
         let member: Lasting<UInt8>
         let texts: Lasting<Lasting<UInt8>>

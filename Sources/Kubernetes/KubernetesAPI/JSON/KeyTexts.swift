@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// Only for decoded maps. The keys inside documents are in `SharedKeys`.
 enum KeyTexts {
-    /// Shorter strings need no memory of their own.
+    /// The minimum length of a cached key, in bytes. Swift stores shorter strings inline, without allocating.
     private static let smallest = 16
     private static let size = 1 << 12
     private static let table = Mutex([String?](repeating: nil, count: Self.size))

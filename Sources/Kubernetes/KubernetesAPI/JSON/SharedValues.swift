@@ -11,7 +11,7 @@ public final class SharedValues: Sendable {
 
     public init() {}
 
-    /// The table while one object is being copied.
+    /// The hash table of shared values. It stays locked while one object is being copied.
     struct Table {
         private struct Entry {
             var hash: UInt64

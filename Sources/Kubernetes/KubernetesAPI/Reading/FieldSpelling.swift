@@ -56,7 +56,7 @@ enum FieldSpelling {
         }
     }
 
-    /// Nil for a name that is correct or unknown.
+    /// The field name in its correct letter case; nil if `key` is already correct or is unknown.
     private static func meant(_ key: String) -> String? {
         guard let known = self.known[key.lowercased()], known != key else { return nil }
         return known

@@ -20,8 +20,8 @@ extension ManifestObject {
         return Key(namespace: metadata?["namespace"]?.string ?? "", name: metadata?["name"]?.string ?? "")
     }
 
-    /// The pod condition by which Berth reports whether a pod or its gang has nodes. Trimmed pods keep no other
-    /// condition.
+    /// The pod condition by which Berth reports whether a pod or its gang is placed. Trimmed pods keep only this
+    /// condition and `PodResizePending`.
     public static let placedCondition = "berth.dev/Placed"
 
     /// Why the API server would refuse the pods of a manifest. Nil for objects from a cluster, and for mistakes that do

@@ -1,6 +1,6 @@
 /// A Kubernetes object that is parsed but not decoded yet.
 public struct ManifestObject: Sendable {
-    /// For example `v1` or `batch/v1`. Items of a typed list get that of the list.
+    /// For example `v1` or `batch/v1`. Items of a typed list, such as a PodList, get the list's `apiVersion`.
     public let apiVersion: String
     public let kind: String
     /// Always a JSON object.
@@ -57,6 +57,6 @@ public struct ManifestObject: Sendable {
 }
 
 extension ManifestObject {
-    /// `resourceVersion` as a number, which it is on every server in use; otherwise 0.
+    /// `resourceVersion` as a number; 0 if it is not one. In practice, all API servers use numbers.
     package var revision: UInt64 { UInt64(self.resourceVersion) ?? 0 }
 }

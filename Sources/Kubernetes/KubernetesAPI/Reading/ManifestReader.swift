@@ -11,7 +11,7 @@ public enum ManifestReader {
     /// Larger YAML documents are refused. JSON of this size is read much faster and needs a third of the memory.
     public static let maximumYAMLBytes = 64 << 20
 
-    /// The largest number of unreadable JSON lines. After each, the rest of the file is searched for the next value.
+    /// Reading stops after this many unreadable JSON lines, because each one causes a search of the rest of the file.
     static let maximumFailures = 100
 
     /// - Parameter file: The file name for findings; `-` for standard input.
@@ -177,7 +177,7 @@ private struct ManifestReading {
                     return self.refuse(found: foreign.found, expected: foreign.expected)
                 }
                 if failureCount == 0, let plain = self.withoutComments(document) {
-                    self.warn(found: "JSON with comments", expected: "JSON; the comments are passed over")
+                    self.warn(found: "JSON with comments", expected: "JSON; the comments are ignored")
                     return self.take(plain)
                 }
                 if failureCount == 0, let documents = self.convertWhole(document) {
@@ -233,7 +233,7 @@ private struct ManifestReading {
         return try? JSONDocument.parse(text)
     }
 
-    /// Warns if a list is only one page of a long list: the API server then writes how many items follow.
+    /// Reports an error if a list is only one page of a longer list, which `metadata.continue` shows.
     private mutating func reviewPage(_ list: JSONValue) {
         let metadata = list["metadata"]
         guard list["items"] != nil, metadata?["continue"]?.string?.isEmpty == false else { return }
@@ -287,7 +287,7 @@ private struct ManifestReading {
             for field in corrected?.fields ?? [] {
                 self.warn(
                     found: "the field \(field.found)",
-                    expected: "\(field.meant); Berth reads it so, but the API server does not")
+                    expected: "\(field.meant); Berth corrects the name, but the API server does not")
             }
             self.take(corrected?.document ?? json)
         case .failure(let error):

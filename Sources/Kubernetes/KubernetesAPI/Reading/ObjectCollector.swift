@@ -30,7 +30,7 @@ enum ObjectCollector {
         if let event = WatchEvent(value) { return self.take(event, origin, into: &contents) }
         if self.isCutOff(value) {
             return contents.refuse(
-                origin, field: "kind", found: "nothing behind the items of a list",
+                origin, field: "kind", found: "nothing after the items of a list",
                 expected: "the end of the list: the file was cut off, so write it again")
         }
         let inherited = inherited ?? self.kustomization(value) ?? self.unnamedKind(value)
@@ -80,8 +80,8 @@ enum ObjectCollector {
         case .error:
             let message = event.object["message"]?.string ?? "no message"
             contents.refuse(
-                origin, found: "the end of a watch by an error (\(message))",
-                expected: "all changes; what came later is missing, so list the objects again")
+                origin, found: "a watch that ended with an error (\(message))",
+                expected: "all changes; later changes are missing, so list the objects again")
         case .bookmark: return
         case .added, .modified, .deleted:
             guard let kind = event.object["kind"]?.string, let apiVersion = event.object["apiVersion"]?.string else {
@@ -93,7 +93,8 @@ enum ObjectCollector {
         }
     }
 
-    /// Recognizes lists without a `kind`: lists written by hand, and the items of a NodeList or PodList.
+    /// Infers the type of a value without `apiVersion` and `kind`: a list written by hand, or an item of a NodeList or
+    /// PodList.
     private static func unnamedKind(_ value: JSONValue) -> Inherited? {
         guard value["kind"] == nil, value["apiVersion"] == nil else { return nil }
         if value["items"]?.kind == .array { return Inherited(apiVersion: "v1", kind: "List") }
@@ -148,7 +149,7 @@ enum ObjectCollector {
             contents.append(
                 Finding(
                     .warning, origin: origin, field: written, found: "the key \(written)",
-                    expected: "\(key); Berth reads it so, but kubectl refuses it"))
+                    expected: "\(key); Berth corrects this, but kubectl refuses it"))
             field = meant
         }
         if let text = field?.string, !text.isEmpty { return text }

@@ -1,7 +1,7 @@
-/// Finds mistakes for which the API server refuses a manifest, but which do not prevent planning its pods.
+/// Finds mistakes for which the API server refuses a manifest, although Berth can decode it.
 enum RefusedManifest {
-    /// - Returns: Nothing for kinds of other projects, and for sketches that are not meant for a server: their
-    ///   containers have no image.
+    /// - Returns: No problems if no container has an image: such a manifest is a draft, not meant for an API server.
+    ///   For kinds other than pods and built-in workloads, only the letter case of `apiVersion` is checked.
     static func problems(in object: ManifestObject) -> [UnknownFields.Problem] {
         let spec = object.value["spec"]
         let podSpec = object.kind == "Pod" ? spec : spec?["template"]?["spec"]
@@ -122,7 +122,7 @@ enum RefusedManifest {
             }
             var problem = UnknownFields.Problem(
                 field: "\(path).tolerations[\(index)].value",
-                found: "a value beside the operator Exists, which the API server refuses",
+                found: "a value with the operator Exists, which the API server refuses",
                 expected: "no value, or the operator Equal")
             problem.isFatal = true
             return problem

@@ -1,7 +1,7 @@
 /// Parts of a pod's spec that contradict each other, so that the API server refuses the pod.
 struct RefusedPodSpec {
     private(set) var problems: [UnknownFields.Problem] = []
-    /// Of the pod or the template: empty, or ends with a dot.
+    /// The prefix of reported field paths: empty for a pod, `spec.template.` for a workload.
     private let path: String
 
     /// - Parameter object: A pod, or a workload with a pod template.
@@ -15,7 +15,7 @@ struct RefusedPodSpec {
         self.checkPorts(spec)
         self.checkSpread(spec)
         if let name = Self.double(containers.compactMap { $0["name"]?.string }) {
-            self.add("spec.containers", "two containers \(name)", "a name of its own for each")
+            self.add("spec.containers", "two containers named \(name)", "unique names")
         }
         if let labels = template?["metadata"]?["labels"] {
             for (key, value) in labels.members where !Self.isLabelValue(value.string ?? "") {
@@ -31,7 +31,7 @@ struct RefusedPodSpec {
         if spec["nodeName"]?.string?.isEmpty == false,
             spec["schedulingGates"]?.elements.contains(where: { _ in true }) ?? false
         {
-            self.add("spec.nodeName", "a node beside schedulingGates", "one of them")
+            self.add("spec.nodeName", "a nodeName together with schedulingGates", "one of them")
         }
     }
 
@@ -44,7 +44,8 @@ struct RefusedPodSpec {
 
     // MARK: Volumes
 
-    /// - Parameter made: Claims that a StatefulSet makes with each pod, and mounts by their names.
+    /// - Parameter made: A StatefulSet's `volumeClaimTemplates`. Containers can mount them without an entry in
+    ///   `volumes`.
     private mutating func checkVolumes(_ spec: JSONValue, _ containers: [JSONValue], made: JSONValue?) {
         let volumes = spec["volumes"]?.elements.map(\.self) ?? []
         let names = volumes.compactMap { $0["name"]?.string }
@@ -60,7 +61,7 @@ struct RefusedPodSpec {
             }
         }
         if let name = Self.double(names) {
-            self.add("spec.volumes", "two volumes \(name)", "a name of its own for each")
+            self.add("spec.volumes", "two volumes named \(name)", "unique names")
         }
         for volume in volumes {
             let sources = volume.members.filter { $0.key != "name" && !$0.value.isNull }.map(\.key)
@@ -82,11 +83,11 @@ struct RefusedPodSpec {
                 if spec["hostNetwork"]?.boolean == true, port["containerPort"]?.integer != hostPort {
                     self.add(
                         "spec.containers[\(container["name"]?.string ?? "")].ports",
-                        "host port \(hostPort) for another container port on the host's network", "the same port")
+                        "host port \(hostPort) with a different containerPort and hostNetwork: true", "the same port")
                 }
                 let address = port["hostIP"]?.string ?? ""
                 if !taken.insert(["\(hostPort)", port["protocol"]?.string ?? "TCP", address]).inserted {
-                    self.add("spec.containers", "the host port \(hostPort) twice", "each once")
+                    self.add("spec.containers", "the host port \(hostPort) twice", "unique host ports")
                 }
             }
         }
@@ -98,11 +99,11 @@ struct RefusedPodSpec {
         let constraints = spec["topologySpreadConstraints"]?.elements.map(\.self) ?? []
         let field = "spec.topologySpreadConstraints"
         let keys = constraints.map { "\($0["topologyKey"]?.string ?? "") \($0["whenUnsatisfiable"]?.string ?? "")" }
-        if let key = Self.double(keys) { self.add(field, "two constraints \(key)", "one") }
+        if let key = Self.double(keys) { self.add(field, "two constraints for \(key)", "one") }
         for constraint in constraints {
             if constraint["minDomains"]?.integer != nil, constraint["whenUnsatisfiable"]?.string != "DoNotSchedule" {
                 self.add(
-                    field, "minDomains beside ScheduleAnyway", "whenUnsatisfiable: DoNotSchedule, or no minDomains")
+                    field, "minDomains with ScheduleAnyway", "whenUnsatisfiable: DoNotSchedule, or no minDomains")
             }
             let hasKeys = constraint["matchLabelKeys"]?.elements.contains { _ in true } ?? false
             if hasKeys, constraint["labelSelector"]?.isObject != true {

@@ -1,12 +1,13 @@
 /// Finds placeholders that were not replaced: `{{ .Values.gpus }}`, `${GPUS}`, `<your-namespace>`.
 enum UnfilledTemplate {
-    /// Reports only the first placeholder. Kinds whose texts often contain such marks are skipped.
+    /// Reports only the first placeholder. Kinds that are not in `KnownFields` are skipped, because their values often
+    /// contain placeholders on purpose.
     static func problems(in object: ManifestObject) -> [UnknownFields.Problem] {
         guard KnownFields.all.fields(of: object.kind) != nil else { return [] }
         if let field = self.emptyAmount(in: object.value, at: "", depth: 0) {
             return [
                 UnknownFields.Problem(
-                    field: field, found: "no amount", expected: "a number; the API server reads it as 0")
+                    field: field, found: "no amount", expected: "a number; the API server reads a missing amount as 0")
             ]
         }
         guard let (field, text) = self.firstMark(in: object.value, at: "", depth: 0) else { return [] }
@@ -17,7 +18,8 @@ enum UnfilledTemplate {
         ]
     }
 
-    /// The path of an extended resource without an amount, which was deleted or is in a comment of a ytt template.
+    /// The path of the first extended resource without an amount. The amount may have been deleted, or be in a comment
+    /// of a ytt template.
     private static func emptyAmount(in value: JSONValue, at path: String, depth: Int) -> String? {
         guard depth < self.maximumDepth else { return nil }
         for (key, member) in value.members where !self.passedOver.contains(key) {
@@ -36,7 +38,7 @@ enum UnfilledTemplate {
         return nil
     }
 
-    /// Fields whose texts may contain such marks for a program to read.
+    /// Fields that are not checked, because they may contain placeholders that another program fills in.
     private static let passedOver: Set<String> = [
         "annotations", "args", "command", "env", "lifecycle", "livenessProbe", "readinessProbe", "startupProbe",
         "status",

@@ -8,7 +8,7 @@ enum UnknownFields {
         var field: String
         let found: String
         let expected: String
-        /// Whether the object must not be planned, because a field with an important meaning would be lost.
+        /// Whether the object's pods are marked as refused by the API server (`Pod.Refusal`).
         var isFatal = false
     }
 

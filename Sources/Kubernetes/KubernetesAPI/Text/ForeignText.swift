@@ -8,7 +8,7 @@ struct ForeignText: Hashable {
     init?(_ document: some Collection<UInt8>) {
         let head = Array(document.prefix(4096))
         if let archive = Self.archive(head) {
-            self.init(found: archive, expected: "the manifests themselves: unpack it first; only gzip is read as it is")
+            self.init(found: archive, expected: "the manifests themselves: unpack it first; only gzip is read directly")
             return
         }
         let lines = String(decoding: head, as: UTF8.self).split(whereSeparator: \.isNewline)
@@ -25,11 +25,11 @@ struct ForeignText: Hashable {
         } else if Self.isDiff(first, lines) {
             self.init(found: "a diff", expected: "the file itself: apply the diff first")
         } else if lines.contains(where: { $0.hasPrefix("<<<<<<< ") }) {
-            self.init(found: "a conflict that Git has marked", expected: "one version: resolve the conflict first")
+            self.init(found: "Git merge conflict markers", expected: "one version: resolve the conflict first")
         } else if Self.isTerraform(lines) {
             self.init(
                 found: "a Terraform file",
-                expected: "a manifest: terraform show -json, or kubectl once it is applied, has the objects")
+                expected: "a manifest: get the objects with terraform show -json, or with kubectl after applying")
         } else if lines.contains(where: { $0.contains("${") && $0.contains("}") }) {
             self.init(
                 found: "a template with ${ }",

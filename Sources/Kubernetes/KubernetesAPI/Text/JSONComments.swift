@@ -1,6 +1,6 @@
 /// Removes comments and trailing commas, which some editors allow in JSON.
 enum JSONComments {
-    /// The text without them; nil if it has no comment.
+    /// The text without comments and trailing commas; nil if it has no comment.
     static func removed(from bytes: UnsafeRawBufferPointer) -> [UInt8]? {
         var (plain, hasComments) = ([UInt8](), false)
         plain.reserveCapacity(bytes.count)

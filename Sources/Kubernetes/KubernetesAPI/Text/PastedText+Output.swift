@@ -1,7 +1,7 @@
 /// Removes kubectl's and Helm's messages around a manifest.
 extension PastedText {
-    /// Removes kubectl's messages about what it did, and reports tables, because their objects are missing. A text with
-    /// nothing else is not changed: `ForeignText` explains it.
+    /// Removes kubectl's status messages and tables. Each table is reported as an error, because its objects cannot be
+    /// read. A text without any manifest is left unchanged, for `ForeignText` to report.
     mutating func readOutputForPeople() {
         self.readRelease()
         var isInTable = false

@@ -25,7 +25,7 @@ extension PastedText {
                     .error, index, found: "\"\(line.prefix(200))\"",
                     expected: isEmpty
                         ? "objects; kubectl get -A reads all namespaces"
-                        : "objects, which kubectl could not read: they are missing here")
+                        : "objects; kubectl could not read them, so they are missing from this input")
             }
         }
     }

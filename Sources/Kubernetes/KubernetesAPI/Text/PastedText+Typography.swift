@@ -18,7 +18,7 @@ extension PastedText {
             for what in line.repaired where seen.insert(what).inserted {
                 self.note(
                     .warning, index, found: what,
-                    expected: "the plain character; Berth reads it so, but kubectl refuses it")
+                    expected: "the plain character; Berth corrects this, but kubectl refuses it")
             }
         }
     }

@@ -27,7 +27,7 @@ struct SpoiltText {
             || isManifest && has("=3D") && lines.contains(where: { $0.hasSuffix("=") })
         {
             self.init(
-                "a mail as it is sent (quoted-printable or base64)",
+                "the raw source of an email (quoted-printable or base64)",
                 "the manifest: save the attachment, or copy the text that the mail program shows")
         } else if has("!!python/") {
             self.init(
@@ -40,7 +40,7 @@ struct SpoiltText {
         } else if isManifest, Self.isFlat(head) {
             self.init(
                 "a manifest without indentation",
-                "its leading spaces, which a chat or a form has removed: copy it as code, or send the file")
+                "indented lines; a chat or a form may have removed the spaces: copy it as code, or send the file")
         } else if first.contains("NVIDIA-SMI") || has("| NVIDIA-SMI") {
             self.init("the output of nvidia-smi", Self.objects)
         } else if lines.allSatisfy(Self.isMetric), has("{") || has("_") {

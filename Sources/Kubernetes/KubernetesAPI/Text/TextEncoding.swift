@@ -1,6 +1,7 @@
 /// Converts files that are not UTF-8, as written by Windows and older editors.
 package enum TextEncoding {
-    /// The text in UTF-8 with line feeds, whichever of the encodings below it has.
+    /// Converts UTF-16, UTF-32 or Windows-1252 text to UTF-8, and line ends that are only a carriage return to line
+    /// feeds.
     package static func utf8(_ bytes: [UInt8]) -> [UInt8] {
         bytes.withUnsafeBytes { raw in
             let text = self.unicode(raw) ?? self.western(raw)?.bytes
@@ -25,7 +26,7 @@ package enum TextEncoding {
         if bytes.starts(with: [0, 0, 0xfe, 0xff]) { return self.utf32(bytes.dropFirst(4), isBigEndian: true) }
         if bytes.starts(with: [0xff, 0xfe]) { return self.utf16(bytes.dropFirst(2), isBigEndian: false) }
         if bytes.starts(with: [0xfe, 0xff]) { return self.utf16(bytes.dropFirst(2), isBigEndian: true) }
-        // A manifest starts with ASCII characters, of which the other bytes are 0.
+        // A manifest starts with ASCII characters. In UTF-16, one of the two bytes of such a character is 0.
         guard bytes.count >= 4 else { return nil }
         switch (bytes[0] == 0, bytes[1] == 0, bytes[2] == 0, bytes[3] == 0) {
         case (false, true, false, true): return self.utf16(bytes[...], isBigEndian: false)

@@ -33,7 +33,8 @@ public struct Job: Hashable, Sendable, ObjectReadable {
 public struct JobSpec: Hashable, Sendable {
     /// 1 by default.
     public var parallelism: Int
-    /// Nil: the Job ends after one success (a work queue), unless it is Indexed or `parallelism` is missing too.
+    /// Nil for a work queue, which starts no new pods after the first success. 1 if the spec sets neither `completions`
+    /// nor `parallelism`.
     public var completions: Int?
     /// Nil means `NonIndexed`, or `Indexed` inside a `JobSet`.
     public var completionMode: String?
@@ -80,7 +81,7 @@ public struct JobStatus: Hashable, Sendable {
     public var failedCount: Int
     /// For example `0-2,5`. Only for indexed Jobs.
     public var completedIndexes: IndexRanges
-    /// Indexes that have finally failed.
+    /// Indexes that have failed and are not retried.
     public var failedIndexes: IndexRanges
     /// The Job is complete or failed, and gets no more pods.
     public var isFinished: Bool

@@ -64,7 +64,7 @@ extension RayCluster {
 }
 
 extension RayClusterOwner {
-    /// The container that the operator adds to the head's pod, to hand in the job from there.
+    /// The sidecar that the Ray operator adds to the head pod to submit the job.
     private static var submitter: Container {
         let requests = ["cpu": "500m", "memory": "200Mi"].compactMapValues { try? Quantity(parsing: $0) }
         return Container(name: "ray-job-submitter", resources: ResourceRequirements(requests: requests, limits: [:]))

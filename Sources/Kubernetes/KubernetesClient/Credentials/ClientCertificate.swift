@@ -25,7 +25,8 @@ protocol ClientCertificateSource: Sendable {
     var clientCertificate: ClientCertificate? { get }
 }
 
-/// Sends every request with the newest client certificate. Watches that began with an older one end, and start again with it.
+/// Sends every request with the newest client certificate. Watches that use an older certificate end, so that they
+/// restart with the new one.
 struct RenewingTransport: HTTPTransport {
     let transport: CurlTransport
     let source: any ClientCertificateSource

@@ -75,7 +75,7 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
     /// The certificate of the last run. `authorization` renews it before a request if necessary.
     var clientCertificate: ClientCertificate? { self.state.withLock { $0.lastCertificate } }
 
-    /// Runs the command and waits for it. For the start, before the transport exists.
+    /// Runs the command and blocks until it ends. Used at startup, before the transport exists.
     func begin() throws(KubernetesError) {
         let fresh = try self.run()
         self.state.withLock { $0.take(fresh) }
@@ -97,7 +97,7 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
             return (nil, running)
         }
         if let known { return known }
-        guard let running else { throw .credentials("exec: \(self.command) does not run") }
+        guard let running else { throw .credentials("exec: \(self.command) is not running") }
         return try await running.value.get()
     }
 
