@@ -3,7 +3,7 @@ import SchedulingModel
 /// The nodes that would fit a pod if they were empty, by their taints, labels, volumes and kinds of devices.
 struct AllowedNodes {
     private(set) var allowed: NodeBitset
-    /// The allowed nodes with devices that are configured for sharing and that the pod requests.
+    /// The allowed nodes on which the pod's requested devices are configured for sharing.
     private(set) var shared: NodeBitset
     /// Whether any allowed node has a soft taint that the pod does not tolerate.
     private(set) var meetSoftTaints = false

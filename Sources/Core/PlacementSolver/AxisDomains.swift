@@ -8,7 +8,7 @@ struct AxisDomains {
     /// Nodes whose domain is unknown because they lack a label. Nil if there are none.
     let unlabeledNodes: NodeBitset?
 
-    /// - Complexity: O(*n*). A domain is named only if it differs from that of the previous node.
+    /// - Complexity: O(*n*). Skips the lookup for a node in the same domain as the previous node.
     init(axis: TopologyAxis, nodes: [NodeState]) {
         var met: [TopologyDomain] = []
         var numbers: [TopologyDomain: Int32] = [:]

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// What the solver compiles from a snapshot and never changes while it places pods: resources, allocatable amounts and topology.
 ///
-/// Only `refresh` and `forgetLabelAxes`, which an update calls, change an existing answer.
+/// Existing values change only when an update calls `refresh` or `forgetLabelAxes`.
 struct ClusterTables: Sendable {
     /// The resource of each row in the matrix of free amounts. Row 0 is `pods`.
     let resources: [ResourceName]
@@ -13,7 +13,7 @@ struct ClusterTables: Sendable {
     /// The row whose free amount orders nodes with equal free devices: CPU, or `pods` if no pod requests CPU.
     let levelRow: Int
     let poolRowByResource: [ResourceName: Int]
-    /// Resources that claims stand for on nodes without a device plugin. They do not limit pods there.
+    /// Extended resources that claims replace on nodes without a device plugin. On those nodes the amount is unlimited.
     let replacedResources: Set<ResourceName>
     private(set) var nodeKinds: NodeKinds
     /// The number of pods that request each row's resource. Nil until an update needs it.
@@ -73,7 +73,7 @@ struct ClusterTables: Sendable {
         }
     }
 
-    /// More than any node has, and little enough to be added up.
+    /// Larger than any real amount, but small enough that sums do not overflow.
     private static let unlimited: Int64 = 1 << 40
 
     /// `pods`, followed by every requested resource, sorted by name.

@@ -24,8 +24,9 @@ extension SolverState {
         return CountableLeaf(pods: run, shape: shape)
     }
 
-    /// The pending members of a leaf group by shape: most selective claims first, then most devices, then most memory, pods with required
-    /// affinity last. Within a shape in ring order.
+    /// The pending members of a leaf group, grouped by shape. Shapes with required affinity to other kinds of pods come
+    /// last. Otherwise the order is: most selective claims, most devices, most device memory, most CPU, most memory.
+    /// Pods of one shape are in ring order.
     mutating func shapeRuns(_ group: Int) -> [[Int]] {
         var runs: [(shape: Int, pods: [Int])] = []
         var positions: [Int: Int] = [:]
@@ -50,7 +51,8 @@ extension SolverState {
 
     private struct MemberSize: Equatable {
         let followsOthers: Int
-        /// The selectors and constraints of its claims. A member that takes any device could take the only one that suits another.
+        /// The number of selectors and constraints in the member's claims. Selective members go first, because a member
+        /// that accepts any device could take the only one that suits another member.
         let conditions: Int
         let devices: Int
         let deviceMemory: Int64
@@ -84,7 +86,8 @@ extension SolverState {
 
     // MARK: Counting
 
-    /// How many such pods currently fit on each node. If only a trial can tell, the number is at most that of the pods.
+    /// How many such pods currently fit on each node. If trial placements are needed to count them, the result is at
+    /// most the number of pods in `leaf`.
     mutating func capacity(for leaf: CountableLeaf, in allowed: NodeBitset) -> [Int32] {
         var nodes = self.classes.shapes[leaf.shape].allowedNodes
         nodes.formIntersection(allowed)

@@ -39,7 +39,8 @@ struct DomainTree {
 
     // MARK: The knapsack
 
-    /// For each number of domains in use below these nodes' domain the most pods that fit. Ends at the first number that holds `cap` pods.
+    /// Element *k* is the largest number of pods that fit on these nodes using *k* domains, counted from `depth` down.
+    /// The array ends at the first element that reaches `cap`.
     ///
     /// The children are combined by (max, +) convolution. A child in use costs one more than the domains in use inside it.
     private func most(_ nodes: ArraySlice<Int>, depth: Int, cap: Int) -> [Int] {

@@ -1,6 +1,8 @@
-/// An index of nodes by free units, and within those by free CPU. It finds the fullest node that fits at once.
+/// An index of nodes by free units (idle devices or free slots), then by free CPU. It quickly finds the fullest node
+/// that fits.
 ///
-/// The CPU is grouped in quarter octaves, so that nodes with free devices but without CPU are skipped.
+/// Free CPU is grouped into levels, four per doubling, so that a search skips nodes with free devices but too little
+/// CPU.
 ///
 /// - Complexity: Moving a node is O(1). Finding one costs a step per non-empty bucket, *n*/4096 per bucket searched, and the nodes tried.
 struct FreeUnitIndex: Sendable {
@@ -10,7 +12,8 @@ struct FreeUnitIndex: Sendable {
 
     private let wordCount: Int
     private let summaryCount: Int
-    /// The start of each bucket's words. A bucket is units times levels; -1 if it has never contained a node.
+    /// The start of each bucket in `words`; -1 if the bucket has never contained a node. The bucket number is
+    /// `units * levelCount + level`.
     private var storage: [Int32] = []
     private var words: [UInt64] = []
     /// Bit *w* is set if word *w* of the bucket is not zero.
@@ -27,7 +30,8 @@ struct FreeUnitIndex: Sendable {
         self.bucketByNode = Array(repeating: -1, count: nodeCount)
     }
 
-    /// The quarter octave of an amount. Amounts of a higher level are larger, and amounts of the same level differ by less than a quarter.
+    /// The level of an amount on a logarithmic scale, with four levels per doubling. Amounts of a higher level are
+    /// larger, and amounts of the same level differ by less than a quarter.
     @inline(__always)
     static func level(of amount: Int64) -> Int {
         guard amount > 0 else { return 0 }
@@ -152,7 +156,7 @@ struct FreeUnitIndex: Sendable {
         for node in self.bucketByNode.indices where holds(node) {
             fresh.update(node: node, freeUnits: freeUnits(node), level: level(node))
         }
-        precondition(self.bucketByNode == fresh.bucketByNode, "nodes stand in other buckets than in a fresh index")
+        precondition(self.bucketByNode == fresh.bucketByNode, "node buckets differ from a fresh index")
         let (kept, made) = (self.contents, fresh.contents)
         precondition(kept == made, "a search finds \(kept) by bucket, in a fresh index \(made)")
         let counts = Dictionary(uniqueKeysWithValues: kept.map { ($0.number, $0.nodes.count) })

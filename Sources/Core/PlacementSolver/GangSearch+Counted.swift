@@ -63,7 +63,7 @@ extension GangSearch {
         guard let best = able.indices.min(by: { (costs[$0], sums[able[$0]]) < (costs[$1], sums[able[$1]]) }) else {
             return nil
         }
-        // The capacity of a node is at most the number of members, so it does not show further free devices.
+        // Breaks ties by free devices. `capacity` may be capped at the number of members, so it can hide free devices.
         let equals = able.indices.filter { costs[$0] == costs[best] && sums[able[$0]] == sums[able[best]] }
         guard equals.count > 1 else { return able[best] }
         let free = equals.map { nodesByCell[able[$0]].reduce(0) { $0 + state.bystanderUnits(node: $1) } }

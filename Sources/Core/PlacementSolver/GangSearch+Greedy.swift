@@ -114,8 +114,8 @@ extension GangSearch {
         return placed >= self.minimum(of: group, state.groups)
     }
 
-    /// Children whose pods follow others last, among equals those with the most requested devices first, then the most CPU, then the most
-    /// pods.
+    /// Sorts subgroups for placement. Those with required pod affinity or topology spread come last. Otherwise the
+    /// order is: most requested devices, most CPU, most pods.
     func byDemand(_ children: [Int], _ state: SolverState) -> [Int] {
         let demand = children.map { child in
             state.groups.pods(below: child).reduce(into: (follows: 0, devices: 0, cpuMillis: Int64(0), pods: 0)) {

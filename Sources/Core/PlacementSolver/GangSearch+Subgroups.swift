@@ -42,7 +42,7 @@ extension GangSearch {
         return false
     }
 
-    /// Equal forms have the same result: their pending pods and constraints are equal.
+    /// A cache key. Subgroups with equal pending pods and constraints get the same result.
     private struct SubgroupForm: Hashable {
         let group: PodGroup
         let shapes: [Int]

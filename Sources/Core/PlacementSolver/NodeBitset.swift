@@ -27,7 +27,7 @@ public struct NodeBitset: Hashable, Sendable {
     @inline(__always)
     func word(_ index: Int) -> UInt64 { self.words[index] }
 
-    /// For 64 words, which of them contain members, as bits.
+    /// Bit *w* is set if word `64 * index + w` contains members.
     @inline(__always)
     func summaryWord(_ index: Int) -> UInt64 { self.summary[index] }
 

@@ -15,7 +15,7 @@ struct NodeIndexes: Sendable {
     private(set) var bystanders: FreeUnitIndex
     /// Nodes by free claimable devices. Empty if the cluster has none.
     private(set) var claimable: FreeUnitIndex
-    /// Hashes of what the nodes have free; 0 if the node has changed since.
+    /// A cached hash of each node's free capacity; 0 if the node has changed since the hash was computed.
     private(set) var offerByNode: [UInt64]
     private let nodeCount: Int
 
@@ -58,7 +58,7 @@ struct NodeIndexes: Sendable {
         self.bystanders.update(node: node, freeUnits: hasDevices ? 1 + total : 0, level: level)
     }
 
-    /// Starts to order the nodes by what is left of the devices of a row, unless that is done.
+    /// Builds the `PartIndex` of a row, unless it already exists.
     mutating func addParts(of row: Int, _ devices: DeviceTable) {
         if self.parts[row] != nil { return }
         var index = PartIndex(nodeCount: self.nodeCount)

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// What the pods with nodes use there: amounts, devices, ports and volumes.
+/// The resources that bound and assumed pods use on their nodes: amounts, devices, ports and volumes.
 ///
 /// Protocol of use: 1. `enter` books a pod on a node, and `hold` its devices; 2. `leave` undoes both; 3. `reindex` follows every change of a
 /// node, before the next search.
@@ -190,7 +190,7 @@ struct Occupancy: Sendable {
         return residents
     }
 
-    /// Makes the allocatable amounts of an empty node free.
+    /// Resets the free amounts of an empty node to its allocatable amounts.
     mutating func freeAmounts(of node: Int, _ cluster: ClusterTables) {
         for place in node * cluster.rowCount..<(node + 1) * cluster.rowCount {
             self.free[place] = cluster.allocatable[place]

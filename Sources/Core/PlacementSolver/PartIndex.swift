@@ -71,7 +71,7 @@ struct PartIndex: Sendable {
         var fresh = PartIndex(nodeCount: self.bucketsByNode.count)
         for node in self.bucketsByNode.indices { fresh.update(node: node, bits: bits(node)) }
         precondition(
-            self.bucketsByNode == fresh.bucketsByNode, "nodes stand in other part buckets than in a fresh index")
+            self.bucketsByNode == fresh.bucketsByNode, "part buckets of nodes differ from a fresh index")
         let (kept, made) = (self.contents, fresh.contents)
         precondition(kept == made, "a search finds \(kept) by part bucket, in a fresh index \(made)")
         let counts = Dictionary(uniqueKeysWithValues: kept.map { ($0.number, $0.nodes.count) })

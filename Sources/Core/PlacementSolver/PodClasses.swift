@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Pods that are equal to the solver, as classes. Each class is a `PodShape` with its `ShapeRule`, numbered in order of appearance.
+/// Groups pods that the solver treats as interchangeable into classes. Each class is a `PodShape` with its `ShapeRule`,
+/// numbered in order of appearance.
 ///
 /// Protocol of use: 1. `known` or `find` gives the class of a pod; 2. if there is none, `add` makes one; 3. `assign` remembers it.
 struct PodClasses: Sendable {

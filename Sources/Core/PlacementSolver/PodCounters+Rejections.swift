@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Whether topology spread, affinity and anti-affinity allow a pod on a node, beside all pods that currently have nodes.
+/// Checks whether topology spread, affinity and anti-affinity allow a pod on a node, given all pods that currently have
+/// nodes.
 extension PodCounters {
     /// Whether a pod with a node may have an anti-affinity term that matches this pod.
     func mayKeepAway(_ pod: Int, in pods: [PodState]) -> Bool {

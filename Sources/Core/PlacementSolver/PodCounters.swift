@@ -7,12 +7,12 @@ import SchedulingModel
 struct PodCounters: Sendable {
     private(set) var counters: [PodCounter] = []
     private(set) var labelDomains: [LabelDomains] = []
-    /// The counters of required anti-affinity terms of other pods, by the pods that the terms may match.
+    /// Finds the counters of other pods' required anti-affinity terms that may match a pod.
     private(set) var heldTerms = TermIndex()
 
     private var numberBySubject: [Key: Int] = [:]
     private var domainsByLabel: [String: Int] = [:]
-    /// Counters by the terms whose matching pods they count.
+    /// Finds the counters that may count a pod, by the terms that they match.
     private var countedTerms = TermIndex()
     /// The counter of pods that have each anti-affinity term.
     private var holdingCounters: [PodAffinityTerm: Int] = [:]
@@ -50,7 +50,7 @@ struct PodCounters: Sendable {
         return affected
     }
 
-    /// Follows a pod that has replaced another one in the snapshot. Neither has a node.
+    /// Updates the caches after a pod has replaced another one in the snapshot. Neither pod has a node.
     mutating func replace(_ pod: Int, labels: [String: String]) {
         self.countersByPod[pod] = nil
         self.podsByLabel.add(pod, labels)

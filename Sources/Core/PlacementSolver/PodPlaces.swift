@@ -10,7 +10,7 @@ struct PodPlaces: Sendable {
     /// The kinds of pods that have nodes in the snapshot.
     private(set) var kinds = BoundPodClasses()
     private var firstPodOnNode: [Int32]
-    /// The devices of pods for which neither a single pool nor the API gives them.
+    /// Device assignments by pod, if they do not fit in a `PodBooking` and differ from what the API reports.
     private var explicitDevices: [Int: [DeviceAssignment]] = [:]
 
     init(nodeCount: Int, podCount: Int) {
@@ -83,7 +83,7 @@ struct PodPlaces: Sendable {
         if held.assignments != pods[pod].knownDevices { self.explicitDevices[pod] = held.assignments }
     }
 
-    /// `setHeld` for devices of one pool, of a pod that holds none.
+    /// A faster `setHeld` for devices of one pool. The pod must not hold any devices yet.
     @inline(__always)
     mutating func setHeld(_ devices: DeviceSet, of pool: Int, by pod: Int) {
         self.bookings[pod].pool = Int32(pool)
@@ -98,7 +98,7 @@ struct PodPlaces: Sendable {
     mutating func clear(_ nodes: [Int]) -> [Resident] {
         var residents: [Resident] = []
         residents.reserveCapacity(8 * nodes.count)
-        // Follows the linked lists of several nodes in turn: while one waits for memory, the next continues.
+        // Walks the linked lists of all these nodes in turn, so that their cache misses overlap.
         var chains = nodes.compactMap { node in
             self.firstPodOnNode[node] >= 0 ? Resident(pod: Int(self.firstPodOnNode[node]), node: node) : nil
         }
@@ -121,7 +121,7 @@ struct PodPlaces: Sendable {
         return residents
     }
 
-    /// Follows pods whose positions in the snapshot change.
+    /// Updates the stored pod indexes after pods have changed positions in the snapshot.
     ///
     /// - Parameters:
     ///   - moves: For each pod its previous position, or -1 for a new pod.

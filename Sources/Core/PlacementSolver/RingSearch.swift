@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Places members of one leaf group that differ, but do not depend on each other, along their ring.
+/// Places the members of one leaf group along their ring. Used if the members have different shapes and do not depend
+/// on each other.
 ///
 /// The ring is divided into pieces, one per domain. Each piece is the longest that any remaining domain can hold, and is divided in turn
 /// among the domains below. The search tries several starting points, both directions, and every domain that could hold the whole gang. The
@@ -81,7 +82,7 @@ extension RingSearch {
             for attempt in 0..<firstWalks.count + Self.randomWalks {
                 guard least < best?.hops ?? .max, search.fitsLeft > 0 else { break }
                 search.isChancy = attempt >= firstWalks.count
-                // If not even the first passes place all members, there is hardly enough capacity.
+                // Skips the random passes if none of the first passes placed all members: capacity is then too tight.
                 if search.isChancy, best == nil { break }
                 let walk = search.isChancy ? search.randomWalk() : firstWalks[attempt]
                 let start = state.checkpoint

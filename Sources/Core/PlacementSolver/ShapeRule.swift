@@ -16,7 +16,7 @@ struct ShapeRule: Sendable {
     /// Whether the shape uses host ports, or volumes that can conflict with other pods.
     let holdsPortsOrVolumes: Bool
     let claimsDevices: Bool
-    /// Whether on some nodes not every device will do.
+    /// Whether the shape is restricted to certain sets of devices on some nodes (`deviceChoices`).
     let choosesDevices: Bool
     /// The free devices that a node must have for the shape's claims.
     let claimedUnits: Int32

@@ -4,8 +4,8 @@ public import SchedulingModel
 extension SolverState {
     /// How many of a group's pending members fit in each domain of an axis. A nil axis stands for the whole cluster.
     ///
-    /// Nodes whose domain on the axis is unknown do not count. For the domains with the most capacity the number respects the constraints
-    /// of subgroups.
+    /// Nodes whose domain on the axis is unknown do not count. If members differ or subgroups have their own domains,
+    /// only the best `examinedDomains` domains are returned, with numbers checked by trial placement.
     ///
     /// - Returns: Domains with the most fitting members first.
     public mutating func domainFits(of top: Int, on axis: TopologyAxis?) -> [Evidence.DomainFit] {
@@ -34,7 +34,7 @@ extension SolverState {
         var idle = [Int](repeating: 0, count: domains.count)
         for node in 0..<self.nodeCount {
             let free = self.deviceCounts(on: node).idle
-            // The devices of cordoned nodes and of those that are not ready help no gang.
+            // Skips cordoned and not-ready nodes, because no gang can use their devices.
             if free > 0, !self.snapshot.nodes[node].taints.contains(where: \.isCondition) {
                 idle[Int(domainByNode[node])] += free
             }

@@ -59,7 +59,7 @@ extension SolverState {
         return nil
     }
 
-    /// The sets of devices of which the shape may use one; nil if any device of the node will do.
+    /// The shape must take all its devices on the node from one of these sets. Nil if it may use any device.
     func deviceSets(of shape: Int, on node: Int) -> [DeviceSet]? {
         let choices = self.classes.shapes[shape].constraints.deviceChoices
         return choices.isEmpty ? nil : choices[self.snapshot.nodes[node].name]

@@ -49,7 +49,7 @@ extension SolverState {
         return counts
     }
 
-    /// The nodes on which the pod fits now, whatever its gang asks for besides.
+    /// The nodes on which the pod currently fits, ignoring the constraints of its gang.
     public mutating func fittingNodes(of pod: Int) -> NodeBitset {
         let capacity = self.capacity(for: CountableLeaf(pods: [pod], shape: self.shape(of: pod)), in: self.everyNode)
         return NodeBitset(capacity: self.nodeCount) { capacity[$0] > 0 }
@@ -84,7 +84,8 @@ extension SolverState {
         return self.needsNeighbourCheck(pod, shape) ? nil : shape
     }
 
-    /// Whether the result depends on other pods, so that pods of one shape may differ by their labels.
+    /// Whether any pod affinity, anti-affinity or topology spread is being tracked. Pods of one shape may then get
+    /// different results because of their labels.
     public var looksAtOtherPods: Bool { !self.counters.isEmpty }
 
     /// Pods that currently use the node, bound or assumed.

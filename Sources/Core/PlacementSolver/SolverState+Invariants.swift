@@ -14,20 +14,20 @@ extension SolverState {
     public func checkEquals(_ compiled: SolverState) {
         precondition(self.snapshot == compiled.snapshot, "states of different snapshots")
         precondition(
-            self.occupancy.places.nodeByPod == compiled.occupancy.places.nodeByPod, "pods stand on other nodes")
+            self.occupancy.places.nodeByPod == compiled.occupancy.places.nodeByPod, "nodes of pods differ")
         precondition(
             self.cluster.allocatable == compiled.cluster.allocatable && self.occupancy.free == compiled.occupancy.free,
             "free amounts differ")
         precondition(self.occupancy.devices.loads == compiled.occupancy.devices.loads, "device loads differ")
         for pod in self.occupancy.places.bookings.indices {
-            precondition(self.devices(of: pod) == compiled.devices(of: pod), "pod \(pod) holds other devices")
+            precondition(self.devices(of: pod) == compiled.devices(of: pod), "devices of pod \(pod) differ")
         }
         precondition(self.occupancy.ports == compiled.occupancy.ports, "host ports differ")
         precondition(self.occupancy.volumes == compiled.occupancy.volumes, "volumes in use differ")
         precondition(self.claims.isEqual(to: compiled.claims), "claimed devices differ")
-        precondition(self.claimedByPod == compiled.claimedByPod, "pods hold other devices through claims")
-        precondition(self.groups.leafByPod == compiled.groups.leafByPod, "pods are members of other groups")
-        precondition(self.exclusiveOwners == compiled.exclusiveOwners, "domains belong to other groups")
+        precondition(self.claimedByPod == compiled.claimedByPod, "pods' claimed devices differ")
+        precondition(self.groups.leafByPod == compiled.groups.leafByPod, "group memberships differ")
+        precondition(self.exclusiveOwners == compiled.exclusiveOwners, "owners of exclusive domains differ")
         precondition(
             self.occupancy.indexes.units.map(\.contents) == compiled.occupancy.indexes.units.map(\.contents),
             "indexes differ")
@@ -54,11 +54,11 @@ extension SolverState {
             let chained = self.pods(on: node)
             precondition(
                 chained.allSatisfy { self.occupancy.places.nodeByPod[$0] == Int32(node) },
-                "a pod in the chain of node \(node) is elsewhere")
+                "the pod list of node \(node) has a pod that is not on it")
         }
         let placed = self.occupancy.places.nodeByPod.count { $0 >= 0 }
         let chained = (0..<self.nodeCount).reduce(0) { $0 + self.pods(on: $1).count }
-        precondition(chained == placed, "\(chained) pods in chains, \(placed) placed")
+        precondition(chained == placed, "\(chained) pods in node lists, \(placed) placed")
     }
 
     private func checkDevices() {
@@ -108,7 +108,7 @@ extension SolverState {
         for node in 0..<self.nodeCount where self.occupancy.indexes.offerByNode[node] != 0 {
             precondition(
                 self.occupancy.indexes.offerByNode[node] == self.countedOffer(of: node),
-                "node \(node) has changed unnoticed")
+                "cached hash of node \(node) is stale")
         }
         for (row, index) in self.occupancy.indexes.units.enumerated() {
             index.checkInvariants(

@@ -108,7 +108,7 @@ extension SolverState {
             let pool = self.occupancy.devices.pool(on: node, of: requests[0].resource),
             self.chooseSeveralDevices(requests, of: pod, on: node) == nil
         else { return reasons }
-        // Each request would fit alone.
+        // The requests fit one by one, but not together.
         let kind = self.occupancy.devices.kind(of: pool)
         return [
             .insufficient(
@@ -137,7 +137,8 @@ extension SolverState {
         return Self.deviceRejection(request, ledger, avoiding: avoided)
     }
 
-    /// For a request for several devices the reason counts devices, because each must be different. For a single one it counts free slots.
+    /// The reason why a pool cannot serve a request. For a request for several devices it counts devices, because each
+    /// must be different. For a single device it counts free slots.
     ///
     /// - Parameter avoided: Devices that siblings hold. The node does not fit if a plugin may pick one of them.
     private static func deviceRejection(
@@ -156,7 +157,8 @@ extension SolverState {
             allocatable: Int64(ledger.pool.deviceCount * (request.count > 1 ? 1 : ledger.pool.slotsPerDevice)))
     }
 
-    /// Set where enough devices are usable, and none has the compute that an agent hands out beside the memory.
+    /// Returns a reason if enough devices are usable, but none has the requested share of compute free. Applies only if
+    /// the request declares both memory and compute, and the pool has a compute resource.
     private static func computeRejection(
         _ request: DeviceRequest, _ ledger: DeviceLedger, _ usable: [Int]
     ) -> RejectionReason? {

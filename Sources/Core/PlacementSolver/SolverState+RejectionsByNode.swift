@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Why a pod may not run on each node. Nodes that are equal to the pod are checked once.
+/// Why a pod may not run on each node. Equivalent nodes are checked once.
 extension SolverState {
     /// `rejections` for every node. Nodes that do not differ in anything that the pod depends on are checked once.
     ///

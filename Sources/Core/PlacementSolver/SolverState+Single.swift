@@ -46,8 +46,8 @@ extension SolverState {
         return found
     }
 
-    /// Offers the nodes on which the pod fits until `isTaken` returns true. Parts start with the fullest device in use. The order is then:
-    /// fewest free units, least free CPU by quarter octaves, lowest index.
+    /// Passes each node on which the pod fits to `isTaken`, until that returns true. A fraction first tries devices in
+    /// use, fullest first. The order is then: fewest free units, lowest level of free CPU, lowest index.
     @inline(__always)
     func offerNodes(for pod: Int, _ shape: Int, in candidates: NodeBitset, isTaken: (Candidate) -> Bool) {
         let rule = self.classes.rules[shape]

@@ -37,7 +37,7 @@ extension SolverState {
     /// - Parameter newer: The updated snapshot, if available. The state keeps it.
     @discardableResult
     public mutating func update(_ changes: SnapshotChanges, to newer: ClusterSnapshot?) -> UpdateResult {
-        precondition(self.log.isEmpty, "an update while \(self.log.count) decisions can be taken back")
+        precondition(self.log.isEmpty, "cannot update with \(self.log.count) decisions in the log")
         let changed = self.positions(of: changes)
         guard self.canUpdateInPlace(changes, changed) else {
             if newer == nil { self.snapshot.apply(changes) }

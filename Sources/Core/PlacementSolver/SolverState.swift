@@ -14,7 +14,7 @@ public struct SolverState: Sendable {
     public let everyNode: NodeBitset
     public internal(set) var groups: GroupTree
 
-    /// What placing pods never changes.
+    /// Tables that do not change while pods are placed.
     var cluster: ClusterTables
     var classes: PodClasses
     var counters = PodCounters()
@@ -25,7 +25,7 @@ public struct SolverState: Sendable {
     var claims: ClaimLedger
     /// Devices held through claims, by pod.
     var claimedByPod: [Int: [ClaimedDevice]] = [:]
-    /// Of shapes whose claims may make kube-scheduler fail.
+    /// By shape. Only for shapes whose claims may make kube-scheduler fail.
     var claimFailures: [Int: ClaimFailures] = [:]
     /// Used while bound pods are booked: pods whose claims have no devices yet, or whose devices are unknown.
     var podsWithUnknownClaims: [Int] = []
@@ -40,7 +40,7 @@ public struct SolverState: Sendable {
     var fillPlanCount: Int32 = 0
     var log: [LogEntry] = []
 
-    /// The remaining steps of exhaustive searches in the current search.
+    /// The number of exhaustive search steps left for the current gang.
     var stepsLeft = 0
     public internal(set) var searchLimitReached = false
 

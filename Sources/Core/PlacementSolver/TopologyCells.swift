@@ -102,7 +102,7 @@ extension SolverState {
     ) -> TopologyCells? {
         let bound = self.groups.pods(below: group).compactMap { self.node(of: $0) }
         if let axis, !bound.isEmpty {
-            // On an optional axis the bound members must also share the one domain.
+            // An axis that the group does not require is usable only if the bound members share one of its domains.
             let shared = self.domainNumbers(axis)
             let boundCells = Set(bound.map { required.cellByNode[$0] })
             guard Set(bound.map { shared[$0] }).count <= 1, boundCells.count <= 1 else { return nil }

@@ -109,7 +109,7 @@ struct VolumeLedger: Sendable, Equatable {
         }
     }
 
-    /// The volume that the claim uses. If equal claims use several, the last one.
+    /// The booked mount for a volume use. If equal claims have taken several volumes, the last one.
     private static func mount(of use: VolumeUse, among mounted: [Mount: Int]) -> Mount? {
         guard case .takesOne(let volumes, _) = use else { return Mount(use: use, taken: nil) }
         let mounts = volumes.reversed().lazy.map { Mount(use: use, taken: $0.name) }

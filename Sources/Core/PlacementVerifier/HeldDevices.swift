@@ -65,11 +65,11 @@ struct HeldDevices {
     {
         guard pool.sharesDevice(with: request) else { return load.clients.isEmpty ? 0 : nil }
         if load.isTakenWhole || pool.kind != .exclusive && load.clients.count >= pool.slotsPerDevice { return nil }
-        // A device plugin counts clients, and does not know their memory.
+        // A device plugin only counts clients; it does not know their memory requests.
         guard request.kind == .fraction else {
             return pool.chooser == .pluginPacked ? -load.clients.count : load.clients.count
         }
-        // A fraction joins others where it fits, before it takes an idle device.
+        // A fraction prefers a device in use on which it fits to an idle device.
         if load.clients.isEmpty { return 1 }
         let fits =
             !request.needsIdleDevices && max(1, request.thousandthsPerDevice ?? 0) <= 1000 - load.thousandths

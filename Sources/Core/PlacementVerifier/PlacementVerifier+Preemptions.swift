@@ -28,7 +28,8 @@ extension PlacementVerifier {
         keys.compactMap { key in self.snapshot.podIndex(of: key).map { self.snapshot.pods[$0] } }
     }
 
-    /// Evictions must serve at least one pod, and none that must not preempt.
+    /// A preemption must reserve capacity for at least one pod. If it evicts pods, every pod that it serves must be
+    /// allowed to preempt.
     private func rightViolations(_ preemption: Preemption) -> [Violation] {
         guard !preemption.reservations.isEmpty else { return [Violation(.evictsForNobody, group: preemption.group)] }
         guard !preemption.disruptions.isEmpty else { return [] }
@@ -104,7 +105,7 @@ extension PlacementVerifier {
 
     /// Without the terminating pods and victims, and with all pods that the plan places, the reserved pods must fit on their stated nodes.
     ///
-    /// The device that a plugin will pick then is not checked, because other pods may have come and gone.
+    /// Which device a plugin will pick is not checked, because other pods may start or end before then.
     private func roomViolations(_ plan: Plan, _ victims: Set<PodKey>) -> [Violation] {
         let reserved = plan.preemptions.flatMap(\.reservations)
         // Devices on other nodes do not matter here.

@@ -25,7 +25,7 @@ public struct PlacementVerifier: Sendable {
             + replay.summaryViolations(in: plan) + self.preemptionViolations(in: plan)
     }
 
-    /// Every rule that the assignments break, without the plan's report on them.
+    /// Every rule that the assignments break. Does not check a plan's reports on groups, pending pods and totals.
     public func violations(of assignments: [Assignment]) -> [Violation] { self.replayed(assignments).violations }
 
     private func replayed(_ assignments: [Assignment]) -> (replay: Replay, violations: [Violation]) {

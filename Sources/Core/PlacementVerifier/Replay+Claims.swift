@@ -55,7 +55,8 @@ extension Replay {
         }
     }
 
-    /// What is taken of shared devices before the pod comes, by position; empty if no claim asks for all devices or for admin access.
+    /// The capacity in use on each shared device before the pod is added, by position. Empty if no claim requests all
+    /// devices or admin access.
     private func takenAmounts(_ claims: [DeviceClaim], on node: Int) -> [Int: [Int64]] {
         let state = self.snapshot.nodes[node]
         let alternatives = claims.flatMap(\.requests).flatMap(\.alternatives)

@@ -45,7 +45,7 @@ extension Replay {
         return violations
     }
 
-    /// Rules about domains. Once broken, they stay broken whatever members follow.
+    /// Checks required and exclusive domains. Assigning more members never repairs a violation of these rules.
     package func domainViolations(under root: PodGroupKey) -> [Violation] {
         self.forest.subtree(of: root).flatMap { key in
             self.requiredTopologyViolations(of: key) + self.exclusiveDomainViolations(of: key)

@@ -53,8 +53,8 @@ extension Replay {
 
     // MARK: Free volumes
 
-    /// It must be possible to give each claim of all pods with nodes its own volume. Existing pods that get none do not count against the
-    /// plan.
+    /// Checks that each claim of the pod can get its own free volume, given the claims of all pods with nodes. Existing
+    /// pods that get no volume do not count against the plan.
     private func freeVolumeViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         let classes = self.volumeUses(of: pod).compactMap { use -> String? in
             if case .takesOne(_, let storageClass) = use { storageClass } else { nil }

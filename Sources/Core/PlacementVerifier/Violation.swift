@@ -25,7 +25,7 @@ public struct Violation: Hashable, Sendable {
         case noFreeVolume(storageClass: String)
         case missingNodeFeature(String)
 
-        // One pod and the others.
+        // Rules between pods.
         case podAffinityUnsatisfied(topologyKey: String)
         case podAntiAffinityViolated(topologyKey: String, other: PodKey)
         case topologySpreadViolated(topologyKey: String, skew: Int, maxSkew: Int)
@@ -36,7 +36,7 @@ public struct Violation: Hashable, Sendable {
         case deviceCountWrong(ResourceName, requested: Int, given: Int)
         case deviceNotRequested(ResourceName, index: Int)
         case deviceOutOfRange(ResourceName, index: Int)
-        /// The pod takes devices of one of several sets, and these are of none.
+        /// The pod must take its devices from one of the sets in `deviceChoices`, but no set contains them all.
         case deviceNotChosen(ResourceName, index: Int)
         case deviceGivenTwice(ResourceName, index: Int)
         /// The assignment's entry for the device does not match what the request means on this pool.

@@ -18,11 +18,12 @@ struct Diagnosis {
         var reason: ReasonCode
         var evidence = Evidence()
         var fix: Fix?
-        /// The fix was found on the cluster without this plan, and does not help after the pods that the plan has placed.
+        /// Whether the fix helps only on the cluster without this plan, and no longer helps once the plan's pods are
+        /// placed.
         var fixTakesPlannedRoom = false
         var fixNodes: [NodeName] = []
 
-        /// - Parameter search: The one that found the fix.
+        /// - Parameter search: The search that found the fix.
         mutating func set(_ fix: Fix?, foundBy search: FixSearch) {
             self.fix = fix
             self.fixNodes = fix.map(search.nodes(openedBy:)) ?? []
@@ -78,10 +79,10 @@ struct Diagnosis {
         return Explanation(reason: reason, evidence: evidence)
     }
 
-    /// Every resource that some of the nodes lack, beside what the best one has of it.
+    /// One shortfall for each resource that any of the nodes lacks, with the amount that is free on the best node.
     ///
     /// - Parameters:
-    ///   - best: The node that lacks least, for these reasons.
+    ///   - best: The node closest to a fit. `reasons` are its rejection reasons.
     ///   - others: Identical pods that were placed on each node before it was checked.
     private mutating func shortfalls(
         _ rejections: [[RejectionReason]], best: Int?, reasons: [RejectionReason], besides others: ArraySlice<Int> = []
@@ -138,8 +139,8 @@ struct Diagnosis {
         explanation.set(self.search.fix(forGroup: top, explanation), foundBy: self.search)
     }
 
-    /// Explains a pending member of a gang that already runs without it. Nil if the member lacks capacity like a single pod: then it fits
-    /// on no node outside the gang's required domain either.
+    /// Explains a pending member of a gang that already runs without it. Nil if the gang's constraints are not the
+    /// cause; the member is then explained like a single pod.
     mutating func explainLeftOver(_ pod: Int, of top: Int) -> Explanation? {
         if let explanation = self.explainUnsatisfiedLeaf(of: pod, below: top) { return explanation }
         guard let anyAxis = self.requiredAxis(top), self.search.state.bestNode(for: pod) != nil else { return nil }
@@ -193,7 +194,7 @@ struct Diagnosis {
             return explanation
         }
         if self.search.state.hasExclusiveOwners {
-            // Without the exclusive domains of other groups the gang would have fit unchanged.
+            // Checks whether the gang would fit if other groups had no exclusive domains.
             var unclaimed = self.search.state
             unclaimed.forgetExclusiveOwners()
             if case .satisfied = unclaimed.placeGroup(top) {
@@ -222,7 +223,7 @@ struct Diagnosis {
         return explanation
     }
 
-    /// Says that the gang requests more whole devices than the nodes of any domain have, in use or not. Nil if one has enough.
+    /// A message if the gang requests more whole devices than any one domain has, free or in use. Otherwise nil.
     private func excess(of top: Int, overAnyDomainOf axis: TopologyAxis) -> String? {
         let groups = self.search.state.groups
         let members = groups.membersByGroup[top].map { self.snapshot.pods[$0] }
@@ -231,7 +232,7 @@ struct Diagnosis {
             let first = requests.first,
             requests.allSatisfy({ $0.kind == .whole && $0.resource == first.resource })
         else { return nil }
-        // Nodes without the label are the better explanation.
+        // If some nodes lack the label, the missing label is the better explanation.
         guard self.snapshot.nodes.allSatisfy({ $0.isLabeled(for: axis) }) else { return nil }
         var counts: [TopologyDomain: Int] = [:]
         for node in self.snapshot.nodes {
@@ -244,7 +245,7 @@ struct Diagnosis {
             + "than \(most)"
     }
 
-    /// What a domain lacks for the first of these pods that fits on none of its nodes after the others are placed.
+    /// Places the pods in the domain one by one, and returns the shortfalls of the first pod that does not fit.
     private mutating func shortfalls(of pods: [Int], in domain: TopologyDomain) -> [Evidence.Shortfall] {
         guard let nodes = self.search.state.nodes(in: domain) else { return [] }
         let start = self.search.state.checkpoint

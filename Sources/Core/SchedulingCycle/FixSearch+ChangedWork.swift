@@ -97,7 +97,8 @@ extension FixSearch {
         return nodes.isEmpty ? nil : self.opening(nodes, by: .relaxConstraint(code, nodeCount: nodes.count))
     }
 
-    /// Excludes domains behind taints from topology spread, if that alone is enough.
+    /// Tries `nodeTaintsPolicy: Honor`, so that topology spread ignores nodes with untolerated taints. Nil if that is
+    /// not enough.
     mutating func honoringTaints(_ pod: Int) -> Fix? {
         var trial = SolverState(self.snapshot(changing: [pod]) { $0.constraints.honorNodeTaints() })
         return trial.bestNode(for: pod) == nil ? nil : .honorNodeTaints

@@ -93,7 +93,7 @@ extension FixSearch {
         guard self.places(top, query) != nil else { return nil }
         let placed = Set(self.state.groups.pods(below: top).compactMap { self.state.node(of: $0) }).sorted()
         let nodes = placed.map { self.snapshot.nodes[$0] }
-        // TPU hosts of different slices cannot form one.
+        // A wider level does not help TPU pods, because hosts of different slices cannot work as one slice.
         if nodes.contains(where: { $0.slice != nil }) { return nil }
         let axes = self.snapshot.topology.levels.indices.reversed().map(TopologyAxis.level)
         let widest = axes.first { axis in Set(nodes.map { $0.domain(on: axis) }).count == 1 }

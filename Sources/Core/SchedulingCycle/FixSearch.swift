@@ -9,10 +9,10 @@ struct FixSearch {
     var state: SolverState
     /// Why the most recently examined pod may not run on each node, in the state before any trial.
     private var judged: (pod: Int, rejections: NodeRejections)?
-    /// Nodes that the changes found last open, ascending.
+    /// For each fix that was found, the nodes that it makes usable, ascending.
     private var openedNodes: [Fix: [Int]] = [:]
 
-    /// Nodes examined for moving or evicting pods.
+    /// The maximum number of nodes examined for moving or evicting pods.
     static let nodeLimit = 32
     /// The maximum number of pods to move.
     static let moveLimit = 3
@@ -34,7 +34,7 @@ struct FixSearch {
         return rejections
     }
 
-    /// The nodes that a change of a rule opens, by name; none for other changes.
+    /// The names of the nodes that a fix makes usable by relaxing a constraint. Empty for other kinds of fixes.
     func nodes(openedBy fix: Fix) -> [NodeName] {
         (self.openedNodes[fix] ?? []).prefix(Plan.listedNodeLimit).map { self.snapshot.nodes[$0].name }
     }
@@ -80,7 +80,8 @@ struct FixSearch {
             ?? self.newNodes(pod)
     }
 
-    /// Lets the pod use nodes that are closed to it now.
+    /// A fix that lets the pod use more nodes: sharing devices, a toleration, or making cordoned or not-ready nodes
+    /// available.
     private mutating func openingNodes(_ pod: Int) -> Fix? {
         self.sharing(pod) ?? self.toleration(pod) ?? self.relaxed(pod, .nodeUnschedulable)
             ?? self.relaxed(pod, .nodeNotReady)

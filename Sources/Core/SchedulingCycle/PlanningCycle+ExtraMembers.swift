@@ -5,7 +5,7 @@ import SchedulingModel
 struct ExtraMembers {
     /// The gangs, in the order in which they were placed.
     var gangs: [(group: Int, pods: [Int])] = []
-    /// How many more gangs may be tried in place of extra members. Each trial places the gangs above again.
+    /// How many more gangs may be tried in place of extra members. Each trial places `gangs` again.
     var trialsLeft = 32
 }
 
@@ -33,7 +33,8 @@ extension PlanningCycle {
         self.placedPods += moved.filter { self.state.node(of: $0) != nil }
     }
 
-    /// Whether there are extra members, and the order of the pods from there on makes no difference.
+    /// Whether extra members may be removed and placed again. This changes the order of placement, so the affected pods
+    /// must not have required pod affinity or topology spread.
     private func mayMoveExtraMembers(for pods: [Int]) -> Bool {
         guard let first = self.extraMembers.gangs.first, self.extraMembers.trialsLeft > 0 else { return false }
         let members = Set(first.pods)
@@ -46,8 +47,8 @@ extension PlanningCycle {
         for pod in self.extraMembers(of: group) { self.state.release(pod) }
     }
 
-    /// Members beyond the minimum, last in ring order, that this plan has placed. None for a gang with subgroups: there it depends on
-    /// the subgroup which members are extra.
+    /// Members beyond the minimum, last in ring order, that this plan has placed. None for a gang with subgroups: its
+    /// extra members depend on each subgroup's minimum.
     func extraMembers(of group: Int) -> [Int] {
         let groups = self.state.groups
         guard groups.childrenByGroup[group].isEmpty else { return [] }

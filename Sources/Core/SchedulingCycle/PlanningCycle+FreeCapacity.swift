@@ -1,13 +1,13 @@
 import PlacementSolver
 import SchedulingModel
 
-/// What the devices that stay free are good for.
+/// Reports which of the remaining free devices pending pods could use.
 extension PlanningCycle {
-    /// Pods that differ are looked at up to this number.
+    /// The maximum number of distinct pending pods that are examined.
     private static let examinedPods = 256
 
-    /// Where members of waiting gangs would fit, and free devices that no pod can use: their node is closed, or nothing that
-    /// waits fits there.
+    /// Adds to the plan the nodes on which members of pending gangs would fit. Also counts the free devices that cannot
+    /// be used, because their node is cordoned or not ready, or because no pending pod fits there.
     mutating func addFreeCapacity(to plan: inout Plan) {
         for (index, node) in self.snapshot.nodes.enumerated() {
             let (idle, all) = self.state.deviceCounts(on: index)
@@ -26,7 +26,8 @@ extension PlanningCycle {
         }
         var known: [Explainer.RefusalKey: NodeBitset] = [:]
         var nodesByGroup: [PodGroupKey: NodeBitset] = [:]
-        // A pod on its own that waits fits nowhere. Members may fit, and wait for others.
+        // Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for
+        // the rest of its gang.
         for (pending, pod) in zip(plan.pending, pods) {
             guard let group = pending.group, let pod, self.snapshot.pods[pod].standing == .pending else { continue }
             let key = self.explainer.refusalKey(pod, &self.state)

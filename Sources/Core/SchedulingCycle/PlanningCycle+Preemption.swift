@@ -11,8 +11,8 @@ struct PreemptionRecord {
     var victimGroups: Set<Int> = []
     var budgets: BudgetLedger
     var stepsLeft: Int
-    /// Shapes for which no victims were found, with the evictions that only budgets forbid. Valid for the whole cycle, because nodes only
-    /// fill up.
+    /// Shapes for which no victims were found. The value names the evictions that would help if disruption budgets
+    /// allowed them. Valid for the whole cycle, because nodes only fill up.
     var hopeless: [Explainer.RefusalKey: Fix?] = [:]
     /// The lowest priority among pods that may be evicted. Nil if there are none.
     let lowestPriority: Int32?
@@ -39,7 +39,8 @@ struct PreemptionRecord {
 }
 
 extension PlanningCycle {
-    /// The divisor of the remaining steps that gives one search's limit, so that a long search leaves steps for later ones.
+    /// One search may use the remaining steps divided by this number, so that a long search leaves steps for later
+    /// ones.
     private static func shareOfSteps(_ subject: DemandUnit.Subject) -> Int {
         switch subject {
         case .pod: 64

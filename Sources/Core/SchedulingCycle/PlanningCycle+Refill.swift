@@ -6,7 +6,7 @@ extension PlanningCycle {
     private static let mostNodes = 80
     /// The search ends after this many steps in a row without an improvement.
     private static let idleSteps = 8
-    /// Each step looks at every node once, so larger clusters get fewer steps.
+    /// The limit on steps times nodes. Each step examines every node once, so larger clusters get fewer steps.
     private static let nodesLookedAt = 40_000
 
     /// Improves the packing if single pods of one priority found no node. Each step removes such pods of this plan from some nodes, then

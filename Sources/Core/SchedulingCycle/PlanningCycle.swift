@@ -32,8 +32,8 @@ struct PlanningCycle {
 
     var snapshot: ClusterSnapshot { self.state.snapshot }
 
-    /// Places units in order. Units that depend on other pods are tried again as long as other units get nodes, and so are pods whose claims
-    /// would have failed on a device that has been taken since.
+    /// Places units in order. As long as a round places pods, two kinds of units are tried again: those that depend on
+    /// other pods, and those whose claims failed on a device that has since been taken.
     mutating func placeDemand() {
         var units = DemandUnit.ordered(self.facts.demand(), &self.state)
         var progressed = true

@@ -6,9 +6,10 @@ struct ReasonFunnel {
     /// All reasons for each node. Nodes with the same reasons share one answer; positions below refer to answers.
     let rejections: NodeRejections
 
-    /// In the order of the checks. A node without the requested devices is no candidate, whatever else it lacks. Tainted nodes are reserved
-    /// on purpose, so the pod's other requests are only compared with nodes that it tolerates, unless no node at all could ever offer
-    /// enough. Claimed devices come before: if free ones are only on nodes that refuse the pod, the reason is theirs.
+    /// The checks, in order. A node without the requested devices is excluded first, whatever else it lacks. Taints
+    /// reserve nodes on purpose, so other requests are compared only with tolerated nodes, unless no node at all could
+    /// ever offer enough. Claimed devices are checked before taints: if only tainted nodes have free devices, the
+    /// reason is the taint.
     private enum Stage: Int, CaseIterable {
         case volumeClaim, selection, missingDevices, unsuitableDevices, neverEnoughAnywhere, claimedDevices, taints,
             neverEnough
@@ -87,8 +88,8 @@ struct ReasonFunnel {
     /// The candidate with the fewest reasons that evictions cannot resolve. Ties go to the fewest reasons, then the fewest unserved requests of
     /// claims, then the smallest shortage of devices, then of memory on one device, then the lowest node index.
     ///
-    /// - Parameter reason: The main reason. If it is about claimed devices, only candidates that have it are compared. If it is a taint,
-    ///   only those with the most frequent one are.
+    /// - Parameter reason: The main reason. If it is about claimed devices, only candidates with that reason are
+    ///   compared. If it is a taint, only candidates with the most frequent taint are compared.
     func nearest(_ candidates: [Int], _ reason: ReasonCode) -> Int? {
         func rank(_ answer: Int) -> (Int, Int, Int, Int64, Int64, Int) {
             let reasons = self.rejections.answers[answer]

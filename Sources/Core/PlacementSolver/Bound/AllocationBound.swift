@@ -12,7 +12,8 @@ import SchedulingModel
 struct AllocationBound {
     private let problem: FillProblem
     private let pools: [HardwarePool]
-    /// For each shape and row the share of a device: `needs[shape * rowCount + row]`.
+    /// Each shape's request of each resource, divided by the cluster's amount per device:
+    /// `needs[shape * rowCount + row]`.
     private let needs: [Double]
     private let rowCount: Int
     /// For each pool, the rows in which demand exceeds capacity. Other rows have price 0.

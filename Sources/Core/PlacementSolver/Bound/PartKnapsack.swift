@@ -13,7 +13,8 @@ struct PartKnapsack {
     }
 
     private let parts: [Part]
-    /// By free thousandths: the gain, and the part added last. -1 if one thousandth less gives the same gain.
+    /// Indexed by free thousandths: the best gain, and the part added last. The choice is -1 if the gain is the same
+    /// with one thousandth less.
     private var gains = [Double](repeating: 0, count: 1001)
     private var choices = [Int32](repeating: -1, count: 1001)
 

@@ -4,8 +4,9 @@ extension SolverState {
     /// How many devices a demand requests, how many it got, and a proven upper bound on what it could have got from the free capacity of
     /// this state.
     ///
-    /// Pods count by their requests: a part of a device by its size, a slot by its share of the card. The bound ignores affinity between
-    /// pods, ports, and how amounts divide among equal nodes. This makes it larger, never smaller.
+    /// Pods count by their requests: a part of a device by its size, a slot by its share of the card. The bound ignores
+    /// affinity between pods, ports, and how amounts divide among equal nodes. Ignoring these makes the bound larger,
+    /// never smaller.
     ///
     /// - Parameters:
     ///   - demand: Pods without a node in this state.
@@ -33,7 +34,8 @@ extension SolverState {
         result.atMost = result.asked
         // If everything was served, the requested number is already the best bound.
         if provesBound, result.served < result.asked - 1e-9 {
-            // Partitions of one device are claimed separately, so the bound is then the requested number.
+            // Partitioned or shared devices can serve several claims, so the number of idle devices does not limit the
+            // claims.
             let hasParts = self.claims.layouts.contains { $0.cards.contains { $0.count > 1 } || !$0.isPlain }
             let idle = (0..<self.nodeCount).reduce(0) {
                 $0 + (self.claims.isEmpty ? 0 : self.claims.cardCounts(on: $1).idle)

@@ -16,7 +16,7 @@ struct ClaimDemand: Sendable {
         let takesFirst: Bool
         /// Positions of the devices that match, ascending.
         let devices: [Int]
-        /// Positions of devices on which a condition ends with an error, ascending.
+        /// Positions of devices for which evaluating a selector fails, ascending.
         let failing: [Int]
         /// For devices that several claims can share: the capacities that the request uses, by device.
         let amounts: [Int: [Int64]]
@@ -35,8 +35,8 @@ struct ClaimDemand: Sendable {
     /// For each request of all claims, its alternatives. In the pod's order.
     let requests: [[Choice]]
     let constraints: [Constraint]
-    /// Whether it matters what was left of shared devices before the pod took any: a request for all devices passes over full ones, and
-    /// one with admin access may not look at them.
+    /// Whether the search needs the capacity that shared devices had left before this pod took any. A request for all
+    /// devices skips full devices, and a request with admin access is refused on them.
     let asksWhatWasLeft: Bool
     /// The only request, if the first free devices serve it and no search is needed.
     let firstFree: Choice?
@@ -81,7 +81,7 @@ struct ClaimDemand: Sendable {
         }
     }
 
-    /// The same demand with only the first requests.
+    /// The same demand with only the first `count` requests.
     func prefix(_ count: Int) -> ClaimDemand {
         ClaimDemand(requests: Array(self.requests.prefix(count)), constraints: self.constraints)
     }

@@ -6,7 +6,7 @@ struct ClaimFailures: Sendable {
     /// The nodes that kube-scheduler would check.
     let nodes: NodeBitset
     private var shortageByNode: [Int: DeviceShortage] = [:]
-    /// The failure on the first such node.
+    /// The failure on the failing node with the lowest index.
     private(set) var first: DeviceShortage?
 
     init(on nodes: NodeBitset) { self.nodes = nodes }
@@ -19,7 +19,7 @@ struct ClaimFailures: Sendable {
 }
 
 extension SolverState {
-    /// Whether kube-scheduler could have failed on the pod's claims, and would not now.
+    /// Whether the pod's claims can make kube-scheduler fail, but currently do so on no node.
     public func canNoLongerFail(onClaimsOf pod: Int) -> Bool {
         guard !self.claimFailures.isEmpty, let failures = self.claimFailures[self.classes.known(pod)] else {
             return false
@@ -27,7 +27,7 @@ extension SolverState {
         return failures.first == nil
     }
 
-    /// - Parameter nodes: Those that such pods may run on, whatever devices they have.
+    /// - Parameter nodes: The nodes that the shape may use, without regard to its claims.
     mutating func findClaimFailures(of shape: Int, on nodes: NodeBitset) {
         let claims = self.classes.shapes[shape].claims
         guard claims.problem == nil, self.claims.layouts.contains(where: claims.mayFail) else { return }

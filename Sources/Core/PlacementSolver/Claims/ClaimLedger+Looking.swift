@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// What is left of the devices.
+/// Queries about free and claimed devices.
 extension ClaimLedger {
     func layoutIndex(of node: Int) -> Int { self.isEmpty ? 0 : Int(self.layoutByNode[node]) }
 
@@ -25,7 +25,8 @@ extension ClaimLedger {
             capacities: capacities)
     }
 
-    /// The first free devices of the request, as a search would find them. For layouts with nothing but whole devices.
+    /// The first free devices that match the request, as a search would find them. Only for layouts with
+    /// `hasOnlyWholeDevices`.
     func firstFreeDevices(for choice: ClaimDemand.Choice, on node: Int) -> [ClaimedDevice]? {
         let count = choice.count ?? 0
         guard self.idleByNode[node] >= count, choice.devices.count >= count else { return nil }
@@ -41,7 +42,7 @@ extension ClaimLedger {
         return nil
     }
 
-    /// The devices of a shared claim as this node has them; nil if it does not reach all of them.
+    /// The devices of a shared claim, with their positions on this node. Nil if the node cannot reach all of them.
     func devices(of claim: SharedClaim, on node: Int) -> [ClaimedDevice]? {
         let layout = self.layout(of: node)
         guard layout.deviceCount > 0 else { return claim.devices.isEmpty ? [] : nil }
@@ -75,14 +76,14 @@ extension ClaimLedger {
 
     // MARK: Invariants
 
-    /// Whether both have the same devices in use by as many.
+    /// Whether both ledgers record the same use of every device.
     func isEqual(to other: ClaimLedger) -> Bool {
         self.holders == other.holders && self.counters == other.counters && self.capacities == other.capacities
             && self.idleByNode == other.idleByNode
             && self.sharedClaims.mapValues(\.summary) == other.sharedClaims.mapValues(\.summary)
     }
 
-    /// A number that nodes share which have the same devices with the same use.
+    /// Passes the node's layout and the use of its devices to a hash function.
     func mix(_ node: Int, into mix: (Int64) -> Void) {
         if self.isEmpty { return }
         let layout = self.layout(of: node)

@@ -14,7 +14,7 @@ struct ClaimLedger: Sendable {
         let node: Int
         var userCount: Int
 
-        /// Without the order, which depends on who came first.
+        /// The user count and the sorted slots, for comparisons that ignore the order of booking.
         var summary: [Int] { [self.userCount] + self.slots.sorted() }
     }
 
@@ -25,10 +25,10 @@ struct ClaimLedger: Sendable {
     /// Where the devices and the counters of a node begin in the arrays below.
     let firstDevice: [Int]
     let firstCounter: [Int]
-    /// Slots tell devices of the whole cluster apart: one that several nodes reach has one slot.
+    /// The cluster-wide number (slot) of each device of each node. A device that several nodes reach has one slot.
     let slots: [Int]
     let counterSlots: [Int]
-    /// By slot.
+    /// For each slot, the position of the device's first entry in `capacities`.
     let firstCapacity: [Int]
 
     private(set) var holders: [Int32]

@@ -4,7 +4,7 @@ import SchedulingModel
 ///
 /// A depth-first search over requests, alternatives and devices. It finds a solution if there is one, unless it reaches
 /// the step limit. Alternatives are tried in the order of the claim. Devices that harm later pods least come first
-/// (`preferred`). If kube-scheduler allocates, the first suitable device is taken instead, as it does.
+/// (`preferred`). If kube-scheduler allocates, the first suitable device is taken instead, to match its choice.
 struct DeviceSearch {
     /// Rules that can be switched off, to find out which one prevents a solution.
     struct Leniency: OptionSet {
@@ -17,8 +17,7 @@ struct DeviceSearch {
     /// A reason for which kube-scheduler stops trying to place a pod, instead of trying other devices.
     struct Failure {
         let choice: ClaimDemand.Choice
-        /// The constraint that a request for all devices cannot meet; nil if a condition ended with an error on a
-        /// device.
+        /// The constraint that a request for all devices cannot meet; nil if evaluating a selector failed on a device.
         let constraint: Int?
     }
 
@@ -123,7 +122,7 @@ struct DeviceSearch {
 
     // MARK: Failures
 
-    /// Whether a condition of the request ends with an error on one of these devices. Devices in use are skipped.
+    /// Whether evaluating the request's selectors fails on one of these devices. Devices in use are skipped.
     private mutating func fails(_ choice: ClaimDemand.Choice, on devices: Range<Int>) -> Bool {
         let isRead = choice.failing.contains { device in
             devices.contains(device)
@@ -162,7 +161,8 @@ struct DeviceSearch {
             if !isShared, self.chosen.contains(where: { $0.claim == choice.claim && $0.device == device }) {
                 return false
             }
-            // Nothing of a shared device is taken, but kube-scheduler wants it to be free.
+            // Admin access uses no capacity of a shared device, but kube-scheduler still requires the capacity to be
+            // free.
             return self.leniency.contains(.capacities) || self.hadLeft(device, for: choice)
         } else if let amounts = choice.amounts[device] {
             guard self.leniency.contains(.capacities) || self.hasLeft(amounts, of: device) else { return false }

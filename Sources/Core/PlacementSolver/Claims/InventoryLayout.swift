@@ -9,7 +9,7 @@ final class InventoryLayout: Sendable {
     let firstCapacity: [Int]
     /// The smallest hardware unit that the device belongs to, such as a PCIe root or a partitioned GPU; -1 if unknown.
     let nearGroup: [Int]
-    /// The larger unit around it, the NUMA node.
+    /// The NUMA node of each device: the larger unit around `nearGroup`.
     let wideGroup: [Int]
     /// The device's total capacity. The smallest suitable device is preferred.
     let size: [Int64]
@@ -21,7 +21,7 @@ final class InventoryLayout: Sendable {
     let cards: [[Int]]
     /// Whether all devices belong to this node only and are allocated to one claim at a time.
     let isPlain: Bool
-    /// Whether devices moreover draw from no counters, so that each is free or taken and nothing else.
+    /// Whether `isPlain` holds and no device uses shared counters, so that each device is simply free or taken.
     let hasOnlyWholeDevices: Bool
 
     var deviceCount: Int { self.inventory.devices.count }

@@ -9,7 +9,8 @@ struct ShapeClaims: Sendable {
     let haveSpecialCases: Bool
     /// Whether some suitable nodes serve the claims better than others: see `SolverState.nodeByClaims`.
     let tellNodesApart: Bool
-    /// The smallest number of accelerators among the claimed devices, for every way to serve the claims.
+    /// The number of accelerators that the claims get with their first matching alternatives. If inventories differ,
+    /// the largest such number.
     let acceleratorCount: Int
     /// The number of free devices that a node needs at least; 0 if some may be shared or belong to other nodes.
     let leastCount: Int

@@ -1,8 +1,8 @@
 import SchedulingModel
 
 extension SolverState {
-    /// Deallocates claims that keep a pod from every node and that no pod uses, as kube-scheduler does. Such claims remain if a pod was not
-    /// bound after its devices had been allocated.
+    /// Deallocates unused claims that prevent a pending pod from fitting on any node, as kube-scheduler does. Such
+    /// claims remain if a pod was not bound after its devices had been allocated.
     ///
     /// - Precondition: No pod is assumed.
     public mutating func deallocateAbandonedClaims() {
@@ -15,7 +15,7 @@ extension SolverState {
         }
         if nodesByClaim.isEmpty { return }
         for pod in self.demand() {
-            // Berth deallocates its own after the plan.
+            // Claims that Berth allocates are skipped: Berth deallocates them after the plan.
             let names = self.snapshot.pods[pod].constraints.deviceClaims.filter { !$0.isAllocatedByPlanner }
                 .compactMap(\.sharedName).filter { nodesByClaim[$0] != nil }
             guard !names.isEmpty, self.bestNode(for: pod) == nil else { continue }

@@ -2,8 +2,8 @@ import SchedulingModel
 
 /// Chooses the node for pods whose claims some nodes serve better than others.
 extension SolverState {
-    /// The best node for a pod whose `tellNodesApart` is set. Nodes that can serve the first alternatives are
-    /// preferred. If several pods share a claim without devices, the node that fits most of them is preferred.
+    /// The best node for a pod whose claims have `tellNodesApart` set. Prefers nodes that can serve the first
+    /// alternatives. If several pods share an unallocated claim, prefers the node that fits most of these pods.
     mutating func nodeByClaims(for pod: Int, _ shape: Int, in candidates: NodeBitset) -> Candidate? {
         if let companions = self.companions(of: pod, shape) {
             return self.roomiestNode(for: pod, companions, in: candidates)

@@ -97,7 +97,7 @@ private struct ShortageExplainer {
         return amounts.indices.allSatisfy { self.standing.capacities[first + $0] >= amounts[$0] }
     }
 
-    /// What is missing beside others that use the devices, or beside other requests of the pod.
+    /// The cause if other pods, or other requests of this pod, use the devices: counters, capacity, or taken devices.
     private func causeInUse(_ requestCount: Int, _ standing: DeviceStanding) -> DeviceShortage.Cause {
         if self.fits(standing, requestCount: requestCount, leniency: .counters) { return .counters }
         if self.fits(standing, requestCount: requestCount, leniency: .capacities) { return .capacity }
@@ -129,7 +129,7 @@ private struct ShortageExplainer {
             return .constraint(attribute: constraint.attribute)
         }
         if needed > DeviceClaim.maximumDeviceCount { return .tooMany }
-        // Each request would fit alone, but they want too much of one device.
+        // Each request would fit alone, but together they need too much of one device.
         let cause = self.causeInUse(requestCount, DeviceStanding(self.layout))
         return cause == .taken ? .noMatch : cause
     }

@@ -88,7 +88,7 @@ struct FillAssembly {
 
     private func free(_ node: Int32, _ row: Int) -> Int64 { self.slack[Int(node) * self.rowCount + row] }
 
-    /// The row of which these pods need the largest share.
+    /// The resource row with the highest demand from pods without devices, relative to the cluster's amount per device.
     private func scarcestRow() -> Int? {
         var demand = [Double](repeating: 0, count: self.rowCount)
         for (position, shape) in self.problem.shapes.enumerated() where shape.device == .none {
@@ -140,8 +140,8 @@ struct FillAssembly {
         return result
     }
 
-    /// If there are more residual capacities than the planner handles, the others keep their patterns. Those with more free devices are more
-    /// likely to be replanned; those of several nodes always are.
+    /// Limits replanning to `residualLimit` residual capacities; the others keep their patterns. Residual capacities
+    /// that several nodes share are chosen first. The rest are chosen at random, weighted by their free devices.
     private mutating func keepSomeResiduals(_ kept: [Int32: [FillItem]]) {
         guard self.problem.residuals.count > self.configuration.residualLimit else { return }
         let keys = self.problem.residuals.indices.map { residual -> Double in

@@ -11,9 +11,10 @@ struct FillConfiguration: Sendable {
     /// Random fills per `ResidualCapacity` at the start: at least `firstFills`, one per two nodes, at most `firstFillLimit`.
     var firstFills = 30
     var firstFillLimit = 200
-    /// Replaces `firstFills` for a `ResidualCapacity` with one node if there are many: most already have a pattern.
+    /// Replaces `firstFills` for a `ResidualCapacity` with only one node if there are many residual capacities
+    /// (`manyResiduals`). Most of these nodes already have a pattern.
     var firstFillsOfSingleResidual = 2
-    /// The number of residual capacities from which there are many.
+    /// The threshold for using `firstFillsOfSingleResidual`, as a number of residual capacities.
     var manyResiduals = 60
     /// Fills per `ResidualCapacity` and round once prices are known: with randomly drawn pods, and with shapes ordered by value.
     var pricedDraws = 8

@@ -2,8 +2,9 @@ import SchedulingModel
 
 /// Places on nodes that are reserved for expected pods, by shape.
 ///
-/// A place is only a preference: any pod may still go to any node where it fits. Pods first use the places of their own shape, then those
-/// of a similar one. A pod without a place reduces the slack of its node.
+/// A place is only a preference: any pod may still go to any node where it fits. Pods first use the places of their own
+/// shape, then those of a similar one. A pod without a place reduces its node's slack: the free capacity that no place
+/// reserves.
 struct FillPlan: Sendable {
     struct Place: Hashable, Sendable {
         let node: Int32
@@ -102,7 +103,7 @@ struct FillPlan: Sendable {
 
     var isNone: Bool { self.problem.shapes.isEmpty }
 
-    /// The first of the next `limit` unused places of a shape for which `fits` holds.
+    /// Checks up to `limit` unused places of a shape, and returns the first for which `fits` holds.
     @inline(__always)
     func firstOpenPlace(of shape: Int, limit: Int, where fits: (Place) -> Bool) -> Int? {
         var left = limit
@@ -168,7 +169,7 @@ struct FillPlan: Sendable {
         }
     }
 
-    /// Changes the slack of a node in one resource. Negative for the amount that a pod uses.
+    /// Adds `amount` to the slack of a node in one resource. The amount is negative when a pod is placed.
     @inline(__always)
     mutating func book(node: Int, solverRow: Int, amount: Int64) {
         let row = Int(self.planRowBySolverRow[solverRow])

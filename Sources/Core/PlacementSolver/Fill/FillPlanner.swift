@@ -7,8 +7,8 @@ import SchedulingModel
 /// in random order. Then the prices show which shapes are scarce, and new patterns are built from pods worth more than their price. Equal
 /// input gives equal plans, because the random numbers have a fixed seed.
 ///
-/// - SeeAlso: Gilmore and Gomory (1961) for columns by pricing; Weng et al. (ATC 2023) for the workload as what
-///   fragmentation is measured against.
+/// - SeeAlso: Gilmore and Gomory (1961) for columns by pricing; Weng et al. (ATC 2023) for measuring fragmentation
+///   against the workload.
 struct FillPlanner {
     let problem: FillProblem
     let configuration: FillConfiguration

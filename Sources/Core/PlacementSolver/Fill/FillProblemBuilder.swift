@@ -121,7 +121,8 @@ struct FillProblemBuilder {
 
     // MARK: Amounts
 
-    /// A whole device counts as 1, a slot as its share of a card, a MIG slice as the number of sevenths in its profile.
+    /// The value of one unit of each pool row, in devices. A whole device counts as 1, a slot as its share of a card,
+    /// and a MIG slice as its sevenths of a card (`3g` is 3/7).
     static func unitValues(_ state: SolverState) -> [Double] {
         var values = [Double](repeating: 1, count: state.occupancy.indexes.units.count)
         for (kind, row) in zip(state.occupancy.devices.kinds, state.occupancy.devices.rowByKind).reversed() {

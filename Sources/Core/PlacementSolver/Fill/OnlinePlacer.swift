@@ -13,7 +13,8 @@ public struct OnlinePlacer: Sendable {
     private var nextByGrowth = Self.arrivalsBeforeFirstPlan
     private var nextByShare = Int.max
 
-    /// The first pods matter much on a small cluster, and a poor estimate of the demand is better than none.
+    /// The first plan is made early: on a small cluster the first placements matter a lot, and a poor estimate of the
+    /// demand is better than none.
     private static let arrivalsBeforeFirstPlan = 4
 
     public init(_ state: SolverState) { self.state = state }

@@ -139,8 +139,9 @@ extension SolverState {
     /// The maximum number of nodes compared for a pod without a planned place.
     private static let comparedNodeLimit = 32
 
-    /// The best node for a pod without a planned place: it uses the least capacity reserved for other pods, and leaves the smallest
-    /// unusable rest of a device. Compares the first `comparedNodeLimit` best fits; ties go to the first.
+    /// The best node for a pod without a planned place: it uses the least capacity reserved for other pods, and leaves
+    /// the smallest unusable remainder of a device. Compares the first `comparedNodeLimit` best fits; ties go to the
+    /// first.
     func leastHarmfulNode(for pod: Int, _ shape: Int, in candidates: NodeBitset) -> Candidate? {
         var best: Candidate?
         var bestHarm = Double.infinity
@@ -157,8 +158,9 @@ extension SolverState {
         return best
     }
 
-    /// The capacity that the shape uses beyond the node's slack, plus the rest that a part leaves on its device, in devices. That rest
-    /// counts 1.5 times if the device was idle.
+    /// The cost of this placement to the fill plan, in devices: the capacity that the shape uses beyond the node's
+    /// slack, plus the remainder that a fraction leaves on its device. The remainder counts 1.5 times if the device was
+    /// idle.
     private func harm(of shape: Int, _ candidate: Candidate) -> Double {
         let rule = self.classes.rules[shape]
         var harm = 0.0

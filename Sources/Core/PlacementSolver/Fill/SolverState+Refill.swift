@@ -1,8 +1,8 @@
 public import SchedulingModel
 
 extension SolverState {
-    /// Whether a refill may move the pod: it was placed in this plan, requests or claims devices, has no preferences, and does not depend on
-    /// other pods.
+    /// Whether a refill may place or move the pod: it is pending in the snapshot, is in no group, requests or claims
+    /// devices, has no preferences or nominated node, and does not depend on other pods.
     public mutating func isRefillable(_ pod: Int) -> Bool {
         let shape = self.shape(of: pod)
         let rule = self.classes.rules[shape]
@@ -72,8 +72,8 @@ extension SolverState {
         return self.servedDevices(of: pods, provesBound: false) { nodeByPod[$0] >= 0 }.served
     }
 
-    /// Largest device requests first, then most CPU, then pod order. Of pods that claim devices, for which no places are planned, those with
-    /// the least CPU come first, so that as many as possible get a node.
+    /// Largest device requests first, then most CPU, then pod order. Pods that claim devices have no planned places.
+    /// Among them the least CPU comes first, so that as many as possible get a node.
     private func bySize(_ pods: [Int]) -> [Int] {
         let keys = pods.map { pod -> (Int64, Int64, Int) in
             let state = self.snapshot.pods[pod]
