@@ -1,4 +1,5 @@
-/// What this process remembers of its launches, because deleted Kubernetes objects show nothing.
+/// The state of this process's launches. It is kept in memory, because it cannot be read from Kubernetes objects once
+/// they are deleted.
 actor LaunchMemory {
     struct Launch {
         /// Names of the objects that are known to have existed.

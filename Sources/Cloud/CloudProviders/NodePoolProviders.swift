@@ -34,8 +34,8 @@ public struct NodePoolProviders: NodePoolProvider {
 
     /// Creates the providers. No provider is called; only AWS's region may be requested.
     ///
-    /// - Parameter last: The providers of the same cluster so far. They remember launches in progress, so those of pools that are described as
-    ///   before, or no longer found, are kept.
+    /// - Parameter last: The previous providers for the same cluster. Providers remember launches in progress, so a
+    ///   pool keeps its provider if its settings are unchanged or if it is no longer in the configuration.
     public init(
         _ configuration: BerthConfiguration, in environment: ProviderEnvironment, keeping last: NodePoolProviders? = nil
     ) async {
@@ -144,7 +144,7 @@ private struct ProviderMaker {
         switch setting {
         case .simulated:
             guard let cloud = self.environment.simulated else {
-                throw NodePoolError(.invalid, "the provider simulated exists only in demos and tests")
+                throw NodePoolError(.invalid, "the simulated provider exists only in demos and tests")
             }
             return cloud
         case .ec2Fleet(let launchTemplateID, let subnets):

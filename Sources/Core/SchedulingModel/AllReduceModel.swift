@@ -27,12 +27,12 @@ public struct AllReduceModel: Hashable, Sendable {
     ]
     /// Cards without NVLink reach their neighbours in the node over PCIe.
     public var pcieBytesPerSecond = 32e9
-    /// Between nodes, per unit of an RDMA network resource that a member requests.
+    /// The bandwidth between nodes, per unit of an RDMA network resource that a gang member requests.
     public var networkRates: [Rate] = [
         Rate("vpc.amazonaws.com/efa", bytesPerSecond: 12.5e9), Rate("rdma/", bytesPerSecond: 50e9),
         Rate("nvidia.com/rdma", bytesPerSecond: 50e9),
     ]
-    /// Between nodes, per node, if no member requests an RDMA resource.
+    /// Each node's bandwidth to other nodes if no gang member requests an RDMA resource.
     public var tcpBytesPerSecondPerNode = 12.5e9
 
     public init() {}

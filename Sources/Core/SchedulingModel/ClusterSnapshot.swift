@@ -101,7 +101,7 @@ public struct ClusterSnapshot: Hashable, Sendable {
             .filter { !self.pods[$0].deviceRequests.isEmpty && self.pods[$0].node.map(isLookedAt) ?? false }
             .sorted { (self.pods[$0].creationSeconds, $0) < (self.pods[$1].creationSeconds, $1) }
         var held: [Int: [DeviceAssignment]] = [:]
-        // Known devices first, so that no assumption claims a device that another pod is known to hold.
+        // Known devices are booked first, so that no pod is assumed to hold a device that another pod is known to hold.
         for index in holders where !self.pods[index].knownDevices.isEmpty {
             guard let node = self.pods[index].node else { continue }
             held[index] = self.pods[index].knownDevices

@@ -20,7 +20,7 @@ public struct DeviceLedger: Hashable, Sendable {
 
     public var idleCount: Int { self.loads.count { $0.isIdle } }
 
-    /// The number of further clients by free slots alone, without regard to memory.
+    /// The number of free slots on all devices, regardless of free memory.
     public var freeSlotCount: Int {
         let slots = self.pool.slotsPerDevice
         return self.loads.reduce(0) { $0 + ($1.isTakenWhole ? 0 : max(0, slots - Int($1.clientCount))) }

@@ -1,4 +1,4 @@
-/// The load on one device.
+/// The load on one device. A client is a pod that uses the device.
 public struct DeviceLoad: Hashable, Sendable {
     /// Declared or assumed memory of all clients. Running pods may exceed the device's memory; the planner's decisions never do.
     public var memoryMiB: Int64 = 0
@@ -6,9 +6,9 @@ public struct DeviceLoad: Hashable, Sendable {
     public var clientCount: Int32 = 0
     /// Clients that hold the whole device. More than one only while capacity is reserved for a pod that waits for others to leave.
     public var wholeCount: Int32 = 0
-    /// Clients whose capacity is reserved until others have left.
+    /// The number of clients that have capacity reserved on the device and wait for other pods to terminate.
     public var comingCount: Int32 = 0
-    /// What the device lacks to the memory of the pool's largest. No client's doing, and never changed.
+    /// How much less memory this device has than the largest device of the pool. Constant: clients do not affect it.
     public var missingMiB: Int64 = 0
     /// Whether one client holds the whole device, so that no other may use it.
     public var isTakenWhole: Bool { self.wholeCount > 0 }
@@ -80,7 +80,7 @@ public struct DeviceRule: Hashable, Sendable {
 
     /// The memory that a request takes on a device of this pool; -1 if unknown.
     ///
-    /// - Parameter missing: What the device lacks to the pool's largest.
+    /// - Parameter missing: How many MiB less the device has than the largest device of the pool.
     @inline(__always)
     public func memoryMiB(of request: DeviceDemandRule, missing: Int64 = 0) -> Int64 {
         if request.memoryMiBPerDevice >= 0 { return request.memoryMiBPerDevice }
@@ -184,7 +184,8 @@ public struct DeviceRule: Hashable, Sendable {
         var picked: Int32?
         for index in 0..<min(range.count, DeviceSet.capacity) {
             let load = loads[range.lowerBound + index]
-            // The plugin's choice for reserved capacity depends on all clients present at that time, so it cannot be predicted.
+            // A pod with reserved capacity gets its device only when it starts. The plugin's choice depends on the
+            // clients at that time, so it cannot be predicted.
             if self.isPickedByPlugin, load.comingCount > 0 { return DeviceSet() }
             guard !load.isTakenWhole, load.clientCount < self.slotsPerDevice || isFractionOfCard else { continue }
             guard self.isPickedByPlugin, let best = picked, load.clientCount != best else {
@@ -237,7 +238,7 @@ public struct DeviceRule: Hashable, Sendable {
         _ request: DeviceDemandRule, on loads: [DeviceLoad], _ range: Range<Int>, beside chosen: DeviceSet
     ) -> Int? {
         let isFraction = request.kind == .fraction
-        // The best possible order: the search stops there.
+        // The lowest possible value of `order`. The search stops at the first device that has it.
         let least = isFraction || !self.isPacked ? 0 : 1 - self.slotsPerDevice
         var best: Int?
         var bestOrder = Int32.max
@@ -304,7 +305,7 @@ public struct DeviceRule: Hashable, Sendable {
 }
 
 extension DeviceLoad {
-    /// Compares memory, then thousandths, then clients. Of equals the smaller device is fuller.
+    /// Compares memory, then thousandths, then clients. If all are equal, the smaller device counts as fuller.
     @inline(__always)
     fileprivate func isFuller(than other: DeviceLoad) -> Bool {
         (self.memoryMiB, self.thousandths, self.clientCount, self.missingMiB)

@@ -37,7 +37,8 @@ public struct DevicePool: Hashable, Sendable {
     public var deviceCount: Int
     /// MiB on each device; nil if unknown.
     public var memoryMiBPerDevice: Int64?
-    /// MiB of each device by index where they differ; `memoryMiBPerDevice` is then the largest. Empty where all are alike.
+    /// The memory of each device in MiB, by index. Empty if all devices have the same amount; otherwise
+    /// `memoryMiBPerDevice` is the largest amount.
     public var memoryMiBByDevice: [Int64] = []
     public var chooser: Chooser
 
@@ -60,7 +61,7 @@ public struct DevicePool: Hashable, Sendable {
         return max(0, most - self.memoryMiBByDevice[index])
     }
 
-    /// Unused devices.
+    /// The load of each device while no pod uses the pool.
     public var idleLoads: [DeviceLoad] {
         var loads = Array(repeating: DeviceLoad(), count: max(0, self.deviceCount))
         for index in loads.indices where !self.memoryMiBByDevice.isEmpty {

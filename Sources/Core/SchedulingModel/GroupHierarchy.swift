@@ -38,7 +38,8 @@ public struct GroupHierarchy: Sendable {
         guard groups.contains(where: { $0.parent != nil }) else { return Array(repeating: -1, count: groups.count) }
         let positions = Dictionary(groups.enumerated().map { ($1.key, $0) }) { $1 }
         var parents = groups.map { $0.parent.flatMap { positions[$0] } ?? -1 }
-        // The group from which each one was first reached. A walk that meets its own trail has found a cycle.
+        // For each group, the start of the first walk that visited it. A walk that visits a group twice has found a
+        // cycle.
         var reachedFrom = Array(repeating: -1, count: groups.count)
         for start in groups.indices {
             var current = start

@@ -121,7 +121,7 @@ public struct JobLosses: Sendable {
     public struct Loss: Hashable, Sendable {
         /// `namespace/name`.
         public var job: String
-        /// Whether the Job fails permanently, because it has lost more pods than it replaces.
+        /// Whether the Job fails permanently, because it has lost more pods than its retry limit allows.
         public var isEnd: Bool
         /// The time until the Job creates a new pod.
         public var waitSeconds: Int

@@ -43,7 +43,7 @@ public struct ResourceName: Hashable, Comparable, Sendable, CustomStringConverti
     public static let memory = ResourceName("memory")
     public static let ephemeralStorage = ResourceName("ephemeral-storage")
     public static let pods = ResourceName("pods")
-    /// In the limits of a pool: the number of its machines.
+    /// The name under which a pool's limits count its machines.
     package static let nodes = ResourceName("nodes")
     public static let nvidiaGPU = ResourceName("nvidia.com/gpu")
 

@@ -41,9 +41,9 @@ public struct NodeOffering: Hashable, Sendable {
     public var template: NodeState
     /// What the whole machine has, including what pods cannot use. It counts towards the pool's limits.
     public var capacity = ResourceAmounts()
-    /// The accelerators of the machine.
+    /// The number of accelerators in the machine.
     package var deviceCount: Int { Int(clamping: self.capacity.entries.first { $0.name.isExtended }?.amount ?? 0) }
-    /// Whether none of these nodes is bought now, for example because the last launch was refused.
+    /// Whether Berth currently must not buy this offering, for example because the last launch was refused.
     package var isBlocked = false
 
     public init(
@@ -98,9 +98,9 @@ public struct NodePool: Hashable, Sendable {
     public var launchesFailLate = false
     /// The most that the pool's machines may have together, by resource.
     public var limits: [ResourceName: Int64] = [:]
-    /// Pools with the same name here count their machines together towards `limits`.
+    /// The machines of all pools with the same `limitGroup` count together towards `limits`.
     public var limitGroup: String?
-    /// What its machines have now, and those of its `limitGroup`.
+    /// The total capacity of the current machines of this pool and of the other pools in its `limitGroup`.
     public var used = ResourceAmounts()
     /// Pods that DaemonSets create on new nodes, each on the nodes that it selects and tolerates. The templates do not include them.
     public var daemons: [PodState] = []

@@ -5,7 +5,7 @@ extension NodePool {
     ///
     /// - Parameters:
     ///   - count: The number of nodes that are bought, from 1. They bring the pool to its current minimum.
-    ///   - seconds: The current time, since 1970.
+    ///   - seconds: The current time, in seconds since 1970.
     public func keptHoursPerWeek(ofNewest count: Int, atSeconds seconds: Int64) -> Double {
         self.keptHoursPerWeek(
             ofNewest: count, of: self.minNodes(atSeconds: seconds), warm: self.warmNodes, atSeconds: seconds)

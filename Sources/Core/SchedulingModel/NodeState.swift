@@ -27,9 +27,10 @@ public struct NodeState: Hashable, Sendable {
     public var declaredFeatures: Set<String> = []
     /// Devices that drivers publish for claims on this node. Nil if no driver publishes any.
     public var claimableDevices: DeviceInventory?
-    /// Allocated claims on the node's devices that no pod with a node uses.
+    /// Allocated claims on the node's devices that no bound pod uses.
     public var heldClaims: [HeldClaim] = []
-    /// Accelerators that the machine has but the node does not report as allocatable. Nil for every other node.
+    /// The resource name of accelerators that the machine has but the node does not report as allocatable. Nil if there
+    /// are no such accelerators.
     public var unreportedDevices: ResourceName?
 
     public init(

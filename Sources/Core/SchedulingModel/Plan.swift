@@ -14,7 +14,7 @@ public struct Plan: Hashable, Sendable {
     public var closedNodes: [ClosedNode] = []
     public var summary: PlanSummary
 
-    /// A list of nodes that says where something would fit has at most so many names, the first by name.
+    /// The maximum length of `fittingNodes` and `fixNodes`. Longer lists keep the first nodes in name order.
     public static let listedNodeLimit = 512
 
     public init(
@@ -51,13 +51,13 @@ public struct Assignment: Hashable, Sendable {
     }
 }
 
-/// A node that takes no new pods, and its accelerators, in devices.
+/// A node that is cordoned or not ready, with its number of accelerators.
 public struct ClosedNode: Hashable, Sendable {
     public var node: NodeName
     /// True if the node is ready but cordoned.
     public var isReady: Bool
     public var acceleratorCount: Int
-    /// After the plan.
+    /// The number of accelerators that are free after the plan is applied.
     public var freeAccelerators: Int
 
     public init(node: NodeName, isReady: Bool, acceleratorCount: Int, freeAccelerators: Int) {
@@ -89,9 +89,10 @@ public struct GroupPlacement: Hashable, Sendable {
     public var allReduce: AllReducePrediction?
     /// Hints about a placed gang, such as an RDMA network that it should request but does not.
     public var notes: [String]
-    /// How many nodes have capacity after the plan for one of its waiting members, in the domain that lacks least.
+    /// How many nodes still have capacity for a pending member after the plan is applied. If the gang must stay within
+    /// one topology domain, only nodes of the best domain count.
     public var fittingNodeCount = 0
-    /// These nodes, at most `Plan.listedNodeLimit`.
+    /// The nodes that `fittingNodeCount` counts, at most `Plan.listedNodeLimit`.
     public var fittingNodes: [NodeName] = []
 
     public init(
@@ -136,7 +137,7 @@ public struct PendingPod: Hashable, Sendable {
     public var fix: Fix?
     /// Whether `fix` needs capacity that the plan assigns to other workloads.
     public var fixTakesPlannedRoom = false
-    /// The nodes that the fix opens to the pod by relaxing a rule, at most `Plan.listedNodeLimit`.
+    /// If `fix` relaxes a constraint, the nodes on which the pod then fits; at most `Plan.listedNodeLimit`.
     public var fixNodes: [NodeName] = []
 
     public init(
@@ -158,7 +159,7 @@ public struct Evidence: Hashable, Sendable {
     public struct Shortfall: Hashable, Sendable {
         public var resource: ResourceName
         public var requested: Int64
-        /// Free on the best node. It may be enough there: then the node lacks something else.
+        /// The free amount on the best node. If it covers the request, that node lacks something else.
         public var bestFree: Int64
         /// Allocatable on the largest node.
         public var largestAllocatable: Int64
@@ -196,7 +197,7 @@ public struct Evidence: Hashable, Sendable {
         public var topologyKey: String
         public var value: String
         public var matchingPods: Int
-        /// A node of the domain; `taint` is its taint that the pod does not tolerate.
+        /// A node of the domain. `taint` is a taint of this node that the pod does not tolerate.
         public var node: NodeName
         public var taint: Taint
 
@@ -292,10 +293,10 @@ public struct PlanSummary: Hashable, Sendable {
     public var acceleratorsAllocatable = 0
     public var acceleratorsAllocatedBefore = 0
     public var acceleratorsAllocatedAfter = 0
-    /// Free accelerators after the plan that the pods of this snapshot, bound or pending, could not use where they are. Each pod shape is
-    /// weighted by its frequency. In devices.
+    /// The number of accelerators that are free after the plan, but on nodes where pods like those of this snapshot,
+    /// bound or pending, could not use them. Each pod shape is weighted by its frequency.
     public var fragmentedAccelerators = 0.0
-    /// Free devices after the plan, on nodes that take new pods, that no waiting pod can use where they are.
+    /// Devices that are free after the plan, on schedulable nodes where no pending pod can use them.
     public var unusableAccelerators = 0
     /// Free devices after the plan on nodes that are cordoned or not ready.
     public var closedAccelerators = 0

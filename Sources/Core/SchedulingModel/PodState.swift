@@ -36,7 +36,8 @@ public struct PodState: Hashable, Sendable {
         get { self.boxedConstraints?.value ?? SchedulingConstraints() }
         set { self.boxedConstraints = ConstraintsBox(newValue) }
     }
-    /// Avoids creating constraints for a pod that has none.
+    /// Whether the pod uses host ports. Cheaper than reading `constraints`, which creates an empty value for a pod
+    /// without any.
     public var hasHostPorts: Bool { self.boxedConstraints.map { !$0.value.hostPorts.isEmpty } ?? false }
     /// Whether the pod uses host ports or volumes that can conflict with those of other pods.
     public var holdsPortsOrVolumes: Bool { self.boxedConstraints?.value.holdsPortsOrVolumes ?? false }
@@ -73,8 +74,8 @@ public struct PodState: Hashable, Sendable {
     /// Uses the constraints object of another pod.
     public mutating func shareConstraints(of other: PodState) { self.boxedConstraints = other.boxedConstraints }
 
-    /// Nil for a pod without constraints, as most are: pods take most of a large snapshot's memory. Equality first compares the references,
-    /// and then the values without a copy.
+    /// Nil if the pod has no constraints, which is the usual case. This saves memory, because pods make up most of a
+    /// large snapshot. Equality first compares the references, and then the values without a copy.
     public private(set) var boxedConstraints: ConstraintsBox?
     /// The leaf group that the pod is a member of.
     public var group: PodGroupKey?
@@ -197,7 +198,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     public var deviceClaims: [DeviceClaim] = []
     /// Features that the node must declare, sorted.
     public var nodeFeatures: [String] = []
-    /// Sets of devices on some nodes. There, all devices of the pod are from one of its node's sets; on other nodes any will do.
+    /// The device sets that the pod may use, by node. On a listed node, all of the pod's devices must come from a
+    /// single set. On other nodes the pod may use any device.
     public var deviceChoices: [NodeName: [DeviceSet]] = [:]
 
     public init() {}

@@ -69,9 +69,9 @@ public struct Disruption: Hashable, Sendable {
 
 /// The order among possible sets of victims: the smallest cost is chosen. The fields are compared in the order of declaration.
 public struct DisruptionCost: Hashable, Comparable, Sendable {
-    /// The highest priority among evicted pods. The minimum if gangs only lose members above their minimum.
+    /// The highest priority among evicted pods. `Int.min` if the only victims are members above their gang's minimum.
     public var highestPriority = Int.min
-    /// Jobs that fail permanently because they have lost more pods than they replace.
+    /// Jobs that fail permanently because they lose more pods than their retry limits allow.
     public var endedJobs = 0
     /// Evicted single pods and pods of whole gangs.
     public var evictedPods = 0

@@ -46,7 +46,7 @@ public struct Purchase: Hashable, Sendable {
     public var pods: [PodKey]
     /// The average number of hours per week for which the pool keeps the nodes without a workload. Nil if it keeps them for their pods only.
     public var keptHoursPerWeek: Double?
-    /// The accelerators of each node.
+    /// The number of accelerators in each node.
     public var deviceCount = 0
 
     public init(
@@ -74,7 +74,7 @@ public struct UnservedPod: Hashable, Sendable {
         case noOfferingFits = "NoOfferingFits"
         /// Offerings could run it, but their pools have reached their limit or are in back-off.
         case offeringsExhausted = "OfferingsExhausted"
-        /// Its deadline leaves time to wait for spot capacity, of which there is none now.
+        /// No spot capacity is available now, and the pod's deadline leaves time to wait for some.
         case waitsForSpot = "WaitsForSpot"
         /// The gang needs its members closer together than one launch guarantees.
         case launchCannotPromiseDomain = "LaunchCannotPromiseDomain"
@@ -100,7 +100,7 @@ public struct UnservedPod: Hashable, Sendable {
 public struct FullPool: Hashable, Sendable {
     public var name: String
     public var maxNodes: Int
-    /// The resource whose limit is in the way; nil if `maxNodes` is.
+    /// The resource whose limit prevents the purchase; nil if `maxNodes` prevents it.
     public var resource: ResourceName?
 
     public init(name: String, maxNodes: Int) {

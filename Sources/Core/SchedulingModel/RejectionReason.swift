@@ -42,13 +42,13 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case claimAllocatedElsewhere = "ClaimAllocatedElsewhere"
     /// Berth cannot evaluate whether devices match.
     case deviceSelectorUndecided = "DeviceSelectorUndecided"
-    // A gang as a whole.
+    // Reasons that concern a gang as a whole.
     case topologyDomainTooSmall = "TopologyDomainTooSmall"
     case domainOccupied = "DomainOccupied"
     case tooFewMembers = "TooFewMembers"
     case groupInvalid = "GroupInvalid"
     case siblingsUnplaced = "SiblingsUnplaced"
-    // The pod itself, the cluster, or the search.
+    // Reasons that concern the pod itself, the cluster, or the search.
     case invalidRequest = "InvalidRequest"
     /// The pod was released to a node that no longer exists, or that has no capacity for it.
     case pinnedNodeUnavailable = "PinnedNodeUnavailable"
@@ -152,7 +152,8 @@ extension ResourceName {
         }
     }
 
-    /// In which agents count the compute of shared devices, in hundredths of a card; nil for devices that have none.
+    /// The resource that GPU-sharing agents use for a compute share of this device, in hundredths of a card. Nil if
+    /// there is no such resource.
     public var compute: ResourceName? {
         switch self.rawValue {
         case "nvidia.com/gpu", "amd.com/gpu": ResourceName("\(self.rawValue)cores")

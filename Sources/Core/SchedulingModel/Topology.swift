@@ -35,7 +35,8 @@ public struct Topology: Hashable, Sendable {
         return .label(nameOrKey == "zone" ? "topology.kubernetes.io/zone" : nameOrKey)
     }
 
-    /// The axis for a label key, if only a label is meant: its level, or an axis of its own. Names of levels are not recognized.
+    /// The axis for a label key: the level with that key, or else an axis of its own. Unlike `axis(named:)`, this does
+    /// not accept level names.
     public func axis(ofLabel key: String) -> TopologyAxis {
         if key == "kubernetes.io/hostname" { return .host }
         if let index = self.levels.firstIndex(where: { $0.labelKey == key }) { return .level(index) }

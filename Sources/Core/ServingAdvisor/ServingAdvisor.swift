@@ -37,9 +37,10 @@ public struct ServingAdvisor: Sendable {
         let options = trial.options()
         let choice = self.choice(among: options, self.workload)
         let recommended = choice.map { options[$0.index] }
-        progress("trying other rates, and half and twice of each assumed value")
+        progress("trying other request rates, and halving and doubling each assumed value")
         let found = self.variations(from: recommended, load, packings, runner)
-        // These trials simulate fewer requests, which alone may change the recommendation. Only differences from `alike` count.
+        // These trials simulate fewer requests, which alone may change the recommendation. So their results are
+        // compared with `alike`, the result for the unchanged workload at the same sample size.
         let alike = found.lazy.compactMap(\.unchanged).first
         let assumptions = found.compactMap(\.assumption).map { assumption in
             var assumption = assumption
@@ -84,7 +85,7 @@ public struct ServingAdvisor: Sendable {
     private struct Variation {
         var turningPoints: [TurningPoint] = []
         var assumption: Assumption?
-        /// The best option without any change, by a sample as small as that for the assumptions.
+        /// The best option for the unchanged workload, simulated with the same small sample as the changed assumptions.
         var unchanged: ServingOption?
     }
 
@@ -146,7 +147,8 @@ public struct ServingAdvisor: Sendable {
                 return point
             }
         }
-        /// The recommendation at this multiple of the traffic, if it is of another kind. A small sample looks first; a full one decides.
+        /// The recommendation at this multiple of the traffic, if it is of another kind. A change that a small sample
+        /// finds is confirmed with a full sample.
         func change(at factor: Double) -> ServingOption? {
             var winner: ServingOption?
             for limit in [self.rateSampleLimit, self.sampleLimit] {

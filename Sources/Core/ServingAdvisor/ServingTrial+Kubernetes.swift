@@ -61,8 +61,9 @@ extension ServingTrial {
         return self.load.work.indices.map { max(least, Int((self.load.inFlight($0) / perReplica).rounded(.up))) }
     }
 
-    /// The cheapest offering for this demand, given as the number of steps by number of needed replicas. Of about
-    /// equally cheap ones, the one with the smallest nodes, which follow the load best, then the first by key. If no pool allows enough nodes, the offering that comes closest.
+    /// The cheapest offering for `demand`, which maps a replica count to the number of steps that need it. Among
+    /// offerings within 1 % of the lowest cost, the smallest nodes win, because they follow the load best; then the
+    /// first key. If no pool allows enough nodes, returns the offering that comes closest.
     func cheapest(_ terms: [CapacityType], demand: [Int: Int]) -> ReplicaPacking? {
         let sold = self.packings.filter { terms.contains($0.offering.key.capacityType) }
         let needed = min(demand.keys.max() ?? 0, sold.map(\.mostReplicas).max() ?? 0)
@@ -94,7 +95,8 @@ extension ServingTrial {
     ) -> ServingOption {
         let terms = packing.offering.key.capacityType
         let dollars = self.dollars(timeline, packing)
-        // A wide margin without a minimum of replicas: an autoscaler that lags overshoots, so keeping some ready can cost less.
+        // An option without a raised replica minimum gets a 50 % margin. A lagging autoscaler overshoots, so a variant
+        // of the option that keeps replicas ready can cost less.
         let isTooDear = dollars > self.dollarsToBeat * (ready == nil ? 1.5 : 1)
         let latency =
             isTooDear
@@ -141,7 +143,8 @@ extension ServingTrial {
 
     // MARK: Capacity that is kept ready
 
-    /// Options with empty nodes, unless the user has configured some, and with a higher minimum of replicas.
+    /// Up to two options: one with a higher replica minimum, and one that keeps empty nodes ready. The second is left
+    /// out if the pool already has warm nodes, a minimum or schedules.
     private func keptReady(
         _ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int], besides plain: ReplicaTimeline
     ) -> [ServingOption] {
@@ -156,7 +159,7 @@ extension ServingTrial {
         let most = packing.mostReplicas / self.modelCount
         guard let peak = needed.max(), peak > 0, most > Int(self.workload[.minReplicas]) else { return nil }
         let steps = needed.reduce(into: [:]) { $0[$1, default: 0] += 1 }
-        // Requests arrive at random, so at times more replicas are busy than the average says.
+        // Requests arrive at random, so at times more replicas are busy than on average.
         return self.smallestQuick(above: Int(self.workload[.minReplicas]), upTo: min(most, peak + peak / 4 + 1)) {
             count in
             // With more replicas at all times, larger nodes may be cheaper.

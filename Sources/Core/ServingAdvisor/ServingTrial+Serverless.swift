@@ -64,7 +64,7 @@ extension ServingTrial {
         _ platform: ServerlessPlatform, _ runs: inout InstanceRuns
     ) -> ServingOption {
         let peak = self.instances(platform, ready: 0, &runs).needed.max() ?? 1
-        // Requests arrive at random, so at times more instances are busy than the average says.
+        // Requests arrive at random, so at times more instances are busy than on average.
         let most = min(platform.maxInstances ?? .max, peak + 1 + Int((3 * Double(peak).squareRoot()).rounded(.up)))
         return self.smallestQuick(above: platform.minReady, upTo: most) { self.option(platform, ready: $0, &runs) }
     }

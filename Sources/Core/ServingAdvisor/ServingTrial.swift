@@ -14,7 +14,7 @@ struct ServingTrial {
     var factor = 1.0
     /// Whether results include a history for charts.
     var keepsHistory = false
-    /// The latency of dearer Kubernetes options is not simulated, because they cannot be recommended.
+    /// A monthly cost. Kubernetes options that cost more cannot be recommended, so their latency is not simulated.
     var dollarsToBeat = Double.infinity
 
     func options() -> [ServingOption] {
@@ -22,7 +22,8 @@ struct ServingTrial {
         return self.kubernetesOptions() + serverless + [self.bothTogether(besides: serverless)]
     }
 
-    /// As `options`, in less time: those that cost more than one that meets the target may lack their latency.
+    /// A faster form of `options()`. An option's latency may not be simulated if a cheaper option already meets the
+    /// latency target.
     func contenders() -> [ServingOption] {
         var options = self.serverlessOptions()
         options.append(self.bothTogether(besides: options))

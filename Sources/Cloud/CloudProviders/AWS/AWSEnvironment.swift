@@ -1,7 +1,7 @@
 import FoundationEssentials
 public import HTTPTransport
 
-/// Everything outside this process that calls to AWS need: variables, files, the network and the time.
+/// The external dependencies of AWS calls: environment variables, files, the network and the clock.
 ///
 /// All access to the outside goes through this type, so that tests can replace it.
 public struct AWSEnvironment: Sendable {

@@ -3,7 +3,7 @@ import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 
-/// The fields that launches need of a node that cluster-autoscaler manages.
+/// A node that cluster-autoscaler manages, reduced to the fields that launches need.
 struct AutoscaledNode {
     let name: String
     let providerID: String?

@@ -32,8 +32,8 @@ struct ProvisioningRequestObject {
         if conditions.isEmpty { return .ignored }
         for type in ["Failed", "CapacityRevoked"] where isTrue(type) { return .refused(text(condition(type))) }
         if isTrue("Provisioned") { return .promised }
-        // cluster-autoscaler retries later, at its own pace, while another offering may have capacity now. GKE keeps the request in its
-        // queue, so it is not refused.
+        // An unprovisioned atomic request counts as refused: cluster-autoscaler would retry later, but another offering
+        // may have capacity now. GKE keeps its requests in a queue, so those count as waiting.
         if provisioningClass == .atomic, let provisioned = condition("Provisioned") {
             return .refused(text(provisioned))
         }

@@ -10,8 +10,8 @@ public import SchedulingModel
 /// node, so all of its nodes are new. The autoscaler only promises capacity: a launch is complete when all its nodes have registered.
 /// `grow` checks the state once and returns; until the launch is complete it throws `inProgress`.
 ///
-/// cluster-autoscaler cannot be ordered to remove a node. When nodes are deleted, they only lose their protection from it. They are gone
-/// when the autoscaler has removed them.
+/// cluster-autoscaler cannot be ordered to remove a node. `delete` only removes the nodes' scale-down protection. The
+/// autoscaler then removes the nodes.
 public struct ProvisioningRequestProvider: NodePoolProvider {
     /// How long a request may have no condition at all. An autoscaler that serves its class sets one within ten seconds.
     public static let acceptanceSeconds = ProvisioningOrder.acceptanceSeconds
@@ -32,7 +32,7 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
     ) throws(NodePoolError) {
         guard pool.capacityTypes.count == 1 else {
             throw NodePoolError(
-                .invalid, "provisioning requests need exactly one of capacityTypes: that of the node group")
+                .invalid, "provisioning requests need exactly one entry in capacityTypes: the node group's type")
         }
         self.objects = AutoscalerObjects(client: client, setting: setting)
         self.setting = setting
@@ -84,8 +84,8 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         for request in try await self.objects.requests(of: pool) {
             guard let offering = self.anyOffering else { continue }
             let known = nodes.count { $0.labels[LaunchLabels.launch] == request.name }
-            // GKE's requests stay as long as their nodes. Any other request that still exists must be deleted, even if all its nodes have
-            // joined, so it counts as one more.
+            // GKE's requests stay as long as their nodes. Any other request that still exists must be deleted, even if
+            // all its nodes have joined, so it is listed with at least one placeholder machine.
             let leastCount = self.setting.provisioningClass == .atomic ? 1 : 0
             found += (0..<max(leastCount, request.count - known)).map { index in
                 LaunchedMachine(
@@ -171,7 +171,8 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         _ nodes: [AutoscaledNode], _ request: LaunchRequest
     ) async throws(NodePoolError) -> [LaunchedMachine] {
         for node in nodes { try await self.objects.protect(node, true) }
-        // The booking would count in addition to the pods on the nodes, so the request is deleted. GKE's nodes need their request.
+        // The request is deleted, because the autoscaler would count the capacity that it books in addition to the pods
+        // on the nodes. GKE's nodes need their request.
         if self.setting.provisioningClass == .atomic { try await self.objects.delete(request.clientToken) }
         return nodes.map { self.machine($0, request) }
     }

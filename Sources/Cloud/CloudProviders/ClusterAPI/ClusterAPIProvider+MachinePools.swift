@@ -11,7 +11,7 @@ extension ClusterAPIProvider {
         "AzureASOManagedMachinePool", "GCPManagedMachinePool",
     ]
 
-    /// Why Berth cannot choose which machine goes when the group's size is reduced; nil if it can.
+    /// Why Berth cannot choose which machine is deleted when the group's size is reduced; nil if it can.
     func reasonAgainstShrinking(_ group: ScalableGroup, machineCount: Int) -> String? {
         guard self.objects.kind == .machinePool else { return nil }
         let advice = "use a MachineDeployment"

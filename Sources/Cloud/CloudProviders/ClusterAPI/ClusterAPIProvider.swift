@@ -120,7 +120,8 @@ public struct ClusterAPIProvider: NodePoolProvider {
         return ready.map { resolved.launched($0.id.rawValue, launch.token, providerID: $0.providerID) }
     }
 
-    /// Whether a launch of this size matches the request. The group's size limit may have reduced it to a part.
+    /// Whether a launch of this size matches the request. The group's size limit may have made the launch smaller than
+    /// requested.
     private static func isAnswer(_ count: Int, to request: LaunchRequest) -> Bool {
         (request.minCount...request.count).contains(count)
     }
@@ -169,8 +170,8 @@ public struct ClusterAPIProvider: NodePoolProvider {
         self.now() - launch.sinceSeconds > Self.growthPatienceSeconds
     }
 
-    /// Why a launch ends without all of its machines; nil if it is complete or may still become so. If a part is useful, Berth waits for
-    /// the machines that may still come.
+    /// Why a launch ends without all of its machines; nil if it is complete or may still become so. If the caller
+    /// accepts a partial launch, Berth waits for the machines that may still come.
     private func refusal(of launch: ScalingRecord.Launch, _ new: [ClusterMachine], readyCount: Int) -> String? {
         guard readyCount < launch.count else { return nil }
         let isLate = self.isLate(launch)
@@ -216,8 +217,8 @@ public struct ClusterAPIProvider: NodePoolProvider {
     ) async throws(NodePoolConflict) {
         let group = try await self.objects.group(name)
         guard var record = group.record else { throw .failure(Self.unreadable(name)) }
-        // If all machines are to be deleted, the cloud's choice does not matter. Earlier versions of Berth bought machines from such
-        // groups.
+        // If all machines are to be deleted, the group can shrink even if the cloud chooses which machine to delete.
+        // Berth does not buy from such a group, but may already own machines in it.
         let staying = present.filter { machine in
             !machine.isMarkedForDeletion && !victims.contains { $0.name == machine.name }
         }
@@ -227,7 +228,7 @@ public struct ClusterAPIProvider: NodePoolProvider {
             try await self.mark(victims)
             throw .failure(NodePoolError(.invalid, reason))
         }
-        // An earlier call has already counted these machines, but they still exist.
+        // Skip machines for which an earlier call has already reduced the size.
         let rest = victims.filter { !record.removing.contains($0.name) }
         guard !rest.isEmpty else { return }
         var lost = rest.count

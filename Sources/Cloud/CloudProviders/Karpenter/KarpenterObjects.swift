@@ -22,7 +22,7 @@ struct KarpenterObjects: Sendable {
         }
     }
 
-    /// Deletes a NodeClaim, unless it is gone or another one has its name.
+    /// Deletes a NodeClaim, unless it is gone or was replaced by another claim with the same name.
     func delete(_ claim: MachineClaim) async throws(NodePoolError) {
         var path = Self.claims
         path.name = claim.name
@@ -60,7 +60,7 @@ struct KarpenterObjects: Sendable {
         }
     }
 
-    /// Karpenter's last warning event about a deleted claim, which itself never shows the reason.
+    /// Karpenter's last warning event about a deleted claim. The claim itself never shows why it was deleted.
     func lastWarning(about claim: String) async -> String? {
         let events = ResourcePath(apiVersion: "v1", plural: "events", namespace: "default")
         let selection = ListSelection(

@@ -6,9 +6,10 @@ public import SchedulingModel
 
 /// Machines that Karpenter launches, one for each NodeClaim.
 ///
-/// Claims are named after the client token, so none is created twice, and a restarted process finds them. Karpenter does not know groups.
-/// If a claim fails, disappears or gets no machine in time, and the other machines alone are useless, all claims of the launch are deleted
-/// at once. No claim may wait for long, because Karpenter buys nothing for other pods while a claim has no machine.
+/// Claims are named after the client token, so none is created twice, and a restarted process finds them. Karpenter
+/// handles each claim on its own. If a claim fails, disappears or gets no machine in time, and fewer than `minCount`
+/// claims remain, all claims of the launch are deleted at once. No claim may wait for long, because Karpenter buys
+/// nothing for other pods while a claim has no machine.
 ///
 /// `grow` checks the state once and returns. While machines are being launched it throws `inProgress`.
 public struct NodeClaimProvider: NodePoolProvider {

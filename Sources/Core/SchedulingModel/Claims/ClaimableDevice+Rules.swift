@@ -3,7 +3,8 @@ extension ClaimableDevice {
     /// The amount that a request consumes of each capacity, in the order of `capacities`. Nil if the device lacks a capacity or has too
     /// little of it.
     ///
-    /// - Parameter requested: In thousandths. A name counts only as the driver writes it, with or without its domain.
+    /// - Parameter requested: In thousandths. Each name must match the driver's spelling exactly: with a domain only if
+    ///   the driver writes one.
     public func amounts(for requested: [String: Int64]) -> [Int64]? {
         if self.capacities.isEmpty { return requested.isEmpty ? [] : nil }
         var found = 0

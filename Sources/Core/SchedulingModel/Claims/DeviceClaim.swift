@@ -96,12 +96,12 @@ public struct DeviceClaim: Hashable, Sendable {
         self.problem = problem
     }
 
-    /// The number of its own selectors and constraints.
+    /// The number of selectors and constraints in the claim.
     package var conditionCount: Int {
         self.requests.flatMap(\.alternatives).reduce(self.constraints.count) { $0 + $1.selection.conditions.count }
     }
 
-    /// Kubernetes' limit for one claim.
+    /// The most devices that Kubernetes allocates to one claim.
     public static let maximumDeviceCount = 32
 }
 
@@ -130,11 +130,11 @@ public struct ClaimedDevice: Hashable, Sendable {
     }
 }
 
-/// An allocated claim that no pod with a node uses. It holds its devices until Kubernetes deallocates them.
+/// An allocated claim that no bound pod uses. It holds its devices until Kubernetes deallocates them.
 public struct HeldClaim: Hashable, Sendable {
     /// `namespace/name`.
     public var name: String
-    /// `claim` is 0 in each of them.
+    /// The claim's devices. Their `claim` index is always 0.
     public var devices: [ClaimedDevice]
     /// Whether the claim is reserved only for pods without a node. If such a pod fits nowhere with these devices, kube-scheduler
     /// deallocates them.

@@ -72,7 +72,8 @@ public struct ClaimableDevice: Hashable, Sendable {
     public var name: String
     /// Whether other nodes reach the same device. If so, driver, pool and name identify it across nodes.
     public var isReachedByOthers = false
-    /// The number of each attribute's value, by the attribute's full name. Within one inventory, equal numbers mean equal values.
+    /// Each attribute's value, encoded as a number, by the attribute's full name. Within one inventory, equal numbers
+    /// mean equal values.
     public var attributes: [String: Int] = [:]
     /// Sorted by name.
     public var capacities: [Capacity] = []

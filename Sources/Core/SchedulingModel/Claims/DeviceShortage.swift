@@ -63,13 +63,13 @@ public struct DeviceShortage: Hashable, Sendable {
     public var matching: Int
     /// Matching devices that the request could still get, each considered alone.
     public var free: Int
-    /// The pod's requests from this one on.
+    /// The number of the pod's device requests that are not served: this one and all later ones.
     public var unservedRequestCount = 0
-    /// A capacity that is asked for by a name that no device has which matches.
+    /// The name of a requested capacity that none of the matching devices has.
     public var unknownCapacity: String?
     /// The attribute of a constraint that the free devices do not satisfy, though there are enough of them.
     public var unmetConstraint: String?
-    /// Whether there would be enough if the pod had no other requests.
+    /// Whether the devices are enough for this request alone, but not for all of the pod's requests together.
     public var isShortForAll = false
 
     public init(

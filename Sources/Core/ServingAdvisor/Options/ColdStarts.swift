@@ -1,7 +1,8 @@
-/// Calculates how many requests of large traffic wait for a serverless instance. A sample of the requests would miss the few seconds in
-/// which a burst begins.
+/// Calculates the share of requests that wait for a serverless instance to start, for traffic that is too large to
+/// simulate in full. A sample of the requests would miss the few seconds in which a burst begins.
 ///
-/// The rules are those of `InstanceQueue`: a request that finds no free place starts one, and unused places end after a while.
+/// The rules are those of `InstanceQueue`. A place is the capacity for one request. A request that finds no free place
+/// starts an instance, and unused places are removed after the idle time.
 enum ColdStarts {
     static func share(of load: Load, _ rules: InstanceQueue.Rules, opening: Int) -> Double {
         var recent = WindowMaximum(length: max(1, rules.idleSeconds / Load.stepSeconds))
@@ -36,7 +37,7 @@ enum ColdStarts {
         return load.requestCount > 0 ? min(1, cold / load.requestCount) : 0
     }
 
-    /// Random arrivals keep more places in use than the average says.
+    /// Requests arrive at random, so the peak number of places in use is above the average.
     private static func placesInUse(_ busy: Double) -> Int { Int((busy + 4 * busy.squareRoot()).rounded(.up)) }
 
     /// Erlang's loss formula, which holds for any distribution of the request times.

@@ -1,5 +1,5 @@
 /// Simulates the latency of single requests on a serverless platform, which starts an instance if none is free. Each
-/// instance can process several requests at a time; a place below is the capacity for one request.
+/// instance can process several requests at a time; the capacity for one request is called a place.
 struct InstanceQueue {
     /// How a platform starts and stops instances.
     struct Rules: Hashable {
@@ -20,7 +20,7 @@ struct InstanceQueue {
     /// in the order in which they started.
     private var busy: [Double] = []
     private var firstBusy = 0
-    /// The times since which places are free. The last one to become free is used first.
+    /// The times at which the idle places became free. The last one to become free is used first.
     private var idle: [Double] = []
     private var firstIdle = 0
     /// The free places of instances that are starting, and the times at which these are ready.
@@ -48,7 +48,7 @@ struct InstanceQueue {
             return LatencySample.merged([(warm, 1 - share), (cold, share)])
         }
         var queue = InstanceQueue(rules)
-        // Random arrivals keep more places in use than the average says.
+        // Requests arrive at random, so the peak number of places in use is above the average.
         let busy = Double(instances.opening * rules.concurrency)
         queue.idle = [Double](repeating: 0, count: max(rules.readyPlaces, Int(busy + 4 * busy.squareRoot())))
         var sample = LatencySample()

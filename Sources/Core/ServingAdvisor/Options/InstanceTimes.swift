@@ -13,7 +13,8 @@ struct InstanceTimes {
     private(set) var counts: [Int] = []
     private(set) var needed: [Int] = []
 
-    /// The highest use of instances for which requests queue. Near 1 the queue would grow without end.
+    /// The maximum utilization of instances on platforms where requests queue. Near 1 the queue would grow without
+    /// limit.
     private static let mostUse = 0.9
 
     init(_ load: Load, concurrency: Int, platform: ServerlessPlatform, startSeconds: Double, ready: Int = 0) {
@@ -48,14 +49,14 @@ struct InstanceTimes {
         (self.counts, self.needed) = (counts, required)
     }
 
-    /// The number of instances at the start of the traffic, because the service ran before. Zero if there are no
-    /// requests in the first minutes.
+    /// The number of instances that are already running when the recorded traffic starts. Zero if any step in the first
+    /// five minutes has no requests.
     var opening: Int {
         let first = self.needed.prefix(300 / Load.stepSeconds)
         return first.contains(0) ? 0 : first.max() ?? 0
     }
 
-    /// The times for this number of equal services.
+    /// The total times for `count` identical services.
     func times(_ count: Int) -> InstanceTimes {
         guard count > 1 else { return self }
         var all = self
@@ -66,7 +67,8 @@ struct InstanceTimes {
         return all
     }
 
-    /// The exponential function, computed as a series, so that every platform gets the same bits.
+    /// The exponential function, computed as a series, so that the result is identical on every operating system and
+    /// CPU.
     static func exponential(_ power: Double) -> Double {
         let small = power / 1024
         var (sum, term) = (1.0, 1.0)

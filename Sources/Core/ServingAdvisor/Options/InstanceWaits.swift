@@ -2,8 +2,9 @@ import SchedulingModel
 
 /// Calculates how long requests wait for a free place on a platform that charges for whole instances.
 ///
-/// Such a platform runs as many instances as the average load needs, and Berth bills these. Requests that happen to overlap get no further
-/// instance for free: they wait, as in an M/M/c queue, at most until a new instance would have started.
+/// Such a platform runs as many instances as the average load needs, and the cost estimate covers only these. Requests
+/// that happen to overlap therefore get no extra instance: they wait, as in an M/M/c queue, at most until a new
+/// instance would have started.
 enum InstanceWaits {
     /// Five minutes: long enough for a queue to reach its usual length.
     private static let stepsPerPeriod = 20
@@ -47,7 +48,7 @@ enum InstanceWaits {
             }
             guard work > 0 else { continue }
             let (busy, places) = (work / seconds, (placeSeconds / seconds).rounded(.up))
-            // Erlang's delay formula, from his loss formula.
+            // Erlang's delay formula (Erlang C), computed from the loss formula (Erlang B).
             let loss = ColdStarts.chanceThatAllAreBusy(Int(places), busy)
             let chance = min(1, loss / (1 - busy / places * (1 - loss)))
             guard chance > 0 else { continue }

@@ -132,7 +132,7 @@ struct ReplicaQueue {
                 let more = (count - self.replicaCount) * self.concurrency
                 self.places += [Double](repeating: free, count: more)
             } else if count < self.replicaCount {
-                // Replicas that are removed first finish their requests.
+                // A replica that is removed still finishes its requests.
                 self.places.removeLast((self.replicaCount - count) * self.concurrency)
             }
             self.replicaCount = count

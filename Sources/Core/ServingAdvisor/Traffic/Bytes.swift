@@ -14,7 +14,7 @@ extension Bytes {
         return self.part(start, end)
     }
 
-    /// The value in `rt=0.055`.
+    /// The text after the last `=`, such as `0.055` in `rt=0.055`. The whole text if it has no `=`.
     var afterSign: Bytes {
         self.lastIndex(of: UInt8(ascii: "=")).map { self.part($0 + 1, self.count) } ?? self
     }

@@ -31,7 +31,7 @@ struct IntervalTally {
         guard let first = rows.first, let last = rows.last,
             let interval = distances.max(by: { ($0.value, $1.key) < ($1.value, $0.key) })?.key
         else {
-            throw TrafficProblem(line: 0, found: "one interval", expected: "at least two, to know how long one is")
+            throw TrafficProblem(line: 0, found: "one interval", expected: "at least two, to find the interval length")
         }
         let length = Int(interval)
         if !isRate { for index in rows.indices { rows[index].count /= Double(length) } }

@@ -121,7 +121,8 @@ extension RequestTally.Export {
         self.latest = seconds
     }
 
-    /// Whether both have the same lines in the seconds that they share, ignoring the first and last of these.
+    /// Whether both exports have the same lines in the period in which they overlap. At least five seconds must match;
+    /// one second plus 5 % of the matching ones may differ.
     fileprivate func repeats(_ other: Self) -> Bool {
         let (from, to) = (max(self.first, other.first), min(self.last, other.last))
         guard from < to else { return false }

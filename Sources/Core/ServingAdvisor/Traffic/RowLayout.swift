@@ -1,6 +1,6 @@
 /// The meaning of a row's fields.
 struct RowLayout {
-    /// Both are the same field, or the date and the time of day.
+    /// The fields of the time stamp: the same field twice, or a date field and a time-of-day field.
     var time: (first: Int, last: Int)
     var meaning: TrafficOptions.RowMeaning
     /// The columns with counts, which are added up; empty if each row is a request.
@@ -56,7 +56,8 @@ struct LayoutFinder {
             layout.counts = [try self.column(name, option: "--count-column")]
         } else if let first = others.compactMap({ meanings.meaning(of: $0, besides: others) }).first {
             let counts = others.filter { meanings.meaning(of: $0, besides: others) == first }
-            // If only the values show the unit, an empty value of a series that starts later does not.
+            // If the values carry the unit, as in `12 req/s`, empty columns count too: they may be series that start
+            // later.
             let later =
                 counts.contains { self.fields[$0].rateWithUnit != nil } ? others.filter { self.fields[$0].isBlank } : []
             layout.counts = self.oneTotal(Set(counts + later).sorted())
@@ -72,7 +73,7 @@ struct LayoutFinder {
                 layout.counts = self.oneTotal(values.isEmpty ? numbers : values)
             }
             guard !layout.counts.isEmpty else {
-                throw self.problem("no column with numbers", "one with the count of requests: --count-column")
+                throw self.problem("no column with numbers", "a column with request counts: set --count-column")
             }
             let rest = others.filter { !layout.counts.contains($0) }
             layout.requestTime = RequestTimeFinder(
@@ -105,7 +106,7 @@ struct LayoutFinder {
         else { return }
         throw self.problem(
             "the value \(self.fields[values.first ?? 0].text)\(self.title(values.first))",
-            "to know what it counts: --rows count, rate (requests a second), counter (all requests since a start) or request (a row is "
+            "the row type: --rows count, rate (requests per second), counter (a running total) or request (each row is "
                 + "one request)")
     }
 
@@ -154,13 +155,13 @@ struct LayoutFinder {
     static func ambiguity(_ reading: TimestampParser.Reading, _ field: Bytes, line: Int) -> TrafficProblem {
         reading == .ambiguousDate
             ? TrafficProblem(
-                line: line, found: field.text, expected: "a clear date: --dates day-first or month-first",
+                line: line, found: field.text, expected: "an unambiguous date: --dates day-first or month-first",
                 kind: .ambiguousDate)
             : TrafficProblem(
                 line: line, found: field.text, expected: "a time with a clear unit: --time-unit s, ms, us or ns")
     }
 
-    /// Whether the field has only a date: more than a number, and no colon.
+    /// Whether the field is a date without a time of day: it has two date separators and no colon.
     private func isDateAlone(_ field: Int) -> Bool {
         let text = self.fields[field]
         let separators = text.count { $0 == 0x2D || $0 == 0x2F || $0 == 0x2E }

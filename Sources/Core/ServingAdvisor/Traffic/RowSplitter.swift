@@ -17,7 +17,7 @@ struct RowSplitter {
     }
 
     let form: Form
-    /// The keys of the last line, for forms with names.
+    /// The keys of the last line, if it is JSON or `key=value` pairs.
     private(set) var keys: [Key] = []
     private(set) var fields: [Bytes] = []
     /// The nested objects of the last line.

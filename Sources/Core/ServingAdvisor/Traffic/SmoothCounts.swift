@@ -28,7 +28,7 @@ enum SmoothCounts {
         return requests
     }
 
-    /// Intervals up to this length show the real peaks and jumps, so no higher ones are made up.
+    /// Intervals up to this length already show the real peaks, so the smoothed curve must not overshoot them.
     private static let shortSeconds = 300
 
     /// Moves the ends of a parabola so that it stays between them.

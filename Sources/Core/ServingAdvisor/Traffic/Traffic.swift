@@ -54,7 +54,7 @@ public struct Traffic: Hashable, Sendable {
     }
 }
 
-/// Settings for reading a traffic file, for what the file itself does not tell.
+/// Settings for reading a traffic file, for what cannot be detected from the file itself.
 public struct TrafficOptions: Hashable, Sendable {
     public enum RowMeaning: String, CaseIterable, Sendable {
         /// Each row is one request.
@@ -93,7 +93,7 @@ public struct TrafficOptions: Hashable, Sendable {
     public var countColumn: String?
     public var dateOrder: DateOrder?
     public var timeUnit: TimeUnit?
-    /// The unit of the column with the request times, if neither its name nor its values tell it.
+    /// The unit of the column with the request times, if neither the column's name nor its values show the unit.
     public var durationUnit: TimeUnit?
 
     public init() {}

@@ -3,7 +3,7 @@ extension TrafficReader {
         var row = row
         if row.form.hasNames, !row.reorder(self.paths, needed: self.needed) {
             return self.leaveOut(
-                "an object without the keys of the first", "\(self.names.map(\.text).joined(separator: ", "))")
+                "an object without the keys of the first object", "\(self.names.map(\.text).joined(separator: ", "))")
         }
         if layout.requestTime == nil, self.names.isEmpty, self.rowCount < Self.longestPreamble {
             // Servers may log other lines before they accept requests.
@@ -14,7 +14,7 @@ extension TrafficReader {
         }
         let time = row.span(layout.time.first, layout.time.last)
         if self.isEndless, self.isCutOff(row, layout, time) {
-            return self.leaveOut("a last line that is cut off", "a whole one")
+            return self.leaveOut("a last line that is cut off", "a complete line")
         }
         let reading = self.parser.read(time)
         guard case .seconds(var seconds) = reading else {
@@ -25,9 +25,10 @@ extension TrafficReader {
             if layout.time.first < self.names.count, time.text == self.names[layout.time.first].text { return }
             return self.leaveOut(time.isEmpty ? "no time stamp" : time.text, "a time stamp")
         }
-        // An editor may have added a line end to an incomplete last line, whose rest of a time could be read as a date.
+        // An editor may have added a line end to a truncated last line. Its partial time stamp could be misread as a
+        // date.
         if self.rowCount > 0, !time.isEmpty, time.count * 2 < self.shortest.time {
-            return self.leaveOut("the time stamp \(time.text), which is cut off", "one like those before")
+            return self.leaveOut("the time stamp \(time.text), which is cut off", "a complete time stamp")
         }
         self.shortest = (min(self.shortest.columns, row.fields.count), min(self.shortest.time, time.count))
         let start = Double(seconds) + self.parser.fraction
@@ -52,7 +53,8 @@ extension TrafficReader {
             fingerprint: line.fingerprint)
     }
 
-    /// Whether the last line is incomplete: it has no line end, and is shorter than all others in columns or in its time.
+    /// Whether the last line is incomplete: it has no line end, and has fewer columns or a shorter time stamp than all
+    /// other lines.
     private func isCutOff(_ row: RowSplitter, _ layout: RowLayout, _ time: Bytes) -> Bool {
         guard self.rowCount > 0, !row.form.hasNames else { return false }
         let isLast = layout.time.last == row.fields.count - 1 && !time.contains(UInt8(ascii: "/"))

@@ -19,7 +19,7 @@ public struct TrafficReader {
     /// Whether the current line has no line end. It may be incomplete if the file was cut off.
     var isEndless = false
     var names: [ColumnName] = []
-    /// The names as written in the file, for forms with a name for each value.
+    /// The keys as written in the file, for JSON and `key=value` lines.
     var paths: [[UInt8]] = []
     private var splitter: RowSplitter?
     var layout: RowLayout?
@@ -27,9 +27,9 @@ public struct TrafficReader {
     var tally = TrafficTally()
     var times = RequestTimes()
     var counters = CounterReadings()
-    /// The smallest number of columns and the shortest time in all rows so far.
+    /// The smallest number of columns and the length of the shortest time stamp in all rows so far.
     var shortest = (columns: Int.max, time: Int.max)
-    /// The latest lines in a row that do not have the form of the first ones.
+    /// The most recent consecutive lines that do not match the format of the first lines.
     private var strangeLines: [[UInt8]] = []
     private var beginnings = 1
     /// Why the first line without a time was skipped, and how many such lines come before the table.
@@ -64,7 +64,7 @@ public struct TrafficReader {
         guard self.rest.count <= Self.longestLine else {
             throw TrafficProblem(
                 line: self.lineNumber + 1, found: "a line of more than 1 MiB",
-                expected: "one row a line: CSV or JSON Lines")
+                expected: "one row per line: CSV or JSON Lines")
         }
     }
 
@@ -80,7 +80,7 @@ public struct TrafficReader {
         }
         if self.layout?.isGuess ?? false, let seconds = self.tally.evenDistance {
             throw TrafficProblem(
-                line: 0, found: "rows exactly \(seconds) s apart, as counts have them",
+                line: 0, found: "rows exactly \(seconds) s apart, which suggests counts per interval",
                 expected: "the row type: --rows count, rate or counter with --count-column, or --rows request")
         }
         if let column = self.layout?.unclearTime { self.notes.append(.unclearUnit(column: column)) }
@@ -149,7 +149,8 @@ public struct TrafficReader {
         if self.strangeLines.count == Self.strangeLineLimit { try self.beginAgain() }
     }
 
-    /// Starts again with the latest lines: the lines that a program logs at its start may have times, but another form.
+    /// Restarts reading at `strangeLines`. A program's startup messages may have time stamps too, so the format may
+    /// have been detected from the wrong lines.
     private mutating func beginAgain() throws(TrafficProblem) {
         let lines = self.strangeLines
         self.strangeLines = []
@@ -185,7 +186,7 @@ public struct TrafficReader {
 
     /// - Returns: False if the line is not a row of values.
     private mutating func findLayout(_ row: RowSplitter) throws(TrafficProblem) -> Bool {
-        // A line before a log is not a header.
+        // The preceding line of text is not a header if it has a different number of fields.
         if self.preamble != nil, self.names.count != row.fields.count { self.names = [] }
         if row.form.hasNames { self.names = row.keys.map { ColumnName(row.path(of: $0)) } }
         if !row.form.hasNames, self.names.isEmpty, self.isHeader(row) {
@@ -194,7 +195,7 @@ public struct TrafficReader {
         }
         guard !row.fields.isEmpty else {
             throw TrafficProblem(
-                line: self.lineNumber, found: "a broken JSON object", expected: "a whole one in each line")
+                line: self.lineNumber, found: "a broken JSON object", expected: "one complete object per line")
         }
         let finder = LayoutFinder(
             options: self.options, names: self.names, fields: row.fields, line: self.lineNumber,

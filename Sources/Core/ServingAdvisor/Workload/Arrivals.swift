@@ -40,12 +40,12 @@ struct Arrivals {
     /// Chooses periods from every stratum, so that rare overloads are neither missed nor overrated (stratified sampling).
     ///
     /// - Parameters:
-    ///   - strata: For each step, a small number that steps with similar latency share.
+    ///   - strata: The stratum of each step, as a small number. Steps with similar latency have the same stratum.
     ///   - requests: For each step, the number of requests.
     func stretches(strata: [Int], requests: [Double]) -> [Stretch] {
         var totals = [Double](repeating: 0, count: (strata.max() ?? 0) + 1)
         for step in strata.indices { totals[strata[step]] += requests[step] }
-        // By the square root, so that small strata get more than their share.
+        // Each stratum gets periods in proportion to the square root of its requests, which favors small strata.
         let perRoot = Double(self.limit / Self.stretchLimit) / totals.reduce(0) { $0 + $1.squareRoot() }
         let weights = totals.map { $0 / max(1, ($0.squareRoot() * perRoot).rounded()) }
         var random = SeededGenerator(seed: self.seed)

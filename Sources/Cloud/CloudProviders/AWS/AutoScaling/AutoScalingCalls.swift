@@ -100,7 +100,7 @@ struct AutoScalingCalls: Sendable {
 
     private static let failedStates = ["Failed", "Cancelled"]
 
-    /// The message of the group's newest activity that has failed since then; nil if there is none.
+    /// The message of the group's newest activity that started at or after `seconds` and failed; nil if there is none.
     func failure(of group: String, since seconds: Int64) async throws(NodePoolError) -> String? {
         let answer = try await self.scaling(
             "DescribeScalingActivities", [("AutoScalingGroupName", group), ("MaxRecords", "20")])

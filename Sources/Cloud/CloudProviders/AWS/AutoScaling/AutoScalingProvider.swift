@@ -123,7 +123,7 @@ public struct AutoScalingProvider: NodePoolProvider {
         guard group.instances.count >= group.desired else {
             throw NodePoolError(.inProgress, "\(group.name) is still scaling to its size of \(group.desired)")
         }
-        // From here on a machine without this tag belongs to the launch.
+        // Tag the existing machines first, so that any untagged machine found later belongs to this launch.
         try await self.calls.tag(group.instances.map(\.id).filter { launches[$0] == nil }, launch: Self.noLaunch)
         let launch = AutoScalingLaunch(
             token: request.clientToken, count: count, target: group.desired + count, sinceSeconds: self.now())
@@ -147,7 +147,7 @@ public struct AutoScalingProvider: NodePoolProvider {
         }
         let count = "\(ready.count) of \(launch.count) machines"
         let failure = try await self.calls.failure(of: group.name, since: launch.sinceSeconds)
-        // If a part is useful, wait for the machines that are still starting.
+        // After a failure, wait for the machines that are still starting if the caller accepts a partial launch.
         let isOpen = failure == nil || minCount < launch.count && new.count > ready.count
         guard !isOpen || self.isLate(launch) else {
             // An earlier call wrote the tag but not the capacity.
@@ -192,8 +192,9 @@ public struct AutoScalingProvider: NodePoolProvider {
         return kept
     }
 
-    /// Whether a launch in progress may be ended so that these machines can be deleted. That is so if it has failed, if it is late, or if
-    /// some of the machines are its own: a caller that deletes a part of a launch does not need the rest.
+    /// Whether a launch in progress may be ended so that these machines can be deleted. True if the launch has failed
+    /// or timed out, or if some of the machines belong to it: a caller that deletes a part of a launch does not need
+    /// the rest.
     private func mayUndo(
         _ launch: AutoScalingLaunch, of group: AutoScalingGroup, without wanted: Set<String>
     ) async throws(NodePoolError) -> Bool {
@@ -208,7 +209,8 @@ public struct AutoScalingProvider: NodePoolProvider {
         self.now() - launch.sinceSeconds > Self.growthPatienceSeconds
     }
 
-    /// Runs one change of the groups at a time. Auto Scaling has no preconditions, and this process is the only one that leads.
+    /// Runs one change of the groups at a time. Auto Scaling has no conditional writes. A lock in this process is
+    /// enough, because only the leader changes groups.
     private func alone<Result: Sendable>(
         _ body: @Sendable () async throws(NodePoolError) -> Result
     ) async throws(NodePoolError) -> Result {

@@ -14,7 +14,7 @@ struct EC2Termination: Sendable {
 
     /// The machines that a call could not terminate.
     private struct Rest {
-        /// Machines that EC2 does not find. They may still exist, because EC2's data takes some time to reach all of its parts.
+        /// Machines that EC2 does not find. They may still exist, because the EC2 API is eventually consistent.
         var missing: [MachineID] = []
         var protected: [MachineID] = []
     }

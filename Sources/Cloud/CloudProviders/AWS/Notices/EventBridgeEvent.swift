@@ -14,7 +14,7 @@ enum EventBridgeEvent {
     /// The time between the warning and the moment when EC2 stops or terminates the machine.
     private static let warningSeconds: Int64 = 120
 
-    /// One notice per machine. Empty for an event without danger, such as a machine that starts.
+    /// One notice per machine. Empty for an event that disrupts no machine, such as a machine start.
     static func notices(in body: String) throws(Problem) -> [CloudNotice] {
         guard let value = JSONTree(parsing: body) else {
             throw Problem(text: "found \(body.utf8.count) bytes that are not JSON, expected an event")
@@ -54,7 +54,7 @@ enum EventBridgeEvent {
                 return [CloudNotice(machine: machine, kind: .ended, saidAtSeconds: time, takenAtSeconds: time)]
             case "pending", "running": return []
             default:
-                throw Problem(text: "\(type): found state \(detail["state"]?.text ?? "nothing"), expected one of EC2's")
+                throw Problem(text: "\(type): found state \(detail["state"]?.text ?? "nothing"), expected an EC2 state")
             }
         case "AWS Health Event": return try self.health(detail, type, time)
         default: throw Problem(text: "found detail-type \(type), which Berth does not support")
