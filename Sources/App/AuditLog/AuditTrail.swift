@@ -12,7 +12,8 @@ package struct AuditTrail: Sendable {
         package var missing: [ClosedRange<Int64>] = []
         /// Lines that were changed after they were written.
         package var changed: [Int64] = []
-        /// Whether neither a closing line nor the next leader confirms the last line. It could have been changed, or later ones removed.
+        /// True if neither a closing line nor the next leader confirms the last line. That line could have been
+        /// changed, or later lines removed, without notice.
         package var hasOpenEnd = false
 
         package var isWhole: Bool { self.missing.isEmpty && self.changed.isEmpty }

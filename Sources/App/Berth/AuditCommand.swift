@@ -16,7 +16,7 @@ struct AuditCommand: ParsableCommand {
             Exit codes: 0 the log is complete, 4 lines are missing or were changed, 64 usage, 65 bad input.
             """)
 
-    @Argument(help: "A namespace, or namespace/name of a pod, a gang or a Job. All that ran if left out.")
+    @Argument(help: "A namespace, or namespace/name of a pod, a gang or a Job. Default: all pods.")
     var subject: String?
 
     @Option(

@@ -44,7 +44,7 @@ struct AuditRun {
         return CommandResponse(standardOutput: text, status: trail.isWhole ? .success : .incompleteInput)
     }
 
-    /// The pods of a Job or Deployment have names that start with its own.
+    /// Whether the run matches `subject`. A prefix match finds the pods of a Job or Deployment.
     private func isAskedFor(_ run: PodRun) -> Bool {
         guard let subject else { return true }
         guard let slash = subject.firstIndex(of: "/") else { return run.namespace == subject }
@@ -108,7 +108,7 @@ struct AuditRun {
             ? "Log: \(count) audit lines, none missing or changed"
             : "Log: \(count) audit lines; some are missing or were changed, so runs may be missing above"
         if trail.unchainedCount > 0 {
-            text += "; \(trail.unchainedCount) more of a release that does not number them, which cannot be checked"
+            text += "; \(trail.unchainedCount) more cannot be checked, because an older release wrote them without numbers"
         }
         return text
     }
@@ -119,7 +119,7 @@ struct AuditRun {
             range.count == 1
                 ? "  \(writer): line \(range.lowerBound) is missing"
                 : "  \(writer): lines \(range.lowerBound) to \(range.upperBound) are missing"
-        } + chain.changed.map { "  \(writer): line \($0) is not what was written" }
+        } + chain.changed.map { "  \(writer): line \($0) was changed after it was written" }
     }
 
     private static func json(_ runs: [PodRun], _ trail: AuditTrail) -> String {

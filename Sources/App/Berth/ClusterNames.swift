@@ -62,7 +62,7 @@ struct ClusterNames {
 
     /// Gangs are found by the labels and annotations of their pods.
     static func workloads(among pods: [ManifestObject]) -> [String] {
-        // Pods on unknown nodes are not imported, and listing the nodes would take too long.
+        // Removes `nodeName`: the importer skips pods on unknown nodes, and listing the nodes would take too long.
         let unbound = pods.flatMap { pod in
             var tree = JSONTree(pod.value)
             (tree["apiVersion"], tree["kind"]) = ("v1", "Pod")

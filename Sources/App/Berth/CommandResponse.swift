@@ -1,7 +1,7 @@
 /// The output of a command.
 struct CommandResponse: Hashable, Sendable {
     var standardOutput = ""
-    /// Complete lines.
+    /// Whole lines, each with its line break.
     var standardError = ""
     var status: ExitStatus
 

@@ -36,7 +36,7 @@ final class ConfiguredBuying: Sendable {
         for problem in providers.problems + problems { journal.log(.warning, "capacity", [("problem", problem)]) }
     }
 
-    /// Sets up the providers again, for these pools if there are new ones.
+    /// Sets up the providers again. `pools` replaces the current pools unless it is nil.
     func use(_ pools: [PoolSettings]? = nil) async {
         let settings = self.written.withLock { written in
             written.pools = pools ?? written.pools
@@ -82,8 +82,8 @@ final class CurrentProviders: NodePoolProvider {
     }
 }
 
-/// Regularly asks the cluster and the providers what can be bought, because node groups get their first node and spot
-/// prices change.
+/// Regularly refreshes the pools from the cluster and the providers, because spot prices change and an empty node group
+/// may get its first node.
 struct SupplyService: Service {
     let buying: ConfiguredBuying
     /// Nil if the pools are configured in `berth.yaml`.

@@ -22,8 +22,8 @@ struct ControllerPages: Sendable {
         self.title = title
     }
 
-    /// Whether the controller and the extender can answer: there is a plan that the verifier accepted, and the extender answers from
-    /// one.
+    /// Whether the controller has a plan that the verifier accepted and is able to lead, and the extender, if any, has
+    /// loaded a plan.
     var isReady: Bool {
         get async { await self.controller.isReady && self.extender?.isReady ?? true }
     }
@@ -118,7 +118,7 @@ struct ControllerPages: Sendable {
         }
         guard subjects.count == 1 else {
             let names = subjects.prefix(4).map(\.name).joined(separator: ", ")
-            return .text("\(name) can be each of \(names)\(subjects.count > 4 ? ", …" : "")\n", status: 404)
+            return .text("\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")\n", status: 404)
         }
         var answer = ServedAnswer.text(report.explanation(of: subject))
         answer.headers.append((Self.pendingHeader, String(report.plan.pending.count)))

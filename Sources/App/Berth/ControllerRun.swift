@@ -105,7 +105,7 @@ struct ControllerRun {
         return options
     }
 
-    /// Clients need a certificate of the authority in the folder's `ca.crt`, unless any client is allowed.
+    /// Clients need a certificate signed by the folder's `ca.crt`, unless `anyClient` is set.
     static func tls(in folder: String, anyClient: Bool) throws -> HTTPServerConfiguration.TLS {
         .init(
             certificateChain: try InputFile.bytes(readingFrom: "\(folder)/tls.crt"),
@@ -121,7 +121,7 @@ private struct ControllerService: Service {
     func run() async throws { try await cancelWhenGracefulShutdown { try await self.controller.run() } }
 }
 
-/// Logs the ports in use, once they are known and the controller and the extender can answer.
+/// Writes the ports in use to `--ports-file`, once they are known and the controller and the extender are ready.
 final class PortsFile: Sendable {
     private let path: String?
     private let wanted: Set<String>
@@ -134,7 +134,7 @@ final class PortsFile: Sendable {
 
     func note(_ name: String, _ port: Int) { self.ports.withLock { $0[name] = port } }
 
-    /// Whether the ports are already written, so that there is nothing to wait for.
+    /// Writes the file if everything is ready. Returns false if the caller must try again later.
     func write(ifReady isReady: Bool) -> Bool {
         guard let path = self.path else { return true }
         let known = self.ports.withLock { $0 }

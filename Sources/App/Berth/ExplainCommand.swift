@@ -5,9 +5,9 @@ import HTTPTransport
 struct ExplainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "explain",
-        abstract: "Why a pod or gang waits, or why it goes where it goes.",
+        abstract: "Explains why a pod or gang is pending, or why it is placed on its nodes.",
         discussion: """
-            Asks a running controller for what its newest plan says, or plans by itself, as berth plan --explain does.
+            Asks a running controller about its newest plan, or makes its own plan, as berth plan --explain does.
 
               berth explain trainer -n ml
               berth explain pod/trainer-3
@@ -25,7 +25,7 @@ struct ExplainCommand: AsyncParsableCommand {
 
     @Option(
         name: .shortAndLong,
-        help: "Its namespace, in place of the context's; with -f it is looked for in all of them.",
+        help: "The namespace of the pod or gang. Default: the context's namespace, or all namespaces with -f.",
         completion: ClusterNames.completion(of: .namespaces))
     var namespace: String?
 
@@ -50,7 +50,7 @@ struct ExplainCommand: AsyncParsableCommand {
     func validate() throws {
         guard self.controller != nil else { return }
         if !self.files.isEmpty || self.kubeconfig != nil || self.context != nil || self.configurationFile != nil {
-            throw ValidationError("--controller asks a controller, which has its own cluster and configuration")
+            throw ValidationError("--controller cannot be combined with -f, --kubeconfig, --context or --config")
         }
     }
 

@@ -2,7 +2,8 @@ import Controller
 import HTTPServing
 import SchedulerExtender
 
-/// The extender's HTTP interface: POST requests with JSON, and the status 200 for every response of the protocol.
+/// The extender's HTTP interface: POST requests with JSON. Every valid extender response has status 200, even a
+/// refusal.
 struct ExtenderCalls: Sendable {
     let extender: SchedulerExtender
     let metrics: Metrics

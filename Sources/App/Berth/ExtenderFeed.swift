@@ -6,8 +6,8 @@ import SchedulerExtender
 import SchedulingModel
 import ServiceLifecycle
 
-/// Prepares each new plan for the extender while the controller continues. Pods that kube-scheduler could not place and
-/// that now have a node are queued there again. Only the newest plan counts.
+/// Passes the newest plan to the extender without blocking the controller. Makes kube-scheduler retry the pods that the
+/// extender refused and that now have a planned node.
 struct ExtenderFeed: Service {
     private typealias News = (plan: PublishedPlan, uids: [PodKey: String])
 
@@ -39,8 +39,8 @@ struct ExtenderFeed: Service {
         }
     }
 
-    /// Any update of a pod makes kube-scheduler try it again. As for bindings, this needs no lease: each replica does
-    /// it for the pods that it refused.
+    /// Patches the pod's status, because any update makes kube-scheduler retry the pod. This needs no lease: each
+    /// replica patches the pods that its own extender refused.
     private func callBack(_ recall: PodRecall) async {
         let status = ResourcePath.pod(recall.pod.namespace, recall.pod.name).subresource("status")
         do throws(KubernetesError) {

@@ -85,7 +85,7 @@ extension InputFile {
         return try Self.readToEnd(descriptor, path: path)
     }
 
-    /// The first bytes of a regular file. Nil for one of another type, or that cannot be read.
+    /// The first bytes of a file. Nil if it is not a regular file, is empty or cannot be read.
     static func head(of path: String, count: Int) -> [UInt8]? {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { return nil }

@@ -19,7 +19,7 @@ struct ManifestFolder {
     private static let endings = [".json", ".yaml", ".yml", ".jsonl", ".ndjson", ".tar", ".zip"]
     /// Name endings of backups and of documentation, which are left out.
     private static let leftOut = [".bak", ".orig", ".old", ".swp", "~", ".md", ".rst", ".adoc"]
-    /// The number of bytes that are checked in a file with another name.
+    /// How many bytes are read to recognize a manifest whose name has no known ending.
     private static let headLength = 4096
 
     init(_ path: String) throws(InputError) { try self.add(path.hasSuffix("/") ? String(path.dropLast()) : path) }
@@ -50,7 +50,7 @@ struct ManifestFolder {
     private static func isManifest(_ name: String, _ path: String) -> Bool {
         let plain = name.hasSuffix(".gz") ? String(name.dropLast(3)) : name
         if plain.hasPrefix("#") || self.leftOut.contains(where: plain.hasSuffix) { return false }
-        // `split` and browsers append to a file's name.
+        // The ending may be in the middle of the name, because `split` and browsers append a suffix.
         if self.endings.contains(where: { plain.hasSuffix($0) || plain.contains("\($0).") }) { return true }
         return self.beginsAsManifest(path)
     }

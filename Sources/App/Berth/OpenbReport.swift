@@ -6,7 +6,8 @@ struct OpenbReport {
     let policy: String
     let seed: UInt64
     let figures: ReplayFigures
-    /// The proven bound at `boundPercent` of the demand; nil if it was not requested or the trace ends before that.
+    /// The proven lower bound for unallocated GPUs when `boundPercent` of the demand has arrived. Nil if it was not
+    /// requested or the trace ends before that.
     var leastUnallocatedPercent: Double?
 
     static let boundPercent = 100

@@ -164,7 +164,7 @@ struct PlanRun: Sendable {
             var purchases = obstacles.explaining(published.purchases ?? PurchasePlan())
             let bought = Set(purchases.purchases.map(\.pool))
             let full = Set(purchases.unserved.flatMap(\.fullPools).map(\.name))
-            // The pools were found, not configured: report only purchases that help, and why a pool does not.
+            // For discovered pools, omit unserved pods unless a pool is full or lacks more than capacity.
             if !found.isEmpty { purchases.unserved.removeAll { $0.fullPools.isEmpty && $0.lacksAmountsOnly } }
             if !pools.isEmpty, found.isEmpty || !purchases.purchases.isEmpty || !purchases.unserved.isEmpty {
                 report.purchases = PurchaseReport(plan: purchases, hoursPerWeek: settings.capacity.hoursPerWeek)
@@ -189,7 +189,8 @@ struct PlanRun: Sendable {
         }
     }
 
-    /// Pods that Berth released to a node which no longer exists. Their affinity is Berth's pin, so they get the controller's reason.
+    /// Pods that Berth released to a node that no longer exists. Berth wrote their node affinity, so the plan reports
+    /// the lost node, as the controller does, and not an affinity mismatch.
     private static func strandedPods(
         _ objects: [ManifestObject], _ snapshot: ClusterSnapshot
     ) -> [PodKey: ManifestObject] {
@@ -223,7 +224,7 @@ struct PlanRun: Sendable {
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.apply(.leadershipGained, atMillis: 0)
         _ = loop.apply(.observed(cluster), atMillis: 0)
-        guard let published = loop.published else { preconditionFailure("a loop that need not wait has not planned") }
+        guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
         if case .refused(let violations) = published.verdict {
             throw RefusedPlan(plan: published.plan, violations: violations)
         }
@@ -233,7 +234,7 @@ struct PlanRun: Sendable {
         return published
     }
 
-    /// Without pending pods of other namespaces, if only one namespace was requested.
+    /// Removes the pending pods of other namespaces if only one namespace was requested.
     private func restricted(_ snapshot: ClusterSnapshot) -> ClusterSnapshot {
         guard let namespace = self.request.demandNamespace else { return snapshot }
         return ClusterSnapshot(
@@ -259,7 +260,7 @@ struct PlanRun: Sendable {
         func list(_ subjects: [PlanReport.Subject]) -> String {
             subjects.prefix(4).map(\.name).joined(separator: ", ") + (subjects.count > 4 ? ", …" : "")
         }
-        if !subjects.isEmpty { return "error: \(name) can be each of \(list(subjects)); name its namespace with -n" }
+        if !subjects.isEmpty { return "error: \(name) could mean \(list(subjects)); name its namespace with -n" }
         guard let namespace = self.request.explainNamespace, !name.contains("/") else {
             return "error: found no pod or group \(name), expected the namespace/name of one that has not ended"
         }
@@ -296,7 +297,7 @@ extension InputDoubt {
 }
 
 extension UnservedPod {
-    /// Whether the machines are only too small for the pod. The pod's own reason already says that.
+    /// Whether the pool's machines have no problem other than their size. The pod's pending reason already says that.
     fileprivate var lacksAmountsOnly: Bool {
         self.shortfall?.reasons.allSatisfy { if case .insufficient = $0 { true } else { false } } ?? true
     }

@@ -16,7 +16,7 @@ struct PlanWatch {
     ) async throws(KubernetesError) {
         var options = ControllerOptions()
         options.isDryRun = true
-        // Otherwise a collection that cannot be listed would keep the terminal empty without a reason.
+        // Prints warnings and errors. Otherwise a failing list would leave the terminal empty without an explanation.
         let journal = Journal { if !$0.contains(#""level":"info""#) { Terminal.writeError($0 + "\n") } }
         let controller = Controller(client, configuration: settings, options: options, journal: journal)
         let printing = Task {

@@ -10,7 +10,7 @@ struct PoolObstacles {
     let pools: [NodePool]
     let snapshot: ClusterSnapshot
 
-    /// Adds to each pod without a purchase what the available nodes lack, unless the plan already has a reason.
+    /// For each pod that fits no offering, adds what the closest offering lacks, unless the plan already says so.
     func explaining(_ purchases: PurchasePlan) -> PurchasePlan {
         var plan = purchases
         var known: [PodState: OfferingShortfall?] = [:]

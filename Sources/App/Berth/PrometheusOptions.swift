@@ -18,7 +18,7 @@ struct PrometheusOptions: ParsableArguments {
 
     @Option(
         name: .customLong("prometheus-user"),
-        help: "User for Prometheus; the password is in PROMETHEUS_PASSWORD or in the next option's file.")
+        help: "User for Prometheus; the password is in PROMETHEUS_PASSWORD or in --prometheus-password-file.")
     var user: String?
 
     @Option(name: .customLong("prometheus-password-file"), help: "File with the password of --prometheus-user.")

@@ -7,7 +7,7 @@ struct SimulateOpenbCommand: ParsableCommand {
         commandName: "openb",
         abstract: "Places the pods of the openb GPU trace one by one, and reports how many GPUs stay unallocated.",
         discussion: """
-            The protocol of the benchmark (Weng et al., ATC 2023): no pod that fits is refused, none ends or moves.
+            Follows the benchmark of Weng et al. (ATC 2023): every pod that fits is placed, and no pod ends or moves.
 
               berth simulate openb --nodes nodes.csv --pods pods.csv --seed 42
               berth simulate openb --nodes nodes.csv --pods pods.csv --arrivals pods.csv.gz --noderank rank.csv.gz -o json
@@ -27,7 +27,7 @@ struct SimulateOpenbCommand: ParsableCommand {
     )
     var arrivals: String?
 
-    @Option(help: "Rank of each node, lowest first among equals: one per line or in a column seedN. Default: random.")
+    @Option(help: "Rank of each node; the lowest wins a tie. One per line or in a column seedN. Default: random.")
     var noderank: String?
 
     @Option(help: "Random seed, and N of the column seedN to read.")

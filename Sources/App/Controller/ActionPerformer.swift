@@ -61,8 +61,8 @@ struct ActionPerformer: Sendable {
         } ? .succeeded : .conflict
     }
 
-    /// Nil for a node that was not bought through a ProvisioningRequest. A node that has just registered gets the name of its request at the
-    /// provider's next look, so this waits up to five seconds for it.
+    /// Nil for a node that was not bought through a ProvisioningRequest. A new node gets the name of its request only
+    /// when the provider next polls, so this waits up to five seconds for the name.
     private func provisionedNode(_ name: NodeName) async -> ProvisionedNode? {
         let end = ContinuousClock.now + .seconds(5)
         while true {
@@ -78,8 +78,8 @@ struct ActionPerformer: Sendable {
         }
     }
 
-    /// Asks the API server with a dry run whether it would accept the release, including its admission policies. Each member is checked
-    /// before the first of its gang is released.
+    /// Asks the API server with a dry run whether it and its admission policies would accept the release. All members
+    /// of a gang are checked before the first one is released.
     private func tryRelease(_ target: PodTarget, _ node: NodeName) async throws(KubernetesError) {
         let assignment = Assignment(pod: target.key, node: node)
         guard let pod = self.watched(target),
@@ -130,15 +130,15 @@ struct ActionPerformer: Sendable {
         ).trimmed()
     }
 
-    /// Binds the pod. Its resource claims are allocated first, because a kubelet refuses a pod without that. Then the gate is removed,
-    /// because the API server binds no pod with a gate. If the process ends between the last two calls, the pod has no gate and still names
-    /// Berth as its scheduler.
+    /// Binds the pod. Its resource claims are allocated first, because the kubelet refuses a pod with unallocated
+    /// claims. Then the gate is removed, because the API server does not bind a gated pod. If the process ends before
+    /// the binding, the pod has no gate and still names Berth as its scheduler.
     private func bind(_ target: PodTarget, _ assignment: Assignment) async throws(KubernetesError) -> ActionResult {
         if !assignment.allocatedDevices.isEmpty || self.watched(target)?.value["spec"]?["resourceClaims"] != nil {
             let allocator = ClaimAllocator(
                 client: self.client, cache: self.cache, claims: self.claims,
                 ownedDrivers: self.configuration.ownedDeviceDrivers)
-            // The pod may have got the names of its claims after the watch's version.
+            // The cached pod may not have the names of its generated claims yet.
             let pod = try await self.newest(target)
             guard pod.uid == target.uid else { return .conflict }
             if let result = try await allocator.prepare(pod, for: assignment) { return result }

@@ -4,10 +4,11 @@ import Synchronization
 
 /// The objects that the reflectors have seen, by collection, and the changes that have not been imported yet.
 ///
-/// An object that is older than the known one with its name is ignored, so that both a new read and a delayed watch may write here. A newer
-/// version with the same content, like most events of a busy cluster, does not count as a change.
+/// A version that is older than the cached one is ignored, so both a direct read and a delayed watch may write here. A
+/// newer version with the same content does not count as a change. Most events of a busy cluster are like that.
 final class ClusterCache: Sendable {
-    /// Changed objects in their current state, and removed ones in their last. A removed object's name may already belong to another.
+    /// The current state of changed objects, and the last state of removed ones. A new object may already have the name
+    /// of a removed one.
     struct Changes {
         var objects: [ManifestObject] = []
         var removed: [ManifestObject] = []
@@ -72,7 +73,8 @@ final class ClusterCache: Sendable {
 
     /// Compares a collection with a list of the same version as its watch, and corrects the differences.
     ///
-    /// - Returns: The differences. None if the collection was listed again meanwhile and its watch is not that far yet.
+    /// - Returns: The differences. Empty if the collection was listed again meanwhile and its watch has not caught up
+    ///   yet.
     func check(_ list: ResourceList, of path: ResourcePath) -> [ListDifference] {
         self.collections.withLock { $0[path, default: Collection()].check(list) }
     }
@@ -135,7 +137,7 @@ extension ClusterCache {
             if self.relistCount == 0 { self.removedMeanwhile = [] }
         }
 
-        /// Failures before the first list. Three take a few seconds.
+        /// The number of failed attempts before the first successful list. Reaching the limit takes a few seconds.
         private var failureCount = 0
         private static let failureLimit = 3
 
@@ -152,7 +154,8 @@ extension ClusterCache {
             self.isGivenUp = true
         }
 
-        /// The objects will come in another API version, with the same resource versions but perhaps other fields.
+        /// Clears the cached resource versions. The objects will be listed in another API version, with the same
+        /// resource versions but perhaps different fields.
         mutating func expectNewVersion() {
             for key in self.objects.keys { self.objects[key]?.resourceVersion = "" }
         }
@@ -227,8 +230,8 @@ extension ClusterCache {
                     if let old, old.uid != object?.uid { taken.removed.append(old) }
                 }
             } else {
-                // In the order of the objects in memory, which is mostly the order of their arrival. In the dictionary's order the first
-                // import takes a quarter longer.
+                // Sorted by memory address, which is mostly the order of arrival. In dictionary order the first import
+                // takes 25 % longer.
                 taken.objects += self.objects.values.sorted { $0.value.identity < $1.value.identity }
             }
             self.changed = [:]

@@ -9,7 +9,7 @@ final class ClusterObserver {
     private var configuration: BerthConfiguration
     /// Whether events about pools and claims are included.
     private var buysNodes: Bool
-    /// Whether all pools are included, because purchases are only shown.
+    /// In a dry run, pools without a provider are included too, because purchases are only shown.
     private let isDryRun: Bool
     private let follower: ClusterFollower
     private let podReader: ObservedPodReader
@@ -91,7 +91,7 @@ final class ClusterObserver {
         return [.poolsChanged([])]
     }
 
-    /// The pools from which this controller buys nodes, or would if it were no dry run.
+    /// The pools from which this controller buys nodes. In a dry run, all pools.
     private func pools(_ topology: Topology) -> [NodePool] {
         guard self.buysNodes || self.isDryRun else { return [] }
         let bought = Set(self.configuration.pools.filter { $0.provider != nil }.map(\.name))

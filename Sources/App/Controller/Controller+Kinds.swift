@@ -40,7 +40,7 @@ extension Controller {
 }
 
 extension ResourcePath {
-    /// `podgroups.scheduling.x-k8s.io`.
+    /// The plural name with the API group, for example `podgroups.scheduling.x-k8s.io`.
     fileprivate var groupResource: String {
         let group = self.apiVersion.split(separator: "/").dropLast().first.map { ".\($0)" } ?? ""
         return self.plural + group

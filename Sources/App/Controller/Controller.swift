@@ -165,7 +165,7 @@ public actor Controller {
         case .failed(let error):
             self.metrics.add(.watchFailures, [path.plural])
             self.journal.log(.warning, "watch failed", [("resource", path.plural), ("error", "\(error)")])
-            // Other failures may be temporary.
+            // 403 and 404 are final. Other failures may be temporary.
             let isFinal = error.status?.isFinal ?? false
             if error.status?.code == 404 { self.unserved.insert(path) }
             if path.isDispensable(after: error.status), isFinal || self.cache.noteFailure(of: path) {
@@ -195,7 +195,7 @@ public actor Controller {
 
     private static let loggedDifferences = 10
 
-    /// Changes that arrive close together are imported together, and imports take only a limited part of the time.
+    /// Schedules an import. `ImportPace` delays it to batch changes and to limit the time spent on imports.
     func importSoon() {
         guard self.importDue == nil, self.cache.isSynced, !self.isStopping else { return }
         let change = ContinuousClock.now
@@ -253,10 +253,11 @@ public actor Controller {
         }
     }
 
-    /// Begins to lead after a new list of the pods, because earlier decisions may be newer than what this replica's watches have shown.
+    /// Lists the pods again and then begins to lead. This replica's watches may not have shown the previous leader's
+    /// last decisions yet.
     ///
-    /// Repeats that until it succeeds or the lease is lost, which cancels this task. A closed fence does not mean that the lease is lost: a
-    /// late renewal opens the fence again without any event.
+    /// Retries until it succeeds or the lease is lost, which cancels this task. A closed fence does not mean that the
+    /// lease is lost: a late renewal opens the fence again without any event.
     private func takeOver() async {
         while !Task.isCancelled {
             do throws(KubernetesError) {
@@ -286,7 +287,8 @@ public actor Controller {
         }
     }
 
-    /// Lists the resource claims if Berth allocates devices, because the last leader may have done so until just now.
+    /// Lists the resource claims if Berth allocates devices, because the watch may not have shown the previous leader's
+    /// last allocations yet.
     private func listDeviceClaims() async throws(KubernetesError) {
         guard !self.configuration.ownedDeviceDrivers.isEmpty, let path = self.deviceClaims else { return }
         try await self.relist(path)
@@ -383,7 +385,7 @@ public actor Controller {
             // The refused plan is not published: readers keep getting the last accepted one.
             let found = violations.map { "\($0)" }.joined(separator: "; ")
             self.journal.log(
-                .error, "the verifier refused a plan; nothing of it is carried out", [("violations", found)])
+                .error, "the verifier refused a plan; none of its actions is performed", [("violations", found)])
         }
         for record in published.decisions { self.journal.audit(record) }
     }
@@ -439,7 +441,7 @@ public actor Controller {
         }
     }
 
-    /// Results that arrived while the loop was busy are handled together, because each call checks everything in progress.
+    /// Passes all waiting results to the loop at once, because each call to the loop checks all actions in progress.
     private func takeAnswers() {
         let answers = self.answers
         guard !answers.isEmpty else { return }

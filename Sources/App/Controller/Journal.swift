@@ -94,7 +94,7 @@ extension Journal {
 }
 
 extension Journal {
-    /// Writes what Berth reports on an object about its plan.
+    /// Records a status update that Berth writes on a pod or gang.
     func audit(_ update: StatusUpdate, cycle: UInt64, snapshotDigest: String) {
         let line: JSONTree = [
             "time": .string(Timestamp.now()), "level": "audit", "cycle": .integer(Int64(clamping: cycle)),
@@ -108,7 +108,7 @@ extension Journal {
 }
 
 extension Journal {
-    /// Records that this replica decides from here on.
+    /// Records that this replica has become the leader.
     func auditLeadership(of replica: String) {
         var line: JSONTree = [
             "time": .string(Timestamp.now()), "level": "audit", "action": "lead", "replica": .string(replica),
@@ -126,7 +126,8 @@ extension Journal {
         ])
     }
 
-    /// The last line of a leader that stops in order. It carries the hash of the line before, which could otherwise be changed unnoticed.
+    /// Writes the last line of a leader that shuts down gracefully. It carries the hash of the previous line, which
+    /// could otherwise be changed unnoticed.
     func auditStop() { self.write(audit: ["time": .string(Timestamp.now()), "level": "audit", "action": "stop"]) }
 
     /// Records that the API server refused an eviction, so that the pod's end is not attributed to it.

@@ -4,8 +4,8 @@ import CMalloc
 public enum ProcessMemory {
     /// Configures the C library's allocator for a process that holds a large cluster. Call it before anything else.
     ///
-    /// - Blocks of 4 MiB and more are returned to the system when they are freed. Otherwise the library learns from the first one to keep
-    ///   them, and lists leave gaps as large as themselves.
+    /// - Blocks of 4 MiB and more are returned to the system when they are freed. By default the allocator raises this
+    ///   threshold after the first such block, and each large API list then leaves a gap in the heap.
     /// - Up to 32 MiB of free memory at the end of the heap is kept. Otherwise it would be returned and requested again with every page of
     ///   a list.
     /// - All threads share one heap, which grows by 4 MiB. Separate heaps would grow by one page at a time, each with a system call.

@@ -78,7 +78,8 @@ public struct ClusterUsage: Hashable, Sendable {
             self.total.add(device, dollarsPerHour: price)
             let pool = state.flatMap(poolName) ?? "-"
             pools[pool, default: Row(name: pool)].add(device, dollarsPerHour: price)
-            // If Prometheus does not rename labels, an unused GPU has the exporter's own pod as its label.
+            // Skips pods without devices: unless Prometheus renames labels, an unused GPU is labelled with the
+            // exporter's own pod.
             guard let key = device.pod, pod.map({ $0.deviceCount > 0 }) ?? true else { continue }
             namespaces[key.namespace, default: Row(name: key.namespace)].add(device, dollarsPerHour: price)
             let name = pod.flatMap(hierarchy.gang(of:))?.description ?? "\(key)"

@@ -21,7 +21,7 @@ public struct HTTPServerConfiguration: Sendable {
     public struct TLS: Sendable {
         public var certificateChain: [UInt8]
         public var key: [UInt8]
-        /// If set, clients need a certificate of one of these authorities.
+        /// If set, clients need a certificate signed by one of these authorities.
         public var clientAuthorities: [UInt8]?
         /// Whether clients without a certificate are accepted too.
         public var admitsAnonymousClients: Bool

@@ -26,8 +26,8 @@ public enum PlanPage {
 
     private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 
-    /// Escapes `<`, so that the JSON cannot end its HTML element. It only occurs in strings, where `\u003c` means the
-    /// same.
+    /// Escapes `<`, so that the JSON cannot end its HTML element. In JSON, `<` occurs only in strings, where `\u003c`
+    /// means the same.
     private static func escaped(_ document: String) -> String {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(document.utf8.count)

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// The accelerators of a node that pods can claim, for the HTML page. They are one further pool of devices, after those
-/// of device plugins.
+/// The accelerators of a node that pods can claim through DRA. The HTML page shows them as one more device pool, after
+/// the pools of device plugins.
 struct ClaimedCards {
     /// The driver of the first device, used as the pool's name.
     let driver: String

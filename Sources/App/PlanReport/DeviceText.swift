@@ -16,7 +16,7 @@ enum DeviceText {
         return kinds.isEmpty ? "-" : kinds.joined(separator: ", ")
     }
 
-    /// With the index of every device and whether it is known: `8 nvidia.com/gpu: 0-7 (assumed)`.
+    /// The summary with the device indexes, and whether they are known or assumed: `8 nvidia.com/gpu: 0-7 (assumed)`.
     static func full(_ devices: [DeviceAssignment]) -> String {
         let kinds = Self.byKind(devices).map { kind in
             let standing = kind.allSatisfy(\.isAssumed) ? "assumed" : "known"

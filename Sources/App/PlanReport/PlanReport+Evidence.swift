@@ -24,7 +24,7 @@ extension PlanReport {
         ])
     }
 
-    /// Members that are always present.
+    /// The JSON keys that every evidence object has.
     private func usualMembers(of evidence: Evidence) -> [JSONValue.Member] {
         [
             .init(

@@ -11,7 +11,8 @@ public struct PurchaseReport: Sendable {
         self.hoursPerWeek = hoursPerWeek
     }
 
-    /// The hours per week for which the nodes are paid: those in which the pool keeps them, and those of use, which may lie anywhere in the week.
+    /// The paid hours per week: the hours for which the pool keeps the nodes anyway, plus the hours of use outside
+    /// them. Use is assumed to be spread evenly over the week.
     private func hours(of purchase: Purchase) -> Double {
         guard let kept = purchase.keptHoursPerWeek else { return self.hoursPerWeek }
         return purchase.pods.isEmpty ? kept : kept + self.hoursPerWeek * (1 - kept / 168)

@@ -36,7 +36,7 @@ extension PlanReport {
     /// Why no node is bought for the pod although its pool should offer a suitable one.
     public func shortfall(of pod: PodKey) -> OfferingShortfall? { self.purchases?.unserved(pod)?.shortfall }
 
-    /// What the offering lacks, in the words of the first pod that waits because of it.
+    /// What the offering lacks, described for the first pod that is pending because of it.
     package func lacks(of shortfall: OfferingShortfall) -> String {
         self.plan.pending.first { self.shortfall(of: $0.pod) == shortfall }.map { self.lacks(of: shortfall, $0) } ?? ""
     }

@@ -118,7 +118,7 @@ extension PlanReport {
 }
 
 extension Fix {
-    /// Whether the fix frees capacity for only one pod, even if several have the same request.
+    /// Whether the fix frees or adds capacity. Such a fix helps only one pod, even if several have the same request.
     fileprivate var makesRoom: Bool {
         switch self {
         case .waitForTermination, .movePods, .preempt, .freePods, .addNodes: true

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 extension ReasonText {
-    /// The fix as a sentence, followed by what it affects and by a disruption budget that currently forbids it.
+    /// The fix as a sentence, followed by any caveats, such as a disruption budget that currently forbids it.
     func fixMessage(_ pending: PendingPod) -> String? {
         pending.fix.map { fix in
             (self.shareAdvice(fix, pending) ?? self.message(for: self.written(fix, pending)))
@@ -11,8 +11,8 @@ extension ReasonText {
         }
     }
 
-    /// For pods that have to run together only because they share a claim: they have no pod affinity that could be
-    /// relaxed.
+    /// The fix for pods that must run together only because they share a volume claim. They have no pod affinity that
+    /// could be relaxed.
     private func shareAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
         guard case .relaxConstraint(.podAffinityUnsatisfied, _) = fix, self.sharedClaim(of: pending) != nil else {
             return nil
@@ -76,7 +76,7 @@ extension ReasonText {
         case .correctObject: return "correct the object"
         case .createAgain(let pods):
             return
-                "delete \(Self.list(pods)) and create \(pods.count == 1 ? "it" : "them") again, because no controller does"
+                "delete \(Self.list(pods)) and create \(pods.count == 1 ? "it" : "them") again, because no controller will"
         case .raiseBackoffLimit(let job):
             return "raise the backoffLimit of Job \(job), so that the Job replaces the pod instead of failing"
         }

@@ -8,8 +8,8 @@ extension ReasonText {
 
     // MARK: Devices
 
-    /// For a shortage: the containers whose requests are added up, and nodes whose device plugin does not report their
-    /// devices.
+    /// Details for a shortage, such as the containers whose requests add up, or nodes whose device plugin does not
+    /// report their devices.
     func origins(of pending: PendingPod) -> String {
         switch pending.reason {
         case .insufficientGPUs:
@@ -37,13 +37,13 @@ extension ReasonText {
         return shares.reduce(0) { $0.addingSaturated($1.count) } == pod.requests[resource] ? shares : []
     }
 
-    /// The fix with the amount to write into the containers: without the overhead of the RuntimeClass.
+    /// Subtracts the RuntimeClass overhead from a lowered request, which gives the amount to write into the containers.
     func written(_ fix: Fix, _ pending: PendingPod) -> Fix {
         guard case .lowerRequest(let resource, let amount) = fix, let pod = self.pod(pending) else { return fix }
         return .lowerRequest(resource: resource, to: amount - pod.origins.overhead[resource])
     }
 
-    /// A lower request is the sum for all containers.
+    /// A note that the lowered request is the sum for all containers; empty unless several request the resource.
     func scope(of fix: Fix, _ pending: PendingPod) -> String {
         guard case .lowerRequest(let resource, _) = fix else { return "" }
         let overhead = self.pod(pending)?.origins.overhead[resource] ?? 0
@@ -58,14 +58,15 @@ extension ReasonText {
         if first.labels["nvidia.com/gpu.product"]?.hasSuffix("-MIG-INVALID") ?? false {
             return
                 "; \(first.name) offers none of its GPUs: their MIG layouts differ, and the device plugin's MIG strategy "
-                + "single needs equal ones"
+                + "'single' requires identical layouts"
         }
         let others = silent.count > 1 ? " and \(AmountText.count(silent.count - 1, "more node")) have" : " has"
         return "; \(first.name)\(others) accelerators, but allocates no \(resource): "
             + "check the driver and the device plugin there"
     }
 
-    /// For a request that no device plugin serves, in a cluster whose GPUs a DRA driver publishes.
+    /// A hint for a pod that requests an extended resource which no node has, if a DRA driver publishes the GPUs
+    /// instead.
     private func claimableOnly(_ pending: PendingPod) -> String {
         guard let pod = self.pod(pending), !pod.claimsDevices, let resource = pod.deviceRequests.first?.resource,
             self.snapshot.nodes.allSatisfy({ $0.allocatable[resource] == 0 }),
@@ -114,7 +115,8 @@ extension ReasonText {
         return "\(subject) is only reachable from nodes with \(nodes)"
     }
 
-    /// Why the pod would not fit on a node that could be bought, with the pod's own constraints.
+    /// Why the pod would not fit on a node that could be bought. Names the pod's node affinity or volume if that is the
+    /// cause.
     func sentence(for rejection: RejectionReason, against pending: PendingPod) -> String {
         guard let pod = self.pod(pending) else { return self.sentence(for: rejection) }
         switch rejection {

@@ -42,7 +42,7 @@ extension ReasonText {
         }
     }
 
-    /// A container cannot get several slots of shared GPUs in place of whole ones.
+    /// A note if some devices are shared or partitioned: a container cannot get several slots in place of whole GPUs.
     private func sharing(of resource: ResourceName) -> String {
         let isShared = self.snapshot.nodes.contains { node in
             node.pool(for: resource).map { $0.kind != .exclusive } ?? false

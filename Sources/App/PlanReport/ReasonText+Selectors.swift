@@ -38,7 +38,7 @@ struct UnmatchedLabels: Hashable, Sendable {
 
     // MARK: What there is
 
-    /// The existing values for the labels that no node matches.
+    /// For each requirement that no node matches, the values that nodes have for its label.
     private static func present(_ requirements: [LabelRequirement], on nodes: [NodeState]) -> String {
         var keys: Set<String> = []
         return requirements.filter { keys.insert($0.key).inserted }

@@ -36,7 +36,7 @@ struct ReasonText: Sendable {
         self.gangShortage(pending) + self.reasonAlone(pending, in: gang)
     }
 
-    /// For a gang that may spread over domains: how many members fit, as text before the reason of the next one.
+    /// How many members of a gang fit. The text precedes the reason why the next member does not.
     private func gangShortage(_ pending: PendingPod) -> String {
         guard pending.group != nil, pending.reason.concernsOnePod, let best = pending.evidence.domains.first,
             best.fittingMembers < best.neededMembers
@@ -86,7 +86,8 @@ struct ReasonText: Sendable {
 
     // MARK: One pod
 
-    /// For pods that only fit on nodes that take no new pods: whether they would fit there otherwise.
+    /// The message for a pod that is blocked by nodes that take no new pods. Says whether the pod would otherwise fit
+    /// on them.
     private func closed(_ state: String, _ pending: PendingPod) -> String {
         let count = self.nodeCount(pending.reason, pending.evidence)
         guard let other = pending.evidence.bestNodeReasons.first(where: { $0.code != pending.reason }) else {
@@ -96,7 +97,8 @@ struct ReasonText: Sendable {
         return "the remaining nodes are \(state)\(count), and would not fit either: \(self.sentence(for: other))\(node)"
     }
 
-    /// The shortage on the best node; else the largest shortage of this kind; else the number of nodes with it.
+    /// Describes a resource shortage. Prefers a request that exceeds every node, then the shortage on the best node,
+    /// then the largest shortage of this kind, then the number of nodes that have it.
     private func shortage(_ pending: PendingPod) -> String {
         let evidence = pending.evidence
         let shortfalls = evidence.shortfalls.filter { Self.code(of: $0.resource) == pending.reason }

@@ -7,11 +7,12 @@ import Synchronization
 
 /// Answers the calls of kube-scheduler (extender protocol v1) from the newest published plan.
 ///
-/// The answers to filter, prioritize and preempt depend only on the plan and the request, and reserve nothing. So the same question gets
-/// the same answer until a new plan is published, or until a pod is bound through the extender to another node than planned. Refused pods
-/// are remembered, so that a later plan can recall them. "No fit" is an answer, never an error.
+/// The answers to filter, prioritize and preempt depend only on the plan and the request, and reserve nothing. So the
+/// same request gets the same answer until a new plan is published, or until the extender binds a pod to a different
+/// node than planned. Refused pods are remembered, so that kube-scheduler can be made to retry them once a plan has a
+/// node for them. A pod that fits nowhere gets a normal answer, never an error.
 public final class SchedulerExtender: Sendable {
-    /// Why a request gets no answer of the protocol, but HTTP status 400 or 503.
+    /// Why a request gets HTTP status 400 or 503 instead of an extender response.
     public enum Refusal: Error, Sendable, Equatable {
         case unreadable(String)
         /// There is no plan yet.
@@ -57,9 +58,10 @@ public final class SchedulerExtender: Sendable {
     /// Whether a plan has been published.
     public var isReady: Bool { self.view.withLock { $0 != nil } }
 
-    /// Answers from this plan from now on. A plan that the verifier refused is ignored, and the previous one stays.
+    /// Makes this plan the basis of all further answers. A plan that the verifier refused is ignored, and the previous
+    /// one stays.
     ///
-    /// - Returns: Pods that kube-scheduler put aside after a refusal by the extender and that now have a node.
+    /// - Returns: Pods that the extender refused earlier and that now have a node. kube-scheduler should retry them.
     @discardableResult
     public func publish(_ plan: PublishedPlan, uids: [PodKey: String]) -> [PodRecall] {
         guard plan.isAccepted else { return [] }
@@ -165,7 +167,8 @@ public final class SchedulerExtender: Sendable {
         case answered(ExtenderView.Subject, Answer)
     }
 
-    /// Runs one question at a time on the view. A pod that the plan does not contain is imported from the request.
+    /// Calls `question` while holding the lock on the view. A pod that the plan does not contain is imported from the
+    /// request.
     private func ask<Answer: Sendable>(
         _ request: ExtenderRequest, _ question: (inout ExtenderView, ExtenderView.Subject) -> Answer
     ) throws(Refusal) -> Asked<Answer> {
@@ -195,7 +198,7 @@ public final class SchedulerExtender: Sendable {
         return state
     }
 
-    /// Imports the pod. If it may belong to a gang, it counts as a member until the next plan shows more.
+    /// Imports the pod. If it declares a gang, it counts as a member, even before a plan contains that gang.
     func importedPod(_ object: ManifestObject) -> PodState? {
         let offers = self.offers.withLock { $0 }
         guard var state = self.importer.importCluster([object], besides: offers).snapshot.pods.first else { return nil }

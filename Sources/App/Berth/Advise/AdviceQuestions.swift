@@ -51,21 +51,21 @@ struct AdviceQuestions {
         let share = AdviceReport.percent(serverless.figures.latency.coldShare)
         let p99 = serverless.figures.latency.quantile(0.99)
         let target = self.workload[.latencySeconds, self.advice]
-        return "\(share) of the requests wait for a start on \(serverless.name); its 99th percentile of "
+        return "\(share) of the requests wait for a cold start on \(serverless.name); its 99th percentile of "
             + "\(AdviceReport.seconds(p99)) is \(p99 <= target ? "within" : "beyond") the target of \(AdviceReport.seconds(target))"
     }
 
     private var variation: String {
         let traffic = self.advice.traffic
         let ratio = traffic.requestsPerSecond > 0 ? traffic.peakRequestsPerSecond / traffic.requestsPerSecond : 0
-        return "the busiest 15 s have \(AdviceReport.number(ratio, 1)) times the average, and "
+        return "the busiest 15 s have \(AdviceReport.number(ratio, 1)) times the average rate, and "
             + "\(AdviceReport.percent(traffic.idleShare)) of the time has no request"
     }
 
     private var drivers: String {
         self.workload.needsCustomDrivers
             ? "needed, so only your own nodes are possible"
-            : "not needed; set --custom-drivers if the service needs some"
+            : "not needed; set --custom-drivers if the service needs them"
     }
 
     private var people: String {

@@ -81,7 +81,7 @@ struct AdviceReport {
             : "\(chosen.name), \(cost): no option answers 99 % of the requests within \(target), and this is the fastest."
     }
 
-    /// One sentence for each point, or one for both if the recommendation holds for this traffic only.
+    /// One sentence for each turning point. Two points that are close together and name the same option share one.
     static func sentences(_ points: [TurningPoint]) -> [String] {
         guard points.count == 2, points[0].option == points[1].option,
             abs(points[0].requestsPerSecond / points[1].requestsPerSecond - 1) < 0.05
@@ -138,10 +138,10 @@ struct AdviceReport {
         case .noCustomDrivers: "the platform does not support custom drivers"
         case .sharedMachines: "its machines are shared with other customers"
         case .noPrice: "the catalogue has no price for it"
-        case .notSold: "no price is known on these terms for the machine types of the pools"
+        case .notSold: "the machine types of the pools have no known price for this capacity type"
         case .noMachineFits: "no machine type of the pools is large enough for a replica"
-        case .noSteadyPart: "less than one replica is busy all the time"
-        case .noPartner: "either Kubernetes or every serverless platform cannot run the workload"
+        case .noSteadyPart: "the traffic has no steady part that keeps a whole replica busy"
+        case .noPartner: "it needs both Kubernetes and a serverless platform, and one of them cannot run the workload"
         }
     }
 

@@ -17,7 +17,7 @@ struct AdviseRun {
     var completing: (WorkloadReader) throws -> Workload = { $0.workload }
     var progress: (String) -> Void = { _ in }
 
-    /// Shorter traffic says too little about a month.
+    /// The shortest traffic sample from which a month is estimated.
     private static let leastSeconds = 60
     /// A higher rate cannot be the traffic of a service: the column probably counts something else.
     private static let mostRequestsPerSecond = 1e7

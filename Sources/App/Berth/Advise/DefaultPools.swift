@@ -31,7 +31,7 @@ enum DefaultPools {
 
     static func text(machine: String?, gpuCount: Int) -> String {
         let needsGPU = gpuCount > 0
-        // Machines with several GPUs are the same as for training.
+        // A replica with several GPUs uses the same pools as training.
         if machine == nil, gpuCount > 1 { return self.training(machine: nil) }
         let pools: String
         if let machine, !machine.hasPrefix("m7i.") {

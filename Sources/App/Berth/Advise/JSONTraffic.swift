@@ -13,7 +13,7 @@ enum JSONTraffic {
         guard first == UInt8(ascii: "{") else { return false }
         let text = start.drop { $0 <= 0x20 }
         let line = text.prefix { $0 != UInt8(ascii: "\n") }
-        // The first line contains only part of a pretty-printed object.
+        // If the first line is not a complete JSON value, it starts a document.
         guard line.count < text.count || start.last == UInt8(ascii: "}") else { return true }
         guard let tree = JSONTree(parsing: String(decoding: line, as: UTF8.self)) else { return true }
         return text.dropFirst(line.count).allSatisfy { $0 <= 0x20 } && JSONRows(tree).lines != nil
@@ -115,7 +115,7 @@ struct JSONRows {
 
     private static func isPoint(_ row: JSONTree) -> Bool { row.elements.count == 2 }
 
-    /// The path to use. Rows with a time are preferred, then the outermost ones, then the largest number.
+    /// The rows to use. Prefers rows with a time, then the least nested ones, then the path with the most rows.
     private var best: Place? {
         let places = self.places.sorted { $0.key < $1.key }.map(\.value).filter { !$0.rows.isEmpty }
         return places.max { one, other in

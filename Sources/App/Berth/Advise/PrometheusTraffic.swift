@@ -56,7 +56,7 @@ struct PrometheusTraffic {
     }
 
     private func nothing(found: String) -> InputError {
-        InputError(path: self.server, found: found, expected: "series of requests; --query names others")
+        InputError(path: self.server, found: found, expected: "series of requests; use --query to select other series")
     }
 
     // MARK: Which series
@@ -84,7 +84,7 @@ struct PrometheusTraffic {
         for days in Set([1, self.days]).sorted() {
             for candidate in candidates {
                 let counts = candidate.series.map { "count_over_time(\($0)[10m])" }.joined(separator: " or ")
-                // The first query only sees whole intervals of ten minutes, and misses series that started after that.
+                // The subquery ends at the last full ten minutes. The part after `or` finds series that are newer.
                 let most = try await self.client.instant(
                     "max_over_time(max(\(counts))[\(days)d:10m]) or max(\(counts))", at: self.endSeconds)
                 guard let count = most.first?.samples.first?.value, count > 0 else { continue }
@@ -195,7 +195,8 @@ struct PrometheusTraffic {
 
     private var measuredDays: Int { min(7, self.days) }
 
-    /// These series are optional: if they are missing, the advice names what it assumes.
+    /// Reads values such as the request time from the service's metrics. Missing values are assumed, and the advice
+    /// lists them.
     private func measured(
         _ metric: RequestMetric, _ service: ServiceName
     ) async -> [(value: Workload.Value, amount: Double)] {

@@ -12,7 +12,7 @@ struct ServiceManifest {
 
     static let kinds = ["Deployment", "StatefulSet", "InferenceService", "Service"]
 
-    /// Shorter delays of probes are habit, and say nothing about the start.
+    /// The shortest `initialDelaySeconds` that counts as the startup time. Shorter delays are usually boilerplate.
     private static let shortestTellingDelay: Int64 = 60
 
     /// The objects that describe a service. A Knative Service has a pod template; a Kubernetes Service does not.

@@ -36,7 +36,7 @@ struct ServiceObject {
             origin: ManifestOrigin(file: self.path.target))
         let scalers = ResourcePath(
             apiVersion: "autoscaling/v2", plural: "horizontalpodautoscalers", namespace: self.path.namespace)
-        // Without permission to read autoscalers, the advice names what it assumes.
+        // If the autoscalers cannot be listed, the advice assumes the minimum number of replicas and says so.
         let others = try? await client.list(scalers).objects
         return ServiceManifest(object, besides: others ?? [])
     }

@@ -16,7 +16,7 @@ struct LoadedTraffic {
     var badRowCount = 0
     /// Whether part of the traffic is unknown or estimated.
     var isIncomplete = false
-    /// Complete lines.
+    /// Warnings and notes, each a line that is ready to print.
     var warnings: [String] = []
     /// Measured values of the service, such as its request time.
     var measured: [(value: Workload.Value, amount: Double)] = []
@@ -25,7 +25,7 @@ struct LoadedTraffic {
     var source: String?
 }
 
-/// Reads a traffic file in parts, because it may be larger than the memory.
+/// Reads a traffic file in chunks, because it may not fit in memory.
 enum TrafficFile {
     private static let partSize = 1 << 18
     private static let partsPerReport = 1024
@@ -102,7 +102,7 @@ enum TrafficFile {
             bytes += part.prefix(count)
             guard bytes.count <= JSONTraffic.byteLimit else {
                 throw InputError(
-                    path: path, found: "a JSON document of more than 256 MiB", expected: "an object a line")
+                    path: path, found: "a JSON document of more than 256 MiB", expected: "one object per line")
             }
         }
         guard let lines = JSONTraffic.lines(bytes) else {
@@ -132,7 +132,7 @@ enum TrafficFile {
             "note: \(path): no rows for \(AdviceReport.duration(Double(seconds))), which counts as no requests"
         case .unclearUnit(let column):
             "note: \(path): column \(column) has the time of requests without its unit, and was not used; --duration-unit "
-                + "s, ms, us or ns settles it"
+                + "s, ms, us or ns sets the unit"
         }
     }
 

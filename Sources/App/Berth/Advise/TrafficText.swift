@@ -1,4 +1,4 @@
-/// Converts the parts of a traffic file to UTF-8 with line feeds.
+/// Converts a traffic file, chunk by chunk, to UTF-8 with line feeds.
 struct TrafficText {
     private enum Form {
         case plain
@@ -8,7 +8,7 @@ struct TrafficText {
     }
 
     private var form: Form?
-    /// The first byte of a character that was split between two parts.
+    /// The first byte of a character that was split between two chunks.
     private var rest: UInt8?
 
     /// Recognizes compressed files that are not supported, with the command that unpacks them.
@@ -44,7 +44,7 @@ struct TrafficText {
         }
     }
 
-    /// Recognizes UTF-16 by its zeros: characters of Western languages contain one each.
+    /// Detects the encoding and the line endings. UTF-16 has a byte order mark, or a zero byte in each Latin character.
     private static func form(of start: UnsafeBufferPointer<UInt8>) -> Form {
         guard start.count >= 2 else { return .plain }
         if start.starts(with: [0xFF, 0xFE]) || (start[0] != 0 && start[1] == 0) { return .utf16(isLittleEndian: true) }

@@ -6,7 +6,7 @@ struct WorkloadOptions: ParsableArguments {
     @Option(
         name: [.customShort("f"), .customLong("filename")],
         help:
-            "What the service needs, as YAML, or the manifest of its Deployment, StatefulSet or InferenceService. May be repeated; later files and options go before it."
+            "What the service needs, as YAML, or the manifest of its Deployment, StatefulSet or InferenceService. May be repeated; later files and options take precedence."
     )
     var filename: [String] = []
 
@@ -37,10 +37,10 @@ struct WorkloadOptions: ParsableArguments {
     @Option(help: "Seconds from the start of a container until it serves.")
     var startSeconds: String?
 
-    @Option(help: "The 99th percentile of the latency that is good enough, in seconds.")
+    @Option(help: "Target for the 99th percentile of the latency, in seconds.")
     var latencySeconds: String?
 
-    @Option(help: "Replicas on Kubernetes at any time.")
+    @Option(help: "Minimum number of replicas on Kubernetes.")
     var minReplicas: String?
 
     @Option(help: "Number of models with equal shares of the traffic. Each has its own replicas.")

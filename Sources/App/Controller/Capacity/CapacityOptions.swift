@@ -17,7 +17,7 @@ public struct CapacityOptions: Sendable {
     public var unreadyDelay = Duration.seconds(1200)
     /// How long the pods on a bought node must not have changed before they may be moved to save money.
     public var consolidationDelay = Duration.seconds(600)
-    /// How long a node must still be empty after its taint was seen.
+    /// How long a node must stay empty after the watch shows its taint, before the node is deleted.
     public var settleDelay = Duration.seconds(10)
     /// Open while this controller may act. A provider that writes to the cluster must use a client that is fenced by it.
     public let fence: LeadershipFence

@@ -7,14 +7,15 @@ import KubernetesClient
 extension Controller {
     nonisolated var buysNodes: Bool { self.options.capacity != nil && !self.options.isDryRun }
 
-    /// Takes the pools with the current prices and limits of their providers.
+    /// Updates the pools with the current prices and limits of their providers.
     public func use(_ pools: [PoolSettings]) {
         self.apply(self.observer.use(pools))
     }
 
-    /// Takes a notice that a cloud reclaims or stops a machine, or may do so.
+    /// Handles a notice that a cloud reclaims or stops a machine, or may do so.
     ///
-    /// - Returns: Whether the notice is settled. If not, deliver it again later, so that it is not lost if this process ends.
+    /// - Returns: Whether the notice may be removed from its queue. If false, deliver it again later, so that it is not
+    ///   lost if this process ends.
     @discardableResult
     public func take(_ notice: CloudNotice) -> Bool {
         var taken = InterruptionNotice(
@@ -47,7 +48,8 @@ extension Controller {
         self.journal.audit(action)
     }
 
-    /// Performs the pool actions concurrently with each other and with the actions on pods. Each has its own claim, pool, node or pod.
+    /// Performs the pool actions concurrently with each other and with the actions on pods. No two pool actions concern
+    /// the same claim, pool, node or pod.
     func performPoolActions() {
         let actions = self.loop.takePoolActions()
         guard !self.isStopping else { return }
@@ -56,7 +58,8 @@ extension Controller {
             client: self.client.fenced(by: self.election.fence), fence: self.election.fence,
             provider: self.options.capacity?.provider,
             namespace: self.options.leaseNamespace, timestamp: { Timestamp.now() }, instance: self.options.identity)
-        // A large gang has thousands of marks, which must not delay a purchase. Everything else is about few claims, pools and nodes.
+        // Only marks (checkpoint annotations) are queued: a large gang has thousands, which must not delay a purchase.
+        // The other actions are few and start at once.
         var next = actions.filter { !$0.kind.isMark }
         let free = max(0, self.options.parallelActions - self.runningPoolActions.count)
         next += self.marksInQueue.prefix(free)

@@ -4,7 +4,8 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// Limits the reports about idle nodes: one for each reason, and again every hour, because events do not last longer.
+/// Limits the reports about an idle node: one when its reasons change, and one every hour, because events expire after
+/// an hour.
 struct KeptNodePace {
     private static let repeatMillis: Int64 = 3_600_000
 
@@ -26,7 +27,7 @@ struct KeptNodePace {
 }
 
 extension Controller {
-    /// Reports in the log, in the metrics and on the node why a node is kept that no workload uses.
+    /// Reports why idle nodes are not scaled down: in the log, in the metrics and in events on the nodes.
     func reportKeptNodes(_ nodes: [KeptNode]) {
         var counts: [[String]: Double] = [:]
         for node in nodes {

@@ -6,14 +6,15 @@ import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 
-/// Performs the loop's pool actions: writes claims, taints and marks to the API server, and sends all others to the provider.
+/// Performs the loop's pool actions. Launch claims, taints and checkpoint annotations are written to the API server.
+/// Launches, deletions and lists go to the provider.
 struct PoolActionPerformer: Sendable {
     /// Fenced, so that nothing is written once another replica may lead.
     let client: KubernetesClient
     let fence: LeadershipFence
     /// Nil if this controller buys no nodes. Pods are then only notified about interruptions of their nodes.
     let provider: (any NodePoolProvider)?
-    /// The namespace of the claims.
+    /// The namespace of the launch claims.
     let namespace: String
     let timestamp: @Sendable () -> String
     /// The name of this process in events.
@@ -22,7 +23,7 @@ struct PoolActionPerformer: Sendable {
     /// When the pod's node is reclaimed: `2026-11-26T10:00:00Z`, or `unknown`.
     static let checkpointAnnotation = "berth.dev/checkpoint-by"
 
-    /// - Returns: The result, and for people the error message of the API server or the provider.
+    /// - Returns: The result, and the error message of the API server or the provider, if any.
     func perform(_ action: PoolAction) async -> (result: PoolResult, problem: String?) {
         switch action.kind {
         case .record, .forget, .taint, .mark:
@@ -70,7 +71,7 @@ struct PoolActionPerformer: Sendable {
             return .succeeded
         case .list(let pool):
             let machines = try await provider.machines(of: pool)
-            // A machine that Berth did not launch is listed only once it has its final name.
+            // A machine that Berth did not launch is listed only once it has a provider ID.
             let known = machines.filter { $0.clientToken != nil || $0.providerID != nil }
             return .machines(
                 known.map { ListedMachine(id: $0.id, offering: $0.offering, token: $0.clientToken) })

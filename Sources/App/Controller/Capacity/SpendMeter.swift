@@ -2,7 +2,8 @@ import ClusterImport
 import ControlLoop
 import SchedulingModel
 
-/// Adds up what bought machines cost: price by time, from the provider's answer until they are known to be gone.
+/// Adds up the cost of bought machines: price multiplied by time, from the provider's answer to the launch until the
+/// machines are known to be gone.
 ///
 /// This is an estimate. It uses the prices on which purchases were based, and ignores discounts and minimum charges. It covers only the
 /// time in which this process was the leader.

@@ -72,7 +72,7 @@ struct AllocatedStatus {
         return result
     }
 
-    /// The request's tolerations. Without them a device with a taint that evicts would be deallocated again.
+    /// The request's tolerations. Without them, a `NoExecute` taint on a device would evict the pod.
     private func tolerations(of name: String) -> [JSONTree] {
         let alternative = self.claim.spec.requests.lazy.flatMap { request in
             request.alternatives.map { (request.isPrioritized ? "\(request.name)/\($0.name)" : request.name, $0) }

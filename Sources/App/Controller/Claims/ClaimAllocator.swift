@@ -28,11 +28,11 @@ struct ClaimAllocator: Sendable {
         for claim in known.spec.resourceClaims {
             var name = claim.resourceClaimName
             if name == nil {
-                // A controller creates the claim soon after the pod.
+                // Kubernetes creates the claim from its template soon after the pod.
                 guard let generated = known.claimStatus?.generatedClaims[claim.name] else { return .unavailable }
                 name = generated
             }
-            // The controller decided that the pod needs no claim.
+            // Kubernetes decided that the pod does not need this claim.
             guard let name else { continue }
             var path = claims
             (path.namespace, path.name) = (assignment.pod.namespace, name)
@@ -137,7 +137,8 @@ struct ClaimAllocator: Sendable {
             }
             do throws(KubernetesError) { object = try await self.protect(object, path) } catch {
                 guard error.status?.code == 422 else { throw error }
-                // The API server stores opaque parameters as they were sent, but compacts them in a patch. It then sees a changed spec.
+                // The API server stores opaque parameters as they were sent, but removes their whitespace during a
+                // patch. It then rejects the patch as a change of the spec.
                 return .rejected(
                     "\(object.title) cannot get its finalizer (\(error)). If its opaque parameters were sent as JSON with spaces, "
                         + "create it or its template again with kubectl")
@@ -155,7 +156,8 @@ struct ClaimAllocator: Sendable {
     {
         let patch: JSONTree = ["metadata": self.precondition(claim), "status": status]
         let answer = try await self.client.patch(path.subresource("status"), .merge, patch)
-        // Otherwise the watch could show the bound pod before the claim, and the devices would look free in between.
+        // Updates the cache now. Otherwise the watch could show the bound pod before the claim, and the devices would
+        // look free in between.
         _ = self.cache.take(.upserted(self.object(answer, path).trimmed()), of: self.collection)
     }
 
@@ -211,7 +213,8 @@ struct ClaimAllocator: Sendable {
 }
 
 extension DeviceAllocation {
-    /// Whether the allocation's fields allow the node. The planner has already checked the labels.
+    /// Whether the `matchFields` of the allocation's node selector allow the node. The planner has already checked the
+    /// labels.
     fileprivate func reaches(_ node: NodeName) -> Bool {
         guard let terms = self.nodes?.terms else { return true }
         return terms.contains { term in

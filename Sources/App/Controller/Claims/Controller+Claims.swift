@@ -5,8 +5,8 @@ import KubernetesClient
 import SchedulingModel
 
 extension Controller {
-    /// Deallocates the devices of pods that could not be bound and that fit nowhere with these devices. The binding was refused, or the
-    /// process ended before it. kube-scheduler does the same.
+    /// Deallocates the devices of pending pods that fit on no node with these devices, as kube-scheduler does. Such
+    /// devices are left over if a binding was refused, or if the process ended before the binding.
     func releaseClaims(of published: PublishedPlan) {
         guard !self.configuration.ownedDeviceDrivers.isEmpty, self.isLeader, !self.isStopping,
             self.claimRelease == nil, let claims = self.deviceClaims
@@ -39,7 +39,7 @@ extension Controller {
             if !isDone { try? await Task.sleep(for: .seconds(2)) }
             self.claimRelease = nil
             self.importSoon()
-            // In a quiet cluster no further plan may follow.
+            // Checks the newest plan now, because in a quiet cluster no further plan may follow.
             if let latest = self.loop.published, !isDone || latest.cycle != published.cycle {
                 self.releaseClaims(of: latest)
             }

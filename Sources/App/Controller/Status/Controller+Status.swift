@@ -3,7 +3,7 @@ import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 
-/// The controller's state for reporting on objects why they are pending.
+/// The state of the controller's status reports, which tell users why pods and gangs are pending.
 struct StatusReporting {
     fileprivate static let parallelCalls = 8
 
@@ -19,8 +19,8 @@ struct StatusReporting {
 }
 
 extension Controller {
-    /// Writes what is new in the newest plan on its objects. Only the leader does this. It is not a decision, so it runs beside the
-    /// actions.
+    /// Writes the events and conditions that are due for the newest plan. Only the leader does this. These writes
+    /// decide nothing, so they run concurrently with the actions.
     func reportStatus() {
         guard self.loop.isLeader, self.reporting.round == nil, !self.isStopping, let accepted = self.accepted else {
             return

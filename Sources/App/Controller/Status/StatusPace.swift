@@ -2,9 +2,10 @@ import SchedulingModel
 
 /// Decides when the reason is written on a pending object, so that people learn it soon and the API server is not flooded.
 ///
-/// The first report comes after two seconds: a gang whose pods are still being created, or a pod whose capacity is about to become free,
-/// needs none. After each report the next one waits as long as the object had been pending by then, because a plan's figures change with
-/// every pod that comes or goes. All times are milliseconds of one clock.
+/// The first report comes after two seconds, which avoids reports for a gang whose pods are still being created, or for
+/// a pod whose capacity is about to become free. Later reports back off: each waits as long as the object had been
+/// pending at the previous report, because a plan's figures change with every pod that starts or ends. All times are
+/// milliseconds of one clock.
 struct StatusPace {
     private struct Reported: Hashable {
         var reason: ReasonCode
@@ -25,7 +26,7 @@ struct StatusPace {
     /// By the object's UID.
     private var waits: [String: Wait] = [:]
     private var seen: Set<String> = []
-    /// When the next known change may be reported; nil if only a new plan can bring one.
+    /// When the next delayed report is due; nil if no report is waiting.
     private(set) var nextMillis: Int64?
 
     /// Begins a pass over the pending objects of a plan. Objects that are not passed to `isDue` before `end` are no longer pending.
@@ -34,7 +35,7 @@ struct StatusPace {
         self.nextMillis = nil
     }
 
-    /// Whether to report this on the object now. If so, it counts as reported.
+    /// Whether to write the pending reason on the object now. If so, the reason counts as reported.
     ///
     /// - Parameters:
     ///   - newNode: The offering that is bought for it.

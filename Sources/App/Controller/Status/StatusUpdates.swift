@@ -125,8 +125,8 @@ extension StatusSubject {
 }
 
 extension PlanReport {
-    /// Whether no configured pool has machines for the pod. A pod without devices that only fits on machines of a full or refused pool is for others,
-    /// too: these pools are for devices.
+    /// Whether the pod is left to other autoscalers. True if no offering of the configured pools fits it. Also true for
+    /// a pod without devices whose suitable offerings are exhausted, because Berth's pools are meant for devices.
     fileprivate func isForOtherPools(_ key: PodKey) -> Bool {
         guard let reason = self.purchases?.unserved(key)?.reason else { return false }
         let needsDevices = self.snapshot.podIndex(of: key).map { index in

@@ -40,9 +40,9 @@ struct StatusWriter: Sendable {
         try await event.create(with: self.client, at: self.timestamp(), by: self.instance)
     }
 
-    /// The conditions of a pod. A pending pod that Berth binds also gets `PodScheduled=False/Unschedulable`, as from any scheduler, so that
-    /// autoscalers see its demand. It does not if Berth itself may buy a node for it. A gated pod keeps the API server's own `PodScheduled`
-    /// condition.
+    /// The conditions of a pod. A pending pod that names Berth as its scheduler also gets
+    /// `PodScheduled=False/Unschedulable`, so that autoscalers see its demand, unless Berth itself may buy a node for
+    /// it. A gated pod keeps the API server's own `PodScheduled` condition.
     private func podStatus(_ update: StatusUpdate, _ text: String) -> JSONTree {
         var conditions = [self.condition(update, text)]
         let pod = update.object.value
