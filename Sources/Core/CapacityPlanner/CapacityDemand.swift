@@ -29,7 +29,8 @@ struct CapacityDemand {
     /// By position in the snapshot.
     private(set) var isPending: [Bool]
 
-    /// - Parameter terms: The deadline terms for pods that are bought for together, given by their positions in the snapshot.
+    /// - Parameter terms: Returns the deadline terms for pods that share a purchase, given their positions in the
+    ///   snapshot.
     init(
         snapshot: ClusterSnapshot, pending: [PendingPod], terms: ([Int]) -> DeadlineTerms = { _ in .cheapest }
     ) {

@@ -71,12 +71,14 @@ extension CapacityPlanner {
         return self.choice(for: served, in: trial.original, before, &ignored).lowerBound
     }
 
-    /// The planner may pack pods differently from the cover. Pods that are left over are covered again.
+    /// The planner may pack pods differently from `CoverSearch`. The search is repeated for the pods that are left
+    /// over.
     private static let coverRounds = 3
-    /// The most nodes that are tried one by one.
+    /// The maximum number of trials in `buyZoneByZone`.
     private static let zoneTrialLimit = 12
 
-    /// A pod with rules about other pods may not fit on the cheapest node but on one in another zone. Only a trial shows that.
+    /// A pod with pod affinity, anti-affinity or topology spread may not fit on the cheapest node, but fit on one in
+    /// another zone. So the cheapest offering of each zone is tried.
     private func buyZoneByZone(
         _ pods: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {

@@ -1,7 +1,8 @@
 public import SchedulingCycle
 public import SchedulingModel
 
-/// Decides which nodes to buy for pending pods: for each gang as a whole in one launch, and for single pods as cheaply as they pack.
+/// Decides which nodes to buy for pending pods: for each gang as a whole in one launch, and for single pods the
+/// cheapest set of nodes that holds them.
 ///
 /// Nodes that could be bought are added to the snapshot like real ones. The usual planner places pods on them, and the verifier checks the
 /// result. Nodes that remain empty are not bought, and neither are nodes for pods that could not start.

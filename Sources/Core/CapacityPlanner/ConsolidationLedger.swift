@@ -36,8 +36,8 @@ struct ConsolidationLedger {
             && (!isEmpty || empty > self.limits.headroom[node.pool, default: 0])
     }
 
-    /// The pods that would have to move: those on the node, except for its own, and all members of their gangs on any node. Nil if one of
-    /// them must not move.
+    /// The pods that would have to move: those on the node, except for DaemonSet and static pods, and all members of
+    /// their gangs on any node. Nil if one of them must not move.
     func movablePods(on node: NodeName) -> [Int]? {
         let here = self.snapshot.pods.indices.filter {
             self.snapshot.pods[$0].node == node && !self.snapshot.pods[$0].belongsToNode
@@ -64,8 +64,9 @@ struct ConsolidationLedger {
 
     // MARK: Trials
 
-    /// New places for all of these pods in a cluster without the node; nil if there are none. Closed nodes are included, because they will
-    /// exist when the pods are placed. If the planner prefers one of them, the move is rejected.
+    /// New places for all of these pods in a cluster without the node; nil if there are none. The trial includes
+    /// `limits.closedNodes`, because they will exist when the pods are placed. If the planner prefers one of them, the
+    /// move is rejected.
     func moves(
         of pods: [Int], awayFrom node: NodeName, _ configuration: PlannerConfiguration
     ) throws(RefusedPlan) -> [Assignment]? {

@@ -56,7 +56,8 @@ public struct ConsolidationPlanner: Sendable {
         public var podBudgets: [PodBudget] = []
         /// How many nodes may still be disrupted now, per pool. A pool that is not listed has no limit.
         public var nodeBudgets: [String: Int] = [:]
-        /// Nodes to which no pod may move. If the planner would place a pod there, its node stays.
+        /// Nodes to which no pod may move. If the planner would move a pod there, the pod's current node is not scaled
+        /// down.
         public var closedNodes: Set<NodeName> = []
         /// Empty nodes to keep ready, per pool.
         public var headroom: [String: Int] = [:]
@@ -110,8 +111,9 @@ public struct ConsolidationPlanner: Sendable {
         return ledger.scaleDowns
     }
 
-    /// Whether the cost of the node over `savingHours` exceeds the cost of the disruption: the work that the moved pods lose, and the time
-    /// that their Jobs wait. Both are valued at the node's price per device, so a gang on many nodes counts with all of its devices.
+    /// Whether the cost of the node over `savingHours` exceeds the cost of the disruption: the work that the moved pods
+    /// lose, and their Jobs' back-off before they create new pods. Both are valued at the node's price per device, so a
+    /// gang on many nodes counts with all of its devices.
     private func pays(_ node: OwnedNode, moving pods: [Int], _ snapshot: ClusterSnapshot) -> Bool {
         let pools = snapshot.nodeIndex(of: node.name).map { snapshot.nodes[$0].devicePools } ?? []
         let moved = pods.map { snapshot.pods[$0] }

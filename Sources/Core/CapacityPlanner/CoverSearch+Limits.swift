@@ -1,7 +1,8 @@
 /// Covers that respect the limits of pools.
 extension CoverSearch {
-    /// As `run`, but if a pool's limit leaves pods over, the search is repeated with an additional price on each node of that pool. This
-    /// favours larger machines, which hold more pods. The result that leaves the fewest pods counts, then the cheapest.
+    /// Like `run`, but if a pool's limit leaves pods over, the search is repeated with an additional price on each node
+    /// of that pool. This favours larger machines, which hold more pods. Returns the result that leaves the fewest pods
+    /// without a node; ties go to the cheapest.
     ///
     /// The linear program does not know the limits. The price acts as the multiplier of a binding limit; two values are tried instead of a
     /// search for the best one.

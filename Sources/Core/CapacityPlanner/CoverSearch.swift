@@ -1,11 +1,12 @@
 /// Finds cheap nodes that hold all pods, and a lower bound for their cost.
 struct CoverSearch {
     var problem: CoverProblem
-    /// Rounds of new columns.
+    /// The maximum number of rounds of column generation.
     var roundLimit = 40
-    /// The steps of all proofs in one round, shared evenly between the offerings.
+    /// The step limit for the exact searches (`CoverPricing.ceiling`) of one round, shared evenly between the
+    /// offerings.
     var proofStepLimit = 200_000
-    /// The most rounds in which new columns are searched by proof.
+    /// The maximum number of rounds that use the exact search.
     var proofRoundLimit = 6
 
     struct Result {

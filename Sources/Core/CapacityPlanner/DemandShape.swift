@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Pods that need equal nodes: they differ only in names, ages, ranks, origins, and what belongs to their Jobs.
+/// Pods with the same requirements for a node. They differ only in fields such as name, age, rank, deadline and Job.
 struct DemandShape {
     /// A representative of all the pods.
     let pod: PodState
@@ -19,7 +19,8 @@ struct DemandShape {
             pod.origins = DemandOrigins()
             pod.jobRetries = nil
             pod.deadline = nil
-            // Each Job labels its pods differently. A pod's own rules about other pods usually select by its labels.
+            // Ignore labels, which differ between Jobs, unless the pod has affinity or spread rules: those usually
+            // select by the pod's own labels.
             if !pod.looksAtOtherPods { pod.labels = [:] }
             if let position = positions[pod] {
                 shapes[position].pods.append(index)

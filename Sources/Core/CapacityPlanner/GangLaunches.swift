@@ -78,9 +78,10 @@ struct GangLaunches {
 /// The node counts that are tried for a gang.
 private struct NodeCounts {
     private let memberCount: Int
-    /// Members that tolerate no similar member on their node.
+    /// The number of members that cannot share a node with a similar member, because of host ports or anti-affinity.
     private let apartCount: Int
-    /// Whether amounts alone may not tell the number: members have rules about other pods, or claim devices.
+    /// Whether the gang may need more nodes than its requests suggest: members have pod affinity, anti-affinity or
+    /// spread rules, or claim DRA devices.
     private let mayNeedMore: Bool
     private let isElastic: Bool
 

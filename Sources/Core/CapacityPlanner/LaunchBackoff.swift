@@ -75,7 +75,7 @@ public struct LaunchBackoff: Sendable {
 
     /// All offerings that are in back-off now, for `CapacityPlanner.plan`.
     ///
-    /// - Parameter forgivesFirst: Whether an offering counts as open if it has lost only one machine recently.
+    /// - Parameter forgivesFirst: Whether an offering stays available if it has lost only one machine recently.
     public func blocked(atSeconds now: Int64, forgivesFirst: Bool = false) -> Set<OfferingKey> {
         Set(self.entries.filter { now < $0.value.untilSeconds }.keys)
             .union(self.setbacks.blocked(atSeconds: now, leastCount: forgivesFirst ? 2 : 1))

@@ -2,11 +2,12 @@ public import SchedulingModel
 
 /// Offerings whose machines were reclaimed by the cloud or never became usable nodes.
 ///
-/// Each setback excludes the offering from all purchases for a while, longer each time. For `savingSeconds` it is also not bought to
-/// replace a more expensive node, because a machine that is lost within that time has not saved what it was bought for.
+/// Each such failure (a setback) excludes the offering from all purchases for a while, longer each time. For
+/// `savingSeconds` the offering is also not bought as a cheaper replacement for a node: a machine that is lost within
+/// that time does not pay for the move.
 public struct MachineSetbacks: Sendable {
-    /// The period over which savings are counted. A setback is forgotten after it, and the loss of a machine that ran for at least as long
-    /// counts as the first one again.
+    /// The period over which savings are counted. Setbacks are forgotten after this time. Losing a machine that ran at
+    /// least this long restarts the count of setbacks.
     public var savingSeconds: Int64 = 4 * 3600
 
     private struct Entry: Hashable {
@@ -14,7 +15,8 @@ public struct MachineSetbacks: Sendable {
         var lastSeconds = Int64.min
         var untilSeconds = Int64.min
         var notForSavingsUntil = Int64.min
-        /// Whether the last setback was a machine that never became a usable node, and no other has since.
+        /// Whether the last setback was a machine that never became a usable node, and no machine of the offering has
+        /// joined since.
         var isBroken = false
     }
 
@@ -24,7 +26,8 @@ public struct MachineSetbacks: Sendable {
 
     /// Notes that the cloud reclaims a machine.
     ///
-    /// A machine that was bought before the last setback is lost to the same shortage. The wait then begins again but does not grow.
+    /// If the machine was bought before the last setback, its loss counts as part of the same shortage: the back-off
+    /// restarts but does not grow.
     ///
     /// - Parameter wait: The back-off after the given number of earlier setbacks.
     mutating func machineTaken(
@@ -65,7 +68,7 @@ public struct MachineSetbacks: Sendable {
         self.keys { now < $0.untilSeconds && $0.count >= leastCount }
     }
 
-    /// Offerings that are not bought now to replace a more expensive node.
+    /// Offerings that consolidation must not buy now as a cheaper replacement for a node.
     public func notForSavings(atSeconds now: Int64) -> Set<OfferingKey> { self.keys { now < $0.notForSavingsUntil } }
 
     /// Offerings whose last machine did not start. Others are tried first.
@@ -73,7 +76,7 @@ public struct MachineSetbacks: Sendable {
         self.keys { $0.isBroken && now < $0.notForSavingsUntil }
     }
 
-    /// When the next of these periods ends.
+    /// When the next back-off or `notForSavings` period ends.
     func nextEnd(atSeconds now: Int64) -> Int64? {
         self.entries.values.flatMap { [$0.untilSeconds, $0.notForSavingsUntil] }.filter { $0 > now }.min()
     }

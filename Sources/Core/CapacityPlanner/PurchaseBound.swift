@@ -17,7 +17,7 @@ struct PurchaseBound {
         self.snapshot = snapshot
         self.freeRoom = FreeRoom(snapshot, with: plan)
         self.offerings = available.offerings
-        // Nodes that depend on each other cost more, never less.
+        // Price the nodes as independent. Nodes of a gang have a higher expected cost, so this is a lower bound.
         self.costs = available.offerings.map { interruptions.expectedCostPerHour($0, count: 1, together: false) }
     }
 

@@ -7,7 +7,7 @@ import SchedulingModel
 /// or finish with `purchasePlan`. A copy of the value is a separate trial.
 struct PurchaseTrial {
     let original: ClusterSnapshot
-    /// As `original.pods`, but the placed pods are bound.
+    /// Like `original.pods`, but the placed pods are bound.
     private var pods: [PodState]
     private var bought: [BoughtNode] = []
     private var launchCount = 0

@@ -11,7 +11,8 @@ public struct ActionID: Hashable, Comparable, Sendable, CustomStringConvertible 
     public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// One thing to do. The caller answers it with `Event.finished`. Actions may be performed in any order and concurrently.
+/// An API call about a pod. The caller performs it and reports the result with `Event.finished`. Actions may be
+/// performed in any order and concurrently.
 public struct Action: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         /// One patch that removes Berth's scheduling gate and pins the pod by `matchFields: metadata.name`. Precondition: UID and version.
@@ -61,10 +62,11 @@ public enum EvictionReason: Hashable, Sendable {
     case pinnedToLostNode(NodeName)
     /// The pod was pinned to a node that can no longer take it.
     case pinnedWithoutRoom(NodeName)
-    /// The pod's gang holds capacity below its minimum, and the missing members fit nowhere. The whole gang starts again.
+    /// The pod's gang holds capacity with fewer members than its minimum, and the missing members fit nowhere. The
+    /// whole gang is restarted.
     case gangIncomplete(PodGroupKey)
-    /// The pod's gang holds capacity below its minimum and can never be complete: a member that no controller replaces cannot be bound to
-    /// the node that it was released to.
+    /// The pod's gang has fewer members than its minimum and can never be complete: a member cannot be bound to the
+    /// node that it is pinned to, and no controller would replace that member.
     case gangBroken(PodGroupKey)
     /// The pod's capacity goes to a pod of higher priority, or to the gang whose first member is named here.
     case preempted(for: PodKey)
@@ -72,7 +74,7 @@ public enum EvictionReason: Hashable, Sendable {
     case interrupted(NodeName)
     /// The pod, or another member of its gang, runs on an under-used node; all of them fit elsewhere.
     case consolidated(NodeName)
-    /// The pod's gang loses members with that node, and starts again as a whole.
+    /// The pod's gang has members on that interrupted node, and is restarted as a whole.
     case gangMoves(PodGroupKey, from: NodeName)
 }
 

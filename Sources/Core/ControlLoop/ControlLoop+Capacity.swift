@@ -1,9 +1,10 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// The entry points for bought nodes: after each event, at each change of leader, and when time passes.
+/// Manages the nodes that Berth buys. Called after each event, when leadership changes, and when a deadline passes.
 extension ControlLoop {
-    /// Takes the next steps that follow from the current state. Each claim, list, taint and mark has at most one action in progress.
+    /// Advances scale-downs, interruptions, launches, taints and checkpoint marks. Each has at most one action in
+    /// progress.
     mutating func stepCapacity(_ now: Int64) {
         guard self.isLeader, self.hasSynced else { return }
         self.settleScaleDowns(now)
@@ -13,7 +14,7 @@ extension ControlLoop {
         self.checkpointMarks.step(&self.outbox, now)
     }
 
-    /// Passes the result of a pool action to the part that requested it.
+    /// Passes the result of a pool action to the component that requested it.
     mutating func finishPool(_ id: ActionID, _ result: PoolResult, _ now: Int64) {
         guard let (kind, since) = self.outbox.finishPoolCall(id) else { return }
         let view = self.poolView
@@ -37,7 +38,8 @@ extension ControlLoop {
     /// Whether there is a pool, a launch or an interruption notice.
     var managesNodes: Bool { self.hasPools || !self.launches.all.isEmpty || !self.interruptions.isEmpty }
 
-    /// A new leader looks at everything that was bought: at the claims, and at the provider's lists.
+    /// On becoming leader: adopts the launch claims, requests the provider's machine lists, and reads the interruption
+    /// signals of all nodes.
     mutating func takeOverCapacity(_ now: Int64) {
         self.launches.takeOver(self.poolView, &self.outbox)
         for node in self.nodes.values.sorted(by: { $0.name < $1.name }) { self.noteNode(node, now) }
@@ -54,7 +56,7 @@ extension ControlLoop {
         self.checkpointMarks = CheckpointMarks()
     }
 
-    /// When a cycle has something new to decide about nodes.
+    /// The times at which a cycle must run because a decision about nodes may change.
     var capacityCycleDeadlines: [Int64] {
         guard self.managesNodes else { return [] }
         var deadlines = self.scaleDowns.idleSince.values.map { $0 + self.configuration.idleMillis }
@@ -64,7 +66,7 @@ extension ControlLoop {
         return deadlines
     }
 
-    /// When something is due that needs no cycle.
+    /// The times at which `stepCapacity` has work to do. These need no cycle.
     var capacityDeadlines: [Int64] {
         guard
             self.managesNodes || !self.checkpointMarks.isEmpty
@@ -87,7 +89,8 @@ extension ControlLoop {
         return deadlines.filter { $0 > self.lastMillis }
     }
 
-    /// Nodes on which no pod is placed, although the watch does not show the reason yet.
+    /// Nodes that must get no new pods because they are interrupted or being scaled down. The watch may not show their
+    /// taints yet.
     func closedNodes() -> Set<NodeName> {
         var names = Set(self.interruptions.notices.keys)
         names.formUnion(self.scaleDowns.closedNodes)

@@ -3,7 +3,7 @@ import SchedulingCycle
 import SchedulingModel
 
 extension ControlLoop {
-    /// One scheduling cycle: snapshot, plan, verdict, and, for a leader, the actions.
+    /// One scheduling cycle: takes a snapshot, plans, and verifies the plan. A leader also requests the actions.
     mutating func runCycle(_ now: Int64) {
         if self.isLeader { self.markInterruptedPods() }
         let (snapshot, changes) = self.takeSnapshot(now)

@@ -12,15 +12,16 @@ public import SchedulingModel
 ///
 /// After a crash a new loop starts at step 1: everything that it needs is in the API objects.
 ///
-/// A decision (`PodDecision`) counts as a fact from the moment it is made, until the watch shows its result or a new read shows that it did
-/// not happen. A lost reply never counts as a failure.
+/// Plans treat a decision (`PodDecision`) as already carried out, until the watch shows its result or a new read shows
+/// that it did not happen. A lost reply never counts as a failure.
 public struct ControlLoop: Sendable {
     public let configuration: ControlLoopConfiguration
     /// The result of the last cycle; nil before the first.
     public internal(set) var published: PublishedPlan?
     public internal(set) var isLeader = false
 
-    // The parts. Only a part's own methods change its state; the extensions in each part's folder connect it to the others.
+    // The loop's components. Only a component's own methods change its state. The `ControlLoop` extensions in its
+    // folder connect it to the others.
     var cluster = ObservedState()
     var outbox: Outbox
     var decisions: PodDecisions
@@ -70,7 +71,7 @@ public struct ControlLoop: Sendable {
     /// The UIDs of all pods.
     public var podUIDs: [PodKey: String] { self.pods.mapValues(\.uid) }
 
-    /// When `.tick` must be applied; nil if only another event can cause something.
+    /// When `.tick` must be applied; nil if nothing is due before the next event.
     public var nextDeadlineMillis: Int64? {
         var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines.min()].compactMap(\.self)
         if self.isLeader {
@@ -188,7 +189,7 @@ public struct ControlLoop: Sendable {
         if self.cycleDeadlines.contains(where: { $0 <= now }) { self.outbox.requestCycle() }
     }
 
-    /// Times after the last cycle from which on another cycle may decide differently without any event.
+    /// Times after the last cycle at which a new cycle may decide differently, even if no event arrives.
     private var cycleDeadlines: [Int64] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         if self.isLeader {

@@ -9,44 +9,45 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     public var nominatesReleases = false
     /// Whether single pods without a gate are nominated to their planned nodes, too.
     public var nominatesPlannedPods = false
-    /// How long a gang waits between its last nomination that was seen and its release. Bindings that kube-scheduler had just begun are
-    /// seen by then.
+    /// The delay between seeing a gang's last nomination and releasing the gang. It lets the watch show bindings that
+    /// kube-scheduler had just started.
     public var nominationMillis: Int64 = 100
-    /// How long after its decision a gang is released at the latest, although kube-scheduler still binds older pods.
+    /// The longest time from the decision that a release waits for kube-scheduler to finish binding older pods.
     public var longestNominationMillis: Int64 = 15_000
-    /// How long after the write a nomination is written again if the watch has not shown it.
+    /// How long to wait for the watch to show a nomination before writing it again.
     public var nominationLossMillis: Int64 = 10_000
     /// How long after the first event the cycle runs. 0 means at once.
     public var debounceMillis: Int64 = 50
-    /// How long to wait before an action is repeated whose reply was lost or that was not performed. The wait is between half of this and
-    /// all of it, doubled with each further failure.
+    /// The delay before retrying an action that was not performed or whose reply was lost. It doubles with each
+    /// failure; jitter shortens it by up to half.
     public var retryMillis: Int64 = 1000
     public var longestRetryMillis: Int64 = 60_000
     /// After this many failures of a release or binding, the pod is read instead.
     public var retryLimit = 5
     /// How long no action is tried on a pod after the API server refused one.
     public var refusalMillis: Int64 = 30_000
-    /// How long a write may still be in progress if its reply was lost or its process no longer leads. Not less than the longest duration
-    /// of a call.
+    /// How long a write may still take effect after its reply was lost or its process lost leadership. Must be at least
+    /// the longest duration of a call.
     public var doubtMillis: Int64 = 60_000
     /// How long a pinned pod may wait for its binding before its node is checked.
     public var pinMillis: Int64 = 30_000
-    /// How long a gang may hold capacity below its minimum while the other members fit nowhere. Then it starts again as a whole.
+    /// How long a gang may hold capacity with fewer members than its minimum, while the others fit nowhere. After that
+    /// the whole gang may be restarted.
     public var partialGangMillis: Int64 = 60_000
-    /// How long after its newest member was created a gang without a declared minimum counts as complete.
+    /// A gang without a declared minimum counts as complete once it has had no new member for this long.
     public var gatheringMillis: Int64 = 5000
     /// How long a preemptor waits before it may choose other victims; doubled each time.
     public var preemptionMillis: Int64 = 30_000
     public var longestPreemptionMillis: Int64 = 600_000
-    /// How often pods may be evicted for the same preemptor.
+    /// The maximum number of preemptions for one preemptor.
     public var preemptionLimit = 6
-    /// How long the capacity of a terminating pod counts as free soon.
+    /// How long the planner expects a terminating pod to free its capacity soon.
     public var leavingMillis: Int64 = 600_000
     /// The seed for the jitter of retries. It should differ between replicas.
     public var seed: UInt64 = 0
     /// The prefix of the client tokens of launches. It must differ for every process that ever leads, and have at most 40 characters.
     public var tokenPrefix = "berth"
-    /// The time 0 of the events, in milliseconds since 1970.
+    /// The wall-clock time that event time 0 stands for, in milliseconds since 1970.
     public var epochMillis: Int64 = 0
     /// The assumed cost of interruptions, for purchases.
     public var interruptions = InterruptionModel()
@@ -65,15 +66,15 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     public var unreadyMillis: Int64 = 1_200_000
     /// How long the pods on a bought node must not have changed before they may be moved to save money.
     public var consolidateMillis: Int64 = 600_000
-    /// How long pods that were moved are not moved again: the period for which savings are calculated.
+    /// How long a pod that consolidation moved is not moved again. Savings are calculated over the same period.
     public var restMillis: Int64 = 4 * 3_600_000
-    /// How long an emptied node is kept for its former pods, until their successors run elsewhere.
+    /// The longest time that an emptied node is kept while the replacements of its evicted pods have no other node.
     public var returnMillis: Int64 = 120_000
-    /// How long a node must still be empty after its taint was seen. Longer than a binding may be in progress.
+    /// How long a node must stay empty after the watch shows its taint. Must be longer than a binding can take.
     public var settleMillis: Int64 = 10_000
     /// Whether the claims are taken as the complete list of machines. For a dry run, which does not ask the provider.
     public var trustsClaims = false
-    /// Whether Berth may taint nodes. If not, an interrupted node is closed in plans only.
+    /// Whether Berth may taint nodes. If not, only Berth's own plans avoid an interrupted node.
     public var taintsNodes = true
 
     public init() {}

@@ -81,7 +81,7 @@ public struct ObservedPod: Hashable, Sendable {
 extension ObservedPod {
     var target: PodTarget { PodTarget(key: self.state.key, uid: self.uid, version: self.version) }
 
-    /// Whether Berth placed the pod. Pods that others have placed are facts, which Berth does not undo.
+    /// Whether Berth placed the pod. Berth does not undo placements by other schedulers.
     var wasPlacedByUs: Bool { self.mechanism == .binding || self.isPinnedByUs || self.asksExtender }
 
     /// Whether two pods are equal except for their version.

@@ -1,9 +1,9 @@
 import SchedulingModel
 
-/// Everything that the loop's parts produce: actions, records, and the wish for another cycle. An action is remembered until its result
-/// arrives.
+/// Everything that the loop's components produce: actions, records, and requests for another cycle. An action is
+/// remembered until its result arrives.
 struct Outbox: Sendable {
-    /// The actions on pods that have not been taken yet.
+    /// The actions on pods that the caller has not collected yet.
     private(set) var podActions: [Action] = []
     private var poolActions: [PoolAction] = []
     private var podCalls: [ActionID: (action: Action, sinceMillis: Int64)] = [:]
@@ -81,7 +81,8 @@ struct Outbox: Sendable {
         self.poolCalls.removeValue(forKey: id)
     }
 
-    /// Forgets the actions in progress, so that their results are ignored, and everything about nodes that has not been taken.
+    /// Forgets the actions in progress, so that their results are ignored, and the pool actions and node records that
+    /// the caller has not collected.
     mutating func stepDown() {
         self.podCalls = [:]
         self.poolCalls = [:]

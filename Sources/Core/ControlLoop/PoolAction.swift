@@ -1,6 +1,7 @@
 public import SchedulingModel
 
-/// One thing to do for bought nodes, to be answered with `Event.poolFinished`. Performing an action twice is safe.
+/// A call to the provider or the API server about bought nodes. The caller reports the result with
+/// `Event.poolFinished`. Performing an action twice is safe.
 public struct PoolAction: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         /// Writes the claim: creates it if its version is 0, otherwise replaces that version. Answered with `.recorded`.
@@ -28,7 +29,7 @@ public struct PoolAction: Hashable, Sendable {
     }
 }
 
-/// What a trainer learns at the first notice.
+/// Tells a training pod that a node will be interrupted, so that the pod can write a checkpoint in time.
 public struct CheckpointMark: Hashable, Sendable {
     /// The node that is reclaimed or stopped.
     public var node: NodeName

@@ -12,12 +12,12 @@ public struct PublishedPlan: Sendable {
     /// 1 for the first cycle of a loop.
     public var cycle: UInt64
     public var atMillis: Int64
-    /// The cluster with every decision in progress counted as a fact.
+    /// The cluster as if all decisions in progress had been carried out.
     public var snapshot: ClusterSnapshot
     public var plan: Plan
     public var verdict: Verdict
-    /// What this cycle buys, and the pods for which it buys nothing. Nil if there was nothing to decide, and on a replica that does not
-    /// lead.
+    /// What this cycle buys, and the pods for which it buys nothing. On a replica that does not lead: what it would
+    /// buy. Nil if there was nothing to decide.
     public var purchases: PurchasePlan?
     /// The offerings that are bought or being launched for pending pods.
     public var newNodes: [PodKey: OfferingKey] = [:]

@@ -1,8 +1,8 @@
-/// Something that needs one call at a time, and that is retried after a wait if the call fails.
+/// The state of an operation that has at most one call in progress, and is retried after a delay if the call fails.
 struct RetryState: Hashable {
     /// The call in progress.
     var busy: ActionID?
-    /// When it is due without an event.
+    /// When the next retry is due; `Int64.min` if none is scheduled.
     var retryMillis = Int64.min
     var failures = 0
 

@@ -1,11 +1,11 @@
-/// Results of earlier questions that can be reused as long as the view's pods do not change.
+/// Results of earlier extender calls. They can be reused as long as the view's pods do not change.
 struct AnswerCache {
     /// The verdicts on every node for pods of the same shape.
     private(set) var verdictsByShape: [Int: [ExtenderView.Verdict]] = [:]
     /// The number of idle devices on each node; empty until first requested.
     var idleDevicesByNode: [Int] = []
 
-    /// With more verdicts than this, the cache starts again from empty.
+    /// The cache is cleared when it would hold more verdicts than this.
     private static let limit = 4_000_000
 
     mutating func keep(_ verdicts: [ExtenderView.Verdict], of shape: Int) {

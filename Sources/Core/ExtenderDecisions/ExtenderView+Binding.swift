@@ -45,7 +45,7 @@ extension ExtenderView {
     private static let noCapacity = "not enough capacity besides planned pods"
 
     private mutating func move(_ pod: Int, _ state: PodState, to name: NodeName) -> BindingVerdict {
-        // Devices can be chosen only for a pod without a node, because those of a placed pod may be assumed.
+        // Choose the devices with a pending copy of the pod, because the devices of a placed pod may only be assumed.
         var guest = state
         guest.standing = .pending
         guest.dropDevices()

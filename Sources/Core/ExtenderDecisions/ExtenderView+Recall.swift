@@ -9,10 +9,12 @@ public struct PodRecall: Hashable, Sendable {
     public let node: NodeName
 }
 
-/// Recalls pods that the extender refused on all nodes, once a plan has a node for them.
+/// Finds pods that kube-scheduler should retry (recalls): the extender refused them on all nodes, and a plan now has a
+/// node for them.
 ///
-/// kube-scheduler puts such a pod aside for up to five minutes, until a cluster event may help it. A new plan is not such an event. The
-/// event that led to the plan came earlier, and when kube-scheduler then tried the pod again, the answer still came from the older plan.
+/// kube-scheduler keeps such a pod in its unschedulable queue for up to five minutes, unless a cluster event may help
+/// it. A new plan is not such an event. The event that led to the plan did cause a retry, but too early: the extender
+/// still answered from the older plan.
 extension ExtenderView {
     package struct Refusal: Sendable {
         let pod: PodKey

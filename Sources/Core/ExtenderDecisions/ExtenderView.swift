@@ -2,9 +2,11 @@ package import ControlLoop
 import PlacementSolver
 package import SchedulingModel
 
-/// A published plan, prepared for questions about single pods: the cluster with every planned pod on its node, with its planned devices.
+/// A published plan, prepared for extender calls: the cluster with every planned pod on its node, with its planned
+/// devices.
 ///
-/// A question never affects later answers, because every trial is rolled back. The methods are mutating so that trials need no copy.
+/// Only `bind` affects later answers; all other calls roll back their trials. The methods are mutating so that trials
+/// need no copy.
 package struct ExtenderView: Sendable {
     package let cycle: UInt64
     var state: SolverState
@@ -13,11 +15,11 @@ package struct ExtenderView: Sendable {
     let nodeTable: NodeNameTable
     /// Whether the pod had its node before the plan.
     let isFactByPod: [Bool]
-    /// Pods whose capacity is kept while other pods leave it, each with its preemption.
+    /// Preemptors that wait for their victims to terminate, each with its preemption.
     private var preemptionByPod: [Int: Preemption] = [:]
     /// By UID: the pods that were refused on all nodes since their last recall (`ExtenderView+Recall.swift`).
     package internal(set) var refusals: [String: Refusal] = [:]
-    /// Results that can be reused for later questions.
+    /// Results that can be reused for later calls.
     var cache = AnswerCache()
     /// The first position, which is reserved for a pod that the plan does not contain.
     static let guest = 0
@@ -35,7 +37,8 @@ package struct ExtenderView: Sendable {
             pods[pod].holdDevices(of: assignment)
             pods[pod].knownDevices.removeAll(where: \.isAssumed)
         }
-        // Preemptors are placed beside their victims, so that no other pod gets the capacity, now or later.
+        // Put preemptors on their nodes while the victims are still there, so that no other pod gets the capacity, now
+        // or later.
         for reservation in published.plan.preemptions.flatMap(\.reservations) {
             guard let pod = snapshot.podIndex(of: reservation.pod) else { continue }
             pods[pod].standing = .bound(reservation.node)
@@ -78,7 +81,7 @@ package struct ExtenderView: Sendable {
 
     // MARK: Identifying the pod
 
-    /// What the view knows about the pod of a question.
+    /// What the view knows about the pod in an extender call.
     package enum Subject: Hashable {
         /// A position in the view's snapshot.
         case pod(Int)
@@ -121,10 +124,10 @@ package struct ExtenderView: Sendable {
         package var text: String {
             switch self {
             case .gangWaits: "the gang waits whole"
-            case .gangElsewhere: "the plan keeps the gang elsewhere"
+            case .gangElsewhere: "the gang member is planned for another node"
             case .keptForPlanned: "kept for planned pods"
             case .nodeNotSeen: "node not seen yet"
-            case .nameTaken: "another pod of this name is known"
+            case .nameTaken: "the plan still has another pod with this name"
             case .resourceUnknown: "no node has a resource that the pod asks for"
             case .rejection(let code): code.rawValue
             }
@@ -198,7 +201,7 @@ package struct ExtenderView: Sendable {
         return code.isCuredByLeaving ? .busy(.rejection(code)) : .never(.rejection(code))
     }
 
-    /// Removes the pod from the capacity that it has or that is kept for it.
+    /// Frees the capacity that the pod holds or that is reserved for it. `takeBack` undoes this.
     mutating func free(_ pod: Int) -> SolverState.Checkpoint {
         if self.preemptionByPod[pod] != nil { self.state.expectLater([pod], false) }
         let start = self.state.checkpoint

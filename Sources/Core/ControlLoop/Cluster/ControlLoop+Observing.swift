@@ -56,7 +56,7 @@ extension ControlLoop {
         let isNews = known.map { !$0.saysTheSame(as: pod) } ?? true
         if isNews { self.kept.noteChange(of: key) }
         if pod.state.nominatedNode != known?.state.nominatedNode { self.decisions.noteNomination(of: pod.state, now) }
-        // The plan already counts the decision as a fact.
+        // Berth's own nomination changes no plan: the snapshot already has the pod on that node.
         return isNews && !self.isOwnNomination(pod, known)
     }
 

@@ -2,11 +2,11 @@ import SchedulingCycle
 import SchedulingModel
 
 extension ControlLoop {
-    /// The cluster with every decision in progress counted as a fact, and the changes since the last cycle's snapshot; nil if there is
-    /// none.
+    /// The cluster as if all decisions in progress had been carried out, and the changes since the last cycle's
+    /// snapshot. The changes are nil if there is no earlier snapshot.
     ///
-    /// Most of a large cluster does not change between two cycles. Only objects that the watch has reported since, and those with decisions
-    /// then or now, are compared again.
+    /// Most of a large cluster does not change between two cycles. Only two kinds of objects are compared again: those
+    /// that the watch has reported since the last cycle, and those affected by a decision in that cycle or this one.
     ///
     /// - Complexity: O(*k* log *n*), *k* objects compared of *n*, and a pass over the pods.
     mutating func takeSnapshot(_ now: Int64) -> (snapshot: ClusterSnapshot, changes: SnapshotChanges?) {
@@ -23,7 +23,7 @@ extension ControlLoop {
         #if DEBUG
         var rebuilt = self.snapshotWithoutGroups(decided, now)
         rebuilt.apply(self.groupChanges(missing))
-        precondition(snapshot == rebuilt, "the snapshot kept from the last cycle is not what the cluster has become")
+        precondition(snapshot == rebuilt, "the incrementally updated snapshot differs from a rebuilt one")
         #endif
         self.kept = KeptSnapshot(
             snapshot: snapshot, missingGroups: missing, decided: decided, changedPods: [], changedNodes: [],

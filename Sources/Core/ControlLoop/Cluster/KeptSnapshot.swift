@@ -20,10 +20,12 @@ struct KeptSnapshot {
 /// Decisions that make the snapshot differ from what the watch shows.
 struct DecidedFacts {
     var pods: Set<PodKey> = []
-    /// Gangs with a member that has a node but is not bound yet. The binding may still fail, so no pod is evicted for these gangs' sake.
+    /// Gangs with a member that has a node but is not bound yet. The binding may still fail, so no member of these
+    /// gangs is chosen as a victim.
     var unsettledGroups: Set<PodGroupKey> = []
     /// Leaf groups that may still get members.
     var gatheringGroups: Set<PodGroupKey> = []
-    /// Nodes that are scaled down or interrupted. They are closed from the decision on, before the watch shows it.
+    /// Nodes that are being scaled down or are interrupted. They get no new pods, even before the watch shows their
+    /// taint.
     var closedNodes: Set<NodeName> = []
 }

@@ -194,7 +194,7 @@ struct SnapshotDigest {
                 self.mix(UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self)))
                 offset += 8
             }
-            // The remaining bytes, marked with their number.
+            // The remaining bytes, prefixed with their count plus one.
             var rest = UInt64(bytes.count - offset + 1)
             for byte in bytes[offset...] { rest = rest << 8 | UInt64(byte) }
             self.mix(rest)

@@ -3,7 +3,8 @@ import SchedulingModel
 
 /// Finds pods that hold capacity without using it: pods pinned to nodes that cannot take them, and gangs below their minimum.
 extension ControlLoop {
-    /// Evicts such pods, if a controller replaces them or their gang can never be complete.
+    /// Evicts pods that hold capacity without using it, if a controller replaces them or their gang can never be
+    /// complete.
     ///
     /// - Parameter isNews: Whether the cluster may have changed since the last cycle.
     mutating func evictFromUselessCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Int64) {
@@ -19,7 +20,7 @@ extension ControlLoop {
                 // An eviction would end a gang that can still become complete.
                 self.partialGangs.leave(group, untilMillis: brokenMillis, isFutile: true)
             } else if !self.budgetsAllow(members) {
-                // Only a changed budget can help, so do not look again before that.
+                // A PodDisruptionBudget forbids the eviction. Check again when the budgets change.
                 self.partialGangs.leave(group, isFutile: false)
             } else if self.isUseful(toFree: members, comeBack: comeBack, plan, snapshot) {
                 let reason = comeBack ? EvictionReason.gangIncomplete(group) : .gangBroken(group)
@@ -65,7 +66,8 @@ extension ControlLoop {
             }
         }
         guard !looks.isEmpty else { return useless }
-        // At first the capacity of terminating pods counts as free soon; after some time it no longer does.
+        // For the first four checks, assume that terminating pods free their capacity soon. After that, count it as
+        // occupied.
         let patient = looks.filter { pod in
             self.pinned.holds[pod.state.key].map { now - $0.sinceMillis < 4 * self.configuration.pinMillis } ?? true
         }

@@ -1,10 +1,11 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// Gangs that hold capacity below their minimum: they start again as a whole if that helps a pending pod or saves money.
+/// Gangs that hold capacity with fewer members than their minimum. Berth restarts such a gang if that helps a pending
+/// pod or saves money.
 extension ControlLoop {
-    /// Chooses one gang at a time, so that the freed capacity can complete another: the lowest priority first, then the youngest, then the
-    /// last by key.
+    /// Chooses a gang to restart: the lowest priority first, then the youngest, then the last by key. Only one at a
+    /// time, because its capacity may complete another gang.
     mutating func gangToHoldAgain(_ snapshot: ClusterSnapshot, _ now: Int64) -> PodGroupKey? {
         let due = self.partialGangs.takeDue(now)
         let hierarchy = GroupHierarchy(snapshot.groups)
@@ -18,7 +19,7 @@ extension ControlLoop {
     }
 
     mutating func notePartialGangs(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Int64) {
-        // A pod that was refused once may be placed again and again without ever being bound.
+        // Pods whose placement the API server refused do not count: they may be planned repeatedly and never be bound.
         let standing = GangStanding(snapshot, plan, besides: self.decisions.refusals.keys, stuck: self.pinned.stuck)
         let incomplete = standing.incompleteTopGroups.isEmpty ? [] : self.gangsToMend(standing, snapshot)
         self.partialGangs.note(incomplete, isNews: isNews, now)
@@ -28,8 +29,8 @@ extension ControlLoop {
         }
     }
 
-    /// Incomplete gangs that a restart could make complete: they have lost members, their other members still exist, and Berth has placed
-    /// them.
+    /// Incomplete gangs that a restart could complete: enough member pods exist, and Berth placed those that have
+    /// nodes. Gangs that are incomplete only because their minimum was raised are left out.
     private func gangsToMend(_ standing: GangStanding, _ snapshot: ClusterSnapshot) -> [PodGroupKey] {
         let all = GangStanding(snapshot.groups, members: snapshot.pods) { !$0.isTerminating }
         let before = snapshot.groups.map { group in
@@ -66,7 +67,8 @@ extension ControlLoop {
         return again?.assignments.contains { waiting.contains($0.pod) } ?? false
     }
 
-    /// Top-level groups with a member that Berth did not place. Berth does not evict these gangs, whatever they lack.
+    /// Top-level groups with a member that Berth did not place. Berth does not restart these gangs, even if they are
+    /// incomplete.
     private func gangsPlacedByOthers(_ snapshot: ClusterSnapshot) -> Set<PodGroupKey> {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let groups = self.pods.values.lazy.filter { $0.state.node != nil && !$0.wasPlacedByUs }.compactMap(

@@ -10,8 +10,9 @@ extension ControlLoop {
         Set(self.pinned.holds.keys).union(self.decisions.byPod.keys.filter { self.decisions.assignment(of: $0) != nil })
     }
 
-    /// When a gang can no longer become complete, because a member that no controller replaces cannot be bound. Its node is gone, or has
-    /// had no capacity for it for `leavingMillis`. `Int64.max` if all members can still be bound.
+    /// The time from which the gang can no longer become complete: a member that no controller replaces is pinned to a
+    /// node that is gone, or that has had no capacity for it for `leavingMillis`. `Int64.max` if there is no such
+    /// member.
     func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot) -> Int64 {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let losses = self.jobLosses
@@ -32,11 +33,11 @@ extension ControlLoop {
 
     // MARK: Reasons
 
-    /// The data for the reasons of stuck pods, gathered once for all of them.
+    /// The data needed to explain why pods are stuck, gathered once for all of them.
     private struct Surroundings {
         let hierarchy: GroupHierarchy
         let losses: JobLosses
-        /// Pods that hold capacity on each node, except for those that belong to the node.
+        /// The pods on each node, without DaemonSet and static pods.
         let podsByNode: [NodeName: [PodState]]
         let memberCounts: [PodGroupKey: Int]
     }
@@ -74,7 +75,7 @@ extension ControlLoop {
     private func pending(_ pod: ObservedPod, _ surroundings: Surroundings) -> PendingPod {
         let key = pod.state.key
         let group = surroundings.hierarchy.gang(of: pod.state)
-        let relation = pod.isPinnedByUs ? "was released to" : "names in its node affinity only"
+        let relation = pod.isPinnedByUs ? "was released to" : "is pinned by its node affinity to"
         var detail =
             "the pod \(relation) node \(pod.pinnedNode?.rawValue ?? ""), which \(self.stateOfNode(pod, surroundings))"
         var fix: Fix?
@@ -85,7 +86,7 @@ extension ControlLoop {
             detail += "; a pod cannot change its node, and Job \(job) would fail if it lost this one"
             fix = .raiseBackoffLimit(job: "\(key.namespace)/\(job)")
         } else {
-            detail += "; it is evicted, and its controller makes another one"
+            detail += "; it is evicted, and its controller creates a new pod"
         }
         if let group, let minimum = self.groups[group]?.minMember {
             let count = surroundings.memberCounts[group] ?? 0

@@ -1,13 +1,13 @@
 import SchedulingModel
 
-/// Gangs that hold capacity below their minimum.
+/// Gangs that hold capacity with fewer members than their minimum.
 struct PartialGangs: Sendable {
     private(set) var holds: [PodGroupKey: Hold] = [:]
     /// Gangs that will be complete once the bought nodes have joined and terminating pods are gone.
     private var onTheirWay: Set<PodGroupKey> = []
     /// The minimums that groups had when their gangs were last complete.
     private(set) var wholeMinimums: [PodGroupKey: Int] = [:]
-    /// How long a gang may be incomplete while its other members fit nowhere. Then it starts again as a whole.
+    /// How long a gang may be incomplete while its missing members fit nowhere. After that it may be restarted.
     private let patienceMillis: Int64
 
     init(patienceMillis: Int64) { self.patienceMillis = patienceMillis }
@@ -56,7 +56,7 @@ struct PartialGangs: Sendable {
         }
     }
 
-    /// - Parameter incomplete: Gangs that will still be below their minimum then.
+    /// - Parameter incomplete: Gangs that will still be below their minimum after the bought nodes have joined.
     mutating func noteOnTheirWay(besides incomplete: Set<PodGroupKey>) {
         self.onTheirWay = Set(self.holds.keys).subtracting(incomplete)
     }

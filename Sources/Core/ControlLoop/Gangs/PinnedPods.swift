@@ -38,7 +38,8 @@ struct PinnedPods: Sendable {
         }
     }
 
-    /// Postpones the next check of a stuck pod that is not evicted, until its gang is given up or the cluster changes.
+    /// Postpones the next check of a stuck pod that cannot be evicted, until its gang stops waiting for it or the
+    /// cluster changes.
     ///
     /// - Parameter patience: How long the gang waits for the pod.
     mutating func rest(_ pod: PodKey, patienceMillis patience: Int64, _ now: Int64) {
@@ -50,10 +51,11 @@ struct PinnedPods: Sendable {
     var deadlines: [Int64] { self.holds.values.map(\.lookMillis) }
 }
 
-/// Capacity that is held for nothing: since when, and when to check again.
+/// Tracks a pinned pod or an incomplete gang that holds capacity without using it: since when, and when to check again.
 struct Hold: Hashable {
     var sinceMillis: Int64
     var lookMillis: Int64
-    /// Whether freeing the capacity would have helped no pod at the last check.
+    /// The result of the last check. For a gang: evicting it would not help. For a pinned pod: its node had no capacity
+    /// for it.
     var isFutile = false
 }

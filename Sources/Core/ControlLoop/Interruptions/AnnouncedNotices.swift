@@ -24,8 +24,8 @@ struct AnnouncedNotices: Hashable, Sendable {
 
     var isEmpty: Bool { self.byNode.isEmpty && self.byMachine.isEmpty }
 
-    /// A notice that the machine is lost for good replaces one that it comes back. Otherwise the latest notice of one source counts, and of
-    /// two sources the earlier time.
+    /// Records a notice. A permanent loss takes precedence over a temporary stop. Otherwise a newer notice replaces an
+    /// older one from the same source; between different sources, the earlier interruption time wins.
     ///
     /// - Returns: Whether the notice changed anything.
     mutating func add(_ new: Announcement, of node: NodeName) -> Bool {

@@ -27,7 +27,8 @@ struct CheckpointMarks: Sendable {
 
     mutating func podRemoved(_ pod: PodKey) { self.writes[pod] = nil }
 
-    /// The node is gone, or is not reclaimed after all. The next notice is new, whatever its time.
+    /// The node is gone, or is not reclaimed after all. Forgets its marks, so that a later notice is written whatever
+    /// its time.
     mutating func noticeEnded(of node: NodeName) {
         if !self.writes.isEmpty { self.writes = self.writes.filter { $0.value.mark.node != node } }
     }

@@ -2,7 +2,8 @@ import SchedulingModel
 
 /// Interruption notices that are not acted on at once: Berth keeps them, writes them on their node, and acts when the time is near.
 extension ControlLoop {
-    /// How long before its time a node is replaced. The replacement may take that long to join, and trainers write checkpoints meanwhile.
+    /// How long before an announced interruption Berth starts to replace the node: the time for a new node to join,
+    /// plus the time for the pods to terminate.
     private var noticeLeadMillis: Int64 { self.configuration.joinMillis + Interruptions.Notice.longestLeadMillis }
 
     mutating func take(_ notice: InterruptionNotice, _ now: Int64) {
@@ -54,7 +55,8 @@ extension ControlLoop {
         return !self.isFarAway(time - self.configuration.epochMillis, self.lastMillis)
     }
 
-    /// A notice that was cancelled, or whose maintenance is over. Notices that Berth already acts on are not withdrawn; they end by time.
+    /// Handles a notice that was cancelled, or whose maintenance is over. A notice that Berth already acts on is not
+    /// withdrawn; it expires.
     private mutating func withdraw(_ notice: InterruptionNotice, _ now: Int64) {
         self.interruptions.forget(notice.machine)
         guard let name = self.cluster.nodeByMachine[notice.machine],
@@ -105,7 +107,7 @@ extension ControlLoop {
 
     // MARK: Time
 
-    /// Nodes that stop for a while, soon or already, and when.
+    /// Nodes whose temporary stop (a reboot or maintenance) is near or has begun, with the time of the stop.
     func pausingNodes(_ now: Int64) -> [NodeName: Int64] {
         self.interruptions.announced.byNode.filter { $0.value.comesBack && !self.isFarAway($0.value.atMillis, now) }
             .mapValues(\.atMillis)

@@ -14,7 +14,8 @@ extension ControlLoop {
         }
     }
 
-    /// Whether the pod's gang cannot continue with a replacement: the pod says so, or it runs on a TPU slice.
+    /// Whether the pod's gang must restart as a whole when it loses a member: the pod declares that, or runs on a TPU
+    /// slice.
     private func movesWhole(_ key: PodKey) -> Bool {
         guard let pod = self.pods[key] else { return false }
         return pod.movesWhole || self.place(of: pod).flatMap { self.nodes[$0]?.slice } != nil

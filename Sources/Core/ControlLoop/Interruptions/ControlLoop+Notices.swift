@@ -3,11 +3,13 @@ import SchedulingModel
 
 /// Nodes that their cloud reclaims: Berth taints them, notifies their pods, buys replacements, and evicts the pods in time.
 extension ControlLoop {
-    /// Acts on the interruption signals in the node's own taints. A signal that gives only a remaining time starts when it is first seen.
+    /// Acts on the interruption signals in the node's own taints. If a signal gives only a duration, that counts from
+    /// when the signal is first seen.
     mutating func takeSignals(of node: NodeState, _ now: Int64) {
         self.rememberNotice(node, now)
         let signals = NodeSignal.all(of: node)
-        // A node that no longer answers cannot withdraw anything, and one that is scaled down gives no signals of Karpenter.
+        // A missing signal does not mean a withdrawal if the node is not ready or unreachable, or if Berth is scaling
+        // it down: Karpenter's taint is ignored on such a node.
         let isSilent = node.taints.contains {
             [Taint.notReady.key, Taint.unreachableKey, Taint.scaleDown.key].contains($0.key)
         }
@@ -29,7 +31,8 @@ extension ControlLoop {
         }
     }
 
-    /// Ends a notice that the node's own signals gave and no longer give: the replacement was not available, or the shutdown is over.
+    /// Ends a notice that came from signals on the node, once those signals are gone. For example, Karpenter found no
+    /// replacement, or a shutdown is over.
     private mutating func endWithdrawnNotice(of name: NodeName, _ signals: [NodeSignal], _ now: Int64) {
         let given = Set(signals.map(\.source))
         func isWithdrawn(_ sources: Set<String>) -> Bool {
@@ -68,7 +71,8 @@ extension ControlLoop {
         self.beginTaking(name, atMillis: time, from: source, now)
     }
 
-    /// Closes the node, requests a replacement, and sets the time of the evictions. Of two notices the earlier time counts.
+    /// Starts to act on a notice: keeps new pods off the node, requests a cycle to buy a replacement, and schedules the
+    /// evictions. If there are two notices, the earlier time applies.
     mutating func beginTaking(_ name: NodeName, atMillis time: Int64, from source: String, _ now: Int64) {
         var notice = self.interruptions.notices[name] ?? Interruptions.Notice(sinceMillis: now)
         notice.groups.formUnion(self.groups(on: name))
@@ -125,14 +129,15 @@ extension ControlLoop {
         if self.isOver(time, node, now) {
             self.lift(node.name, now)
         } else if !taint.isHard {
-            // Before the time came near, no process counted the machine as interrupted.
+            // A `PreferNoSchedule` taint means that the earlier leader had not started to act on the notice.
             self.announce(.init(atMillis: time, comesBack: comesBack, source: Self.cloud), of: node.name, now)
         } else {
             self.beginTaking(node.name, atMillis: time, from: taint.key, now)
         }
     }
 
-    /// Later times are ignored, in seconds since 1970: the taint may hold any number, and calculating with it could overflow.
+    /// The limit for times read from a taint, in seconds since 1970. The taint may hold any number, and a larger one
+    /// could overflow.
     private static let endOfTime: Int64 = 1 << 40
 
     /// The groups with pods that are on the node or about to be.
@@ -150,7 +155,8 @@ extension ControlLoop {
         let pausing = self.pausingNodes(self.lastMillis)
         let names = self.interruptions.recommended.union(self.interruptions.notices.keys).union(pausing.keys)
         guard !names.isEmpty else { return }
-        // A gang member that was created later than this need not checkpoint for the members that were on the node.
+        // For each gang and affected node, the latest creation time of members to notify. Members created after the
+        // notice need no checkpoint once the gang has left the node.
         var gangs: [PodGroupKey: [NodeName: Int64]] = [:]
         for (name, notice) in self.interruptions.notices {
             for group in notice.groups { gangs[group, default: [:]][name] = self.wallMillis(notice.sinceMillis) / 1000 }
@@ -176,7 +182,7 @@ extension ControlLoop {
         }
     }
 
-    /// Evicts the pods of nodes whose time has come, and deletes interrupted nodes that are empty.
+    /// Evicts the pods of interrupted nodes at their eviction time, and deletes interrupted nodes that are empty.
     mutating func stepNotices(_ now: Int64) {
         self.stepAnnouncements(now)
         for name in self.interruptions.notices.keys.sorted() {
@@ -208,7 +214,7 @@ extension ControlLoop {
         self.launches.delete(machine, of: token)
     }
 
-    /// How long after the announced time a node must still exist before it counts as kept.
+    /// How long after the announced time a node must still exist before its notice expires.
     static let liftMillis: Int64 = 300_000
 
     /// A machine that was not reclaimed after all, or that came back after a redeployment, is used again.
@@ -219,7 +225,8 @@ extension ControlLoop {
         return true
     }
 
-    /// Acts later on notices that lie far ahead. They were acted on at once because their nodes were idle, and then a pod was bound there.
+    /// Turns a notice for a distant time back into an announcement if its node is in use again. Berth had acted early
+    /// only because the node was idle.
     mutating func postponeNotices(_ now: Int64) {
         let early = self.interruptions.notices.filter { self.isFarAway($0.value.takenMillis, now) }
         guard !early.isEmpty else { return }

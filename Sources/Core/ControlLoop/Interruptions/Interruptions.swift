@@ -8,7 +8,7 @@ struct Interruptions: Sendable {
     private(set) var announced = AnnouncedNotices()
     /// Nodes with a higher risk of being reclaimed. That does not justify paying for a replacement, so only their pods are notified.
     private(set) var recommended: Set<NodeName> = []
-    /// Nodes whose notice is over and that may still have Berth's taint, which is removed.
+    /// Nodes whose notice is over and whose interruption taint may still have to be removed.
     private(set) var lifted: Set<NodeName> = []
     /// What happens to the top-level gangs with members on interrupted nodes.
     private(set) var answers: [PodGroupKey: InterruptionAnswer] = [:]

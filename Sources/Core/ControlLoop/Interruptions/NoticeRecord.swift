@@ -9,9 +9,10 @@ public struct NoticeRecord: Hashable, Sendable {
         case announced(takenMillis: Int64)
         /// What happens to a gang with members on the node.
         case answered(InterruptionAnswer)
-        /// The time has come: the remaining pods are evicted.
+        /// Berth starts to evict the pods that are still on the node.
         case evicting
-        /// The time is long past, the node is healthy, and no signal announces an interruption any more. The node is used normally again.
+        /// The node is used normally again: its signals were withdrawn, or the announced time is long past and the node
+        /// is healthy.
         case lifted
         /// The node has left the cluster.
         case gone

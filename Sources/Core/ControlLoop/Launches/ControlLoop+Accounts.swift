@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// The machines that are held, for cost accounting.
+/// The machines that Berth pays for, for cost accounting.
 extension ControlLoop {
 
     /// Machines in claims, from the provider's answer until they are known to be gone, by pool and capacity type. Empty on a replica that

@@ -58,7 +58,8 @@ extension ControlLoop {
         }
     }
 
-    /// Whether the machine has a node and is not about to be reclaimed. Close to that time it may be gone before it is deleted.
+    /// Whether the machine certainly still runs: it has a node, and the cloud does not reclaim it within the next five
+    /// seconds.
     private func isCertainlyThere(_ machine: MachineID, _ now: Int64) -> Bool {
         guard let node = self.cluster.node(of: machine) else { return false }
         return self.interruptions.notices[node.name].map { $0.takenMillis > now + 5000 } ?? true

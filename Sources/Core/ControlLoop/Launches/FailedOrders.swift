@@ -31,7 +31,8 @@ struct FailedOrders: Sendable {
                 knownNodes: Set(view.cluster.nodes.keys)))
     }
 
-    /// Reports a new node once if a failed order lacks one of its kind.
+    /// Returns the node as left over if it is new and matches a failed order that is still missing nodes. Each node is
+    /// returned only once.
     ///
     /// - Parameter launching: Orders in progress. They get the new nodes of their offering first.
     mutating func takeLeftOver(_ node: NodeState, besides launching: [LaunchClaim], _ view: PoolView) -> LeftOverNode? {

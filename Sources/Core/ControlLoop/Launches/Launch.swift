@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// One launch as the leader knows it: its claim, and what is not written there.
+/// One purchase of machines, as the leader knows it: the claim, and the state that is kept only in memory.
 struct Launch: Hashable {
     var claim: LaunchClaim
     /// The claim as the API server has it; nil if it is not known to be there.
@@ -23,9 +23,9 @@ struct Launch: Hashable {
     /// Whether pending pods would run on its nodes; nil before the first cycle that includes the launch.
     var isWanted: Bool?
     var isBlamed = false
-    /// Whether the machines that still start are deleted if too few are left for their gang.
+    /// Whether the machines that have not joined yet are deleted when too few machines remain for the gang.
     var failsAsWhole = false
-    /// Nil until one of its machines is lost.
+    /// The search for machines that the node group creates to replace lost ones. Nil until a machine is lost.
     var successors: SuccessorSearch?
     /// When this process first saw each machine.
     var machineSeen: [MachineID: Int64] = [:]
@@ -33,7 +33,7 @@ struct Launch: Hashable {
     var missingSince: [MachineID: Int64] = [:]
     /// Machines whose end was announced long before. Losing them does not mean that spot capacity is short.
     var retiring: Set<MachineID> = []
-    /// Machines that Berth deleted while they certainly ran. They were not lost, so their group does not replace them.
+    /// Machines that were certainly still running when Berth deleted them. Their node group does not replace them.
     var closedFirst: Set<MachineID> = []
     /// Machines that Berth did not buy, from the newest list that had all machines of this launch; nil before there was such a list.
     var unrelatedMachines: Set<MachineID>?
@@ -77,8 +77,8 @@ struct Launch: Hashable {
 
     // MARK: Successors
 
-    /// Notes that a machine is gone. Its group creates another one, unless Berth deleted the machine before it was lost. That is uncertain
-    /// for a machine without a node, or close to the time of an interruption notice.
+    /// Notes that a machine is gone. Its node group creates a successor, unless Berth deleted the machine while it was
+    /// still running. Berth cannot be sure of that if the machine had no node or was about to be reclaimed.
     mutating func expectSuccessor(of machine: LaunchClaim.Machine, _ now: Int64) {
         var search = SuccessorSearch(sinceMillis: now)
         search.perhapsLost = self.successors?.perhapsLost ?? []

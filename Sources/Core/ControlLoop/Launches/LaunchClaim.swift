@@ -1,11 +1,13 @@
 public import SchedulingModel
 
-/// The written record of one launch. It exists on the API server from before the purchase until its last machine is deleted.
+/// The stored record of one launch, that is, one purchase of machines. It exists on the API server from before the
+/// purchase until the last machine is deleted.
 ///
 /// Every machine that Berth owns is in exactly one claim. A restarted process needs only the claims and the provider's lists.
 public struct LaunchClaim: Hashable, Sendable {
     public enum Phase: String, Hashable, Comparable, CaseIterable, Sendable {
-        /// The provider is asked for machines, or may have been, always with this token.
+        /// The machines are not known yet. The provider may already have been called; every call uses this claim's
+        /// token.
         case launching
         /// The machines are known.
         case launched
@@ -54,9 +56,11 @@ public struct LaunchClaim: Hashable, Sendable {
     public var phase: Phase
     /// The node that this launch replaces: its pods are moved to the new one. Nil for other launches.
     public var replaces: NodeName?
-    /// Pods that were moved to its nodes are not moved again until this time, in milliseconds since 1970; 0 if none were moved.
+    /// Pods that consolidation moved to the launch's nodes are not moved again until this time, in milliseconds since
+    /// 1970; 0 if none were moved.
     public var restsUntilMillis: Int64 = 0
-    /// Lost machines of this launch whose successors have not been found. Only for groups that replace lost machines by themselves.
+    /// Lost machines whose replacements (successors) have not been found yet. Only for node groups that replace lost
+    /// machines by themselves.
     public var lost: Set<MachineID> = []
     /// The lost machine that this claim's machine replaces, if a group created it as a successor.
     public var succeeds: MachineID?
@@ -92,7 +96,7 @@ public struct LaunchClaim: Hashable, Sendable {
 
     public func machines(_ phase: Machine.Phase) -> [MachineID] { self.machines.filter { $0.phase == phase }.map(\.id) }
 
-    /// Claims written before machines of Azure scale sets had the name of their set have only the machine's number.
+    /// Adds the Azure scale set's name to machine IDs that lack it. Older claims contain only the machine's number.
     ///
     /// - Parameter present: All machines of the pool.
     mutating func nameScaleSets(of present: Set<MachineID>) {
@@ -111,7 +115,7 @@ public struct LaunchClaim: Hashable, Sendable {
         }
     }
 
-    /// Combines the knowledge of two writers. No phase goes back to an earlier one.
+    /// Merges two versions of the claim. No phase goes back to an earlier one.
     func merged(with other: LaunchClaim, without gone: Set<MachineID>) -> LaunchClaim {
         var merged = self
         merged.phase = max(self.phase, other.phase)

@@ -1,7 +1,7 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// What the other parts may ask about launches.
+/// Read-only queries about launches, for the loop's other components.
 extension NodeLaunches {
     subscript(token: String) -> Launch? { self.byToken[token] }
 
@@ -86,12 +86,13 @@ extension NodeLaunches {
         max(launch.listedMillis, self.since(launch)) + self.listMillis(launch)
     }
 
-    /// The time between two lists, and after which a list is believed if it lacks a new machine.
+    /// The interval between two lists of the pool. A new machine counts as lost only if it is still missing from the
+    /// list after this time.
     func listMillis(_ launch: Launch) -> Int64 {
         launch.failsAsWhole ? 2 * self.configuration.launchPollMillis : self.configuration.doubtMillis
     }
 
-    /// When a launch or a list continues without an event.
+    /// The times at which a launch or a list request has its next step due.
     var deadlines: [Int64] {
         var deadlines = self.lists.deadlines
         for launch in self.all {

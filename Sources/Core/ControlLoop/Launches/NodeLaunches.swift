@@ -261,8 +261,8 @@ struct NodeLaunches: Sendable {
         return late
     }
 
-    /// Machines of this offering do not become ready, so other offerings are tried first. If other machines of the launch did become ready,
-    /// the failure does not count against the offering.
+    /// Backs off from the offering because a machine did not become usable in time. The offering is also marked as
+    /// broken, unless another machine of the launch has joined.
     private mutating func blame(_ launch: inout Launch, _ view: PoolView, node: NodeState? = nil) {
         guard !launch.isBlamed else { return }
         launch.isBlamed = true
@@ -271,7 +271,8 @@ struct NodeLaunches: Sendable {
         self.backoff[launch.claim.pool].machineNeverJoined(launch.claim.offering, atSeconds: view.now / 1000)
         guard let shortfall = node.flatMap({ view.templates.shortfall(of: $0, launch.claim) }) else { return }
         let count = self.unusable.note(shortfall, revision: view.templates.revisions[shortfall.pool] ?? 0)
-        // One machine may be broken; two show a fault of the pool. Its repair, such as a new image, may be invisible here, so the pause ends.
+        // One failure may be a bad machine; two in a row suggest a fault in the pool. The pause is limited because
+        // Berth may not see the fix, such as a new image.
         guard count > 1 else { return }
         let pauseMillis = self.configuration.restMillis << min(count - 2, 3)
         self.backoff[shortfall.pool].pause(shortfall.offering, untilSeconds: (view.now + pauseMillis) / 1000)
@@ -372,7 +373,7 @@ struct NodeLaunches: Sendable {
             if refusal != .noCapacity { launch.doubtOrder(now) }
             self.backoff.block(claim, because: refusal, view)
         case .underWay: return self.waitForLaunch(launch, view, &outbox)
-        // The order exists, whatever happened to the question about it.
+        // The provider has already confirmed the order, so a failed status call does not end the launch.
         case .unknown where launch.isOrdered, .unavailable where launch.isOrdered:
             return self.waitForLaunch(launch, view, &outbox)
         case .unknown, .unavailable:
@@ -493,7 +494,7 @@ struct NodeLaunches: Sendable {
         if view.replacesLostMachines(pool) {
             self.adoptSuccessors(among: machines, in: pool, used: used, view.now, &outbox)
         }
-        // An orphan gets a claim again if two lists, far enough apart, show it.
+        // Machines with a token but no claim get a new claim if two lists at least `doubtMillis` apart show them.
         for (token, orphan) in self.unclaimed.noteOrphans(ours, in: pool, besides: Set(self.byToken.keys), view) {
             let certain = orphan.sinceMillis + self.configuration.doubtMillis
             if askedAt >= certain {
@@ -518,7 +519,8 @@ struct NodeLaunches: Sendable {
         let ids = Set(machines.map(\.id))
         launch.claim.nameScaleSets(of: present)
         if launch.claim.phase == .launching, launch.tries == 0, !ids.isEmpty, view.takesOrders(launch.claim.pool) {
-            // The order is carried on even if no pod waits: the pods may run on its nodes, which only the provider can tell from others.
+            // Continue the earlier leader's order even if no pod is pending: the pods may already run on its nodes, and
+            // only the provider knows which nodes those are.
             (launch.tries, launch.isOrdered, launch.isWanted) = (1, true, true)
         }
         if launch.claim.phase == .closing {
@@ -565,7 +567,8 @@ struct NodeLaunches: Sendable {
         }
     }
 
-    /// The orphan's nodes are scaled down when they are empty. Machines that have disappeared meanwhile may have successors.
+    /// Creates a claim for orphaned machines. Their nodes are scaled down when they are empty. Machines that have
+    /// disappeared meanwhile may have successors.
     private mutating func adopt(
         _ orphan: UnclaimedMachines.Orphan, as token: String, _ view: PoolView, _ outbox: inout Outbox
     ) {

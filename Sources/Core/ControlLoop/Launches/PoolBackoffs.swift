@@ -1,7 +1,8 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// The offerings of each pool that are in back-off. Pools may buy the same machines in different ways, so that one fails while another works.
+/// The offerings that are in back-off, per pool. Two pools may buy the same machines in different ways, so one may fail
+/// while the other works.
 struct PoolBackoffs: Sendable {
     /// The settings, and the state of a pool without any failure.
     private let new: LaunchBackoff
@@ -36,7 +37,7 @@ struct PoolBackoffs: Sendable {
         }
     }
 
-    /// - Parameter forgivesFirst: Whether an offering counts as open if it has lost only one machine recently.
+    /// - Parameter forgivesFirst: Whether an offering stays available if it has lost only one machine recently.
     func blocked(atSeconds now: Int64, forgivesFirst: Bool = false) -> Set<NodeOffering.ID> {
         self.offerings { $0.blocked(atSeconds: now, forgivesFirst: forgivesFirst) }
     }
@@ -46,7 +47,7 @@ struct PoolBackoffs: Sendable {
         self.offerings { $0.setbacks.broken(atSeconds: now) }
     }
 
-    /// Offerings that are not bought now to replace a more expensive node.
+    /// Offerings that consolidation must not buy now as a cheaper replacement for a node.
     func notForSavings(atSeconds now: Int64) -> Set<NodeOffering.ID> {
         self.offerings { $0.blocked(atSeconds: now).union($0.setbacks.notForSavings(atSeconds: now)) }
     }

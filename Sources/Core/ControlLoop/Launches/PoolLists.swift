@@ -11,7 +11,8 @@ struct PoolLists: Sendable {
     private var queries: [String: Query] = [:]
     private var answered: Set<String> = []
 
-    /// After this many failures a pool no longer delays the others: it may name a group that does not exist.
+    /// After this many failed lists, a pool no longer delays purchases for other pools. It may name a node group that
+    /// does not exist.
     private static let attempts = 3
 
     /// Whether the provider has listed the pool since this process became leader. Until then nothing is bought for the pool.

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// What launches may read of the other parts, at one moment.
+/// The read-only state that `NodeLaunches` needs: the cluster, the pools and the current time.
 struct PoolView {
     let cluster: ObservedState
     let templates: PoolTemplates
@@ -17,7 +17,8 @@ struct PoolView {
         claim.minCount > 1 && self.templates.pool(named: claim.pool)?.launchesFailLate ?? false
     }
 
-    /// The phase of a machine that no launch expects. Pods may use a node that has joined, so it is scaled down like any other.
+    /// The phase for a machine that no launch expects. Without a node it is deleted. With a node it may have pods, so
+    /// it goes through normal scale-down.
     func phase(ofUnexpected machine: MachineID) -> LaunchClaim.Machine.Phase {
         self.cluster.node(of: machine) == nil ? .leaving : .joined
     }

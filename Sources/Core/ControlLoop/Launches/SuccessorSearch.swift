@@ -8,7 +8,7 @@ struct SuccessorSearch: Hashable {
     var sinceMillis: Int64
     /// Machines that were deleted, and may have been lost before that.
     var perhapsLost: Set<MachineID> = []
-    /// Since when the lost machine had been expected; nil if it had joined.
+    /// When the lost machine was launched, in milliseconds since 1970; nil if it had joined.
     var launchedMillis: Int64?
     private(set) var nextMillis: Int64
 
@@ -26,13 +26,13 @@ struct SuccessorSearch: Hashable {
         self.perhapsLost = Set((0..<claim.count).map { MachineID("\(claim.token)/\($0)") })
     }
 
-    /// A group whose zone has no capacity may need hours.
+    /// Whether to stop searching. A node group whose zone has no capacity may need hours to create a successor.
     func isOver(atMillis now: Int64) -> Bool { now - self.sinceMillis >= 86_400_000 }
 
-    /// By now the group has replaced every machine that was lost before its deletion.
+    /// Whether to stop expecting successors for `perhapsLost`. The node group would have created them by now.
     func isUnlikely(atMillis now: Int64) -> Bool { now - self.sinceMillis >= 120_000 }
 
-    /// Every 30 seconds, and after 15 minutes every five minutes.
+    /// Whether to list the pool now: every 30 seconds for the first 15 minutes, then every five minutes.
     mutating func isDue(atMillis now: Int64) -> Bool {
         guard now >= self.nextMillis else { return false }
         self.nextMillis = now + (now - self.sinceMillis < Self.quickMillis ? 30_000 : 300_000)

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Claims and machines that no longer exist. Events and answers that still show them are late.
+/// Claims and machines that no longer exist. Events and replies that still show them are stale.
 struct Tombstones: Sendable {
     /// By token: the last version that was seen, and when the claim was removed.
     private var claims: [String: (version: UInt64, sinceMillis: Int64)] = [:]
@@ -24,9 +24,10 @@ struct Tombstones: Sendable {
     /// A claim with this token exists again.
     mutating func remove(claim token: String) { self.claims[token] = nil }
 
-    /// If the provider still lists a machine long after it was considered gone, the machine exists; a new machine may have the same name.
+    /// Removes the tombstones of machines that the provider still lists `doubt` after they were considered gone. Such a
+    /// machine exists; it may be a new one with the same name.
     ///
-    /// - Parameter time: No later than the request to the provider.
+    /// - Parameter time: When the list was requested, or earlier.
     mutating func noteListed(_ machines: [MachineID], atMillis time: Int64, doubtMillis doubt: Int64) {
         if self.machines.isEmpty { return }
         self.machines = self.machines.filter { time - $0.value < Self.memoryMillis }

@@ -10,7 +10,7 @@ struct UnclaimedMachines: Sendable {
         /// Machines of the launch that have disappeared since it was first listed.
         var lost: [LaunchClaim.Machine] = []
         var sinceMillis: Int64
-        /// Machines that Berth did not buy, as of the first list that showed these.
+        /// Machines that Berth did not buy, as of the first list that showed the orphan.
         var unrelatedMachines: Set<MachineID>?
     }
 

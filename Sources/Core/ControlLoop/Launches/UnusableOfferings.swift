@@ -6,7 +6,7 @@ struct UnusableOfferings: Sendable {
         var shortfall: OfferingShortfall
         /// The pool's revision at that time.
         var revision: Int
-        /// How many launches in a row have ended so.
+        /// How many launches in a row have had this shortfall.
         var launchCount: Int
     }
 
@@ -17,7 +17,7 @@ struct UnusableOfferings: Sendable {
 
     var isEmpty: Bool { self.found.isEmpty }
 
-    /// - Returns: How many launches in a row have lacked the same.
+    /// - Returns: How many launches in a row have had the same shortfall.
     mutating func note(_ shortfall: OfferingShortfall, revision: Int) -> Int {
         let id = NodeOffering.ID(pool: shortfall.pool, key: shortfall.offering)
         let before = self.found[id].map { $0.shortfall.reasons == shortfall.reasons ? $0.launchCount : 0 } ?? 0

@@ -24,11 +24,12 @@ extension ControlLoop {
         }
     }
 
-    /// Whether Berth carries out the preemption. kube-scheduler evicts for its own single pods, and asks the extender about the victims. It
-    /// can neither choose victims on other nodes nor free devices that pods hold by resource claims.
+    /// Whether Berth, rather than kube-scheduler, evicts the victims. kube-scheduler preempts for the single pods that
+    /// it places, and asks the extender about the victims. But it cannot evict victims on other nodes or free DRA
+    /// devices, so Berth handles those cases.
     ///
-    /// For the members of a gang kube-scheduler preempts one by one. If it does not ask the extender, it would choose other victims than
-    /// Berth, and both would evict.
+    /// Berth preempts for gangs, unless a kube-scheduler that does not ask the extender places a member. That scheduler
+    /// would choose its own victims for each member, and both would evict.
     private func isCarriedOutByBerth(_ preemption: Preemption) -> Bool {
         if preemption.group != nil {
             return preemption.reservations.allSatisfy { reservation in
@@ -111,10 +112,11 @@ extension ControlLoop {
 
     // MARK: Preemptors and protected pods
 
-    /// Whether Berth no longer evicts pods for this one, because evicted pods came back to the capacity each time.
+    /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
     package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
 
-    /// Whether a terminating pod takes so long that its capacity no longer counts as free soon.
+    /// Whether the pod has been terminating for so long that the planner no longer expects its capacity to become free
+    /// soon.
     func leavesLate(_ key: PodKey, _ now: Int64) -> Bool {
         self.cluster.terminatingSince[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
@@ -136,7 +138,7 @@ extension ControlLoop {
         return state
     }
 
-    /// When preemptors may choose victims again, and when the capacity of terminating pods no longer counts as free soon.
+    /// When preemptors may choose victims again, and when terminating pods reach `leavingMillis`.
     var preemptionDeadlines: [Int64] {
         self.preemptions.pauseEnds
             + self.cluster.terminatingSince.values.map { $0 + self.configuration.leavingMillis }

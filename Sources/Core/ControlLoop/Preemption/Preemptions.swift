@@ -5,8 +5,8 @@ import SchedulingModel
 /// The capacity is kept by nominations: here from the moment of the decision, and in `status.nominatedNodeName`, where a restarted process
 /// finds them.
 struct Preemptions: Sendable {
-    /// Until when a preemptor must not choose victims again. It may need others, because another pod may have taken the capacity freed for
-    /// it.
+    /// The time for which a preemptor must not choose more victims. The pause ends because another pod may have taken
+    /// the freed capacity.
     private struct Pause: Hashable {
         var untilMillis: Int64
         var count: Int
@@ -17,7 +17,7 @@ struct Preemptions: Sendable {
     private var writes: [PodKey: RetryState] = [:]
     private var pauses: [PodKey: Pause] = [:]
 
-    /// Pods for which the planner gets more information than the watch shows.
+    /// Pods with a nomination or a pause in memory, which the snapshot must reflect.
     var pods: Set<PodKey> { Set(self.nominations.keys).union(self.pauses.keys) }
 
     mutating func forget(_ pod: PodKey) {
@@ -81,7 +81,7 @@ struct Preemptions: Sendable {
 
     func isPaused(_ pod: PodKey, _ now: Int64) -> Bool { self.pauses[pod].map { $0.untilMillis > now } ?? false }
 
-    /// Whether no more pods are evicted for this preemptor, because evicted pods came back to the capacity each time.
+    /// Whether the preemptor has reached `preemptionLimit`, so that no more pods are evicted for it.
     func hasGivenUp(_ pod: PodKey) -> Bool { self.pauses[pod]?.untilMillis == .max }
 
     /// When preemptors may choose victims again.

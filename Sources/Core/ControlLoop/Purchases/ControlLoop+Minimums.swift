@@ -109,7 +109,7 @@ extension ControlLoop {
         self.launches.buy(count, cheapest.key, of: pool.name, self.poolView)
         var purchase = Purchase(cheapest, of: pool, nodeCount: count, self.configuration.interruptions)
         purchase.deviceCount = cheapest.deviceCount
-        // The counted pools have their minimum replaced by the one that applies now, so the configured pool is used.
+        // Use the configured pool: in `countedPools`, `minNodes` is the minimum that applies now.
         purchase.keptHoursPerWeek = self.templates.pool(named: pool.name)?
             .keptHoursPerWeek(ofNewest: count, atSeconds: self.wallSeconds)
         return purchase
@@ -127,7 +127,7 @@ extension ControlLoop {
         }
     }
 
-    /// - Returns: How many nodes are kept that were about to be scaled down.
+    /// - Returns: The number of scale-downs that were cancelled, at most `count`.
     private mutating func keepDraining(_ count: Int, of pool: String) -> Int {
         let pools = self.poolsByNode
         let kept = self.scaleDowns.steps.keys.sorted().filter { name in

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Launches that are useful even in part: single pods can use any number of machines, and a gang needs enough for its minimum.
 extension ControlLoop {
-    /// The least number of its nodes with which a purchase is useful.
+    /// The minimum number of nodes that makes the purchase useful.
     ///
     /// - Parameter ahead: The plan that leaves the purchase's pods pending.
     func leastNodeCount(of purchase: Purchase, _ ahead: Plan) -> Int {

@@ -94,7 +94,8 @@ extension ControlLoop {
         return nodes
     }
 
-    /// A node that is being emptied stays closed, unless more pods would be pending without it.
+    /// Plans for the future cluster. Nodes that are being emptied get no pods, unless using them leaves fewer pods
+    /// pending.
     private func lookAhead(
         _ plan: Plan, _ snapshot: ClusterSnapshot
     ) throws(RefusedPlan) -> (future: FutureCluster, ahead: Plan) {
@@ -134,7 +135,7 @@ extension ControlLoop {
                 self.poolView)
         }
         try self.explainUnserved(&purchases)
-        // Whatever the reasons are, one more available offering may remove them.
+        // Try again when the next back-off ends: that offering may serve these pods.
         if !purchases.unserved.isEmpty {
             let opens = self.launches.backoff.nextEnd(atSeconds: now / 1000).map { $0 * 1000 }
             self.purchaseTimes.tryAgain(atMillis: [opens, self.endOfPatience(purchases)].compactMap(\.self).min())
@@ -142,7 +143,7 @@ extension ControlLoop {
         return purchases
     }
 
-    /// When the first pod that waits for spot capacity runs out of time.
+    /// The earliest time at which a pod must stop waiting for spot capacity to meet its deadline.
     private func endOfPatience(_ purchases: PurchasePlan) -> Int64? {
         let waiting = purchases.unserved.filter { $0.reason == .waitsForSpot }
         let starts = waiting.compactMap { self.pods[$0.pod]?.state.deadline?.latestStartSeconds }

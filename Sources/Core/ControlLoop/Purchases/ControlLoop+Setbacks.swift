@@ -6,7 +6,8 @@ import SchedulingModel
 extension ControlLoop {
     /// Buys nodes for the pending pods. Offerings whose last machine did not start are used only if that serves more pods.
     ///
-    /// A gang that loses a member gets the replacement in the same place: the first machine that is reclaimed does not block its zone.
+    /// While a gang needs replacement nodes, one reclaimed machine does not put its offering in back-off, so that the
+    /// replacement can be in the same zone.
     mutating func bestPurchases(
         for ahead: Plan, _ future: FutureCluster, _ planner: CapacityPlanner, _ now: Int64
     ) throws(RefusedPlan) -> PurchasePlan {
@@ -20,7 +21,7 @@ extension ControlLoop {
         return all.unserved.count < careful.unserved.count ? all : careful
     }
 
-    /// Offerings that are not bought now to replace a more expensive node.
+    /// Offerings that consolidation must not buy now as a cheaper replacement for a node.
     func blockedForSavings(_ now: Int64) -> Set<NodeOffering.ID> {
         self.launches.backoff.notForSavings(atSeconds: now / 1000)
     }
@@ -31,7 +32,8 @@ extension ControlLoop {
     /// The shortest time in which a machine of any pool can become a usable node. Pods usually terminate faster.
     private var bootMillis: Int64 { max(30, self.templates.pools.map(\.bootSeconds).min() ?? 0) * 1000 }
 
-    /// Terminating pods whose capacity is not waited for: they may run for longer than a launch takes, or should have ended that long ago.
+    /// Terminating pods whose capacity Berth does not wait for: their grace period ends more than a boot time from now,
+    /// or ended more than a boot time ago.
     var podsThatOutlastLaunches: Set<PodKey> {
         let bootMillis = self.bootMillis
         return Set(

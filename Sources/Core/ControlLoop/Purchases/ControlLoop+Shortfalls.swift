@@ -2,7 +2,7 @@ import CapacityPlanner
 import SchedulingCycle
 package import SchedulingModel
 
-/// Explains why nothing is bought for a pod although a pool's settings promise enough: real machines lack something.
+/// Explains why nothing is bought for a pod that fits a pool's settings: the pool's real nodes lack something.
 extension ControlLoop {
     /// The most kinds of pods that are examined in one cycle, and the most offerings for each.
     private static let shortfallLimit = 16
@@ -27,7 +27,7 @@ extension ControlLoop {
         }
     }
 
-    /// What the first offering lacks that would fit the pod by its settings alone.
+    /// Finds the first offering that fits the pod as configured but not in reality, and returns what its nodes lack.
     private func shortfall(
         of pod: PodState, _ vain: [NodeOffering.ID: NodeName], _ planner: Planner
     ) throws(RefusedPlan) -> OfferingShortfall? {

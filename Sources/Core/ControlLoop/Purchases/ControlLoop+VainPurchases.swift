@@ -32,7 +32,7 @@ extension ControlLoop {
         return purchases
     }
 
-    /// Each round finds another offering that does not help.
+    /// The maximum number of planning rounds. Each round excludes at least one more offering that does not help.
     private static let vainRounds = 8
 
     /// Offerings that would not help each pending pod or the other members of its gang.
@@ -53,8 +53,8 @@ extension ControlLoop {
         return byPod
     }
 
-    /// Whether unused machines like these already exist, and do not help only because they differ from what was expected. More of them
-    /// would not help either.
+    /// Records purchases that would not help. That is the case if unused nodes of the same offering already exist, and
+    /// the pods would fit there only if the nodes were as configured.
     ///
     /// - Returns: Whether such a purchase was found.
     private mutating func noteVain(
@@ -68,7 +68,7 @@ extension ControlLoop {
             for (name, token) in unused {
                 nodes[name] = self.templates.declaredNode(purchase.offering, in: purchase.pool, name, token)
             }
-            // Pods that belong to these nodes are left out, because they may be what takes the capacity.
+            // Leave out the DaemonSet and static pods of these nodes, because they may be what uses up the capacity.
             let others = future.snapshot.pods.filter { pod in pod.node.map { unused[$0] == nil } ?? true }
             let hoped = ClusterSnapshot(
                 nodes: Array(nodes.values), pods: others, groups: future.snapshot.groups,
@@ -84,8 +84,8 @@ extension ControlLoop {
         return isFound
     }
 
-    /// Nodes of the same offering that are open, or will be once they have started, and that no pod uses or will use. Each with the token
-    /// of its launch.
+    /// Nodes of the purchase's offering that accept pods, or will once they have started, and that no pod uses or will
+    /// use. The values are their launch tokens.
     private func unusedNodes(
         like purchase: Purchase, _ future: FutureCluster, _ ahead: Plan
     ) -> [NodeName: String] {

@@ -6,7 +6,7 @@ struct FutureCluster {
     private(set) var snapshot: ClusterSnapshot
     /// The launches of nodes that have not joined yet, by the provisional names of these nodes.
     private(set) var tokens: [NodeName: String] = [:]
-    /// Nodes that have joined and are not complete yet.
+    /// Nodes that have joined and are still starting.
     let starting: [NodeName: StartingNode]
 
     /// - Parameter opensEmptying: Whether nodes that are being emptied may be used.
@@ -24,7 +24,7 @@ struct FutureCluster {
                 }
             if isOpen { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
         }
-        // The evicted pods will be gone by then, and their capacity is free for their successors.
+        // The evicted pods will be gone by then, and their capacity is free for their replacements.
         let moved = loop.movedPods
         self.starting = loop.startingNodes(snapshot).filter { !taken.contains($0.key) }
         for (name, node) in self.starting {
@@ -83,9 +83,9 @@ struct FutureCluster {
         }
     }
 
-    /// As `pods`, at a later time. Terminating pods are gone, unless they take longer than a launch. A gang that moves because of an
-    /// interrupted node is pending again as a whole, including members that the plan has just placed. Pods without a controller do not come
-    /// back.
+    /// Like `pods`, but after the bought nodes have joined. Terminating pods are gone, unless they take longer than a
+    /// launch. A gang that moves because of an interrupted node is pending again as a whole, including members that the
+    /// plan has just placed. Pods without a controller do not come back.
     private static func later(
         _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, staying: Set<PodKey>, _ loop: ControlLoop
     ) -> [PodState] {
@@ -143,14 +143,14 @@ extension NodeState {
 }
 
 extension PodState {
-    /// Makes the pod pending, as its successor will be.
+    /// Makes the pod pending, like the pod that its controller would create to replace it.
     mutating func startAgain() {
         self.standing = .pending
         self.dropDevices()
         self.dropPin()
     }
 
-    /// Removes the pin to one node that Berth sets when it releases a pod. Successors do not carry it.
+    /// Removes the pin to one node that Berth sets when it releases a pod. A re-created pod does not have the pin.
     mutating func dropPin() {
         guard let selector = self.constraints.requiredNodeAffinity, selector.onlyNode != nil else { return }
         self.constraints.requiredNodeAffinity = selector.withoutNames

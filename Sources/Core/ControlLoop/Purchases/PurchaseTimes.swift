@@ -1,6 +1,6 @@
-/// When time alone may change what is bought.
+/// The times at which a purchase decision may change without any event.
 struct PurchaseTimes: Sendable {
-    /// Since when a pod has been waiting that nothing bought so far can hold.
+    /// Since when there have been pending pods that fit on no existing or launching node.
     private var demandSinceMillis: Int64?
     private var startingEndMillis: Int64?
     private var retryMillis: Int64?
@@ -18,7 +18,7 @@ struct PurchaseTimes: Sendable {
     /// - Parameter time: When Berth stops waiting for the first node that is still starting, and buys another. Nil if no pod waits for one.
     mutating func awaitStartingNodes(untilMillis time: Int64?) { self.startingEndMillis = time }
 
-    /// - Parameter time: When a purchase that is not possible now may be; nil if only an event can change that.
+    /// - Parameter time: When to retry a purchase that is not possible now; nil if only an event can change that.
     mutating func tryAgain(atMillis time: Int64?) { self.retryMillis = time }
 
     /// - Parameter delay: How long demand must last before nodes are bought.

@@ -8,7 +8,7 @@ import SchedulingModel
 struct VainPurchases: Sendable {
     private struct Key: Hashable {
         var offering: NodeOffering.ID
-        /// The pod without what distinguishes it from similar ones.
+        /// The pod without its name and the other fields that differ between similar pods.
         var pod: PodState
     }
 
@@ -60,7 +60,7 @@ extension PodState {
         kind.dropDevices()
         kind.deadline = nil
         kind.jobRetries = nil
-        // The next Job or gang with such pods would buy in vain, too.
+        // Ignore labels and the gang's name: the purchase would not help such pods of another Job or gang either.
         if !kind.looksAtOtherPods { kind.labels = [:] }
         if kind.group != nil { kind.group = PodGroupKey(namespace: "", name: "") }
         return kind

@@ -5,9 +5,10 @@ public import SchedulingModel
 struct Emptying: Hashable {
     /// Since when the watch has shown the taint.
     var taintedMillis: Int64?
-    /// Whether the next cycle must prove that the pods fit elsewhere, and then evict them.
+    /// Whether the next cycle must check that the pods still fit elsewhere, and then evict them.
     var isDue = false
-    /// Known only by its taint. Which pods an earlier process evicted is unknown.
+    /// Whether this state was restored from the node's taint, so that it is unknown which pods an earlier process
+    /// evicted.
     var isRemembered = false
     var evictedMillis: Int64?
     /// UIDs of the evicted pods.
@@ -21,7 +22,8 @@ struct Emptying: Hashable {
     var idle: Set<NodeName> = []
 }
 
-/// The successors of evicted pods. Their former node is scaled down only when as many of them run as pods were evicted.
+/// The replacement pods (successors) that Berth expects after an eviction. The emptied node is kept until all of them
+/// have a node, or until the wait times out.
 struct AwaitedReturn: Hashable {
     /// What identifies the successors: the gang, or the labels.
     struct Kind: Hashable {
@@ -48,8 +50,8 @@ struct AwaitedReturn: Hashable {
     var before: Set<String>
 }
 
-/// Everything except time that decides whether a node can be emptied or replaced. A node that was rejected is tried again only after some
-/// of this has changed.
+/// All inputs, except time, to the decision whether a node can be emptied or replaced. A rejected node is tried again
+/// only after an input has changed.
 struct ConsolidationQuestion: Hashable {
     /// Identifies the snapshot.
     var snapshot: String
@@ -67,7 +69,8 @@ struct ConsolidationQuestion: Hashable {
     var pools: [[Int64]]
 }
 
-/// What the leader remembers for moving pods off under-used nodes. After a restart only taints and claims remain of it.
+/// What the leader remembers for moving pods off under-used nodes. A restart loses this state, except for what taints
+/// and claims record.
 struct ConsolidationState: Sendable {
     struct Occupancy: Hashable {
         var pods: Set<String>
@@ -76,17 +79,18 @@ struct ConsolidationState: Sendable {
 
     /// The pods on each bought node, and since when exactly these have been there.
     private(set) var occupancy: [NodeName: Occupancy] = [:]
-    /// Nodes that were tried without success since the question last changed.
+    /// Nodes that were tried without success since the inputs (`question`) last changed.
     private(set) var tried: Set<NodeName> = []
     private var question: ConsolidationQuestion?
-    /// When the nodes are tried again; nil if only an event can change the answer.
+    /// When the nodes are tried again; nil if only an event can change the result.
     private(set) var lookMillis: Int64?
     /// No attempt begins before this time: trials cost time, and failed attempts disturb pods for nothing.
     private(set) var notBeforeMillis = Int64.min
     private var failures = 0
-    /// Pods that were moved are not moved again until this time.
+    /// For each kind of pod that was moved, the time until which it is not moved again.
     private(set) var resting: [AwaitedReturn.Kind: Int64] = [:]
-    /// Pods whose move saved nothing are not moved again until this time. No cycle is scheduled for its end.
+    /// For each kind of pod whose move saved nothing, the time until which it is not moved again. No cycle is scheduled
+    /// for that time.
     private var futile: [AwaitedReturn.Kind: Int64] = [:]
     /// A node is not replaced again until this time.
     private(set) var replacedUntil: [NodeName: Int64] = [:]
@@ -105,7 +109,7 @@ struct ConsolidationState: Sendable {
     /// - Parameter time: Nil if only an event can change the answer.
     mutating func lookAgain(atMillis time: Int64?) { self.lookMillis = time }
 
-    /// - Returns: The nodes that have not been tried without success since the question last changed.
+    /// - Returns: The nodes that have not been tried since the inputs (`question`) last changed.
     mutating func untried(
         of nodes: [ConsolidationPlanner.OwnedNode], asking question: ConsolidationQuestion
     ) -> [ConsolidationPlanner.OwnedNode] {

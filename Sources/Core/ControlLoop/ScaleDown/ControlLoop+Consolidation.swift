@@ -4,9 +4,10 @@ import SchedulingModel
 
 /// Consolidation: moves pods off nodes that cost more than the disruption does.
 ///
-/// One node at a time. The node is tainted first. Once no binding to it can be in progress any longer, a plan of the cluster without the
-/// node must place all its pods and all members of their gangs. Then they are evicted together. The node is kept until their successors run
-/// elsewhere, and only then scaled down. If the successors fit nowhere else, the node is used again.
+/// One node at a time. The node is tainted first. Once no binding to it can be in progress any longer, a plan of the
+/// cluster without the node must place all its pods and all members of their gangs. Then they are evicted together. The
+/// node is kept until their replacements run elsewhere, and only then scaled down. If the replacements fit nowhere
+/// else, the node is used again.
 extension ControlLoop {
     /// Chooses a node to empty, or empties the chosen one. Only in a cluster where no launch and no eviction is in progress.
     ///
@@ -113,8 +114,8 @@ extension ControlLoop {
             })
     }
 
-    /// When time alone changes the answer: a node has been quiet for long enough, moved pods may be moved again, or an offering leaves
-    /// back-off.
+    /// The next time at which the result may change without an event: a node's pods have not changed for long enough,
+    /// moved pods may be moved again, or an offering leaves back-off.
     private func nextLook(_ movableTimes: [Int64], _ now: Int64) -> Int64? {
         let state = self.consolidation
         var times = movableTimes + state.resting.values
@@ -204,7 +205,7 @@ extension ControlLoop {
         limits.podBudgets += JobLosses(snapshot.pods).accounts(snapshot.pods).map { pods, left in
             ConsolidationPlanner.PodBudget(pods: pods, allowedDisruptions: left)
         }
-        // Do not move pods to unused nodes: ready nodes are reserved for other pods, and idle nodes are scaled down themselves.
+        // Do not move pods to unused nodes: warm nodes are reserved for other pods, and idle nodes will be scaled down.
         let users = self.nodesInUse()
         limits.closedNodes = Set(self.cluster.nodeByMachine.values.filter { !users.contains($0) })
         return limits
@@ -217,8 +218,8 @@ extension ControlLoop {
         return state.refusesDisruption || state.isProtected || isDeciding || isPinnedByOthers || !pod.isRecreated
     }
 
-    /// The cluster after this cycle's plan has been carried out. Pods that Berth pinned to a node when it released them count as free to go
-    /// elsewhere, because their successors will not carry the pin.
+    /// The cluster after this cycle's plan has been carried out. Pods that Berth pinned to a node when it released them
+    /// count as free to go elsewhere, because re-created pods will not have the pin.
     ///
     /// - Parameter reserved: Nodes that get no further pods.
     private func settled(

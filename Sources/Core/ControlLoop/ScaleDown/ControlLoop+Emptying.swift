@@ -2,9 +2,10 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// The node that was chosen for consolidation: its pods are evicted together, and it is scaled down when their successors run elsewhere.
+/// The node that was chosen for consolidation: its pods are evicted together, and it is scaled down when their
+/// replacements run elsewhere.
 extension ControlLoop {
-    /// Repeats the proof for the current cluster. Then either all pods are evicted, or none.
+    /// Checks again that the node's pods fit elsewhere. Then evicts either all of them or none.
     mutating func empty(
         _ name: NodeName, _ before: Emptying, _ snapshot: ClusterSnapshot, _ now: Int64
     ) throws(RefusedPlan) {
@@ -40,7 +41,8 @@ extension ControlLoop {
         self.scaleDowns.empty(name, emptying)
     }
 
-    /// Writes the time into the claims of the nodes that the pods go to, because a restarted process does not know which pods were moved.
+    /// Stores in the claims of the target nodes until when their pods must not be moved again. A restarted process does
+    /// not know which pods were moved.
     private mutating func noteRest(on nodes: Set<NodeName>, _ now: Int64) {
         let tokens = Set(nodes.compactMap { self.nodes[$0]?.machine }.compactMap(self.launches.token))
         let until = self.wallMillis(now) + self.configuration.restMillis
@@ -58,7 +60,7 @@ extension ControlLoop {
         return counts.map { AwaitedReturn(kind: $0.key, count: $0.value, before: before[$0.key] ?? []) }
     }
 
-    /// The nodes on which successors run.
+    /// The nodes of the pods that replace the evicted ones.
     private func placesOfReturned(_ awaited: AwaitedReturn) -> [NodeName] {
         self.pods.values.filter { pod in
             !pod.state.isTerminating && AwaitedReturn.Kind(pod.state) == awaited.kind
@@ -66,8 +68,9 @@ extension ControlLoop {
         }.compactMap(self.place)
     }
 
-    /// Successors that arrive one by one may get another place than the plan showed for all of them together. If one runs on a node that
-    /// was idle, nothing is saved: the idle node would have been scaled down, or would be bought again as a warm node.
+    /// Whether a replacement pod was placed on a node that was idle. Replacements are created one by one, so they may
+    /// not go where the plan put them. Then nothing is saved: the idle node would have been scaled down, or must be
+    /// bought again as a warm node.
     private func hasSavedNothing(_ emptying: Emptying) -> Bool {
         emptying.returns.flatMap(self.placesOfReturned).contains(where: emptying.idle.contains)
     }
@@ -90,7 +93,7 @@ extension ControlLoop {
         guard let evicted = emptying.evictedMillis else {
             if occupants.isEmpty {
                 guard emptying.isRemembered else { return true }
-                // Pods that were evicted before the restart may have successors that fit nowhere else.
+                // Pods that were evicted before the restart may have replacements that fit nowhere else.
                 emptying.evictedMillis = now
                 emptying.emptyMillis = tainted
                 self.scaleDowns.empty(name, emptying)

@@ -47,7 +47,7 @@ extension ControlLoop {
         _ snapshot: ClusterSnapshot, wanted: Set<NodeName>, _ now: Int64
     ) throws(RefusedPlan) {
         let holders = Set(snapshot.pods.filter { !$0.belongsToNode }.compactMap(\.node))
-        // The hosts of a slice stay as long as one of them is needed.
+        // The hosts of a TPU slice stay as long as one of them is needed.
         let slices = Set(
             snapshot.nodes.lazy.filter { $0.refusesDisruption || holders.contains($0.name) || wanted.contains($0.name) }
                 .compactMap(\.slice))
@@ -57,7 +57,7 @@ extension ControlLoop {
         var owned: [ConsolidationPlanner.OwnedNode] = []
         var idle: [NodeName: Int64] = [:]
         for launch in self.launches.all {
-            // Nodes of a launch that is still arriving wait for its other nodes.
+            // A node is not idle while other nodes of its launch are still expected, or while it waits for moved pods.
             let isArriving =
                 launch.claim.phase == .launching || !launch.claim.machines(.expected).isEmpty
                 || self.awaitsMove(launch, now)

@@ -12,7 +12,7 @@ struct DeadNodes: Hashable, Sendable {
         if isReady {
             self.since[node.name] = nil
         } else if self.since[node.name] == nil {
-            // The node's condition knows the time even if this process has just started.
+            // Use the time in the node's condition, which survives a restart of this process.
             let reported = node.notReadySinceSeconds.multipliedSaturated(by: 1000).subtractingSaturated(epoch)
             self.since[node.name] = node.notReadySinceSeconds > 0 ? min(reported, now) : now
         }

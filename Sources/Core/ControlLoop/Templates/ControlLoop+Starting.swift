@@ -11,7 +11,8 @@ struct StartingNode {
     var untilMillis: Int64
 }
 
-/// Nodes that have joined and are not complete. While they may take time to start, they count as complete.
+/// Nodes that have joined and still lack labels or devices. Until their start-up deadline, purchases are planned as if
+/// they lacked nothing.
 extension ControlLoop {
 
     // MARK: Starting
@@ -57,7 +58,7 @@ extension ControlLoop {
         }
     }
 
-    /// When a node that Berth did not launch has had all the time that it may take to start.
+    /// The start-up deadline of a node that Berth did not launch.
     private func startEnd(of node: NodeState) -> Int64 {
         node.creationSeconds.multipliedSaturated(by: 1000).subtractingSaturated(self.configuration.epochMillis)
             .addingSaturated(self.configuration.joinMillis)
@@ -127,11 +128,11 @@ extension ControlLoop {
 
 extension NodeState {
 
-    /// Completes a node that has registered: adds the labels, devices and node-owned pods that are still missing, and removes the taints
-    /// that will go away.
+    /// Completes a node that has registered: adds the missing labels and devices, reserves capacity for the missing
+    /// DaemonSet and static pods, and removes the start-up taints.
     ///
     /// - Parameters:
-    ///   - template: The offering's node, without the pods that belong to a node.
+    ///   - template: The offering's expected node, without DaemonSet and static pods.
     ///   - overhead: What those pods request once all are there.
     ///   - owned: What those pods request already.
     fileprivate mutating func complete(by template: NodeState, overhead: ResourceAmounts, owned: ResourceAmounts) {

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Whether a node has finished starting, judged by the template of its offering.
 extension PoolTemplates {
-    /// Whether the node is ready, has all devices of its type, and no longer has the taints that agents keep on it until they run there.
+    /// Whether the node is ready, has all devices of its type, and has no start-up taints.
     func isUsable(_ node: NodeState, _ claim: LaunchClaim) -> Bool {
         self.isUsable(node, claim.offering, in: claim.pool)
     }
@@ -27,7 +27,8 @@ extension PoolTemplates {
         }
     }
 
-    /// What a ready node lacks to be usable; nil if it is not ready, or lacks nothing that a reason can name.
+    /// What a ready node lacks to be usable; nil if it is not ready, or has neither a start-up taint nor missing
+    /// devices.
     func shortfall(of node: NodeState, _ claim: LaunchClaim) -> OfferingShortfall? {
         guard !node.taints.contains(where: \.isCondition),
             let template = self.declaredOffering(claim.offering, in: claim.pool)?.template
@@ -62,9 +63,10 @@ extension PoolTemplates {
                 && !self.isUsable(node, offering.key, in: offering.pool)
     }
 
-    /// Whether the node is usable, or is kept from that only by taints that stay. The pool's next node will have such taints, too.
+    /// Whether the node is usable. After its start-up deadline, a node also counts as joined if only permanent taints
+    /// remain on it; the pool's next node will have those, too.
     ///
-    /// - Parameter isLate: Whether the node has had all its time to start.
+    /// - Parameter isLate: Whether the node's start-up deadline has passed.
     func hasJoined(_ node: NodeState, _ claim: LaunchClaim, isLate: Bool) -> Bool {
         self.isUsable(node, claim)
             || isLate && self.hasDevices(node, claim.offering, in: claim.pool) && self.pool(named: claim.pool) != nil

@@ -13,7 +13,7 @@ struct PoolTemplates: Sendable {
     private(set) var pools: [NodePool] = []
     /// The newest known node of each kind.
     private(set) var seen: [SeenNode.Kind: SeenNode] = [:]
-    /// The newest known node of each kind that has had all its time to start.
+    /// The newest known node of each kind whose start-up deadline has passed.
     private var settled: [SeenNode.Kind: SeenNode] = [:]
     private var overheads: [NodeOffering.ID: ResourceAmounts] = [:]
 
@@ -57,7 +57,8 @@ struct PoolTemplates: Sendable {
         self.describe()
     }
 
-    /// A node lacks the pod of a DaemonSet while that pod is replaced. What other and earlier nodes of its kind had then counts for it.
+    /// A node briefly lacks a DaemonSet pod while that pod is replaced. Such a node gets the DaemonSet requests of
+    /// other or earlier nodes of its kind.
     private func withAllDaemons(_ nodes: [SeenNode]) -> [SeenNode] {
         var most = self.seen.mapValues(\.owned)
         for node in nodes { most[node.kind, default: OwnedPods()].formMaximum(node.owned) }
@@ -111,7 +112,7 @@ struct PoolTemplates: Sendable {
         self.declared.first { $0.name == pool }?.offerings.first { $0.key == key }
     }
 
-    /// What node-owned pods such as those of DaemonSets request on a new node.
+    /// What DaemonSet and static pods request on a new node.
     func overhead(of key: OfferingKey, in pool: String) -> ResourceAmounts {
         self.overheads[NodeOffering.ID(pool: pool, key: key)] ?? ResourceAmounts()
     }

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// An existing node of a pool, used to predict the next one of its kind.
 struct SeenNode: Hashable {
-    /// Nodes that the cloud creates alike.
+    /// Nodes with equal values here are expected to be identical.
     struct Kind: Hashable {
         var pool: String
         var instanceType: String
@@ -20,7 +20,8 @@ struct SeenNode: Hashable {
     var sinceMillis: Int64 = 0
     /// The digest of the pool's settings for its nodes at the launch; empty if unknown.
     var template = ""
-    /// Whether the node has had all its time to start. What it still lacks then will not come.
+    /// Whether the node's start-up deadline has passed. Labels or devices that are still missing are no longer
+    /// expected.
     var isSettled = true
 
     init(kind: Kind, node: NodeState) {
@@ -28,7 +29,8 @@ struct SeenNode: Hashable {
         self.node = node
     }
 
-    /// For the same node, the values from the end of its start are kept: later changes to it say nothing about the next node.
+    /// Returns the newer of two nodes. For the same node, keeps the values from the end of its start-up, except for its
+    /// DaemonSet and static pods: later changes say nothing about the next node.
     func updated(by other: SeenNode) -> SeenNode {
         guard self.node.name == other.node.name, self.sinceMillis == other.sinceMillis else {
             return other.isOlder(than: self) ? self : other.awaitingPods(of: self)
@@ -39,7 +41,7 @@ struct SeenNode: Hashable {
         return updated
     }
 
-    /// While the node starts, it may lack pods that the node before it had.
+    /// A starting node may not have all its DaemonSet pods yet, so it is assumed to get those of the previous node.
     private func awaitingPods(of before: SeenNode) -> SeenNode {
         guard !self.isSettled else { return self }
         var node = self
@@ -52,9 +54,9 @@ struct SeenNode: Hashable {
     }
 }
 
-/// What the pods that belong to a node take there: those of DaemonSets, and static pods.
+/// The requests and host ports of a node's DaemonSet and static pods.
 struct OwnedPods: Hashable {
-    /// With their number as `pods`.
+    /// The summed requests. The resource `pods` holds the number of pods.
     var requests = ResourceAmounts()
     var ports: Set<HostPort> = []
 

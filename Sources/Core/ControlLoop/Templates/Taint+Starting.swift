@@ -2,7 +2,8 @@ import SchedulingModel
 
 /// Distinguishes the taints of nodes that have just joined from permanent ones.
 extension Taint {
-    /// Whether the taint closes the node on purpose or announces its end. Such a taint belongs neither to the start-up nor to the pool.
+    /// Whether the taint comes from Berth or an autoscaler, or announces an interruption. Such a taint is neither a
+    /// start-up taint nor a permanent taint of the pool.
     private var isDecision: Bool {
         NodeSignal.isSignal(self) || Self.decisions.contains { self.key.hasPrefix($0) }
     }
@@ -30,6 +31,7 @@ extension Taint {
             && !template.taints.contains { $0.key == self.key && $0.effect == self.effect }
     }
 
-    /// Whether the taint stays on a node that has had all its time to start, and will be on the next node, too.
+    /// Whether the taint counts as permanent if a node still has it after start-up. The pool's next node is then
+    /// expected to have it, too.
     var staysOnNodes: Bool { !self.isDecision && !self.saysThatItEnds }
 }
