@@ -75,7 +75,7 @@ def main():
     /// The release of Kubernetes whose fields these are.
     static let release = "{release}"
 
-    /// A type a line: its fields, each with the type of its value if that has fields, too.
+    /// One type per line: its fields, each with the type of its value if that has fields, too.
     ///
     /// Written by `Scripts/kubernetes_fields.py` on {datetime.date.today()} from {wheel.name.split("-py")[0]},
     /// the client that the Kubernetes project generates from its API (Apache 2.0).

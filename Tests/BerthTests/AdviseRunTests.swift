@@ -107,7 +107,8 @@ struct AdviseRunTests {
         let times = count == "0" ? [0, 3600, 7200] : [0, 1]
         let text = "time,requests\n" + times.map { "\(1_700_000_000 + $0),\(count)\n" }.joined()
         let response = try await self.respond(text)
-        #expect(response.status == .badInput && response.standardError.contains("expected requests over a minute"))
+        #expect(
+            response.status == .badInput && response.standardError.contains("expected at least a minute of requests"))
     }
 
     @Test("the table answers the seven questions")

@@ -155,7 +155,7 @@ struct ExpressionTests {
             ("?!", "line 1, column 1: Syntax error: unexpected '?'"),
             ("1 +", "line 1, column 4: Syntax error: unexpected end"),
             ("a\n  b", "line 2, column 3: Syntax error: unexpected 'b'"),
-            ("'a", "line 1, column 1: Syntax error: token recognition error: a text without its end"),
+            ("'a", "line 1, column 1: Syntax error: token recognition error: an unterminated string"),
             ("a # b", "line 1, column 3: Syntax error: token recognition error at: '#'"),
             ("has(a)", "line 1, column 7: invalid argument to has() macro"),
             ("'a'.matches('(')", "line 1, column 17: invalid matches argument: missing closing )"),
@@ -188,7 +188,7 @@ struct ExpressionTests {
         "thousands of nested brackets are reported as unsupported",
         arguments: ["(", "[", "-(", "!(", "{1:", "a?b:", "size("])
     func deep(opening: String) {
-        #expect(outcome(of: String(repeating: opening, count: 9_000)) == "unknown: an expression nested so deeply")
+        #expect(outcome(of: String(repeating: opening, count: 9_000)) == "unknown: an expression nested too deeply")
     }
 
     @Test(

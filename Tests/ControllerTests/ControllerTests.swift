@@ -226,7 +226,7 @@ struct ControllerTests {
         }
         try await cluster.withController(cluster.controller()) {
             for (pod, why) in [
-                ("with-bound", "its volume v1 does not exist"), ("with-unbound", "claim unbound without a volume"),
+                ("with-bound", "its volume v1 does not exist"), ("with-unbound", "the unbound claim unbound"),
             ] {
                 try await eventually("\(pod) is told why it waits") {
                     let condition = try await cluster.condition("berth.dev/Placed", of: pod)

@@ -108,7 +108,7 @@ struct ManifestReaderTests {
         #expect(findings.count == 101)
         #expect(
             findings.last?.description
-                == "f, document 101: found too many values that are no JSON, expected JSON; the rest is not read")
+                == "f, document 101: found too many invalid JSON values, expected JSON; the rest is not read")
     }
 
     @Test("above ten thousand, findings are counted but not kept")
@@ -156,7 +156,7 @@ struct ObjectCollectorTests {
     func nestedLists() {
         let open = #"{"apiVersion":"v1","kind":"List","items":["#
         let text = String(repeating: open, count: 100) + String(repeating: "]}", count: 100)
-        #expect(summary(of: text) == ["f, item 1: items: found a list in a list in a list, expected objects"])
+        #expect(summary(of: text) == ["f, item 1: items: found lists nested too deeply, expected objects"])
     }
 
     @Test("an empty list has no objects", arguments: ["[]", "null"])

@@ -20,7 +20,7 @@ struct NestingTests {
         let text = String(repeating: "[", count: depth) + String(repeating: "]", count: depth)
         #expect(
             await self.summaryOnSmallStack(text) == [
-                "f: found one level more at line 1 (byte 1024), expected at most 1024 levels of nesting"
+                "f: found deeper nesting at line 1 (byte 1024), expected at most 1024 levels of nesting"
             ])
     }
 
@@ -54,7 +54,7 @@ struct NestingTests {
         }
         #expect(
             await self.summaryOnSmallStack(text) == [
-                "f: found one level more once aliases are written out, expected at most 1024 levels of nesting"
+                "f: found deeper nesting after expanding aliases, expected at most 1024 levels of nesting"
             ])
     }
 }

@@ -113,7 +113,7 @@ struct TextTests {
                 == "no single rack fits the gang: the best, r7, fits 3 of 4 members, 26 GPUs free, 32 needed")
         #expect(
             text.message(for: .widenTopology(to: .level(0)))
-                == "relax the required topology to block: the gang fits in one")
+                == "relax the required topology to block: the gang fits at that level")
     }
 
     @Test("a fix by eviction names the budget that currently forbids it", arguments: [(0, true), (1, false)])

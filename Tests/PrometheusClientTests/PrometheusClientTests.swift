@@ -91,7 +91,7 @@ struct PrometheusClientTests {
         arguments: [
             (400, #"{"status":"error","errorType":"bad_data","error":"parse error"}"#, "bad_data: parse error"),
             (404, "<html>", "HTTP 404 from something that is not Prometheus' API"),
-            (200, "<html>", "an answer that is not Prometheus' (6 bytes that are not its JSON)"),
+            (200, "<html>", "an answer that is not Prometheus' (6 bytes that are not a JSON response of its API)"),
             (
                 200, #"{"status":"success","data":{"resultType":"streams","result":[]}}"#,
                 "an answer that is not Prometheus' (a result of type streams)"

@@ -111,7 +111,7 @@ struct ExtenderBindingTests {
         #expect(bound.sorted() == ["a", "b"])
         #expect(extender.counts.refusedBindings > 0)
         let (waiting, others) = try Self.world(self.nodes, pods, [PodGroup(key: key, minMember: 3)])
-        #expect(try await Self.bind(waiting, others, "g-0", "a") == "the gang waits whole")
+        #expect(try await Self.bind(waiting, others, "g-0", "a") == "the gang cannot be placed as a whole yet")
         #expect(others["g-0"]?.node == nil)
     }
 
@@ -133,13 +133,17 @@ struct ExtenderBindingTests {
     func elsewhere() async throws {
         let (extender, registry) = try Self.world(self.nodes, [.gpu("p", count: 8), .gpu("q", count: 8)])
         // Each pod is planned alone on its node.
-        #expect(try await Self.bind(extender, registry, "p", "c") == "not enough capacity besides planned pods")
+        #expect(
+            try await Self.bind(extender, registry, "p", "c")
+                == "not enough capacity left after reserving it for planned pods")
         let (roomy, others) = try Self.world(
             self.nodes + [.gpu("d", count: 8)], [.gpu("p", count: 8), .gpu("q", count: 8)])
         #expect(try Self.fits(roomy, "q", "d"))
         #expect(try await Self.bind(roomy, others, "p", "d") == "")
         #expect(try !Self.fits(roomy, "q", "d"))
-        #expect(try await Self.bind(roomy, others, "q", "d") == "not enough capacity besides planned pods")
+        #expect(
+            try await Self.bind(roomy, others, "q", "d")
+                == "not enough capacity left after reserving it for planned pods")
         #expect(others["q"]?.node == nil)
     }
 
@@ -169,9 +173,11 @@ struct ExtenderBindingTests {
             key("plain"): .init(uid: "uid-plain"),
             key("done"): .init(uid: "uid-done", node: "b", gpus: 1),
         ])
-        #expect(try await Self.bind(extender, registry, "new", "a") == "not enough capacity besides planned pods")
+        #expect(
+            try await Self.bind(extender, registry, "new", "a")
+                == "not enough capacity left after reserving it for planned pods")
         #expect(try await Self.bind(extender, registry, "new", "b") == "")
-        #expect(try await Self.bind(extender, registry, "member", "b") == "the gang waits whole")
+        #expect(try await Self.bind(extender, registry, "member", "b") == "the gang cannot be placed as a whole yet")
         #expect(try await Self.bind(extender, registry, "plain", "a") == "")
         #expect(try await Self.bind(extender, registry, "done", "b") == "")
         #expect(try await Self.bind(extender, registry, "done", "a") == "the pod is already bound to another node")

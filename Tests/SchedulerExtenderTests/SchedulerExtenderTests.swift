@@ -213,7 +213,7 @@ struct SchedulerExtenderTests {
                 "ownerReferences":[{"apiVersion":"batch/v1","kind":"Job","name":"job","uid":"j","controller":true}],
                 """#)
         let answer = try Self.tree(try extender.filter(Self.args(pod, ["a"])))
-        #expect(answer["FailedNodes"]?["a"] == "the gang waits whole")
+        #expect(answer["FailedNodes"]?["a"] == "the gang cannot be placed as a whole yet")
     }
 
     @Test(

@@ -108,7 +108,8 @@ struct AuditRun {
             ? "Log: \(count) audit lines, none missing or changed"
             : "Log: \(count) audit lines; some are missing or were changed, so runs may be missing above"
         if trail.unchainedCount > 0 {
-            text += "; \(trail.unchainedCount) more cannot be checked, because an older release wrote them without numbers"
+            text +=
+                "; \(trail.unchainedCount) more cannot be checked, because an older release wrote them without numbers"
         }
         return text
     }

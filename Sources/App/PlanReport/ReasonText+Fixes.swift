@@ -55,7 +55,8 @@ extension ReasonText {
             }
             return "add \(AmountText.count(count, "empty node")) like \(like)"
         case .widenTopology(let axis?):
-            return "relax the required topology to \(self.snapshot.topology.name(of: axis)): the gang fits in one"
+            return
+                "relax the required topology to \(self.snapshot.topology.name(of: axis)): the gang fits at that level"
         case .widenTopology(nil): return "remove the required topology: the gang fits if it may spread"
         case .lowerMinMember(let minMember):
             return "lower its minimum to \(AmountText.count(minMember, "member")) (berth.dev/min-member), which fit"

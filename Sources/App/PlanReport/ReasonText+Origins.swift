@@ -61,7 +61,7 @@ extension ReasonText {
                 + "'single' requires identical layouts"
         }
         let others = silent.count > 1 ? " and \(AmountText.count(silent.count - 1, "more node")) have" : " has"
-        return "; \(first.name)\(others) accelerators, but allocates no \(resource): "
+        return "; \(first.name)\(others) accelerators, but no allocatable \(resource): "
             + "check the driver and the device plugin there"
     }
 

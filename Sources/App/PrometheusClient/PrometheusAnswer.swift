@@ -7,7 +7,7 @@ enum PrometheusAnswer {
         let document = bytes.withUnsafeBytes { try? JSONDocument(parsing: $0) }
         guard let root = document?.root, let outcome = root["status"]?.string else {
             guard (200..<300).contains(status) else { throw .refused(status: status, type: "", message: "") }
-            throw .unreadable("\(bytes.count) bytes that are not its JSON")
+            throw .unreadable("\(bytes.count) bytes that are not a JSON response of its API")
         }
         guard outcome == "success", let data = root["data"] else {
             throw .refused(

@@ -28,7 +28,7 @@ struct ResolvedGroup: Sendable {
     ) throws(NodePoolError) -> Choice {
         if let said { return said }
         guard choices.count == 1, let choice = choices.first else {
-            throw NodePoolError(.invalid, "set \(field) for group \(group): the pool has several")
+            throw NodePoolError(.invalid, "set \(field) for group \(group): the pool allows several values")
         }
         return choice
     }

@@ -1,10 +1,10 @@
 /// Covers that respect the limits of pools.
 extension CoverSearch {
-    /// Like `run`, but if a pool's limit leaves pods over, the search is repeated with an additional price on each node
-    /// of that pool. This favours larger machines, which hold more pods. Returns the result that leaves the fewest pods
-    /// without a node; ties go to the cheapest.
+    /// Calls `run`. If pods remain and a pool has reached its limit, repeats the search with a surcharge on each node
+    /// of the full pools. The surcharge favours larger machines, which hold more pods. Returns the result that leaves
+    /// the fewest pods; ties go to the cheapest.
     ///
-    /// The linear program does not know the limits. The price acts as the multiplier of a binding limit; two values are tried instead of a
+    /// The linear program does not know the limits. The surcharge acts as the multiplier of a binding limit; two values are tried instead of a
     /// search for the best one.
     func runWithinLimits() -> Result {
         let first = self.run()

@@ -42,7 +42,7 @@ extension ExtenderView {
         }
     }
 
-    private static let noCapacity = "not enough capacity besides planned pods"
+    private static let noCapacity = "not enough capacity left after reserving it for planned pods"
 
     private mutating func move(_ pod: Int, _ state: PodState, to name: NodeName) -> BindingVerdict {
         // Choose the devices with a pending copy of the pod, because the devices of a placed pod may only be assumed.

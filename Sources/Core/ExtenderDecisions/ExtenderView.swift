@@ -123,7 +123,7 @@ package struct ExtenderView: Sendable {
 
         package var text: String {
             switch self {
-            case .gangWaits: "the gang waits whole"
+            case .gangWaits: "the gang cannot be placed as a whole yet"
             case .gangElsewhere: "the gang member is planned for another node"
             case .keptForPlanned: "kept for planned pods"
             case .nodeNotSeen: "node not seen yet"

@@ -38,10 +38,10 @@ struct BoundPodClasses: Sendable {
     private(set) var amounts: [Int64] = []
     private var equalPods = EqualPods<Key>()
 
-    /// The position in `kinds` for a bound pod that is about to be booked.
+    /// The index of the bound pod's kind in `kinds`. Adds the kind if it is new.
     ///
     /// - Parameters:
-    ///   - rowByResource: Row 0 is `pods`.
+    ///   - rowByResource: The row of each resource. Row 0 is the pod count.
     ///   - poolRowByResource: The rows of device pools.
     mutating func number(
         of pod: Int, in pods: [PodState], rowByResource: [ResourceName: Int], poolRowByResource: [ResourceName: Int]

@@ -1,8 +1,9 @@
 public import SchedulingModel
 
 extension SolverState {
-    /// Finds the cause if topology spread excludes every node only because of a domain that has fewer matching pods but that the pod cannot
-    /// use. Returns that domain and the taint that excludes the pod. Nil if the pod can use one of the domains with the fewest pods.
+    /// Finds a required topology spread constraint whose emptiest domains the pod cannot use, because of taints that it
+    /// does not tolerate. These domains still count for the skew, so they can block all other nodes. Returns one such
+    /// domain and its taint.
     public mutating func unreachableSpreadDomain(of pod: Int) -> Evidence.UnreachableDomain? {
         let shape = self.shape(of: pod)
         let constraints = self.classes.shapes[shape].constraints

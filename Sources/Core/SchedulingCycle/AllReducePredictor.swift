@@ -83,6 +83,7 @@ struct AllReducePredictor {
         let members = ring.filter { !$0.pod.deviceRequests.isEmpty }
         guard Set(members.map(\.node)).count > 1, !self.isOneNVLinkDomain(members) else { return [] }
         let lacksNetwork = members.contains { self.model.network(requests: $0.pod.requests) == nil }
-        return lacksNetwork ? ["members ask for no RDMA network; all-reduce between nodes falls back to TCP"] : []
+        return lacksNetwork
+            ? ["members do not request an RDMA network; all-reduce between nodes falls back to TCP"] : []
     }
 }

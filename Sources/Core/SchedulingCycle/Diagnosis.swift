@@ -121,7 +121,7 @@ struct Diagnosis {
         case .tooFewMembers(let existing, let needed):
             let detail =
                 "\(existing) of at least \(needed) members can be placed; "
-                + "the others do not exist or are held elsewhere"
+                + "the others do not exist, or have another gate or scheduler"
             var explanation = Explanation(reason: .tooFewMembers, evidence: Evidence(detail: detail))
             if self.configuration.searchesFixes, existing > 0 {
                 explanation.fix = self.search.fewerMembers(top)
@@ -286,7 +286,7 @@ struct Diagnosis {
                 self.snapshot.topology.name(of: axis)
             }
         if !self.snapshot.nodes.contains(where: { $0.isLabeled(for: axis) }) {
-            evidence.detail = "no node has the label \(key), by which its members are to share one domain"
+            evidence.detail = "no node has the label \(key), whose value the members must share"
         } else if evidence.domains.isEmpty {
             evidence.detail =
                 "no domain of the label \(key) has capacity for a member; a node without the label is in no domain"

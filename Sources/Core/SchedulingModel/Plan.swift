@@ -40,7 +40,7 @@ public struct Assignment: Hashable, Sendable {
     /// The devices of `claimedDevices` by name, as they are written to the claims. Empty in a plan; the control loop fills it in when it
     /// decides.
     public var allocatedDevices: [AllocatedDevice] = []
-    /// The position in the ring that the plan chose for a member of a gang. Its own rank if ranks are fixed.
+    /// The pod's position in its gang's communication ring. If the pod already has a rank, the plan keeps it.
     public var rank: Int?
 
     public init(pod: PodKey, node: NodeName, devices: [DeviceAssignment] = [], rank: Int? = nil) {
@@ -54,7 +54,7 @@ public struct Assignment: Hashable, Sendable {
 /// A node that is cordoned or not ready, with its number of accelerators.
 public struct ClosedNode: Hashable, Sendable {
     public var node: NodeName
-    /// True if the node is ready but cordoned.
+    /// Whether the node is ready. If so, it is closed because it is cordoned.
     public var isReady: Bool
     public var acceleratorCount: Int
     /// The number of accelerators that are free after the plan is applied.

@@ -188,7 +188,7 @@ extension ChaosWorld {
         let pods = self.store.workPods(on: NodeName(machine.rawValue))
         for pod in pods where !pod.state.isTerminating { _ = self.store.evict(pod.key, uid: pod.observed.uid) }
         let since = self.cloud.instances[machine]?.drainedSinceMillis ?? self.now
-        // The claims' `terminationGracePeriod`, shortened.
+        // Stands for the NodeClaim's `terminationGracePeriod`, which is longer in a real cluster.
         guard pods.isEmpty || self.now - since > 60_000 else { return self.after(1000...5000, .drain(machine)) }
         self.endMachine(machine)
     }

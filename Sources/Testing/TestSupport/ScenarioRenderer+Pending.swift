@@ -61,7 +61,7 @@ extension ScenarioRenderer {
             parts.append("best node \(node)" + (reasons.isEmpty ? "" : " (\(reasons.joined(separator: ", ")))"))
         }
         if evidence.nodesByReason.count > 1 { parts.append("nodes: \(Self.counts(evidence.nodesByReason))") }
-        let room = pod.fixTakesPlannedRoom ? " in room that is planned for others" : ""
+        let room = pod.fixTakesPlannedRoom ? " with capacity that is planned for others" : ""
         parts.append("fix: \(pod.fix.map(self.fix) ?? "none found")\(room)")
         return parts.joined(separator: "; ")
     }

@@ -2,9 +2,9 @@ import PlacementSolver
 
 /// A proven bound on the benchmark's results for one sequence of arrivals, which no policy can exceed.
 ///
-/// The bound may use knowledge of all arrivals and move pods freely. The benchmark's result at *x* % is a mean over the arrivals at which
-/// the arrived share rounds to *x*. A bound from prices is linear in the demand, so it is enough to compute the bound once, for the mean of
-/// these demands.
+/// The bound holds even for a policy that knows all arrivals in advance and can move pods. The benchmark's result at
+/// *x* % is a mean over several arrivals: those after which the requests so far round to *x* % of the cluster's GPUs.
+/// For fixed prices the bound is linear in the demand, so it is computed once, for the mean demand at those arrivals.
 public struct ArrivalBound {
     private let trace: OpenbTrace
     private let sequence: ArrivalSequence

@@ -55,8 +55,8 @@ public struct ReplayFigures: Sendable {
         self.sums[percent].count += 1
     }
 
-    /// The mean allocated share of the cluster's GPUs, in percent, over the arrivals at which the arrived share rounds to `percent`. Nil if
-    /// there are none.
+    /// The percentage of the cluster's GPUs that is allocated when the requests so far round to `percent` % of its
+    /// GPUs. The mean if that holds after several arrivals; nil if after none.
     public func allocatedPercent(atArrived percent: Int) -> Double? {
         guard self.sums.indices.contains(percent), self.sums[percent].count > 0 else { return nil }
         return self.sums[percent].allocated / Double(self.sums[percent].count)

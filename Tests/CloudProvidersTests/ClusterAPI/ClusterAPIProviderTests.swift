@@ -251,7 +251,7 @@ struct ClusterAPIProviderTests {
         #expect(without.problems.count == 1)
         configuration.pools[0].zones = ["a", "b"]
         let vague = await NodePoolProviders(configuration, in: ProviderEnvironment(kubernetes: world.client))
-        #expect(vague.problems == ["pool gpus: invalid: set zone for group gpus: the pool has several"])
+        #expect(vague.problems == ["pool gpus: invalid: set zone for group gpus: the pool allows several values"])
     }
 
     @Test("annotations of an empty group describe its nodes, and unreadable ones are named")

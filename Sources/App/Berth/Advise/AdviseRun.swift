@@ -72,7 +72,7 @@ struct AdviseRun {
             throw CommandFailure(
                 .badInput,
                 "found \(AdviceReport.number(count, 0)) request\(count == 1 ? "" : "s") in \(seconds) s of traffic, expected "
-                    + "requests over a minute or more, better a week")
+                    + "at least a minute of requests, ideally a week")
         }
         let rate = loaded.traffic.requests.max() ?? 0
         guard rate <= Self.mostRequestsPerSecond else {

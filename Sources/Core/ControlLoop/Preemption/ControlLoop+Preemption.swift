@@ -121,7 +121,7 @@ extension ControlLoop {
         self.cluster.terminatingSince[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
 
-    /// Adds to the pod's state what the planner needs to know for preemption and the watch does not show.
+    /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
     func withPreemptionFacts(
         _ state: PodState, _ pod: ObservedPod, _ unsettled: Set<PodGroupKey>, _ now: Int64
     ) -> PodState {

@@ -8,8 +8,9 @@ struct NodePattern {
 extension FillPlanner {
     /// Chooses one pattern per node, as close to the solution of the linear program as whole numbers allow.
     ///
-    /// Each pattern first gets the whole part of its share. The remaining nodes of each `ResidualCapacity` get the patterns that cover most of the
-    /// demand left open by the fractions so far. Nodes that the demand does not need get no pattern.
+    /// The linear program gives each pattern a fractional number of nodes, which is first rounded down. The remaining
+    /// nodes of each `ResidualCapacity` get the patterns that cover most of the demand lost by rounding. Nodes that the
+    /// demand does not need get no pattern.
     func rounded() -> [NodePattern] {
         var choices: [[Int]] = Array(repeating: [], count: self.problem.residuals.count)
         for column in self.patterns.indices where self.program.x[column] > 1e-4 {

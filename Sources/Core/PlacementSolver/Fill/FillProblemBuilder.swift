@@ -106,7 +106,8 @@ struct FillProblemBuilder {
         }
     }
 
-    /// The thousandths of a device that a request for a part uses, by its memory or its declared share. At least one.
+    /// The size of a fractional request in thousandths of a device, at least 1: the larger of its declared share and
+    /// its share of the device's memory.
     ///
     /// - Parameter roundsDown: Uses only the memory if it is known, and never returns more than the real size.
     private static func partSize(_ request: DeviceRequest, _ pool: DevicePool?, roundsDown: Bool) -> Int32 {

@@ -150,7 +150,7 @@ extension CELLexer {
         var bytes: [UInt8] = []
         while !self.starts(with: end) {
             guard let next = self.peek(), end.count > 1 || next != "\n" else {
-                throw self.error("Syntax error: token recognition error: a text without its end", at: start)
+                throw self.error("Syntax error: token recognition error: an unterminated string", at: start)
             }
             self.position += 1
             if next == "\\", !isRaw {

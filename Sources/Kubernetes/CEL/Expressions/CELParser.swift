@@ -20,7 +20,7 @@ struct CELParser {
         } catch {
             guard self.isTooDeep else { throw error }
             self.unknownParts = []
-            return self.unknown("an expression nested so deeply")
+            return self.unknown("an expression nested too deeply")
         }
     }
 

@@ -41,7 +41,7 @@ struct PatternParser {
     private mutating func either() throws(Pattern.Problem) -> PatternNode {
         self.depth += 1
         defer { self.depth -= 1 }
-        guard self.depth <= Self.maximumDepth else { throw .unknown("a regular expression nested so deeply") }
+        guard self.depth <= Self.maximumDepth else { throw .unknown("a regular expression nested too deeply") }
         var parts: [PatternNode] = []
         repeat {
             var sequence: [PatternNode] = []

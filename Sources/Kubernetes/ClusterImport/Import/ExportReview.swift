@@ -186,6 +186,6 @@ public enum ExportReview {
         let which = names.count == 1 ? "the namespace \(names[0])" : "the namespaces \(InputDoubt.list(names))"
         return InputDoubt(
             .missingPods,
-            "the input only has pods of \(which), so what other namespaces use seems free; \(advice)")
+            "the input only has pods of \(which), so capacity used by other namespaces seems free; \(advice)")
     }
 }

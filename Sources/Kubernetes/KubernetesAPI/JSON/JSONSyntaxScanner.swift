@@ -59,7 +59,7 @@ struct JSONSyntaxScanner {
     private mutating func descend(_ closer: Closer) throws(Problem) {
         guard self.open.count < JSONDocument.maximumDepth else {
             let expected = "at most \(JSONDocument.maximumDepth) levels of nesting"
-            throw Problem(offset: self.position, found: "one level more", expected: expected)
+            throw Problem(offset: self.position, found: "deeper nesting", expected: expected)
         }
         self.open.append(closer)
         self.position += 1

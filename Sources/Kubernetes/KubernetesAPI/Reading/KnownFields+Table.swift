@@ -2,7 +2,7 @@ extension KnownFields {
     /// The Kubernetes release that these fields are from.
     static let release = "1.37"
 
-    /// A type a line: its fields, each with the type of its value if that has fields, too.
+    /// One type per line: its fields, each with the type of its value if that has fields, too.
     ///
     /// Written by `Scripts/kubernetes_fields.py` on 2026-12-23 from kubernetes-37.0.3,
     /// the client that the Kubernetes project generates from its API (Apache 2.0).

@@ -189,7 +189,7 @@ private struct ManifestReading {
                 self.documentCount += 1
                 guard failureCount < ManifestReader.maximumFailures else {
                     let expected = "JSON; the rest is not read"
-                    return self.refuse(found: "too many values that are no JSON", expected: expected)
+                    return self.refuse(found: "too many invalid JSON values", expected: expected)
                 }
                 let place = value.lowerBound + (error.offset ?? value.count)
                 rest = DocumentSplitter.nextBracketLine(in: self.bytes, range: place..<range.upperBound)
@@ -291,7 +291,7 @@ private struct ManifestReading {
             }
             self.take(corrected?.document ?? json)
         case .failure(let error):
-            self.refuse(found: "\(error.found) once aliases are written out", expected: error.expected)
+            self.refuse(found: "\(error.found) after expanding aliases", expected: error.expected)
             self.documentCount += 1
         }
     }

@@ -128,7 +128,7 @@ enum ObjectCollector {
             return contents.refuse(origin, field: "items", found: items.summary, expected: "an array")
         }
         guard depth < Self.maximumListDepth else {
-            return contents.refuse(origin, field: "items", found: "a list in a list in a list", expected: "objects")
+            return contents.refuse(origin, field: "items", found: "lists nested too deeply", expected: "objects")
         }
         let itemKind = list.kind.dropLast("List".count)
         let passedOn = itemKind.isEmpty ? nil : Inherited(apiVersion: list.apiVersion, kind: String(itemKind))

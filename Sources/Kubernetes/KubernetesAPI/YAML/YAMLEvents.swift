@@ -97,7 +97,7 @@ struct YAMLEvents: ~Copyable {
         }
         let line = Int(parser.problem_mark.line) + 1
         if problem.hasPrefix("Maximum nesting level") {
-            return YAMLError(line: line, found: "one level more", expected: "at most 1000 levels of nesting")
+            return YAMLError(line: line, found: "deeper nesting", expected: "at most 1000 levels of nesting")
         }
         let context = parser.context.map { "\(String(cString: $0)): " } ?? ""
         return YAMLError(line: line, found: context + problem, expected: "YAML or JSON", isSyntax: true)

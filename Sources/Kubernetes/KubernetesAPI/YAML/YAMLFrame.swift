@@ -42,7 +42,7 @@ struct YAMLFrame {
     mutating func endMerge(_ json: [UInt8], line: Int) throws(YAMLError) {
         let mappings = json.first == UInt8(ascii: "[") ? WrittenJSON.elements(of: json).map(Array.init) : [json]
         guard mappings.allSatisfy({ $0.first == UInt8(ascii: "{") }) else {
-            throw YAMLError(line: line, found: "something else", expected: "a mapping, or a list of them, behind <<")
+            throw YAMLError(line: line, found: "something else", expected: "a mapping, or a list of them, after <<")
         }
         self.merged += mappings
         self.place = .key

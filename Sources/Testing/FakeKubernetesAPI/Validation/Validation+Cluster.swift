@@ -60,7 +60,7 @@ extension Validation {
     static func phase(of namespace: JSONTree) -> [Cause] {
         let wanted: JSONTree = namespace["metadata"]?["deletionTimestamp"] == nil ? "Active" : "Terminating"
         guard namespace[path: ["status", "phase"]] != wanted else { return [] }
-        return [.invalid("status.Phase", "may only be \(wanted.text) while `deletionTimestamp` is as it is")]
+        return [.invalid("status.Phase", "may only be \(wanted.text) with the current `deletionTimestamp`")]
     }
 
     static func lease(_ lease: JSONTree) -> [Cause] {

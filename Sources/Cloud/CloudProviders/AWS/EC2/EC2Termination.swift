@@ -31,7 +31,7 @@ struct EC2Termination: Sendable {
         }
         let running = areNew ? rest.missing : try await self.running(rest.missing)
         guard running.isEmpty else {
-            throw NodePoolError(.transient, "EC2 does not find \(Self.names(running)) yet; they may still run")
+            throw NodePoolError(.transient, "EC2 does not list \(Self.names(running)) yet; they may still be running")
         }
         guard rest.protected.isEmpty else {
             throw NodePoolError(.denied, "termination protection is enabled for \(Self.names(rest.protected))")
