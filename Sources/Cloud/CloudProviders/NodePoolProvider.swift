@@ -62,6 +62,14 @@ public struct LaunchRequest: Hashable, Sendable {
         self.minCount = min(count, max(1, minCount ?? count))
         self.clientToken = clientToken
     }
+
+    /// - Parameter longestToken: The most bytes that the provider allows in a token.
+    func validate(longestToken: Int = 64) throws(NodePoolError) {
+        guard self.count > 0 else { throw NodePoolError(.invalid, "found \(self.count) machines, expected at least 1") }
+        guard (1...longestToken).contains(self.clientToken.utf8.count) else {
+            throw NodePoolError(.invalid, "found token '\(self.clientToken)', expected 1 to \(longestToken) bytes")
+        }
+    }
 }
 
 public struct LaunchedMachine: Hashable, Sendable {

@@ -35,9 +35,7 @@ struct ResolvedGroup: Sendable {
 
     /// The first group with the requested offering.
     static func giving(_ request: LaunchRequest, _ groups: [ResolvedGroup]) throws(NodePoolError) -> ResolvedGroup {
-        guard request.count > 0, !request.clientToken.isEmpty, request.clientToken.utf8.count <= 64 else {
-            throw NodePoolError(.invalid, "\(request.count) machines with token '\(request.clientToken)'")
-        }
+        try request.validate()
         guard let group = groups.first(where: { $0.offering == request.offering }) else {
             throw NodePoolError(.invalid, "no group of pool \(request.pool) provides \(request.offering)")
         }

@@ -43,9 +43,7 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
     // MARK: NodePoolProvider
 
     public func grow(_ request: LaunchRequest) async throws(NodePoolError) -> [LaunchedMachine] {
-        guard request.count > 0, !request.clientToken.isEmpty, request.clientToken.utf8.count <= 63 else {
-            throw NodePoolError(.invalid, "\(request.count) machines with token '\(request.clientToken)'")
-        }
+        try request.validate(longestToken: 63)
         await self.gate.enter()
         do throws(NodePoolError) {
             let machines = try await self.step(request)

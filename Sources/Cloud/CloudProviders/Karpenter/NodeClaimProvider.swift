@@ -36,9 +36,7 @@ public struct NodeClaimProvider: NodePoolProvider {
     // MARK: NodePoolProvider
 
     public func grow(_ request: LaunchRequest) async throws(NodePoolError) -> [LaunchedMachine] {
-        guard request.count > 0, !request.clientToken.isEmpty, request.clientToken.utf8.count <= 64 else {
-            throw NodePoolError(.invalid, "\(request.count) machines with token '\(request.clientToken)'")
-        }
+        try request.validate()
         let order = NodeClaimOrder(token: request.clientToken, count: request.count, minCount: request.minCount)
         let claims = try await self.objects.claims(LaunchLabels.launch, request.clientToken)
         let launch = await self.memory.launch(request.clientToken, now: self.now())

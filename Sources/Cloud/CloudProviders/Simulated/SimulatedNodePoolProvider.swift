@@ -24,9 +24,7 @@ public actor SimulatedNodePoolProvider: NodePoolProvider {
     // MARK: NodePoolProvider
 
     public func grow(_ request: LaunchRequest) async throws(NodePoolError) -> [LaunchedMachine] {
-        guard request.count > 0, !request.clientToken.isEmpty, request.clientToken.utf8.count <= 64 else {
-            throw NodePoolError(.invalid, "\(request.count) machines with token '\(request.clientToken)'")
-        }
+        try request.validate()
         if let earlier = self.launches[request.clientToken] {
             guard earlier.request == request else {
                 throw NodePoolError(.invalid, "token \(request.clientToken) belongs to another launch")

@@ -81,9 +81,7 @@ public struct EC2FleetProvider: NodePoolProvider {
         guard let template = self.templates[request.pool], let subnet = template.subnets[request.offering.zone] else {
             throw NodePoolError(.invalid, "pool \(request.pool) has no subnet in \(request.offering.zone)")
         }
-        guard request.count > 0, !request.clientToken.isEmpty, request.clientToken.utf8.count <= 64 else {
-            throw NodePoolError(.invalid, "\(request.count) machines with token '\(request.clientToken)'")
-        }
+        try request.validate()
         let count = String(request.count)
         let isSpot = request.offering.capacityType == .spot
         let options = isSpot ? "SpotOptions" : "OnDemandOptions"
