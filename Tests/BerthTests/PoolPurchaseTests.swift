@@ -56,7 +56,8 @@ struct PoolPurchaseTests {
             """
         let pod = Manifest.pod("p", gpus: "8").replacing(#""image":"x","#, with: #""image":"x","# + ports)
         let text = self.plan(
-            [daemon, pod], configuration: "pools: [{name: p, instanceTypes: [p5.48xlarge], zones: [a]}]")
+            [daemon, pod], configuration: "pools: [{name: p, instanceTypes: [p5.48xlarge], zones: [a]}]",
+            PlanRun.Request())
         #expect(text.contains("would not fit it after its DaemonSets"))
     }
 

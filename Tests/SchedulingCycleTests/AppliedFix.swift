@@ -25,6 +25,7 @@ struct AppliedFix {
             if let assignment = placed[pod.key] {
                 pod.standing = .bound(assignment.node)
                 pod.knownDevices = assignment.devices
+                pod.claimedDevices = assignment.claimedDevices
             } else if pod.node != nil {
                 pod.knownDevices = held[index] ?? []
             }
