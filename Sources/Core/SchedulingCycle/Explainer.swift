@@ -262,6 +262,21 @@ struct Explainer {
         for pod in pods { self.answerByPod[pod] = self.answers.count - 1 }
     }
 
+    /// Marks fixes that lower a claim if the finished plan leaves no devices for them. A smaller claim comes later in
+    /// the order, so pods that were placed after the refusal would come first.
+    mutating func checkSmallerClaims(against state: SolverState) {
+        let lowered = self.answers.indices.filter {
+            if case .lowerDeviceCount? = self.answers[$0].fix { true } else { false }
+        }
+        guard !lowered.isEmpty else { return }
+        let search = FixSearch(state: state)
+        let podByAnswer = Dictionary(self.answerByPod.map { ($0.value, $0.key) }, uniquingKeysWith: min)
+        for answer in lowered {
+            guard let pod = podByAnswer[answer], let fix = self.answers[answer].fix else { continue }
+            if !search.fitsWithGang(pod, after: fix) { self.answers[answer].fixTakesPlannedRoom = true }
+        }
+    }
+
     /// Drops the explanations of pods that got a node later in the cycle.
     mutating func forget(_ pods: [Int]) {
         for pod in pods { self.answerByPod[pod] = nil }

@@ -132,10 +132,19 @@ extension FixSearch {
 
     /// The most claimed devices with which the pod fits.
     mutating func fewerDevices(_ pod: Int) -> Fix? {
-        self.smallerClaims(pod, podsPerNode: 1).first { fix in
-            var trial = SolverState(self.snapshot(changing: [pod]) { $0.change(as: fix) })
-            return trial.bestNode(for: pod) != nil
-        }
+        self.smallerClaims(pod, podsPerNode: 1).first { self.fits(pod, after: $0) }
+    }
+
+    /// Whether the pod, or its gang if it has one, fits after a fix that changes its own request.
+    func fitsWithGang(_ pod: Int, after fix: Fix) -> Bool {
+        let top = self.state.groups.topGroupByPod[pod]
+        return top < 0 ? self.fits(pod, after: fix) : self.places(top, changing: { $0.change(as: fix) })
+    }
+
+    private func fits(_ pod: Int, after fix: Fix) -> Bool {
+        let changed = self.snapshot(changing: [pod]) { $0.change(as: fix) }
+        var trial = SolverState(changed)
+        return changed.podIndex(of: self.snapshot.pods[pod].key).flatMap { trial.bestNode(for: $0) } != nil
     }
 
     /// Counts to try for a request: the devices that are free for it on nodes with no other obstacle, most first.
