@@ -29,6 +29,13 @@ struct AdviseRunTests {
     private static let traffic =
         "time,requests\n" + (0..<40).map { "\(1_700_000_000 + $0 * 60),\($0 % 7 == 0 ? 900 : 60)\n" }.joined()
 
+    @Test("an answer with an absurd number of tokens is left out")
+    func absurdTokens() async throws {
+        let rows = (0..<200).map { "\(1_700_000_000 + $0),\($0 == 7 ? "1e30" : "10")\n" }
+        let response = try await self.respond("time,output_length\n" + rows.joined())
+        #expect((response.standardOutput + response.standardError).contains("at most ten million"))
+    }
+
     @Test("the advice is the same on one core and on all")
     func cores() {
         let traffic = Traffic(startSeconds: 0, requests: (0..<600).map { Double($0 % 7) })

@@ -61,6 +61,25 @@ struct PoolPurchaseTests {
         #expect(text.contains("would not fit it after its DaemonSets"))
     }
 
+    @Test("the lowest possible weight of a NodePool does not end the process")
+    func lowestWeight() throws {
+        let pool = self.nodePool("node.kubernetes.io/instance-type", "g5.2xlarge, g5.4xlarge")
+            .replacing("spec: {limits", with: "spec: {weight: \(Int.min), limits")
+        let pods = ["a", "b"].map { Manifest.pod($0, gpus: "1", annotations: #"{"berth.dev/pod-group":"g"}"#) }
+        #expect(try self.bought([pool] + pods) == ["2 g5.2xlarge"])
+    }
+
+    @Test("the largest possible count in a claim does not end the process")
+    func largestCount() {
+        let objects = [
+            "{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}",
+            "{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: c, namespace: ml}, spec: {devices: "
+                + "{requests: [{name: r, exactly: {deviceClassName: gpu, count: \(Int.max)}}]}}}",
+            Manifest.pod("p", gpus: "0", more: #""resourceClaims":[{"name":"c","resourceClaimName":"c"}],"#),
+        ]
+        #expect(self.plan(objects).contains(#""pod":"p""#))
+    }
+
     @Test("minimums of pools keep to the limit that they share")
     func sharedLimitOfMinimums() throws {
         let pools = ["a", "b"].map {

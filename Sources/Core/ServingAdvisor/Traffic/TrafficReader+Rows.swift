@@ -44,6 +44,9 @@ extension TrafficReader {
             guard let number = row.fields[column].number(decimalComma: false), number >= 0 else {
                 return self.leaveOut("\(row.fields[column].text) tokens", "a number from 0")
             }
+            guard number <= 1e7 else {
+                return self.leaveOut("\(row.fields[column].text) tokens", "at most ten million")
+            }
             tokens = number
         }
         self.rowCount += 1

@@ -43,7 +43,7 @@ public struct ClaimRequest: Hashable, Sendable, ObjectReadable {
             self.deviceClassName = className
             self.selectors = fields.objects("selectors", as: DeviceSelector.self)
             self.mode = fields.choice("allocationMode", as: Mode.self) ?? .exactCount
-            let count = fields.integer("count", in: 0 ... .max) ?? 0
+            let count = fields.integer("count", in: 0...1_000_000) ?? 0
             self.count = self.mode == .all ? 1 : max(1, count)
             self.hasAdminAccess = fields.boolean("adminAccess") ?? false
             self.tolerations = fields.objects("tolerations", as: DeviceToleration.self)

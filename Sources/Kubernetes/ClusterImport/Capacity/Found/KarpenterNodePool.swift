@@ -90,7 +90,7 @@ struct KarpenterNodePool {
         }
         settings.maxNodes = min(settings.maxNodes, most)
         settings.limits = limits
-        settings.priority = Int(clamping: self.spec?["weight"]?.integer ?? 0)
+        settings.priority = Int(min(max(self.spec?["weight"]?.integer ?? 0, -1_000_000), 1_000_000))
         if let labels = template?["metadata"]?["labels"], labels.isObject {
             for (key, value) in labels.members { settings.labels[key] = value.string ?? "" }
         }
