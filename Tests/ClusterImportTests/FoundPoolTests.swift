@@ -75,6 +75,13 @@ struct FoundPoolTests {
         #expect(try #require(self.pools(Self.nodePool + own).first).settings.maxNodes == 5)
     }
 
+    @Test("without a status, the NodePool's nodes count towards its limit")
+    func withoutStatus() throws {
+        let pool = Self.nodePool.replacing("status: {resources: {nvidia.com/gpu: \"8\"}}", with: "")
+        let node = self.node("a", type: "p5.48xlarge", zone: "us-east-1a", labels: "karpenter.sh/nodepool: trainers")
+        #expect(try #require(self.pools(pool + node).first).settings.maxNodes == 4)
+    }
+
     @Test("the pools for the values of a label share the NodePool's limit on nodes")
     func sharedNodeLimit() {
         let text = Self.nodePool.replacing("limits: {nvidia.com/gpu: \"40\"}", with: "limits: {nodes: 3}")

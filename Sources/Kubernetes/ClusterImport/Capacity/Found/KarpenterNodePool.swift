@@ -78,7 +78,7 @@ struct KarpenterNodePool {
             machine.cloud == cloud && requirements.allSatisfy { $0.admits(machine) ?? true }
         }
         // Nodes that Berth bought count towards Berth's own limit for the pool.
-        let (most, limits) = self.limit(&machines, besides: nodes.filter { $0.isBought(of: self.name) })
+        let (most, limits) = self.limit(&machines, besides: nodes)
         guard cloud != nil, !machines.isEmpty else { return nil }
 
         let known = Set(nodes.compactMap(\.zone)).sorted()
@@ -144,17 +144,21 @@ struct KarpenterNodePool {
 
     /// Removes machine types that exceed what is left of the NodePool's limits.
     ///
-    /// - Parameter bought: Nodes that Berth bought. They do not count towards the limits here.
+    /// - Parameter nodes: All nodes. Those that Berth bought do not count towards the limits here.
     /// - Returns: How many nodes fit if that does not depend on their type, and what is left of each limit.
     private func limit(
-        _ machines: inout [MachineType], besides bought: [FoundNode]
+        _ machines: inout [MachineType], besides nodes: [FoundNode]
     ) -> (most: Int, left: [ResourceName: Int64]) {
         var (most, left) = (Int.max, [ResourceName: Int64]())
         guard let limits = self.spec?["limits"], limits.isObject else { return (most, left) }
+        let members = nodes.filter { $0.labels["karpenter.sh/nodepool"] == self.name }
         for (key, value) in limits.members {
             guard let limit = Self.amount(value) else { continue }
-            let own = bought.reduce(0) { $0 + $1.amount(key) }
-            let rest = max(0, limit - max(0, (self.used?[key].flatMap(Self.amount) ?? 0) - own))
+            func total(_ nodes: [FoundNode]) -> Int64 { nodes.reduce(0) { $0.addingSaturated($1.amount(key)) } }
+            // A manifest has no status that says what the NodePool's nodes have.
+            let used = self.used?[key].flatMap(Self.amount) ?? total(members)
+            let rest = max(
+                0, max(0, limit) - max(0, max(0, used) - total(members.filter { $0.isBought(of: self.name) })))
             func amount(_ machine: MachineType) -> Int64 {
                 switch key {
                 case "cpu": machine.cpuCount
