@@ -38,6 +38,15 @@ struct FixTests {
         #expect(Self.planner.unverifiedPlan(snapshot).pending.map(\.fix) == pods.map { _ in fix })
     }
 
+    @Test("lower a claim to what the pod's other request leaves", arguments: [12, 40])
+    func twoRequests(count: Int) {
+        var pod = PodState.claiming("p", 2)
+        pod.constraints.deviceClaims[0].requests.append(
+            .init(name: "more", alternatives: [.init(selection: .gpu, count: count)]))
+        let plan = Self.planner.unverifiedPlan(ClusterSnapshot(nodes: [.claimable("a", .gpus(8))], pods: [pod]))
+        #expect(plan.pending.map(\.fix) == [.lowerDeviceCount(claim: "gpu", request: "more", to: 6)])
+    }
+
     private static func everyFixHelps(_ snapshot: ClusterSnapshot) -> String? {
         let plan = Self.planner.unverifiedPlan(snapshot)
         for pending in plan.pending {

@@ -63,7 +63,8 @@ extension ReasonText {
         case .lowerRequest(let resource, let amount):
             return "lower the request for \(resource) to \(AmountText.amount(amount, of: resource))"
         case .lowerDeviceCount(let claim, let request, let count):
-            return "create claim \(claim) or its template again, with count \(count) in request \(request)"
+            return
+                "lower the count of request \(request) in claim \(claim) to \(count); that needs a new ResourceClaim or template"
         case .lowerDeviceMemory(let resource, let amount):
             return "lower the memory declared for each \(resource) to \(amount) MiB"
         case .shareDevices(let nodeCount):

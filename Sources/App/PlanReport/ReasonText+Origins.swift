@@ -43,8 +43,9 @@ extension ReasonText {
         return .lowerRequest(resource: resource, to: amount - pod.origins.overhead[resource])
     }
 
-    /// A note that the lowered request is the sum for all containers; empty unless several request the resource.
+    /// Says what a lower amount applies to: the sum for all containers, or each member of a gang.
     func scope(of fix: Fix, _ pending: PendingPod) -> String {
+        if case .lowerDeviceCount = fix, pending.group != nil { return " for each member" }
         guard case .lowerRequest(let resource, _) = fix else { return "" }
         let overhead = self.pod(pending)?.origins.overhead[resource] ?? 0
         let count = self.shares(of: pending) { $0 == resource }.count - (overhead > 0 ? 1 : 0)

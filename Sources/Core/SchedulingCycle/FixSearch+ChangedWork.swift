@@ -49,9 +49,7 @@ extension FixSearch {
     /// The most claimed devices with which all members fit.
     mutating func groupFewerDevices(_ top: Int) -> Fix? {
         guard let member = self.pending(top).first(where: { self.snapshot.pods[$0].claimsDevices }) else { return nil }
-        return self.smallerClaims(member, podsPerNode: self.pending(top).count).first { fix in
-            self.places(top, changing: { $0.change(as: fix) })
-        }
+        return self.largestClaim(of: member) { search, fix in search.places(top, changing: { $0.change(as: fix) }) }
     }
 
     /// Whether a fix found for one member lets it join the running members. The gang may have to stay within their domain.
@@ -132,7 +130,7 @@ extension FixSearch {
 
     /// The most claimed devices with which the pod fits.
     mutating func fewerDevices(_ pod: Int) -> Fix? {
-        self.smallerClaims(pod, podsPerNode: 1).first { self.fits(pod, after: $0) }
+        self.largestClaim(of: pod) { search, fix in search.fits(pod, after: fix) }
     }
 
     /// Whether the pod, or its gang if it has one, fits after a fix that changes its own request.
@@ -147,24 +145,26 @@ extension FixSearch {
         return changed.podIndex(of: self.snapshot.pods[pod].key).flatMap { trial.bestNode(for: $0) } != nil
     }
 
-    /// Counts to try for a request: the devices that are free for it on nodes with no other obstacle, most first.
-    ///
-    /// - Parameter podsPerNode: Up to this many pods may divide the devices of a node among them.
-    private mutating func smallerClaims(_ pod: Int, podsPerNode: Int) -> [Fix] {
-        let claims = self.snapshot.pods[pod].constraints.deviceClaims
-        var fixes: [(count: Int, fix: Fix)] = []
-        for reasons in self.rejections(pod).answers where reasons.count == 1 {
-            guard case .devicesUnavailable(let shortage) = reasons[0], shortage.free > 0,
-                let requested = shortage.requested, let claim = claims.first(where: { $0.name == shortage.claim }),
-                claim.replacedResource == nil,
-                claim.requests.contains(where: { $0.name == shortage.request && $0.alternatives.count == 1 })
-            else { continue }
-            for count in (1...min(podsPerNode, shortage.free)).map({ shortage.free / $0 }) where count < requested {
-                let fix = Fix.lowerDeviceCount(claim: shortage.claim, request: shortage.request, to: count)
-                if !fixes.contains(where: { $0.fix == fix }) { fixes.append((count, fix)) }
-            }
+    /// Finds the request that keeps the pod from the node with the most free devices, and the largest count for it that
+    /// works, by bisection.
+    private mutating func largestClaim(of pod: Int, works: (FixSearch, Fix) -> Bool) -> Fix? {
+        let claims = self.snapshot.pods[pod].constraints.deviceClaims.filter { $0.replacedResource == nil }
+        let shortages = self.rejections(pod).answers.compactMap { reasons -> DeviceShortage? in
+            guard reasons.count == 1, case .devicesUnavailable(let shortage) = reasons[0] else { return nil }
+            let request = claims.first { $0.name == shortage.claim }?.requests.first { $0.name == shortage.request }
+            return request?.alternatives.count == 1 ? shortage : nil
         }
-        return fixes.sorted { $0.count > $1.count }.prefix(Self.changeLimit).map(\.fix)
+        guard let shortage = shortages.max(by: { $0.free < $1.free }), let requested = shortage.requested else {
+            return nil
+        }
+        var best: Fix?
+        var (least, most) = (1, min(requested - 1, shortage.free))
+        while least <= most {
+            let count = (least + most + 1) / 2
+            let fix = Fix.lowerDeviceCount(claim: shortage.claim, request: shortage.request, to: count)
+            if works(self, fix) { (best, least) = (fix, count + 1) } else { most = count - 1 }
+        }
+        return best
     }
 }
 

@@ -64,8 +64,9 @@ struct FixSearch {
             return self.moreCapacity(pod) ?? self.openingNodes(pod) ?? self.lowerDemand(pod, explanation)
         case .noMatchingDevices: return self.fewerDevices(pod)
         case .volumeUnavailable, .invalidRequest, .groupInvalid, .claimMissing, .deviceClassMissing,
-            .deviceSelectorFailed, .tooManyDevices:
+            .deviceSelectorFailed:
             return .correctObject
+        case .tooManyDevices: return self.fewerDevices(pod) ?? .correctObject
         case .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .topologyDomainTooSmall, .domainOccupied,
             .tooFewMembers, .siblingsUnplaced, .deviceConstraintUnsatisfied,
             .untoleratedDeviceTaint, .incompleteDevicePool, .claimBeingDeleted, .claimAllocatedElsewhere,
