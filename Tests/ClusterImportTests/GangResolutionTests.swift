@@ -41,7 +41,7 @@ struct GangResolutionTests {
         #expect(world.lines == ["ml/g: schedulerPlugins min 2 of 2; pods t-worker-0=0 t-worker-1=1"])
         #expect(
             world.findings.map(\.description) == [
-                "world.yaml, document 2: Pod ml/t-worker-0: found PodGroup ml/g, which is not in the input, expected the PodGroup in the input; without it, 2 of the 2 known pods are required to start"
+                "world.yaml, document 2: Pod ml/t-worker-0: found PodGroup ml/g, which is not in the input, expected the PodGroup in the input; without it, 2 of the 2 known pods must start together"
             ])
     }
 

@@ -100,7 +100,7 @@ struct AuditorActionTests {
             world.auditor.checkRoom(for: Assignment(pod: pod.key, node: Self.n0), world.store, atMillis: 1)
             #expect((world.auditor.finding == nil) == (index == 0))
         }
-        #expect(world.auditor.finding?.hasPrefix("n0 is over-committed by us: 2 nvidia.com/gpu too few") == true)
+        #expect(world.auditor.finding?.hasPrefix("n0 is over-committed by Berth: 2 nvidia.com/gpu too few") == true)
     }
 
     @Test("a pod that may still be bound or evicted, and that the next plan does not count as such")

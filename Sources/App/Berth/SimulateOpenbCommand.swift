@@ -30,7 +30,7 @@ struct SimulateOpenbCommand: ParsableCommand {
     @Option(help: "Rank of each node; the lowest wins a tie. One per line or in a column seedN. Default: random.")
     var noderank: String?
 
-    @Option(help: "Random seed, and N of the column seedN to read.")
+    @Option(help: "Random seed. It also selects a column: 42 reads seed42.")
     var seed: UInt64 = 42
 
     @Option(help: "The placement policy.")

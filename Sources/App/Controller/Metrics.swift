@@ -129,7 +129,7 @@ extension Metrics.Family {
         "berth_actions_in_flight", .gauge, "Actions that wait for an answer from the API server or the provider")
     static let apiRequests = Self(
         "berth_api_requests_total", .counter, labels: ["verb", "code"],
-        "Requests to the API server by verb and HTTP status, or error if there was no answer")
+        "Requests to the API server by verb and HTTP status; the status is error if there was no response")
     static let pending = Self(
         "berth_pending_pods", .gauge, labels: ["reason"], "Pending pods by the dominant reason in the newest plan")
     static let placementTime = Self(

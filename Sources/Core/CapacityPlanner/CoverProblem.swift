@@ -19,7 +19,7 @@ struct CoverProblem {
     private let requests: [Int64]
     private let capacities: [Int64]
     private let deviceCounts: [Int]
-    /// `offering * shapeCount + shape`; nil if the shape cannot run there.
+    /// The devices that one pod uses, at `offering * shapeCount + shape`. Nil if the shape cannot run on the offering.
     private let takes: [DeviceTake?]
     /// The largest share of any resource of the node that one pod uses; 0 if it cannot run there.
     private var shares: [Double]

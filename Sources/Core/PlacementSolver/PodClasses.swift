@@ -13,7 +13,7 @@ struct PodClasses: Sendable {
     private(set) var requestAmounts: [Int64] = []
     private var equalPods = EqualPods<ShapeKey>()
     private var classByPod: [Int32]
-    /// The class of each kind of bound pods; -1 if not computed yet. May be shorter than the list of kinds.
+    /// The class for each position in `BoundPodClasses`; -1 if not computed yet. The array grows on demand.
     private var classByKind: [Int32] = []
 
     init(podCount: Int) { self.classByPod = Array(repeating: -1, count: podCount) }

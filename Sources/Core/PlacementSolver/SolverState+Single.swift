@@ -81,7 +81,7 @@ extension SolverState {
                 return
             }
         }
-        // If a part fits on no device in use, it needs an idle one.
+        // A fractional request that fits on no partly used device needs an idle one.
         let units = rule.isFraction ? 1 : Int(rule.unitsNeeded)
         _ = self.occupancy.indexes.units[row].firstFit(units: units, level: level, allowed: candidates, fits: fits)
     }

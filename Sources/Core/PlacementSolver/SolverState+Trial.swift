@@ -111,7 +111,8 @@ extension SolverState {
         self.reindex(node)
     }
 
-    /// Subtracts a placed pod from the slack of the fill plan.
+    /// Updates the node's unreserved capacity in the fill plan. `sign` is -1 when the pod is placed and 1 when it is
+    /// removed.
     private mutating func bookInPlan(_ pod: Int, node: Int, sign: Int64) {
         let shape = self.classes.known(pod)
         guard shape >= 0 else { return }

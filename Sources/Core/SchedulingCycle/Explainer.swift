@@ -7,7 +7,7 @@ import SchedulingModel
 /// and can be compared with kube-scheduler's. If the pod would fit, but the plan gave the capacity to pods earlier in the order, it is
 /// explained on the state at the time of its refusal.
 struct Explainer {
-    /// Explains on the cluster before any decision.
+    /// Diagnoses pending pods against the cluster as it was before this cycle's decisions.
     private var onFacts: Diagnosis
     private let configuration: PlannerConfiguration
     /// Each different explanation once, because most apply to many pods.

@@ -33,8 +33,8 @@ extension FixSearch {
         return node
     }
 
-    /// The cluster in this search's current state, with some pods changed. The search must not have released any pod, so that pods and
-    /// groups keep their indexes.
+    /// A snapshot of the search's current state, with `change` applied to `pods`. Released pods are left out, which
+    /// shifts the indexes of the others.
     func snapshot(changing pods: Set<Int>, by change: (inout PodState) -> Void) -> ClusterSnapshot {
         self.snapshot(nodes: self.snapshot.nodes, changing: pods, by: change)
     }

@@ -167,7 +167,7 @@ struct PreemptionSearch {
             return taken
         }
 
-        /// All units that are evicted with these: a gang includes its members above the minimum.
+        /// Adds the members above `minMember` of each gang in `units`, because they are evicted with their gang.
         private func completed(_ units: [VictimUnit]) -> [VictimUnit] {
             let gangs = Set(units.filter { $0.kind == .gang }.map(\.group))
             guard !gangs.isEmpty else { return units }

@@ -81,7 +81,7 @@ struct Auditor {
         if let short = room.entries.first(where: { $0.amount < 0 && requests[$0.name] > 0 }) {
             let names = ours.map { "\($0.key)" }.sorted().joined(separator: ", ")
             self.report(
-                "\(name) is over-committed by us: \(-short.amount) \(short.name) too few for \(names) at \(now)")
+                "\(name) is over-committed by Berth: \(-short.amount) \(short.name) too few for \(names) at \(now)")
         }
     }
 

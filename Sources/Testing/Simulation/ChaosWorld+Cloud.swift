@@ -7,7 +7,7 @@ extension ChaosWorld {
         var replica: Int
         var generation: Int
         var action: PoolAction
-        /// Nil if the answer is lost, or was already reported as unknown.
+        /// The delay of the reply. Nil if the reply is lost, or if the replica already received `unknown`.
         var replyAfterMillis: Int64?
     }
 

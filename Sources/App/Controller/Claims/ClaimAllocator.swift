@@ -121,8 +121,8 @@ struct ClaimAllocator: Sendable {
                 guard self.mayDeallocate(claim, for: user.uid) else {
                     return .rejected("\(object.title) has devices that node \(node) cannot access")
                 }
-                // The devices are left over from a binding to another node, unless that binding has arrived after all. The next attempt
-                // allocates the planned ones.
+                // An earlier attempt allocated these devices for another node. If the pod is still unbound, they are
+                // deallocated, so that the next attempt can allocate the planned ones.
                 let pod = try await self.client.get(.pod(object.key.namespace, user.name)).root
                 if pod["spec"]?["nodeName"]?.string ?? "" == "" { try await self.deallocate(object, path) }
                 return .conflict

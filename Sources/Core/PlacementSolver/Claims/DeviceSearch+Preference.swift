@@ -11,7 +11,8 @@ extension DeviceSearch {
         /// 0 if the device is in the same near group as the pod's other devices, 1 if in the same wide group, 2
         /// otherwise.
         var distance: Int
-        /// The number of free devices that would be left in each group. Groups with too few devices come last.
+        /// The number of free devices that would remain in the device's NUMA node and in its smallest hardware unit.
+        /// Very large if too few are free there, so that the device sorts last.
         var wideRest: Int
         var nearRest: Int
 

@@ -22,7 +22,8 @@ struct FillPlanner {
     private var isWanted: [Bool]
     private var drawsByClass: [[Int16]]
 
-    /// The number of random draws per class and round. Each fill starts at a random position in them.
+    /// The length of the random list of pod shapes for each node class and round. Each fill starts at a random position
+    /// in it.
     private static let drawCount = 4_096
 
     /// - Parameter prices: The prices of each shape's demand from an earlier plan; empty if there is none.

@@ -37,7 +37,7 @@ enum ColdStarts {
         return load.requestCount > 0 ? min(1, cold / load.requestCount) : 0
     }
 
-    /// Requests arrive at random, so the peak number of places in use is above the average.
+    /// Estimates the peak number of concurrent requests: the average plus four standard deviations.
     private static func placesInUse(_ busy: Double) -> Int { Int((busy + 4 * busy.squareRoot()).rounded(.up)) }
 
     /// Erlang's loss formula, which holds for any distribution of the request times.

@@ -140,7 +140,7 @@ struct GangTreeBuilder {
                 GangNote(
                     pod: first, found: "\(kind) \(self.identity.namespace)/\(name), which is not in the input",
                     expected:
-                        "the \(kind) in the input; without it, \(size) of the \(members.count) known pods are required to start"
+                        "the \(kind) in the input; without it, \(size) of the \(members.count) known pods must start together"
                 )
             )
         }

@@ -6,7 +6,7 @@ final class FollowedPod {
     let key: PodKey
     /// Nil for a pod that a controller would create, and for a deleted one.
     var object: ManifestObject?
-    /// The decoded pod; also nil if it cannot be decoded.
+    /// The decoded pod. Nil if the pod was deleted or cannot be decoded.
     var wire: Pod?
     /// Findings from decoding the pod.
     var readFindings: [Finding] = []

@@ -47,8 +47,8 @@ struct QuantityParser {
     private static func decimal(_ whole: ArraySlice<UInt8>, _ fraction: ArraySlice<UInt8>, exponent: Int) -> Int128? {
         let digits = (Array(whole) + fraction).drop { $0 == UInt8(ascii: "0") }
         guard !digits.isEmpty else { return 0 }
-        // The number of digits before the decimal point when written in billionths.
         let leadingZeros = whole.count + fraction.count - digits.count
+        // The number of digits before the decimal point after the value is multiplied by 10^9.
         let (shifted, overflow) = exponent.addingReportingOverflow(9 + whole.count - leadingZeros)
         if overflow { return nil }
         if shifted <= 0 { return 1 }

@@ -111,8 +111,7 @@ public final class JSONDocument: @unchecked Sendable {
             && strings.withUnsafeBytes { UnsafeRawBufferPointer(start: self.strings, count: $0.count).isSame($0) }
     }
 
-    /// Whether both documents are copies with equal content and the same order of members. Always false for a parsed
-    /// text.
+    /// Whether the documents have the same content and key order. A document with `.parsed` memory equals only itself.
     func isSame(as other: JSONDocument) -> Bool {
         if self === other { return true }
         guard case .copied = self.memory, case .copied = other.memory, self.tapeCount == other.tapeCount else {

@@ -13,7 +13,7 @@ package enum TextEncoding {
     /// Text that was converted to UTF-8.
     struct Converted {
         let bytes: [UInt8]
-        /// The assumed encoding. Such files do not name it.
+        /// The encoding that was assumed because the file does not declare one.
         let guess: String
     }
 
