@@ -16,6 +16,8 @@ from real_plane import Refused
 PODS, NODES, LEASES = "/api/v1/pods", "/api/v1/nodes", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 MERGE = "application/strategic-merge-patch+json"
 START_SECONDS, STOP_SECONDS, REPEAT_SECONDS, LEASE_SECONDS = 0.5, 0.3, 2, 10
+RUNNING = {"phase": "Running",
+           "conditions": [{"type": kind, "status": "True"} for kind in ("Initialized", "ContainersReady", "Ready")]}
 UNITS = {"m": 0.001, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30}
 
 
@@ -168,8 +170,9 @@ class Kubelets:
             if not self.waited(pod, "stop", STOP_SECONDS):
                 return None
             return (pod, None) if phase in ("Succeeded", "Failed") else (pod, {"phase": "Failed"})
-        if phase == "Pending" and uid not in self.admitted and self.waited(pod, "start", START_SECONDS):
-            return pod, self.admit(pod)
+        if phase == "Pending" and self.waited(pod, "start", START_SECONDS):
+            # The report of an admitted pod is repeated: a server that restarts loses it.
+            return pod, RUNNING if uid in self.admitted else self.admit(pod)
         seconds = pod["metadata"].get("annotations", {}).get("e2e/seconds")
         if phase == "Running" and seconds and self.waited(pod, "run", float(seconds)):
             return pod, {"phase": "Succeeded"}
@@ -189,8 +192,7 @@ class Kubelets:
                 self.refused.append(f"{pod['metadata']['name']} on {name}: OutOf{short}")
             return {"phase": "Failed", "reason": f"OutOf{short}"}
         self.admitted.add(pod["metadata"]["uid"])
-        conditions = [{"type": kind, "status": "True"} for kind in ("Initialized", "ContainersReady", "Ready")]
-        return {"phase": "Running", "conditions": conditions}
+        return RUNNING
 
     def perform(self, pod, status):
         metadata = pod["metadata"]
