@@ -14,12 +14,14 @@ struct AxisDomains {
         var numbers: [TopologyDomain: Int32] = [:]
         var byNode: [Int32] = []
         byNode.reserveCapacity(nodes.count)
-        for (index, node) in nodes.enumerated() {
-            if index > 0, node.isBeside(nodes[index - 1], on: axis) {
+        var unlabeled = NodeBitset(capacity: nodes.count)
+        for index in nodes.indices {
+            if index > 0, Self.followsInDomain(index, of: nodes, on: axis) {
                 byNode.append(byNode[index - 1])
                 continue
             }
-            let domain = node.domain(on: axis)
+            let domain = nodes[index].domain(on: axis)
+            if !nodes[index].isLabeled(for: axis) { unlabeled.insert(index) }
             if let known = numbers[domain] {
                 byNode.append(known)
             } else {
@@ -34,23 +36,20 @@ struct AxisDomains {
         self.axis = axis
         self.domains = sorted.map { met[$0] }
         self.domainByNode = byNode.map { position[Int($0)] }
-        let unlabeled = NodeBitset(capacity: nodes.count) { !nodes[$0].isLabeled(for: axis) }
         self.unlabeledNodes = unlabeled.isEmpty ? nil : unlabeled
     }
-}
 
-extension NodeState {
-    /// Whether the labels prove that both nodes are in one domain. False does not prove the opposite.
-    fileprivate func isBeside(_ other: NodeState, on axis: TopologyAxis) -> Bool {
+    /// Whether labels prove that the node is in the domain of the previous node. False does not prove the opposite.
+    ///
+    /// Takes the array and an index, because passing the nodes themselves would copy them.
+    private static func followsInDomain(_ node: Int, of nodes: [NodeState], on axis: TopologyAxis) -> Bool {
         switch axis {
-        case .level(let index):
-            let count = index + 1
-            guard self.topologyPath.count >= count, other.topologyPath.count >= count else { return false }
-            return (0..<count).allSatisfy {
-                self.topologyPath[$0] != nil && self.topologyPath[$0] == other.topologyPath[$0]
-            }
-        case .nvlink: return self.nvlinkDomain != nil && self.nvlinkDomain == other.nvlinkDomain
-        case .label(let key): return self.labels[key] != nil && self.labels[key] == other.labels[key]
+        case .level(let level):
+            let (path, previous) = (nodes[node].topologyPath, nodes[node - 1].topologyPath)
+            guard path.count > level, previous.count > level else { return false }
+            return (0..<level + 1).allSatisfy { path[$0] != nil && path[$0] == previous[$0] }
+        case .nvlink: return nodes[node].nvlinkDomain != nil && nodes[node].nvlinkDomain == nodes[node - 1].nvlinkDomain
+        case .label(let key): return nodes[node].labels[key].map { $0 == nodes[node - 1].labels[key] } ?? false
         case .host: return false
         }
     }

@@ -34,7 +34,8 @@ struct ClusterTables: Sendable {
         self.rowByResource = Dictionary(uniqueKeysWithValues: self.resources.enumerated().map { ($1, $0) })
         self.levelRow = self.rowByResource[.cpu] ?? 0
         self.allocatable = [Int64](repeating: 0, count: self.rowCount * snapshot.nodes.count)
-        let poolResources = Set(snapshot.nodes.flatMap { $0.devicePools.map(\.resource) }).sorted()
+        let poolResources = Set(snapshot.nodes.indices.flatMap { snapshot.nodes[$0].devicePools.map(\.resource) })
+            .sorted()
         self.poolRowByResource = Dictionary(uniqueKeysWithValues: poolResources.enumerated().map { ($1, $0) })
         self.replacedResources = hasClaimableDevices ? Self.replacedResources(snapshot) : []
         self.nodeKinds = NodeKinds(snapshot.nodes)

@@ -23,8 +23,8 @@ struct DeviceTable: Sendable {
         var firstPool: [Int32] = [0]
         var firstDevice: [Int32] = [0]
         var known: [DevicePool: Int32] = [:]
-        for node in nodes {
-            for pool in node.devicePools {
+        for node in nodes.indices {
+            for pool in nodes[node].devicePools {
                 // Most nodes have the same pool as the previous one.
                 let kind: Int32
                 if let last = kindByPool.last, kinds[Int(last)] == pool {

@@ -22,8 +22,10 @@ struct NodeKinds: Sendable {
         }
     }
 
-    private static func areAlike(_ lhs: NodeState, _ rhs: NodeState) -> Bool {
-        lhs.taints == rhs.taints && lhs.devicePools == rhs.devicePools && lhs.claimableDevices === rhs.claimableDevices
+    /// Takes the array and an index, because passing the nodes themselves would copy them.
+    private static func isLikePrevious(_ node: Int, in nodes: [NodeState]) -> Bool {
+        nodes[node].taints == nodes[node - 1].taints && nodes[node].devicePools == nodes[node - 1].devicePools
+            && nodes[node].claimableDevices === nodes[node - 1].claimableDevices
     }
 
     /// - Complexity: O(*n*). A node is hashed only if it differs from the previous one.
@@ -32,19 +34,18 @@ struct NodeKinds: Sendable {
         self.kindByNode.reserveCapacity(nodes.count)
         self.examples = []
         self.numbers = [:]
-        for (index, node) in nodes.enumerated() {
-            if index > 0, Self.areAlike(nodes[index - 1], node) {
+        for index in nodes.indices {
+            if index > 0, Self.isLikePrevious(index, in: nodes) {
                 self.kindByNode.append(self.kindByNode[index - 1])
             } else {
-                self.kindByNode.append(self.kind(of: node))
+                self.kindByNode.append(self.kind(of: nodes[index]))
             }
         }
     }
 
     /// Records a changed node. Kinds without nodes are kept.
     mutating func update(_ index: Int, to node: NodeState) {
-        let example = Int(self.kindByNode[index])
-        if Self.areAlike(self.examples[example], node) { return }
+        if Key(self.examples[Int(self.kindByNode[index])]) == Key(node) { return }
         self.kindByNode[index] = self.kind(of: node)
     }
 

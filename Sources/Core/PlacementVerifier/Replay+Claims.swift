@@ -16,7 +16,7 @@ extension Replay {
     }
 
     private mutating func bookClaims(_ devices: [ClaimedDevice], of pod: Int, on node: Int) {
-        for (position, claim) in self.snapshot.pods[pod].constraints.deviceClaims.enumerated() {
+        for (position, claim) in self.constraints(of: pod).value.deviceClaims.enumerated() {
             let own = devices.filter { $0.claim == position }
             self.claimBook.take(own, sharedName: claim.sharedName, on: node, self.snapshot.nodes[node])
         }
@@ -24,7 +24,7 @@ extension Replay {
 
     /// Assigns the claimed devices to the pod and returns the rules that this breaks.
     mutating func takeClaimedDevices(_ devices: [ClaimedDevice], for pod: Int, on node: Int) -> [Violation.Kind] {
-        let claims = self.snapshot.pods[pod].constraints.deviceClaims
+        let claims = self.constraints(of: pod).value.deviceClaims
         if claims.isEmpty { return devices.isEmpty ? [] : [.devicesNotClaimed] }
         var kinds: [Violation.Kind] =
             devices.contains { !claims.indices.contains($0.claim) } ? [.devicesNotClaimed] : []

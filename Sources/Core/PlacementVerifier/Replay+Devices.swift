@@ -14,13 +14,12 @@ extension Replay {
     mutating func takeDevices(_ devices: [DeviceAssignment], for pod: Int, on node: Int) -> [Violation.Kind] {
         var kinds = self.listViolations(devices, on: node)
         var left = devices
-        let state = self.snapshot.nodes[node]
-        if let sets = self.snapshot.pods[pod].constraints.deviceChoices[state.name],
+        if let sets = self.constraints(of: pod).value.deviceChoices[self.snapshot.nodes[node].name],
             !sets.contains(where: { set in devices.allSatisfy { set.contains($0.index) } })
         {
             kinds += devices.map { .deviceNotChosen($0.resource, index: $0.index) }
         }
-        let replaced = self.snapshot.pods[pod].replacedResources.filter { state.allocatable[$0] == 0 }
+        let replaced = self.replacedResources(of: pod).filter { self.snapshot.nodes[node].allocatable[$0] == 0 }
         for request in self.snapshot.pods[pod].deviceRequests where !replaced.contains(request.resource) {
             kinds += self.serve(request, from: &left, for: pod, on: node)
         }

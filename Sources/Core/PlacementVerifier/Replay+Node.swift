@@ -2,9 +2,19 @@ import SchedulingModel
 
 /// Checks one pod against one node.
 extension Replay {
+    /// The pod's constraints. Reading them through `PodState.constraints` would copy the pod and all of them.
+    func constraints(of pod: Int) -> ConstraintsBox { self.snapshot.pods[pod].boxedConstraints ?? .empty }
+
+    /// Resources that the pod requests by name and that a claim may replace.
+    func replacedResources(of pod: Int) -> [ResourceName] {
+        self.constraints(of: pod).value.deviceClaims.compactMap(\.replacedResource)
+    }
+
     /// Taints, selectors, host ports and volumes.
     func nodeViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
-        let (constraints, state) = (self.snapshot.pods[pod].constraints, self.snapshot.nodes[node])
+        // A pod without constraints can only be refused by a taint.
+        if self.constraints(of: pod) === ConstraintsBox.empty, self.snapshot.nodes[node].taints.isEmpty { return [] }
+        let (constraints, state) = (self.constraints(of: pod).value, self.snapshot.nodes[node])
         var kinds: [Violation.Kind] = []
         for taint in state.taints where taint.effect != .preferNoSchedule {
             if !constraints.tolerations.contains(where: { $0.tolerates(taint) }) {
@@ -36,10 +46,10 @@ extension Replay {
 
     private func portViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         let reserved = self.snapshot.nodes[node].reservedPorts
-        return self.snapshot.pods[pod].constraints.hostPorts.compactMap { port in
+        return self.constraints(of: pod).value.hostPorts.compactMap { port in
             if reserved.contains(where: { $0.conflicts(with: port) }) { return .reservedHostPort(port) }
             let holder = self.podsOnNode[node].first { other in
-                self.snapshot.pods[other].constraints.hostPorts.contains { $0.conflicts(with: port) }
+                self.constraints(of: other).value.hostPorts.contains { $0.conflicts(with: port) }
             }
             return holder.map { .hostPortConflict(port, holder: self.snapshot.pods[$0].key) }
         }
@@ -50,7 +60,7 @@ extension Replay {
         var asked = self.snapshot.pods[pod].requests
         let allocatable = self.snapshot.nodes[node].allocatable
         // On this node a claim replaces the request.
-        for resource in self.snapshot.pods[pod].replacedResources where allocatable[resource] == 0 {
+        for resource in self.replacedResources(of: pod) where allocatable[resource] == 0 {
             asked[resource] = 0
         }
         asked[.pods] = 1

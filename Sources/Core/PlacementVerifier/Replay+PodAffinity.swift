@@ -15,7 +15,7 @@ extension Replay {
     ///
     /// - Parameter absent: Placed pods to ignore.
     func affinityViolations(of pod: Int, on node: Int, without absent: Set<Int> = []) -> [Violation.Kind] {
-        let terms = self.snapshot.pods[pod].constraints.requiredPodAffinity
+        let terms = self.constraints(of: pod).value.requiredPodAffinity
         guard !terms.isEmpty else { return [] }
         let friends = self.snapshot.pods.indices.filter { other in
             other != pod && self.nodeOfPod[other] != nil && !absent.contains(other)
@@ -39,7 +39,7 @@ extension Replay {
     /// Checks both directions: this pod's anti-affinity, and that of pods already placed.
     func antiAffinityViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         var kinds: [Violation.Kind] = []
-        for term in self.snapshot.pods[pod].constraints.requiredPodAntiAffinity {
+        for term in self.constraints(of: pod).value.requiredPodAntiAffinity {
             guard let value = self.label(term.topologyKey, ofNode: node) else { continue }
             let other = self.snapshot.pods.indices.first { other in
                 other != pod && self.matches(term, other)
@@ -48,7 +48,7 @@ extension Replay {
             if let other { kinds.append(self.repelled(by: other, term)) }
         }
         for other in self.repellers where other != pod {
-            for term in self.snapshot.pods[other].constraints.requiredPodAntiAffinity where self.matches(term, pod) {
+            for term in self.constraints(of: other).value.requiredPodAntiAffinity where self.matches(term, pod) {
                 guard let value = self.label(term.topologyKey, ofNode: self.nodeOfPod[other]) else { continue }
                 if self.label(term.topologyKey, ofNode: node) == value { kinds.append(self.repelled(by: other, term)) }
             }

@@ -3,7 +3,7 @@ import SchedulingModel
 /// DoNotSchedule constraints, by the rules of kube-scheduler's PodTopologySpread filter.
 extension Replay {
     func spreadViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
-        let constraints = self.snapshot.pods[pod].constraints.topologySpread.filter(\.isRequired)
+        let constraints = self.constraints(of: pod).value.topologySpread.filter(\.isRequired)
         return constraints.compactMap { constraint in
             guard let here = self.snapshot.nodes[node].labels[constraint.topologyKey] else {
                 return .topologySpreadViolated(

@@ -9,7 +9,7 @@ extension Replay {
             + self.freeVolumeViolations(of: pod, on: node)
     }
 
-    private func volumeUses(of pod: Int) -> [VolumeUse] { self.snapshot.pods[pod].constraints.volumeUses }
+    private func volumeUses(of pod: Int) -> [VolumeUse] { self.constraints(of: pod).value.volumeUses }
 
     private func sharingViolation(_ use: VolumeUse, on node: Int) -> Violation.Kind? {
         let holder: Int?

@@ -17,8 +17,8 @@ extension PlanningCycle {
         for position in Swift.stride(from: 0, to: bound.count, by: stride) {
             self.state.observe(bound[position], in: &mix)
         }
-        for (pod, state) in self.snapshot.pods.enumerated()
-        where state.standing == .pending && self.state.node(of: pod) == nil {
+        for pod in self.snapshot.pods.indices
+        where self.snapshot.pods[pod].standing == .pending && self.state.node(of: pod) == nil {
             self.state.observe(pod, in: &mix)
             // Members of gangs that did not fit are left out: they need a change of the cluster.
             if self.state.groups.topGroupByPod[pod] < 0 { self.state.observe(pod, in: &pending) }

@@ -165,11 +165,16 @@ public struct WorkDeadline: Hashable, Sendable {
 
 /// Scheduling constraints, stored out of line.
 public final class ConstraintsBox: Hashable, Sendable {
-    let value: SchedulingConstraints
+    package let value: SchedulingConstraints
+
+    /// Stands for the box of a pod without constraints.
+    package static let empty = ConstraintsBox()
+
+    private init() { self.value = SchedulingConstraints() }
 
     /// Nil if there are no constraints.
     init?(_ value: SchedulingConstraints) {
-        if value == SchedulingConstraints() { return nil }
+        if value == Self.empty.value { return nil }
         self.value = value
     }
 
