@@ -37,7 +37,7 @@ struct RefusedWorkloadTests {
                 "containers: [{name: c, image: i, volumeMounts: [{name: model}]}], volumes: [{name: models}]",
                 "one of models"
             ),
-            ("containers: [{name: c, image: i}, {name: c, image: j}]", "two containers c"),
+            ("containers: [{name: c, image: i}, {name: c, image: j}]", "two containers named c"),
             (
                 "containers: [{name: c, image: i}], tolerations: [{key: a, operator: Exists, value: b}]",
                 "operator Exists"
