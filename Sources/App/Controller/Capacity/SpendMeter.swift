@@ -1,4 +1,3 @@
-import ClusterImport
 import ControlLoop
 import SchedulingModel
 
@@ -53,25 +52,6 @@ extension Controller {
             if case .joined(let millis) = event.kind {
                 self.metrics.observe(.bootTime, [event.pool], Double(millis) / 1000)
             }
-        }
-    }
-
-    /// Logs and counts the nodes that registered after their ProvisioningRequest had failed. They cost money until they are removed.
-    func reportLeftOverNodes() {
-        // Prometheus sees the first increase only if the series exists before.
-        for pool in self.configuration.pools where self.buysNodes {
-            guard case .provisioningRequests? = pool.provider, let type = pool.capacityTypes.first else { continue }
-            self.metrics.add(.machineEvents, [pool.name, type.rawValue, "left_over"], by: 0)
-        }
-        for found in self.loop.takeLeftOverNodes() {
-            self.metrics.add(.machineEvents, [found.pool, found.offering.capacityType.rawValue, "left_over"], by: 1)
-            self.journal.log(
-                .warning,
-                "node registered after its request failed; cluster-autoscaler removes it if it stays unneeded",
-                [
-                    ("node", found.node.rawValue), ("launch", found.launch), ("pool", found.pool),
-                    ("offering", "\(found.offering)"),
-                ])
         }
     }
 
