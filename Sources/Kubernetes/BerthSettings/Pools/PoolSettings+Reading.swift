@@ -17,7 +17,7 @@ extension PoolSettings: ObjectReadable {
         let most = fields.integer("maxNodes", in: 0...1_000_000)
         self.maxNodes = Int(clamping: most ?? (fields.has("maxNodes") ? 0 : 1000))
         if self.minNodes > self.maxNodes { fields.report("minNodes", expected: "at most maxNodes, \(self.maxNodes)") }
-        self.priority = Int(clamping: fields.integer("priority", in: -1_000_000...1_000_000) ?? 0)
+        self.priority = Int(clamping: fields.integer("priority", in: Self.priorities) ?? 0)
         self.warmNodes = Int(clamping: fields.integer("warmNodes", in: 0...1_000_000) ?? 0)
         if self.warmNodes > self.maxNodes { fields.report("warmNodes", expected: "at most maxNodes, \(self.maxNodes)") }
         self.consolidation = fields.choice("consolidation", as: Consolidation.self) ?? .whenUnderUsed
@@ -42,6 +42,9 @@ extension PoolSettings: ObjectReadable {
         self.provider = fields.object("provider", as: ProviderSetting.self)
         self.checkNames(fields)
     }
+
+    /// The values that `priority` may have.
+    package static let priorities: ClosedRange<Int64> = -1_000_000...1_000_000
 
     /// Whether `limits` may name the resource.
     package static func mayLimit(_ resource: ResourceName) -> Bool {

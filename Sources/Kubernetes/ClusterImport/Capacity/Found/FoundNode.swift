@@ -59,11 +59,6 @@ struct FoundNode {
         return (try? Quantity(parsing: text))?.units(rounding: .down) ?? 0
     }
 
-    /// Whether Berth bought the node through this Karpenter NodePool.
-    func isBought(of nodePool: String) -> Bool {
-        self.labels[NodePool.label] != nil && self.labels["karpenter.sh/nodepool"] == nodePool
-    }
-
     static func isSpot(_ labels: [String: String]) -> Bool {
         [
             "karpenter.sh/capacity-type": "spot", "eks.amazonaws.com/capacityType": "SPOT",

@@ -78,7 +78,7 @@ struct KarpenterNodePool {
             machine.cloud == cloud && requirements.allSatisfy { $0.admits(machine) ?? true }
         }
         // Nodes that Berth bought count towards Berth's own limit for the pool.
-        let (most, limits) = self.limit(&machines, besides: nodes)
+        let (most, limits) = self.limit(&machines, counting: nodes)
         guard cloud != nil, !machines.isEmpty else { return nil }
 
         let known = Set(nodes.compactMap(\.zone)).sorted()
@@ -90,7 +90,8 @@ struct KarpenterNodePool {
         }
         settings.maxNodes = min(settings.maxNodes, most)
         settings.limits = limits
-        settings.priority = Int(min(max(self.spec?["weight"]?.integer ?? 0, -1_000_000), 1_000_000))
+        let (weight, allowed) = (self.spec?["weight"]?.integer ?? 0, PoolSettings.priorities)
+        settings.priority = Int(min(max(weight, allowed.lowerBound), allowed.upperBound))
         if let labels = template?["metadata"]?["labels"], labels.isObject {
             for (key, value) in labels.members { settings.labels[key] = value.string ?? "" }
         }
@@ -147,18 +148,19 @@ struct KarpenterNodePool {
     /// - Parameter nodes: All nodes. Those that Berth bought do not count towards the limits here.
     /// - Returns: How many nodes fit if that does not depend on their type, and what is left of each limit.
     private func limit(
-        _ machines: inout [MachineType], besides nodes: [FoundNode]
+        _ machines: inout [MachineType], counting nodes: [FoundNode]
     ) -> (most: Int, left: [ResourceName: Int64]) {
         var (most, left) = (Int.max, [ResourceName: Int64]())
         guard let limits = self.spec?["limits"], limits.isObject else { return (most, left) }
         let members = nodes.filter { $0.labels["karpenter.sh/nodepool"] == self.name }
+        let bought = members.filter { $0.labels[NodePool.label] != nil }
         for (key, value) in limits.members {
             guard let limit = Self.amount(value) else { continue }
             func total(_ nodes: [FoundNode]) -> Int64 { nodes.reduce(0) { $0.addingSaturated($1.amount(key)) } }
             // A manifest has no status that says what the NodePool's nodes have.
-            let used = self.used?[key].flatMap(Self.amount) ?? total(members)
-            let rest = max(
-                0, max(0, limit) - max(0, max(0, used) - total(members.filter { $0.isBought(of: self.name) })))
+            let used = max(0, self.used?[key].flatMap(Self.amount) ?? total(members))
+            let usedByOthers = max(0, used - total(bought))
+            let rest = max(limit, usedByOthers) - usedByOthers
             func amount(_ machine: MachineType) -> Int64 {
                 switch key {
                 case "cpu": machine.cpuCount
