@@ -123,8 +123,7 @@ extension Fix {
         switch self {
         case .waitForTermination, .movePods, .preempt, .freePods, .addNodes: true
         case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory,
-            .shareDevices,
-            .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
+            .shareDevices, .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
             false
         }
     }

@@ -264,7 +264,7 @@ struct Explainer {
 
     /// Marks fixes that lower a claim if the finished plan leaves no devices for them. A smaller claim comes later in
     /// the order, so pods that were placed after the refusal would come first.
-    mutating func checkSmallerClaims(against state: SolverState) {
+    mutating func markClaimFixes(after state: SolverState) {
         let lowered = self.answers.indices.filter {
             if case .lowerDeviceCount? = self.answers[$0].fix { true } else { false }
         }

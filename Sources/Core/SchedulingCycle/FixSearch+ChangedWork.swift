@@ -49,7 +49,7 @@ extension FixSearch {
     /// The most claimed devices with which all members fit.
     mutating func groupFewerDevices(_ top: Int) -> Fix? {
         guard let member = self.pending(top).first(where: { self.snapshot.pods[$0].claimsDevices }) else { return nil }
-        return self.largestClaim(of: member) { search, fix in search.places(top, changing: { $0.change(as: fix) }) }
+        return self.lowerDeviceCount(of: member) { $0.fitsWithGang(member, after: $1) }
     }
 
     /// Whether a fix found for one member lets it join the running members. The gang may have to stay within their domain.
@@ -130,7 +130,7 @@ extension FixSearch {
 
     /// The most claimed devices with which the pod fits.
     mutating func fewerDevices(_ pod: Int) -> Fix? {
-        self.largestClaim(of: pod) { search, fix in search.fits(pod, after: fix) }
+        self.lowerDeviceCount(of: pod) { $0.fits(pod, after: $1) }
     }
 
     /// Whether the pod, or its gang if it has one, fits after a fix that changes its own request.
@@ -147,7 +147,7 @@ extension FixSearch {
 
     /// Finds the request that keeps the pod from the node with the most free devices, and the largest count for it that
     /// works, by bisection.
-    private mutating func largestClaim(of pod: Int, works: (FixSearch, Fix) -> Bool) -> Fix? {
+    private mutating func lowerDeviceCount(of pod: Int, works: (FixSearch, Fix) -> Bool) -> Fix? {
         let claims = self.snapshot.pods[pod].constraints.deviceClaims.filter { $0.replacedResource == nil }
         let shortages = self.rejections(pod).answers.compactMap { reasons -> DeviceShortage? in
             guard reasons.count == 1, case .devicesUnavailable(let shortage) = reasons[0] else { return nil }

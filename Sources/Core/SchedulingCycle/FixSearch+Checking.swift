@@ -51,8 +51,7 @@ extension FixSearch {
         // A new node takes no capacity from other pods.
         case .addNodes: return true
         case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory,
-            .shareDevices,
-            .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
+            .shareDevices, .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
             return false
         }
         let start = self.state.checkpoint

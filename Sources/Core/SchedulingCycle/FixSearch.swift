@@ -61,7 +61,7 @@ struct FixSearch {
         case .insufficientGPUs, .insufficientCPU, .insufficientMemory, .insufficientResource, .insufficientGPUMemory,
             .tooManyPods, .unsuitableGPUs, .tooManyVolumes, .volumeInUse, .insufficientDevices,
             .insufficientDeviceCounters, .insufficientDeviceCapacity:
-            return self.moreCapacity(pod) ?? self.openingNodes(pod) ?? self.lowerDemand(pod, explanation)
+            return self.moreCapacity(pod) ?? self.moreUsableNodes(pod) ?? self.lowerDemand(pod, explanation)
         case .noMatchingDevices: return self.fewerDevices(pod)
         case .volumeUnavailable, .invalidRequest, .groupInvalid, .claimMissing, .deviceClassMissing,
             .deviceSelectorFailed:
@@ -83,7 +83,7 @@ struct FixSearch {
 
     /// A fix that lets the pod use more nodes: sharing devices, a toleration, or making cordoned or not-ready nodes
     /// available.
-    private mutating func openingNodes(_ pod: Int) -> Fix? {
+    private mutating func moreUsableNodes(_ pod: Int) -> Fix? {
         self.sharing(pod) ?? self.toleration(pod) ?? self.relaxed(pod, .nodeUnschedulable)
             ?? self.relaxed(pod, .nodeNotReady)
     }

@@ -156,7 +156,7 @@ struct PlanningCycle {
             self.assignment(of: pod, rank: ranks.rank(of: pod, in: self.snapshot))
         }
         plan.groups = self.groupPlacements(&ranks)
-        self.explainer.checkSmallerClaims(against: self.state)
+        self.explainer.markClaimFixes(after: self.state)
         plan.pending = self.explainer.pendingPods()
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count

@@ -279,8 +279,7 @@ public enum Fix: Hashable, Sendable {
     public var changesTheWork: Bool {
         switch self {
         case .addTolerations, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory, .shareDevices, .relaxConstraint,
-            .honorNodeTaints,
-            .widenTopology, .lowerMinMember, .correctObject, .createAgain, .raiseBackoffLimit:
+            .honorNodeTaints, .widenTopology, .lowerMinMember, .correctObject, .createAgain, .raiseBackoffLimit:
             true
         case .waitForTermination, .movePods, .preempt, .freePods, .addNodes: false
         }
