@@ -2,7 +2,8 @@
 # Feeds random bytes to everything that reads what came from outside: Scripts/fuzz.sh [RUNS [TARGET…]], 20,000 runs of each target by default.
 # Targets: manifest (files to the planner's snapshot), watch (the framing of watches), kubeconfig, json (the decoder and its copies), expression (CEL).
 # Each starts from Fuzz/corpus-TARGET with a fixed seed and ends after its runs, however long the machine takes, so equal code gives an equal run.
-# The targets run side by side; one that is not through after half an hour fails. What is found goes to .build-fuzz and is printed as a command that replays it.
+# The targets run side by side; one that is not through after half an hour fails.
+# What is found goes to .build-fuzz and is printed as a command that replays it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 runs=${1:-20000}

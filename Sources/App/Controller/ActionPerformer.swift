@@ -78,8 +78,8 @@ struct ActionPerformer: Sendable {
         }
     }
 
-    /// Asks the API server with a dry run whether it and its admission policies would accept the release. All members
-    /// of a gang are checked before the first one is released.
+    /// Asks the API server with a dry run whether it and its admission policies would accept the release. Berth checks
+    /// all members of a gang before it releases the first.
     private func tryRelease(_ target: PodTarget, _ node: NodeName) async throws(KubernetesError) {
         let assignment = Assignment(pod: target.key, node: node)
         guard let pod = self.watched(target),

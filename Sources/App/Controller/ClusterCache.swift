@@ -7,8 +7,8 @@ import Synchronization
 /// A version that is older than the cached one is ignored, so both a direct read and a delayed watch may write here. A
 /// newer version with the same content does not count as a change. Most events of a busy cluster are like that.
 final class ClusterCache: Sendable {
-    /// The current state of changed objects, and the last state of removed ones. A new object may already have the name
-    /// of a removed one.
+    /// The current state of changed objects, and the last state of removed ones. A removed object's name may already be
+    /// in use again.
     struct Changes {
         var objects: [ManifestObject] = []
         var removed: [ManifestObject] = []

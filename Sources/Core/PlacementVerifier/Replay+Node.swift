@@ -5,7 +5,7 @@ extension Replay {
     /// The pod's constraints. Reading them through `PodState.constraints` would copy the pod and all of them.
     func constraints(of pod: Int) -> ConstraintsBox { self.snapshot.pods[pod].boxedConstraints ?? .empty }
 
-    /// Resources that the pod requests by name and that a claim may replace.
+    /// As `PodState.replacedResources`, without copying the pod.
     func replacedResources(of pod: Int) -> [ResourceName] {
         self.constraints(of: pod).value.deviceClaims.compactMap(\.replacedResource)
     }

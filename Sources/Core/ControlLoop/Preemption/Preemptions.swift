@@ -81,7 +81,7 @@ struct Preemptions: Sendable {
 
     func isPaused(_ pod: PodKey, _ now: Int64) -> Bool { self.pauses[pod].map { $0.untilMillis > now } ?? false }
 
-    /// Whether the preemptor has reached `preemptionLimit`, so that no more pods are evicted for it.
+    /// Whether the preemptor has reached `preemptionLimit`. Berth then stops evicting pods for it.
     func hasGivenUp(_ pod: PodKey) -> Bool { self.pauses[pod]?.untilMillis == .max }
 
     /// When preemptors may choose victims again.

@@ -105,8 +105,8 @@ struct TopologyResolver {
 
     /// The label that identifies NVLink domains in this cluster: the first that any node carries.
     ///
-    /// Nodes without that label have no known NVLink domain, even if they carry a less specific one. If no node has any
-    /// of the labels, all keys are returned, so that a pod that names one of them still requests an NVLink domain.
+    /// Nodes without that label have no known NVLink domain, even if they carry a less specific one. If no node has
+    /// such a label, all keys are returned. A pod that names one of them then still requests an NVLink domain.
     func nvlinkLabelKeys(among keys: [String]) -> [String] {
         keys.first { self.isOnSomeNode($0) }.map { [$0] } ?? keys
     }

@@ -18,8 +18,8 @@ enum UnfilledTemplate {
         ]
     }
 
-    /// The path of the first extended resource without an amount. The amount may have been deleted, or be in a comment
-    /// of a ytt template.
+    /// The path of the first extended resource without an amount. The amount may have been deleted, or a ytt template
+    /// may have it in a comment.
     private static func emptyAmount(in value: JSONValue, at path: String, depth: Int) -> String? {
         guard depth < self.maximumDepth else { return nil }
         for (key, member) in value.members where !self.passedOver.contains(key) {
