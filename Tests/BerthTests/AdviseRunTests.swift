@@ -1,5 +1,7 @@
 import ClusterImport
 import Foundation
+import SchedulingModel
+import TestSupport
 import Testing
 
 @testable import Berth
@@ -36,12 +38,16 @@ struct AdviseRunTests {
         #expect((response.standardOutput + response.standardError).contains("at most ten million"))
     }
 
-    @Test("the advice is the same on one core and on all")
+    @Test("the advice is the same on one core and on all", .longCalculation)
     func cores() {
         let traffic = Traffic(startSeconds: 0, requests: (0..<600).map { Double($0 % 7) })
-        let advisor = ServingAdvisor(traffic: traffic, workload: Workload(), pools: [])
+        let settings = BerthConfiguration.read(DefaultPools.text(machine: nil, gpuCount: 0), file: "pools")
+            .configuration
+        let pools = NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools
+        let advisor = ServingAdvisor(traffic: traffic, workload: Workload(), pools: pools)
         let advice = advisor.advice(using: ConcurrentTrialRunner())
         #expect(advice.assumptions.count > 1)
+        #expect(!advice.turningPoints.isEmpty)
         let serial = advisor.advice()
         #expect(advice.assumptions == serial.assumptions)
         #expect(advice.turningPoints == serial.turningPoints)

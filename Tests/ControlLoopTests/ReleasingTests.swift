@@ -106,6 +106,8 @@ struct ReleasingTests {
         var (loop, actions) = Self.leader(pods) { .claimable($0, .gpus(8)) }
         #expect(actions.count == 2)
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
+        var undisturbed = loop
+        #expect(undisturbed.apply(.tick, atMillis: 110).steps == ["release a n1", "release b n2"])
         let rival = ObservedPod(
             state: .claiming("rival", 1, on: "n2", holding: [0]), uid: "rival", version: 50, mechanism: .scheduler)
         actions = loop.apply(.podChanged(rival), atMillis: 50) + loop.apply(.tick, atMillis: 110)
