@@ -7,7 +7,7 @@ import Testing
 @testable import Berth
 @testable import ServingAdvisor
 
-@Suite("berth advise")
+@Suite("berth advise", .longCalculation)
 struct AdviseRunTests {
     /// Writes the files into a new folder, and runs `berth advise` on the first one.
     private func respond(
@@ -38,7 +38,7 @@ struct AdviseRunTests {
         #expect((response.standardOutput + response.standardError).contains("at most ten million"))
     }
 
-    @Test("the advice is the same on one core and on all", .longCalculation)
+    @Test("the advice is the same on one core and on all")
     func cores() {
         let traffic = Traffic(startSeconds: 0, requests: (0..<600).map { Double($0 % 7) })
         let settings = BerthConfiguration.read(DefaultPools.text(machine: nil, gpuCount: 0), file: "pools")

@@ -94,7 +94,9 @@ struct AdviseCommand: AsyncParsableCommand {
             return try await self.watching.run(name: self.service ?? self.query ?? "") { self.run(progress: { _ in }) }
         }
         let progress = ProgressLine(afterSeconds: 1)
-        let response = await self.run { progress.show($0) }.respond()
+        var run = self.run { progress.show($0) }
+        run.runner = ConcurrentTrialRunner()
+        let response = await run.respond()
         progress.finish()
         throw Terminal.write(response)
     }

@@ -16,6 +16,7 @@ struct AdviseRun {
     /// Adds the values from the command line to those from files.
     var completing: (WorkloadReader) throws -> Workload = { $0.workload }
     var progress: (String) -> Void = { _ in }
+    var runner: any TrialRunner = SerialTrialRunner()
 
     /// The shortest traffic sample from which a month is estimated.
     private static let leastSeconds = 60
@@ -98,7 +99,7 @@ struct AdviseRun {
         let (pools, findings) = NodePoolBuilder(configuration: settings, topology: Topology()).pools()
         let advice = ServingAdvisor(
             traffic: loaded.traffic, workload: workload, pools: pools, seed: self.seed
-        ).advice(using: ConcurrentTrialRunner(), progress: self.progress)
+        ).advice(using: self.runner, progress: self.progress)
         var report = AdviceReport(workload: workload, training: TrainingReport(jobs: training))
         report.advice = advice
         report.traffic = loaded

@@ -2,7 +2,8 @@ import Dispatch
 import ServingAdvisor
 import Synchronization
 
-/// Runs trials on all cores.
+/// Runs trials on all cores. It occupies the threads that tasks run on, so a process that also serves requests must not
+/// use it.
 struct ConcurrentTrialRunner: TrialRunner {
     func results<Result: Sendable>(of trials: [@Sendable () -> Result]) -> [Result] {
         let results = Mutex([Result?](repeating: nil, count: trials.count))
