@@ -1,4 +1,9 @@
+import Controller
+import FakeKubernetesAPI
+import HTTPServing
 import HTTPTransport
+import KubernetesAPI
+import KubernetesClient
 import Synchronization
 import Testing
 
@@ -50,5 +55,38 @@ struct ExplainCommandTests {
         #expect(response.status.rawValue == expected)
         #expect(response.standardOutput == (status == 200 ? text : ""))
         #expect(response.standardError.isEmpty == (status == 200))
+    }
+
+    @Test(
+        "the controller gets the kind, the namespace and the whole name",
+        arguments: [
+            ("x", "ml", "ml/x"), ("podgroup/x", "ml", "podgroup/x?namespace=ml"), ("pod/x", nil, "pod/x"),
+            ("a?b c", "m&l", "m%26l/a%3Fb%20c"),
+        ] as [(String, String?, String)])
+    func target(subject: String, namespace: String?, expected: String) async {
+        let transport = OneAnswer(200, "", pending: 0)
+        _ = await ExplainCommand.ask(transport, subject, in: namespace, at: "http://c")
+        #expect(transport.asked == ["GET /explain/\(expected)"])
+    }
+
+    @Test("the controller looks only in the namespace of the query")
+    func namespaceOfQuery() async throws {
+        let client = KubernetesClient(transport: InProcessTransport(FakeAPIServer(now: { 1_764_000_000 })))
+        try await client.create(["metadata": ["name": "ml"]], in: ResourcePath(apiVersion: "v1", plural: "namespaces"))
+        let pod = try #require(JSONTree(parsing: Manifest.pod("x", gpus: "\"1\"")))
+        try await client.create(pod, in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: "ml"))
+        var options = ControllerOptions()
+        options.isDryRun = true
+        let controller = Controller(client, options: options)
+        let running = Task { try await controller.run() }
+        defer { running.cancel() }
+        for _ in 0..<6000 where await !controller.isReady { try await Task.sleep(for: .milliseconds(10)) }
+        let pages = ControllerPages(controller: controller, extender: nil)
+        for (name, status) in [("pod/x?namespace=ml", 200), ("pod/x?namespace=web", 404), ("gang/x?namespace=ml", 404)]
+        {
+            #expect(await pages.answer(ServedRequest(method: "GET", target: "/explain/\(name)")).status == status)
+        }
+        running.cancel()
+        _ = await running.result
     }
 }

@@ -60,7 +60,7 @@ struct ControllerPages: Sendable {
         default:
             let prefix = "/explain/"
             guard request.path.hasPrefix(prefix) else { return .text("not found\n", status: 404) }
-            return await self.explain(String(request.path.dropFirst(prefix.count)))
+            return await self.explain(String(request.path.dropFirst(prefix.count)), in: request.parameter("namespace"))
         }
     }
 
@@ -108,10 +108,10 @@ struct ControllerPages: Sendable {
 
     /// - Parameter name: The name of a node, or of a pod or group in a form that `PlanReport.subjects(called:in:)`
     ///   accepts.
-    private func explain(_ name: String) async -> ServedAnswer {
+    private func explain(_ name: String, in namespace: String?) async -> ServedAnswer {
         guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
         if !name.contains("/"), let text = report.explanation(ofNode: NodeName(name)) { return .text(text) }
-        let subjects = report.subjects(called: name, in: nil)
+        let subjects = report.subjects(called: name, in: namespace)
         guard let subject = subjects.first else {
             let kinds = name.contains("/") ? "pod or group" : "node, pod or group"
             return .text("no \(kinds) \(name) in the newest plan\n", status: 404)

@@ -1,5 +1,6 @@
 import ArgumentParser
 import HTTPTransport
+import KubernetesClient
 
 /// `berth explain`: why a pod or gang is pending, or why it is on its node. Asks a running controller, or makes a plan.
 struct ExplainCommand: AsyncParsableCommand {
@@ -85,10 +86,7 @@ struct ExplainCommand: AsyncParsableCommand {
         _ transport: any HTTPTransport, _ subject: String, in namespace: String? = nil, at address: String
     ) async -> CommandResponse {
         do throws(HTTPTransportError) {
-            // With an explicit namespace, `pod/x` and `x` mean the same.
-            let name = subject.split(separator: "/").last.map(String.init) ?? subject
-            let target = namespace.map { "\($0)/\(name)" } ?? subject
-            let reply = try await transport.send(HTTPRequest(target: "/explain/\(target)"))
+            let reply = try await transport.send(HTTPRequest(target: Self.target(subject, in: namespace)))
             let text = String(decoding: try await reply.body.collect(upTo: 16 << 20), as: UTF8.self)
             switch reply.status {
             case 200:
@@ -100,6 +98,14 @@ struct ExplainCommand: AsyncParsableCommand {
         } catch {
             return .failed(.unavailable, ["berth: \(address): \(error)"])
         }
+    }
+
+    private static func target(_ subject: String, in namespace: String?) -> String {
+        let parts = subject.split(separator: "/", omittingEmptySubsequences: false)
+        let path = parts.map { PercentEncoding.encode(String($0)) }.joined(separator: "/")
+        guard let namespace = namespace.map(PercentEncoding.encode) else { return "/explain/\(path)" }
+        // In `podgroup/x` the kind takes the place of the namespace.
+        return parts.count == 1 ? "/explain/\(namespace)/\(path)" : "/explain/\(path)?namespace=\(namespace)"
     }
 }
 
