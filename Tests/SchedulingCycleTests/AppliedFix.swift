@@ -126,8 +126,10 @@ extension PodState {
         case .lowerDeviceCount(let name, let request, let count):
             guard let position = self.constraints.deviceClaims.firstIndex(where: { $0.name == name }) else { return }
             var claim = self.constraints.deviceClaims[position]
-            for index in claim.requests.indices where claim.requests[index].name == request {
-                claim.requests[index].alternatives[0].count = count
+            let names = request.split(separator: "/")
+            for index in claim.requests.indices where claim.requests[index].name == names[0] {
+                let alternative = claim.requests[index].alternatives.firstIndex { $0.name == names[names.count - 1] }
+                claim.requests[index].alternatives[names.count > 1 ? alternative ?? 0 : 0].count = count
             }
             self.constraints.deviceClaims[position] = claim
         case .lowerDeviceMemory(let resource, let amount):

@@ -47,6 +47,18 @@ struct FixTests {
         #expect(plan.pending.map(\.fix) == [.lowerDeviceCount(claim: "gpu", request: "more", to: 6)])
     }
 
+    @Test("lower the fallback of a prioritized list if none of its alternatives fits")
+    func prioritizedList() {
+        var pod = PodState.claiming("p", 1)
+        pod.constraints.deviceClaims[0].requests[0].alternatives = [
+            .init(name: "best", selection: .gpu, count: 16), .init(name: "fallback", selection: .gpu, count: 12),
+        ]
+        let snapshot = ClusterSnapshot(nodes: [.claimable("a", .gpus(8))], pods: [pod])
+        let fix = Fix.lowerDeviceCount(claim: "gpu", request: "gpu/fallback", to: 8)
+        #expect(Self.planner.unverifiedPlan(snapshot).pending.map(\.fix) == [fix])
+        #expect(Self.everyFixHelps(snapshot) == nil)
+    }
+
     private static func everyFixHelps(_ snapshot: ClusterSnapshot) -> String? {
         let plan = Self.planner.unverifiedPlan(snapshot)
         for pending in plan.pending {

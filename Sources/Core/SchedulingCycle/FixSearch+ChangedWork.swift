@@ -151,17 +151,21 @@ extension FixSearch {
         let claims = self.snapshot.pods[pod].constraints.deviceClaims.filter { $0.replacedResource == nil }
         let shortages = self.rejections(pod).answers.compactMap { reasons -> DeviceShortage? in
             guard reasons.count == 1, case .devicesUnavailable(let shortage) = reasons[0] else { return nil }
-            let request = claims.first { $0.name == shortage.claim }?.requests.first { $0.name == shortage.request }
-            return request?.alternatives.count == 1 ? shortage : nil
+            return claims.contains { $0.name == shortage.claim } ? shortage : nil
         }
-        guard let shortage = shortages.max(by: { $0.free < $1.free }), let requested = shortage.requested else {
-            return nil
-        }
+        // Of alternatives for the same devices, the last one is the fallback.
+        guard let shortage = shortages.max(by: { $0.free < $1.free }),
+            let claim = claims.first(where: { $0.name == shortage.claim }),
+            let request = claim.requests.first(where: { $0.name == shortage.request }),
+            let alternative = request.alternatives.last(where: { $0.selection == shortage.selection && $0.count != nil }
+            ),
+            let requested = alternative.count
+        else { return nil }
         var best: Fix?
         var (least, most) = (1, min(requested - 1, shortage.free))
         while least <= most {
             let count = (least + most + 1) / 2
-            let fix = Fix.lowerDeviceCount(claim: shortage.claim, request: shortage.request, to: count)
+            let fix = Fix.lowerDeviceCount(claim: claim.name, request: request.fullName(of: alternative), to: count)
             if works(self, fix) { (best, least) = (fix, count + 1) } else { most = count - 1 }
         }
         return best
@@ -233,12 +237,15 @@ extension PodState {
         }
     }
 
-    private mutating func claim(atMost count: Int, by request: String, of name: String) {
-        guard let claim = self.constraints.deviceClaims.firstIndex(where: { $0.name == name }),
-            let index = self.constraints.deviceClaims[claim].requests.firstIndex(where: { $0.name == request }),
-            let wanted = self.constraints.deviceClaims[claim].requests[index].alternatives.first?.count
-        else { return }
-        self.constraints.deviceClaims[claim].requests[index].alternatives[0].count = min(wanted, count)
+    /// - Parameter fullName: See `DeviceClaim.Request.fullName(of:)`.
+    private mutating func claim(atMost count: Int, by fullName: String, of name: String) {
+        guard let claim = self.constraints.deviceClaims.firstIndex(where: { $0.name == name }) else { return }
+        for (position, request) in self.constraints.deviceClaims[claim].requests.enumerated() {
+            guard let index = request.alternatives.firstIndex(where: { request.fullName(of: $0) == fullName }),
+                let wanted = request.alternatives[index].count
+            else { continue }
+            self.constraints.deviceClaims[claim].requests[position].alternatives[index].count = min(wanted, count)
+        }
     }
 
     fileprivate mutating func declareMemory(of resource: ResourceName, atMostMiB amount: Int64) {

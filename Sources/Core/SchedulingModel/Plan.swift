@@ -258,7 +258,8 @@ public enum Fix: Hashable, Sendable {
     case lowerMinMember(to: Int)
     /// The workload fits if it requests this much of the resource.
     case lowerRequest(resource: ResourceName, to: Int64)
-    /// The workload fits if this request of its claim asks for this many devices.
+    /// The workload fits if this request of its claim asks for this many devices. In a prioritized list, `request` is
+    /// `request/alternative`.
     case lowerDeviceCount(claim: String, request: String, to: Int)
     /// The workload fits if it declares this much memory on each of these devices.
     case lowerDeviceMemory(resource: ResourceName, toMiB: Int64)

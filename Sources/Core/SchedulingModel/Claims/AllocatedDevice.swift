@@ -41,12 +41,12 @@ extension Assignment {
             else { return nil }
             let (claim, device) = (claims[claimed.claim], inventory.devices[claimed.device])
             let request = claim.requests[claimed.request]
-            let alternative =
+            let requestName =
                 request.alternatives.indices.contains(claimed.alternative)
-                ? request.alternatives[claimed.alternative].name : ""
+                ? request.fullName(of: request.alternatives[claimed.alternative]) : request.name
             let amounts = zip(device.capacities, claimed.amounts).map { ($0.name, $1) }
             var allocated = AllocatedDevice(
-                claim: claim.name, request: alternative.isEmpty ? request.name : "\(request.name)/\(alternative)",
+                claim: claim.name, request: requestName,
                 driver: device.driver, pool: device.pool ?? node.name.rawValue, device: device.name,
                 amounts: device.servesSeveralClaims ? Dictionary(amounts) { first, _ in first } : nil,
                 hasAdminAccess: claimed.hasAdminAccess)

@@ -29,6 +29,12 @@ public struct DeviceClaim: Hashable, Sendable {
             self.name = name
             self.alternatives = alternatives
         }
+
+        /// The name by which Kubernetes refers to an alternative: `request/alternative` in a prioritized list
+        /// (`firstAvailable`), otherwise the name of the request.
+        package func fullName(of alternative: Alternative) -> String {
+            alternative.name.isEmpty ? self.name : "\(self.name)/\(alternative.name)"
+        }
     }
 
     /// An attribute that the devices of some requests must share, or in which they must differ.
@@ -54,7 +60,7 @@ public struct DeviceClaim: Hashable, Sendable {
 
         public func covers(_ request: Request, _ alternative: Alternative) -> Bool {
             self.requests.isEmpty || self.requests.contains(request.name)
-                || !alternative.name.isEmpty && self.requests.contains("\(request.name)/\(alternative.name)")
+                || self.requests.contains(request.fullName(of: alternative))
         }
     }
 
