@@ -80,11 +80,12 @@ struct ClusterTables: Sendable {
     /// `pods`, followed by every requested resource, sorted by name.
     private static func requestedResources(_ snapshot: ClusterSnapshot) -> [ResourceName] {
         var names = Set<ResourceName>()
-        var last = ResourceAmounts()
-        // Pods of one owner are adjacent and have equal requests.
-        for pod in snapshot.pods.indices where snapshot.pods[pod].requests != last {
-            last = snapshot.pods[pod].requests
-            for entry in last.entries { names.insert(entry.name) }
+        var last: [ResourceAmounts.Entry] = []
+        for pod in snapshot.pods.indices {
+            // Most pods request the same resources as the pod before them, and comparing is faster than hashing.
+            if snapshot.pods[pod].requests.entries.elementsEqual(last, by: { $0.name == $1.name }) { continue }
+            last = snapshot.pods[pod].requests.entries
+            for entry in last { names.insert(entry.name) }
         }
         names.remove(.pods)
         return [.pods] + names.sorted()

@@ -14,7 +14,9 @@ public struct ResourceAmounts: Hashable, Sendable {
     public init() {}
 
     public init(_ amounts: [ResourceName: Int64]) {
-        self.entries = amounts.filter { $0.value != 0 }.map(Entry.init(name:amount:)).sorted { $0.name < $1.name }
+        self.entries = amounts.map(Entry.init(name:amount:))
+        self.entries.removeAll { $0.amount == 0 }
+        self.entries.sort { $0.name < $1.name }
     }
 
     public var isEmpty: Bool { self.entries.isEmpty }
