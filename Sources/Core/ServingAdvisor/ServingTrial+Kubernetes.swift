@@ -5,7 +5,7 @@ extension ServingTrial {
     /// that keep nodes or replicas ready.
     func kubernetesOptions(on capacityTypes: [CapacityType] = [.onDemand, .spot]) -> [ServingOption] {
         let needed = self.neededReplicas
-        let demand = needed.reduce(into: [:]) { $0[$1 * self.modelCount, default: 0] += 1 }
+        let demand = self.demand(needed)
         return capacityTypes.flatMap { terms -> [ServingOption] in
             guard let packing = self.cheapest([terms], demand: demand),
                 let pool = self.pools.first(where: { $0.name == packing.offering.pool })
@@ -59,6 +59,12 @@ extension ServingTrial {
         let perReplica = ReplicaTimeline.targetUse * self.workload[.concurrency] * Double(self.modelCount)
         let least = Int(self.workload[.minReplicas])
         return self.load.work.indices.map { max(least, Int((self.load.inFlight($0) / perReplica).rounded(.up))) }
+    }
+
+    /// Maps a replica count of all models together to the number of steps that need it.
+    private func demand(_ needed: [Int]) -> [Int: Int] {
+        let modelCount = self.modelCount
+        return needed.reduce(into: [:]) { $0[$1 * modelCount, default: 0] += 1 }
     }
 
     /// The cheapest offering for `demand`, which maps a replica count to the number of steps that need it. Among
@@ -158,12 +164,12 @@ extension ServingTrial {
     private func readyReplicas(_ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int]) -> ServingOption? {
         let most = packing.mostReplicas / self.modelCount
         guard let peak = needed.max(), peak > 0, most > Int(self.workload[.minReplicas]) else { return nil }
-        let steps = needed.reduce(into: [:]) { $0[$1, default: 0] += 1 }
+        let steps = self.demand(needed)
         // Requests arrive at random, so at times more replicas are busy than on average.
         return self.smallestQuick(above: Int(self.workload[.minReplicas]), upTo: min(most, peak + peak / 4 + 1)) {
             count in
             // With more replicas at all times, larger nodes may be cheaper.
-            let demand = Dictionary(steps.map { (max($0.key, count) * self.modelCount, $0.value) }, uniquingKeysWith: +)
+            let demand = Dictionary(steps.map { (max($0.key, count * self.modelCount), $0.value) }, uniquingKeysWith: +)
             let packing = self.cheapest([packing.offering.key.capacityType], demand: demand) ?? packing
             let pool = self.pools.first { $0.name == packing.offering.pool } ?? pool
             return self.option(self.timeline(packing, pool, ready: count), packing, pool, ready: count)
@@ -176,7 +182,8 @@ extension ServingTrial {
         _ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int], besides plain: ReplicaTimeline
     ) -> ServingOption? {
         var options: [ServingOption] = []
-        let nodes = needed.map { packing.nodes(for: $0 * self.modelCount) }
+        let modelCount = self.modelCount
+        let nodes = needed.map { packing.nodes(for: $0 * modelCount) }
         let schedules = BusyHours(nodes, startSeconds: self.traffic.startSeconds).schedules
         if !schedules.isEmpty {
             var scheduled = pool

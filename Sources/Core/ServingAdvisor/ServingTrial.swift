@@ -47,10 +47,11 @@ struct ServingTrial {
     /// The requests for one model.
     func arrivals(_ load: Load, shares: [Double]? = nil) -> Arrivals {
         let shares = shares ?? [Double](repeating: self.factor, count: load.work.count)
+        let models = Double(self.modelCount)
         return Arrivals(
             traffic: self.traffic, workload: self.workload,
-            shares: self.modelCount == 1 ? shares : shares.map { $0 / Double(self.modelCount) },
-            expectedCount: load.requestCount / Double(self.modelCount), seed: self.seed, limit: self.sampleLimit)
+            shares: models == 1 ? shares : shares.map { $0 / models },
+            expectedCount: load.requestCount / models, seed: self.seed, limit: self.sampleLimit)
     }
 
     func perMillion(_ dollars: Double) -> Double {

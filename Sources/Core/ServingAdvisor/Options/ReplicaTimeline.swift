@@ -69,6 +69,7 @@ struct ReplicaTimeline {
         var nodes = min(mostNodes, max(terms.nodes(for: replicas) + warmNodes, minimums[0]))
         var (readyCount, waiting) = (replicas, 0.0)
         self.ready.reserveCapacity(load.work.count)
+        self.nodes.reserveCapacity(load.work.count)
         self.backlog.reserveCapacity(load.work.count)
         for step in load.work.indices {
             let (now, seconds) = (Double(step * Load.stepSeconds), load.seconds(of: step))

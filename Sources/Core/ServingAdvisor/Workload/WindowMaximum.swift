@@ -1,24 +1,26 @@
 /// The largest of the last values. Adding a value takes constant time on average.
 struct WindowMaximum {
     let length: Int
-    /// Values that may become the maximum, in falling order, each with its step.
-    private var candidates: [(step: Int, value: Int)] = []
+    /// A ring buffer of the values that may become the maximum, in falling order, each with its step. Its size is a
+    /// power of two.
+    private var ring: [(step: Int, value: Int)]
+    /// The ring's occupied positions, before they wrap around.
     private var first = 0
+    private var end = 0
     private var step = 0
 
-    init(length: Int) { self.length = length }
+    init(length: Int) {
+        self.length = length
+        self.ring = Array(repeating: (0, 0), count: 1 << (Int.bitWidth - length.leadingZeroBitCount))
+    }
 
     mutating func add(_ value: Int) -> Int {
-        while self.candidates.count > self.first, let last = self.candidates.last, last.value <= value {
-            self.candidates.removeLast()
-        }
-        self.candidates.append((self.step, value))
-        while self.candidates[self.first].step <= self.step - self.length { self.first += 1 }
+        let mask = self.ring.count - 1
+        while self.end > self.first, self.ring[(self.end - 1) & mask].value <= value { self.end -= 1 }
+        self.ring[self.end & mask] = (self.step, value)
+        self.end += 1
+        if self.ring[self.first & mask].step <= self.step - self.length { self.first += 1 }
         self.step += 1
-        if self.first > 1024 {
-            self.candidates.removeFirst(self.first)
-            self.first = 0
-        }
-        return self.candidates[self.first].value
+        return self.ring[self.first & mask].value
     }
 }
