@@ -53,6 +53,13 @@ struct AdviseRunTests {
         #expect(advice.turningPoints == serial.turningPoints)
     }
 
+    @Test("a small AWS machine with a GPU is offered on spot, at its average saving")
+    func smallSpotMachine() {
+        let offerings = DefaultPools.pools(DefaultPools.text(machine: "g5.xlarge", gpuCount: 1)).flatMap(\.offerings)
+        let prices = Dictionary(uniqueKeysWithValues: offerings.map { ($0.key.capacityType, $0.pricePerHourMicroUSD) })
+        #expect(prices == [.onDemand: 1_006_000, .spot: 412_460])
+    }
+
     @Test("the simulated berth.yaml has no findings and gives the same answer")
     func configuration() async throws {
         for workload in ["{secondsPerRequest: 0.2, latencySeconds: 5}", "{gpuMemory: 12Gi, machine: g5.xlarge}"] {

@@ -16,6 +16,13 @@ enum DefaultPools {
         ("m7i.24xlarge", 96, 384, 4.8384, 1.6244), ("m7i.48xlarge", 192, 768, 9.6768, 3.2998),
     ]
 
+    /// The average saving of spot over on demand in percent, for types without a spot price in Berth's catalogue.
+    /// From the AWS Spot Instance Advisor, us-east-1, 2025-06-28.
+    private static let spotSavings: [String: Int64] = [
+        "g4dn.xlarge": 64, "g4dn.2xlarge": 61, "g5.xlarge": 59, "g5.2xlarge": 58, "g6.xlarge": 49, "g6.2xlarge": 58,
+        "g6e.xlarge": 58, "g6e.2xlarge": 63, "g6e.12xlarge": 56, "g6e.48xlarge": 68,
+    ]
+
     private static var general: String {
         let machines = self.generalMachines.map { machine in
             "  - {name: \(machine.name), cpu: \(machine.cpu), memoryMiB: \(machine.memoryGiB * 1024)}\n"
@@ -82,7 +89,17 @@ enum DefaultPools {
           capacityTypes: [on-demand, spot]
           maxNodes: 1000000
 
-        """
+        """ + self.estimatedSpotPrices(of: types)
+    }
+
+    private static func estimatedSpotPrices(of types: [String]) -> String {
+        let prices = types.compactMap { type -> String? in
+            guard let saving = self.spotSavings[type], let onDemand = InstanceCatalog.machines[type]?.prices[.onDemand]
+            else { return nil }
+            let price = Double(onDemand * (100 - saving) / 100) / 1e6
+            return "  - {instanceType: \(type), capacityType: spot, usdPerHour: \(price)}\n"
+        }
+        return prices.isEmpty ? "" : "  prices:\n" + prices.joined()
     }
 
     /// Recognizes the cloud by the type's name: Google's contain a hyphen, and Azure's begin with Standard.
