@@ -61,7 +61,7 @@ struct ExplainCommandTests {
         "the controller gets the kind, the namespace and the whole name",
         arguments: [
             ("x", "ml", "ml/x"), ("podgroup/x", "ml", "podgroup/x?namespace=ml"), ("pod/x", nil, "pod/x"),
-            ("a?b c", "m&l", "m%26l/a%3Fb%20c"),
+            ("a?b c", "ml", "ml/a%3Fb%20c"), ("gang/run:7", "m&l", "gang/run:7?namespace=m%26l"),
         ] as [(String, String?, String)])
     func target(subject: String, namespace: String?, expected: String) async {
         let transport = OneAnswer(200, "", pending: 0)
@@ -69,7 +69,7 @@ struct ExplainCommandTests {
         #expect(transport.asked == ["GET /explain/\(expected)"])
     }
 
-    @Test("the controller looks only in the namespace of the query")
+    @Test("the controller decodes the name, and looks only in the namespace of the query")
     func namespaceOfQuery() async throws {
         let client = KubernetesClient(transport: InProcessTransport(FakeAPIServer(now: { 1_764_000_000 })))
         try await client.create(["metadata": ["name": "ml"]], in: ResourcePath(apiVersion: "v1", plural: "namespaces"))
@@ -82,8 +82,10 @@ struct ExplainCommandTests {
         defer { running.cancel() }
         for _ in 0..<6000 where await !controller.isReady { try await Task.sleep(for: .milliseconds(10)) }
         let pages = ControllerPages(controller: controller, extender: nil)
-        for (name, status) in [("pod/x?namespace=ml", 200), ("pod/x?namespace=web", 404), ("gang/x?namespace=ml", 404)]
-        {
+        for (name, status) in [
+            ("ml/%78", 200), ("ml/%", 404), ("pod/x?namespace=ml", 200), ("pod/x?namespace=web", 404),
+            ("gang/x?namespace=ml", 404),
+        ] {
             #expect(await pages.answer(ServedRequest(method: "GET", target: "/explain/\(name)")).status == status)
         }
         running.cancel()

@@ -59,8 +59,11 @@ struct ControllerPages: Sendable {
             return .json(Array(report.json().utf8))
         default:
             let prefix = "/explain/"
-            guard request.path.hasPrefix(prefix) else { return .text("not found\n", status: 404) }
-            return await self.explain(String(request.path.dropFirst(prefix.count)), in: request.parameter("namespace"))
+            guard let target = URLComponents(string: request.target), target.path.hasPrefix(prefix) else {
+                return .text("not found\n", status: 404)
+            }
+            let namespace = target.queryItems?.first { $0.name == "namespace" }?.value
+            return await self.explain(String(target.path.dropFirst(prefix.count)), in: namespace)
         }
     }
 

@@ -1,6 +1,6 @@
 import ArgumentParser
+import FoundationEssentials
 import HTTPTransport
-import KubernetesClient
 
 /// `berth explain`: why a pod or gang is pending, or why it is on its node. Asks a running controller, or makes a plan.
 struct ExplainCommand: AsyncParsableCommand {
@@ -101,11 +101,15 @@ struct ExplainCommand: AsyncParsableCommand {
     }
 
     private static func target(_ subject: String, in namespace: String?) -> String {
-        let parts = subject.split(separator: "/", omittingEmptySubsequences: false)
-        let path = parts.map { PercentEncoding.encode(String($0)) }.joined(separator: "/")
-        guard let namespace = namespace.map(PercentEncoding.encode) else { return "/explain/\(path)" }
-        // In `podgroup/x` the kind takes the place of the namespace.
-        return parts.count == 1 ? "/explain/\(namespace)/\(path)" : "/explain/\(path)?namespace=\(namespace)"
+        var target = URLComponents()
+        target.path = "/explain/\(subject)"
+        if let namespace, subject.contains("/") {
+            // In `podgroup/x` the kind takes the place of the namespace.
+            target.queryItems = [URLQueryItem(name: "namespace", value: namespace)]
+        } else if let namespace {
+            target.path = "/explain/\(namespace)/\(subject)"
+        }
+        return target.string ?? target.percentEncodedPath
     }
 }
 

@@ -20,12 +20,6 @@ public struct ServedRequest: Sendable {
     /// Without the query.
     public var path: String { String(self.target.prefix { $0 != "?" }) }
 
-    /// The value of a query parameter, percent-encoded as it was sent.
-    package func parameter(_ name: String) -> String? {
-        let pairs = self.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
-        return pairs.first { $0.hasPrefix("\(name)=") }.map { String($0.dropFirst(name.count + 1)) }
-    }
-
     public func header(_ name: String) -> String? {
         self.headers.first { $0.name.lowercased() == name.lowercased() }?.value
     }
