@@ -35,6 +35,14 @@ struct ReadyCapacityTests {
             packings: ReplicaPacking.all(for: workload, load, in: pools), seed: 1, sampleLimit: sampleLimit)
     }
 
+    @Test("a target that needs mostly idle replicas is met with enough of them")
+    func tightTarget() throws {
+        let trial = Self.trial([Double](repeating: 10, count: 1800), [.secondsPerRequest: 1, .latencySeconds: 3])
+        let nodes = try #require(trial.kubernetesOptions(on: [.onDemand]).first(where: trial.isQuick)?.figures?.nodes)
+        // At the autoscaler's target, 15 replicas would do.
+        #expect((25...40).contains(nodes.readyReplicas ?? 0))
+    }
+
     @Test(
         "provisioned concurrency is offered if cold starts miss the target, with the cost of its time and requests")
     func provisioned() throws {

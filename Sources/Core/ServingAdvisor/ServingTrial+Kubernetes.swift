@@ -159,21 +159,26 @@ extension ServingTrial {
         return [nodes, self.readyReplicas(packing, pool, needed)].compactMap(\.self)
     }
 
-    /// The smallest minimum of replicas that meets the latency target. If none does, the largest number that is ever
-    /// needed.
+    /// The smallest minimum of replicas that meets the latency target. If none does, a little more than the largest
+    /// number that is ever needed.
     private func readyReplicas(_ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int]) -> ServingOption? {
-        let most = packing.mostReplicas / self.modelCount
-        guard let peak = needed.max(), peak > 0, most > Int(self.workload[.minReplicas]) else { return nil }
+        let (least, most) = (Int(self.workload[.minReplicas]), packing.mostReplicas / self.modelCount)
+        guard let peak = needed.max(), peak > 0, most > least else { return nil }
         let steps = self.demand(needed)
-        // Requests arrive at random, so at times more replicas are busy than on average.
-        return self.smallestQuick(above: Int(self.workload[.minReplicas]), upTo: min(most, peak + peak / 4 + 1)) {
-            count in
+        func option(ready count: Int) -> ServingOption {
             // With more replicas at all times, larger nodes may be cheaper.
             let demand = Dictionary(steps.map { (max($0.key, count * self.modelCount), $0.value) }, uniquingKeysWith: +)
             let packing = self.cheapest([packing.offering.key.capacityType], demand: demand) ?? packing
             let pool = self.pools.first { $0.name == packing.offering.pool } ?? pool
             return self.option(self.timeline(packing, pool, ready: count), packing, pool, ready: count)
         }
+        // Requests arrive at random, so at times more replicas are busy than on average.
+        let usual = min(most, peak + peak / 4 + 1)
+        let first = self.smallestQuick(above: least, upTo: usual, option)
+        guard !self.isQuick(first), usual < most else { return first }
+        // A tight target needs replicas that are idle most of the time.
+        let second = self.smallestQuick(above: usual, upTo: min(most, 4 * peak), option)
+        return self.isQuick(second) ? second : first
     }
 
     /// Options with empty nodes at all times or with minimums for busy hours: the cheapest that meets the target,
