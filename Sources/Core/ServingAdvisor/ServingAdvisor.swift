@@ -2,7 +2,7 @@ public import SchedulingModel
 
 /// Simulates recorded traffic on each way to run a service, and compares costs and latencies.
 public struct ServingAdvisor: Sendable {
-    let traffic: Traffic
+    var traffic: Traffic
     let workload: Workload
     let pools: [NodePool]
     let seed: UInt64
@@ -94,7 +94,7 @@ public struct ServingAdvisor: Sendable {
     ) -> [Variation] {
         var trials: [@Sendable () -> Variation] = []
         if let recommended {
-            trials.append { Variation(turningPoints: self.turningPoints(from: recommended, load, packings)) }
+            trials.append { Variation(turningPoints: self.turningPoints(from: recommended, packings)) }
         }
         let values = self.workload.assumedValues
         for value in values { trials.append { Variation(assumption: self.assumption(value, packings)) } }
@@ -125,79 +125,5 @@ public struct ServingAdvisor: Sendable {
                 value: workload[value], option: best?.name, dollarsPerMonth: best?.figures?.dollarsPerMonth ?? 0)
         }
         return Assumption(value: value, assumed: assumed, changes: changes)
-    }
-
-    /// The nearest traffic rates above and below the current one at which the recommendation switches between
-    /// Kubernetes, serverless and both, to within 2 %.
-    ///
-    /// Costs rise in steps of whole nodes, so the recommendation may switch several times. Small steps find the nearest
-    /// switch.
-    private func turningPoints(from start: ServingOption, _ load: Load, _ packings: [ReplicaPacking]) -> [TurningPoint]
-    {
-        let mean = load.requestCount / Double(load.durationSeconds)
-        // For traffic of several weeks, one average week is enough.
-        guard self.traffic.durationSeconds < 2 * Traffic.weekSeconds else {
-            let week = self.traffic.averageWeek
-            let advisor = ServingAdvisor(traffic: week, workload: self.workload, pools: self.pools, seed: self.seed)
-            let part = Load(week, self.workload)
-            let ratio = mean / (part.requestCount / Double(part.durationSeconds))
-            return advisor.turningPoints(from: start, part, packings).map { point in
-                var point = point
-                point.requestsPerSecond *= ratio
-                return point
-            }
-        }
-        /// The recommendation at this multiple of the traffic, if it is of another kind. A change that a small sample
-        /// finds is confirmed with a full sample.
-        func change(at factor: Double) -> ServingOption? {
-            var winner: ServingOption?
-            for limit in [self.rateSampleLimit, self.sampleLimit] {
-                winner = self.winner(load, packings, times: factor, sampleLimit: limit)
-                if winner?.kind.isLike(start.kind) ?? true { return nil }
-            }
-            return winner
-        }
-        return [1, -1].compactMap { direction in
-            var (near, far) = (1.0, 1.0)
-            var winner: ServingOption?
-            for stride in Self.strides where winner == nil {
-                near = far
-                far *= direction > 0 ? stride : 1 / stride
-                winner = change(at: far)
-            }
-            guard var found = winner else { return nil }
-            while max(near, far) / min(near, far) > 1.02 {
-                let middle = (near * far).squareRoot()
-                if let other = change(at: middle) {
-                    (far, found) = (middle, other)
-                } else {
-                    near = middle
-                }
-            }
-            return TurningPoint(requestsPerSecond: mean * far, isAbove: direction > 0, option: found.name)
-        }
-    }
-
-    private static let strides = [1.1, 1.15, 1.2, 1.3, 1.5, 2, 2, 4, 4, 8]
-
-    private func winner(
-        _ load: Load, _ packings: [ReplicaPacking], times factor: Double, sampleLimit: Int
-    ) -> ServingOption? {
-        let load = load.scaled(by: [Double](repeating: factor, count: load.work.count))
-        // With several models, how many of them share a GPU depends on the load.
-        let packings =
-            self.workload[.models] > 1 ? ReplicaPacking.all(for: self.workload, load, in: self.pools) : packings
-        let trial = ServingTrial(
-            traffic: self.traffic, workload: self.workload, load: load, pools: self.pools, packings: packings,
-            seed: self.seed, sampleLimit: sampleLimit, factor: factor)
-        let options = trial.contenders()
-        return self.choice(among: options, self.workload).map { options[$0.index] }
-    }
-}
-
-extension ServingOption.Kind {
-    /// Whether both are the same way to run a service, whatever the nodes cost.
-    func isLike(_ other: Self) -> Bool {
-        if case (.kubernetes, .kubernetes) = (self, other) { true } else { self == other }
     }
 }
