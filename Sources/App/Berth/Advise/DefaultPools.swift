@@ -7,7 +7,7 @@ enum DefaultPools {
     ///
     /// Prices are for us-east-1. On demand: aws/karpenter-provider-aws, 2026-01-19. Spot: SkyPilot catalogue v8,
     /// undated (2025-08 or later), the median of the zones. Prices of machines with GPUs are those of Berth's
-    /// catalogue.
+    /// catalogue, or estimated from `spotSavings`.
     private static let generalMachines: [(name: String, cpu: Int, memoryGiB: Int, onDemand: Double, spot: Double)] = [
         ("m7i.large", 2, 8, 0.1008, 0.0396), ("m7i.xlarge", 4, 16, 0.2016, 0.085),
         ("m7i.2xlarge", 8, 32, 0.4032, 0.1832),
