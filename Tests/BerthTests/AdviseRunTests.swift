@@ -1,6 +1,7 @@
 import ClusterImport
 import Foundation
 import SchedulingModel
+import Synchronization
 import TestSupport
 import Testing
 
@@ -38,14 +39,17 @@ struct AdviseRunTests {
         #expect((response.standardOutput + response.standardError).contains("at most ten million"))
     }
 
-    @Test("the advice is the same on one core and on all")
+    @Test("the advice is the same on one core and on all, and progress is reported")
     func cores() {
         let traffic = Traffic(startSeconds: 0, requests: (0..<600).map { Double($0 % 7) })
         let settings = BerthConfiguration.read(DefaultPools.text(machine: nil, gpuCount: 0), file: "pools")
             .configuration
         let pools = NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools
         let advisor = ServingAdvisor(traffic: traffic, workload: Workload(), pools: pools)
-        let advice = advisor.advice(using: ConcurrentTrialRunner())
+        let left = Mutex<[Int]>([])
+        let advice = advisor.advice(
+            using: ConcurrentTrialRunner { done, all in left.withLock { $0.append(all - done) } })
+        #expect(left.withLock { $0.suffix(3) } == [2, 1, 0])
         #expect(advice.assumptions.count > 1)
         #expect(!advice.turningPoints.isEmpty)
         let serial = advisor.advice()

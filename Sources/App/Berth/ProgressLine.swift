@@ -13,8 +13,10 @@ final class ProgressLine: Sendable {
 
     private let state = Mutex(State())
     private let timer = Mutex<Task<Void, Never>?>(nil)
+    private let due: ContinuousClock.Instant
 
     init(afterSeconds delay: Int) {
+        self.due = .now + .seconds(delay)
         let task = Task.detached { [weak self] in
             do { try await Task.sleep(for: .seconds(delay)) } catch { return }
             self?.becomeDue()
@@ -25,6 +27,8 @@ final class ProgressLine: Sendable {
     func show(_ step: String) {
         self.state.withLock { state in
             state.step = step
+            // The timer is late while calculations occupy all threads.
+            if .now >= self.due { state.isDue = true }
             if state.isDue, !state.isFinished { Self.print(step) }
         }
     }
@@ -36,6 +40,7 @@ final class ProgressLine: Sendable {
 
     private func becomeDue() {
         self.state.withLock { state in
+            guard !state.isDue else { return }
             state.isDue = true
             if let step = state.step, !state.isFinished { Self.print(step) }
         }

@@ -22,25 +22,15 @@ public struct ServingAdvisor: Sendable {
         self.seed = seed
     }
 
-    /// - Parameters:
-    ///   - runner: Runs the trials with other traffic rates and assumptions. The advice does not depend on it.
-    ///   - progress: Called with a description at the start of each step.
-    public func advice(
-        using runner: some TrialRunner = SerialTrialRunner(), progress: (String) -> Void = { _ in }
-    ) -> Advice {
-        progress("replaying \(Int(self.traffic.requestCount)) requests on each option")
+    /// - Parameter runner: Runs the trials. The advice does not depend on it.
+    public func advice(using runner: some TrialRunner = SerialTrialRunner()) -> Advice {
         let load = Load(self.traffic, self.workload)
-        let packings = ReplicaPacking.all(for: self.workload, load, in: self.pools)
-        let trial = ServingTrial(
-            traffic: self.traffic, workload: self.workload, load: load, pools: self.pools, packings: packings,
-            seed: self.seed, sampleLimit: self.sampleLimit, keepsHistory: true)
-        let options = trial.options()
+        let found = runner.results(of: self.trials(load))
+        let options = found.flatMap(\.options)
         let choice = self.choice(among: options, self.workload)
         let recommended = choice.map { options[$0.index] }
-        progress("trying other request rates, and halving and doubling each assumed value")
-        let found = self.variations(from: recommended, load, packings, runner)
-        // These trials simulate fewer requests, which alone may change the recommendation. So their results are
-        // compared with `alike`, the result for the unchanged workload at the same sample size.
+        // Trials with changed assumptions simulate fewer requests, which alone may change the recommendation. So their
+        // results are compared with `alike`, the result for the unchanged workload at the same sample size.
         let alike = found.lazy.compactMap(\.unchanged).first
         let assumptions = found.compactMap(\.assumption).map { assumption in
             var assumption = assumption
@@ -79,27 +69,35 @@ public struct ServingAdvisor: Sendable {
             history: ServingHistory.averages(rates))
     }
 
-    // MARK: Variations
+    // MARK: Trials
 
     /// What one trial has found.
-    private struct Variation {
+    private struct Finding {
+        var options: [ServingOption] = []
         var turningPoints: [TurningPoint] = []
         var assumption: Assumption?
         /// The best option for the unchanged workload, simulated with the same small sample as the changed assumptions.
         var unchanged: ServingOption?
     }
 
-    private func variations(
-        from recommended: ServingOption?, _ load: Load, _ packings: [ReplicaPacking], _ runner: some TrialRunner
-    ) -> [Variation] {
-        var trials: [@Sendable () -> Variation] = []
-        if let recommended {
-            trials.append { Variation(turningPoints: self.turningPoints(from: recommended, packings)) }
-        }
+    /// The longest trial is first, so that the others can run beside it.
+    private func trials(_ load: Load) -> [@Sendable () -> Finding] {
+        let packings = ReplicaPacking.all(for: self.workload, load, in: self.pools)
+        var trials: [@Sendable () -> Finding] = [{ self.comparison(load, packings) }]
         let values = self.workload.assumedValues
-        for value in values { trials.append { Variation(assumption: self.assumption(value, packings)) } }
-        if !values.isEmpty { trials.append { Variation(unchanged: self.best(self.workload, load, packings)) } }
-        return runner.results(of: trials)
+        for value in values { trials.append { Finding(assumption: self.assumption(value, packings)) } }
+        if !values.isEmpty { trials.append { Finding(unchanged: self.best(self.workload, load, packings)) } }
+        return trials
+    }
+
+    /// All options for the recorded traffic, and the rates at which the best one changes.
+    private func comparison(_ load: Load, _ packings: [ReplicaPacking]) -> Finding {
+        let options = ServingTrial(
+            traffic: self.traffic, workload: self.workload, load: load, pools: self.pools, packings: packings,
+            seed: self.seed, sampleLimit: self.sampleLimit, keepsHistory: true
+        ).options()
+        guard let choice = self.choice(among: options, self.workload) else { return Finding(options: options) }
+        return Finding(options: options, turningPoints: self.turningPoints(from: options[choice.index], packings))
     }
 
     private func best(_ workload: Workload, _ load: Load, _ packings: [ReplicaPacking]) -> ServingOption? {

@@ -95,7 +95,7 @@ struct AdviseCommand: AsyncParsableCommand {
         }
         let progress = ProgressLine(afterSeconds: 1)
         var run = self.run { progress.show($0) }
-        run.runner = ConcurrentTrialRunner()
+        run.runner = ConcurrentTrialRunner { progress.show("\($0) of \($1) simulations done") }
         let response = await run.respond()
         progress.finish()
         throw Terminal.write(response)

@@ -97,9 +97,10 @@ struct AdviseRun {
         }
         let settings = configuration.flatMap { $0.pools.isEmpty ? nil : $0 } ?? self.defaults(workload, loaded)
         let (pools, findings) = NodePoolBuilder(configuration: settings, topology: Topology()).pools()
+        self.progress("replaying \(Int(loaded.traffic.requestCount)) requests on each option")
         let advice = ServingAdvisor(
             traffic: loaded.traffic, workload: workload, pools: pools, seed: self.seed
-        ).advice(using: self.runner, progress: self.progress)
+        ).advice(using: self.runner)
         var report = AdviceReport(workload: workload, training: TrainingReport(jobs: training))
         report.advice = advice
         report.traffic = loaded
