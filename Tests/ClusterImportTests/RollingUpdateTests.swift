@@ -34,7 +34,7 @@ struct RollingUpdateTests {
         return [cluster.snapshot.pods.count - waiting.count, waiting.count]
     }
 
-    @Test("a change that the API server refuses leaves the pods as they are")
+    @Test("a change to an immutable field leaves the pods as they are")
     func refusedChange() {
         let changed = Self.template(gpus: 4)
         #expect(self.counts("StatefulSet", "replicas: 2, \(changed)") == [0, 2])

@@ -64,7 +64,7 @@ struct SchedulerExtenderTests {
         let answer = try Self.tree(try extender.filter(Self.args(Self.pod("p", gpus: 4), ["a", "b", "c", "x"])))
         #expect(Self.names(answer) == ["b"])
         #expect(answer["FailedNodes"]?["a"] == "InsufficientGPUs")
-        #expect(answer["FailedNodes"]?["x"] == "node not seen yet")
+        #expect(answer["FailedNodes"]?["x"] == "the node is not in Berth's plan yet")
         #expect(answer["FailedAndUnresolvableNodes"]?["c"] != nil || answer["FailedNodes"]?["c"] != nil)
         #expect(answer["Error"] == "")
         let scores = try Self.tree(try extender.prioritize(Self.args(Self.pod("p", gpus: 4), ["a", "b"])))

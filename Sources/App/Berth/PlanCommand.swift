@@ -29,7 +29,8 @@ struct PlanCommand: AsyncParsableCommand {
     var files: [String] = []
 
     @Option(
-        help: "The kubeconfig, in place of $KUBECONFIG and ~/.kube/config; for a plan without -f.", completion: .file())
+        help: "The kubeconfig file for planning a live cluster (without -f). Overrides $KUBECONFIG and ~/.kube/config.",
+        completion: .file())
     var kubeconfig: String?
 
     @Option(

@@ -2,8 +2,7 @@ import Synchronization
 
 /// Prints the current step to standard error, if the command takes longer than a short delay.
 ///
-/// Use: 1. `show` sets the current step. 2. After the delay, the current step and all later ones are printed. 3.
-/// `finish` ends the output.
+/// Call `show` at the start of each step and `finish` at the end. Nothing is printed until the delay has passed.
 final class ProgressLine: Sendable {
     private struct State {
         var step: String?

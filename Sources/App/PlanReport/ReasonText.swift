@@ -231,7 +231,7 @@ struct ReasonText: Sendable {
         domain.path == ["(cluster)"] ? Self.wholeCluster : self.snapshot.topology.name(of: domain.axis)
     }
 
-    /// The narrowest value of the path. JSON plans contain the whole path.
+    /// The domain's name at its own level, such as the rack without its zone. JSON output has all levels.
     static func text(of domain: TopologyDomain) -> String { domain.path.last ?? "(none)" }
 
     /// The code in words: `insufficient GPUs` for `InsufficientGPUs`.

@@ -9,7 +9,8 @@ struct CoverProgram {
     private(set) var prices: [Double]
     private let demand: [Double]
     private let costs: [Double]
-    /// The column of each row of the basis: a pattern, or `-1 - shape` for the surplus variable of a shape.
+    /// The basic variable of each row in the simplex method. A value of 0 or more is an index into `patterns`. A
+    /// negative value, `-1 - row`, stands for the surplus variable of that demand row.
     private var basis: [Int]
     private var values: [Double]
     private var inverse: [Double]

@@ -27,7 +27,8 @@ extension ExtenderView {
     /// After this many plans without the pod, it is considered gone.
     private static let patience = 20
 
-    /// - Parameter isRefused: Whether the extender accepted none of the nodes.
+    /// Records whether the extender rejected all nodes for the pod. If so, kube-scheduler is asked to retry the pod
+    /// once a plan has a node for it.
     package mutating func note(_ pod: PodKey, uid: String, isRefused: Bool) {
         self.refusals[uid] = isRefused ? Refusal(pod: pod) : nil
     }

@@ -126,7 +126,7 @@ package struct ExtenderView: Sendable {
             case .gangWaits: "the gang cannot be placed as a whole yet"
             case .gangElsewhere: "the gang member is planned for another node"
             case .keptForPlanned: "kept for planned pods"
-            case .nodeNotSeen: "node not seen yet"
+            case .nodeNotSeen: "the node is not in Berth's plan yet"
             case .nameTaken: "the plan still has another pod with this name"
             case .resourceUnknown: "no node has a resource that the pod asks for"
             case .rejection(let code): code.rawValue

@@ -66,7 +66,7 @@ extension ServingAdvisor {
 }
 
 extension ServingOption.Kind {
-    /// Whether both are the same way to run a service, whatever the nodes cost.
+    /// Whether both are the same kind of option. Kubernetes on spot and on demand count as one kind.
     fileprivate func isLike(_ other: Self) -> Bool {
         if case (.kubernetes, .kubernetes) = (self, other) { true } else { self == other }
     }

@@ -10,7 +10,8 @@ private struct InstanceRuns {
 }
 
 extension ServingTrial {
-    /// One option for each platform. If cold starts miss the latency target, also options that keep instances ready.
+    /// Returns one option for each serverless platform. If that option misses the latency target and the platform can
+    /// keep instances warm, adds a second option with warm instances.
     func serverlessOptions() -> [ServingOption] {
         var runs = InstanceRuns()
         return ServerlessPlatform.all.flatMap { platform -> [ServingOption] in

@@ -121,8 +121,8 @@ enum TrafficFile {
     private static func text(_ note: TrafficNote, _ path: String) -> String {
         switch note {
         case .clocksPutBack(let rows):
-            "warning: \(path): found repeated times (\(rows)), as when clocks are set back, and added up their rows; "
-                + "export the times with their time zone"
+            "warning: \(path): found repeated timestamps (\(rows)), probably because daylight saving time ended; "
+                + "their rows were summed. Export the timestamps with a time zone"
         case .repeated(let rows):
             "warning: \(path): found \(rows) duplicate rows, as in overlapping exports, and counted them once"
         case .missing(let seconds):

@@ -81,7 +81,7 @@ extension Controller {
 }
 
 extension StatusUpdate {
-    /// Nil for objects that declare gangs.
+    /// The pod that this update is for. Nil if it is for another kind of object, such as a PodGroup.
     fileprivate var pod: PodKey? {
         guard self.object.kind == "Pod" else { return nil }
         return PodKey(namespace: self.path.namespace ?? "", name: self.path.name ?? "")

@@ -54,7 +54,7 @@ struct Interruptions: Sendable {
         return self.notices.removeValue(forKey: name)
     }
 
-    /// The node no longer has the taint of a notice that is over.
+    /// Records that the interruption taint has been removed from a node whose notice has ended.
     mutating func untainted(_ name: NodeName) { self.lifted.remove(name) }
 
     mutating func recommend(_ name: NodeName) { self.recommended.insert(name) }

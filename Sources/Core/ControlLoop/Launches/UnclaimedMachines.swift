@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// The machines in the provider's lists that are in no claim: orphans, successors, and machines that Berth did not buy.
+/// Machines that the provider lists but no `LaunchClaim` records: those that Berth launched but has no record of
+/// (orphans), replacements that a node group created (successors), and those that Berth did not buy.
 struct UnclaimedMachines: Sendable {
     /// Machines that carry one of Berth's tokens but have no claim.
     struct Orphan: Hashable {

@@ -83,9 +83,10 @@ struct FutureCluster {
         }
     }
 
-    /// Like `pods`, but after the bought nodes have joined. Terminating pods are gone, unless they take longer than a
-    /// launch. A gang that moves because of an interrupted node is pending again as a whole, including members that the
-    /// plan has just placed. Pods without a controller do not come back.
+    /// The pods as they will be once the bought nodes have joined. In addition to the changes that `pods` makes:
+    /// - Terminating pods are gone, unless they are overdue or take longer than a launch.
+    /// - If a gang moves off an interrupted node, all its members are pending again, even newly placed ones.
+    /// - Displaced pods are left out if no controller recreates them.
     private static func later(
         _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, staying: Set<PodKey>, _ loop: ControlLoop
     ) -> [PodState] {

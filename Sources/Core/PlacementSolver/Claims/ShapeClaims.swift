@@ -12,7 +12,8 @@ struct ShapeClaims: Sendable {
     /// The number of accelerators that the claims get with their first matching alternatives. If inventories differ,
     /// the largest such number.
     let acceleratorCount: Int
-    /// The number of free devices that a node needs at least; 0 if some may be shared or belong to other nodes.
+    /// The minimum number of free devices that a node needs for these claims. 0 if no simple minimum exists, for
+    /// example because a claim is shared.
     let leastCount: Int
 
     static let none = ShapeClaims([], on: [])

@@ -17,7 +17,7 @@ struct FillPlanner {
     private var known: Set<UInt64> = []
     private var packer: NodePacker
     private var generator: SeededGenerator
-    /// The maximum number of pods of each shape in one pattern.
+    /// For each shape (class of equal pods), the maximum number of its pods that are planned on one node.
     private let limits: [Int32]
     private var isWanted: [Bool]
     private var drawsByClass: [[Int16]]

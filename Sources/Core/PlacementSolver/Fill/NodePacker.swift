@@ -70,7 +70,10 @@ struct NodePacker {
         self.value += self.problem.shapes[shape].value
     }
 
-    /// The position in `parts`, or -1 if no part is requested. Nil if the free devices are not enough.
+    /// Takes the devices for one pod of the shape.
+    ///
+    /// - Returns: The index in `parts` of the shared device that was used, or -1 if the pod needs no fraction of a
+    ///   device. Nil if too few devices are free.
     @inline(__always)
     private mutating func takeDevice(_ shape: Int) -> Int? {
         switch self.problem.shapes[shape].device {

@@ -1,4 +1,5 @@
-/// Counts requests by second, or collects counts by interval, depending on the rows.
+/// Adds up the rows of a traffic file. Rows that are single requests are counted per second. Rows that hold a request
+/// count are collected per interval.
 struct TrafficTally {
     private var requests = RequestTally()
     private var intervals = IntervalTally()

@@ -112,7 +112,7 @@ struct ObjectInventory {
                 self.findings.append(
                     Finding(
                         .error, origin: wanted.origin, object: wanted.title, field: field,
-                        found: "a change that the API server refuses",
+                        found: "a change to an immutable field",
                         expected: "the current value; the existing \(existing.kind) is planned unchanged"))
                 return existing
             }

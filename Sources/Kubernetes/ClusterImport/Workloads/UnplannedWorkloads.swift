@@ -148,7 +148,8 @@ struct UnplannedWorkloads {
         return text.contains("-gpu-") || text.contains("nvidia.com/gpu") || text.contains("amd.com/gpu")
     }
 
-    /// Searches limits and requests, BentoML's `custom` inside them, and the fields next to them.
+    /// Whether `resources` asks for an accelerator: directly, in `limits` or `requests`, or in the `custom` map that
+    /// BentoML puts inside these two.
     private static func namesAccelerator(_ resources: JSONValue) -> Bool {
         let limits = ["limits", "requests"].compactMap { resources[$0] }
         return ([resources] + limits + limits.compactMap { $0["custom"] }).contains { amounts in
