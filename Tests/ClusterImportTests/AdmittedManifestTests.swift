@@ -32,8 +32,8 @@ struct AdmittedManifestTests {
         let full =
             spec.contains("containers") ? pod : pod.replacing("spec: {", with: "spec: {containers: [{name: c}], ")
         let state = ManifestImport.cluster(ManifestImport.node(), Self.classes, full).pod("p")
-        guard case .invalid(let why)? = state?.standing else {
-            Issue.record("stands as \(String(describing: state?.standing))")
+        guard case .invalid(let why)? = state?.schedulingPhase else {
+            Issue.record("stands as \(String(describing: state?.schedulingPhase))")
             return
         }
         #expect(why.contains(word))
@@ -71,7 +71,7 @@ struct AdmittedManifestTests {
             "{apiVersion: v1, kind: Namespace, metadata: {name: old, deletionTimestamp: '2026-01-01T00:00:00Z'}}"
         let pod = "{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: old}, spec: {containers: [{name: c}]}}"
         let state = ManifestImport.cluster(ManifestImport.node(), namespace, pod).snapshot.pods.first
-        if case .invalid? = state?.standing {} else { Issue.record("the pod is planned") }
+        if case .invalid? = state?.schedulingPhase {} else { Issue.record("the pod is planned") }
     }
 
     @Test("a ReplicationController creates pods; a Deployment that is paused from the start creates none, and is named")

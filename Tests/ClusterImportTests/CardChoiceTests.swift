@@ -31,7 +31,7 @@ struct CardChoiceTests {
             Self.nodes, ManifestImport.pod(limits: "nvidia.com/gpu: \(count)", annotations: annotation))
         let pod = try #require(cluster.pod("p"))
         guard let expected else {
-            if case .invalid(let why) = pod.standing {
+            if case .invalid(let why) = pod.schedulingPhase {
                 #expect(why.contains("NVIDIA-A100, NVIDIA-Tesla V100"))
             } else {
                 Issue.record("the pod can be planned")

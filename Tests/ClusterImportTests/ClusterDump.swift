@@ -58,5 +58,5 @@ extension ImportedCluster {
         self.snapshot.podIndex(of: PodKey(namespace: namespace, name: name)).map { self.snapshot.pods[$0] }
     }
 
-    var pending: [PodState] { self.snapshot.pods.filter { $0.standing == .pending } }
+    var pending: [PodState] { self.snapshot.pods.filter { $0.schedulingPhase == .pending } }
 }

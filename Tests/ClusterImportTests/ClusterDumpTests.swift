@@ -140,8 +140,8 @@ struct ClusterDumpTests {
         #expect(cluster.snapshot.nodes.count == 1000)
         #expect(cluster.snapshot.pods.count { $0.node != nil } == 5806)
         #expect(cluster.pending.count == 356)
-        #expect(cluster.snapshot.pods.count { $0.standing == .gatedElsewhere(gate: "example.com/hold") } == 8)
-        #expect(cluster.snapshot.pods.count { $0.standing == .foreignScheduler("not-installed") } == 4)
+        #expect(cluster.snapshot.pods.count { $0.schedulingPhase == .gatedElsewhere(gate: "example.com/hold") } == 8)
+        #expect(cluster.snapshot.pods.count { $0.schedulingPhase == .foreignScheduler("not-installed") } == 4)
         let gpus = cluster.snapshot.nodes.reduce(Int64(0)) { $0 + $1.allocatable[.nvidiaGPU] }
         #expect(gpus == 2840)
         Self.expectNothingOvercommitted(in: cluster)

@@ -42,7 +42,7 @@ struct DeviceAnnotationTests {
     }
 
     @Test("gives the devices of a bound pod and of one released to its node, not of a gated pod")
-    func standings() {
+    func phases() {
         for spec in ["nodeName: n1", Self.pin] {
             #expect(Self.share(spec)?.knownDevices.map(\.index) == [5], "\(spec)")
             #expect(Self.share(spec)?.knownDevices.map(\.memoryMiB) == [4000])

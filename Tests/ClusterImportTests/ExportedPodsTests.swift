@@ -53,7 +53,7 @@ struct ExportedPodsTests {
         let copy = ManifestReader.read(pod("mine"), file: "mine.yaml").objects
         let imported = ClusterImporter().importCluster(cluster + copy)
         #expect(imported.pod("busy")?.node == NodeName("a"))
-        guard case .invalid(let why) = try #require(imported.pod("mine")).standing else {
+        guard case .invalid(let why) = try #require(imported.pod("mine")).schedulingPhase else {
             Issue.record("the copy holds GPUs that another pod has")
             return
         }

@@ -23,12 +23,12 @@ struct GangWorld {
         let objects = contents.objects.indices.sorted { order($0) < order($1) }.map { contents.objects[$0] }
         var configuration = BerthConfiguration()
         configuration.schedulerNames.append("volcano")
-        let follower = ClusterFollower(configuration: configuration)
+        let importer = IncrementalImporter(configuration: configuration)
         let labels = Self.topology.levels.map { "\($0.labelKey): a" }.joined(separator: ", ")
-        _ = follower.take(
+        _ = importer.take(
             objects + ManifestReader.read(ManifestImport.node("n1", labels: labels), file: "node").objects)
-        self.pods = follower.pods.values.flatMap(\.values).sorted { $0.key < $1.key }.compactMap(\.wire)
-        let cluster = follower.cluster
+        self.pods = importer.pods.values.flatMap(\.values).sorted { $0.key < $1.key }.compactMap(\.wire)
+        let cluster = importer.cluster
         self.groups = cluster.snapshot.groups
         self.memberships = Dictionary(
             uniqueKeysWithValues: cluster.snapshot.pods.compactMap { pod in pod.group.map { (pod.key, ($0, pod.rank)) }

@@ -35,16 +35,16 @@ struct LiveVolumeTests {
 
     @Test("the pod is imported again when the permission to list claims changes")
     func changedRight() {
-        let follower = ClusterFollower()
-        follower.setListed([])
-        _ = follower.take(Self.objects(ManifestImport.node(), Self.pod))
-        follower.setListed(Self.all)
+        let importer = IncrementalImporter()
+        importer.setListed([])
+        _ = importer.take(Self.objects(ManifestImport.node(), Self.pod))
+        importer.setListed(Self.all)
         #expect(
-            follower.take([]).pods.map(\.state.constraints.volumes) == [
+            importer.take([]).pods.map(\.state.constraints.volumes) == [
                 .unavailable(claim: "data", why: "the claim does not exist")
             ])
-        follower.setListed([])
-        #expect(follower.take([]).pods.map(\.state.constraints.volumes) == [VolumeConstraint.none])
+        importer.setListed([])
+        #expect(importer.take([]).pods.map(\.state.constraints.volumes) == [VolumeConstraint.none])
     }
 
     @Test("a claim for one pod only matters while several pods use it")
@@ -53,13 +53,13 @@ struct LiveVolumeTests {
             {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [ReadWriteOncePod], volumeName: v}}
             """
         let second = Self.objects(Self.pod.replacing("name: p,", with: "name: q,"))
-        let follower = ClusterFollower()
-        let first = follower.take(Self.objects(ManifestImport.node(), Self.pod, claim))
+        let importer = IncrementalImporter()
+        let first = importer.take(Self.objects(ManifestImport.node(), Self.pod, claim))
         #expect(first.pods.map(\.state.constraints.volumeUses) == [[]])
-        let both = follower.take(second)
+        let both = importer.take(second)
         #expect(
             both.pods.map(\.state.constraints.volumeUses)
                 == Array(repeating: [.onePod(claim: "default/data")], count: 2))
-        #expect(follower.take([], removed: second).pods.map(\.state.constraints.volumeUses) == [[]])
+        #expect(importer.take([], removed: second).pods.map(\.state.constraints.volumeUses) == [[]])
     }
 }

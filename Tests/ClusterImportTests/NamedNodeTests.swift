@@ -21,7 +21,7 @@ struct NamedNodeTests {
     func admission(limits: String, spec: String, node: String, expected: String?) {
         let pod = ManifestImport.pod(limits: limits, spec: spec).replacing("status: {}", with: "")
         let cluster = ManifestImport.cluster(ManifestImport.node(rest: node), Self.holder, pod)
-        switch cluster.pod("p")?.standing {
+        switch cluster.pod("p")?.schedulingPhase {
         case .bound: #expect(expected == nil)
         case .invalid(let why): #expect(why.contains(expected ?? "nothing"))
         default: Issue.record("the pod waits for a scheduler")

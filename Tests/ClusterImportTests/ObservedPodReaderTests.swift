@@ -14,7 +14,8 @@ struct ObservedPodReaderTests {
         let text = "{apiVersion: v1, kind: Pod, metadata: {name: a, annotations: {berth.dev/\(name): move}}}"
         let object = try #require(ManifestReader.read(text, file: "pod.yaml").objects.first)
         #expect(
-            ObservedPodReader(configuration: BerthConfiguration()).observed(object, .gpu("a", count: 1)).movesWhole
+            ObservedPodReader(configuration: BerthConfiguration()).observed(object, .gpu("a", count: 1))
+                .restartsWithGang
                 == moves)
     }
 }

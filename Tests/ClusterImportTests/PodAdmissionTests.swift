@@ -54,7 +54,7 @@ struct PodAdmissionTests {
     private func refusal(_ limits: String, spec: String = "", _ objects: String...) -> String? {
         let pod = ManifestImport.pod(limits: limits, spec: spec)
         let cluster = ManifestImport.cluster(ManifestImport.node(), pod, objects.joined(separator: "\n---\n"))
-        guard case .invalid(let why) = cluster.pod("p")?.standing else { return nil }
+        guard case .invalid(let why) = cluster.pod("p")?.schedulingPhase else { return nil }
         return why
     }
 
@@ -116,8 +116,8 @@ struct PodAdmissionTests {
         let cluster = ManifestImport.cluster(
             ManifestImport.node(), running, ManifestImport.pod("a", limits: "nvidia.com/gpu: 2"),
             ManifestImport.pod("b", limits: "nvidia.com/gpu: 2"), Self.quota("requests.nvidia.com/gpu: 4"))
-        #expect(cluster.pod("a")?.standing == .pending)
-        #expect(cluster.pod("b")?.standing != .pending)
+        #expect(cluster.pod("a")?.schedulingPhase == .pending)
+        #expect(cluster.pod("b")?.schedulingPhase != .pending)
     }
 
     @Test("a namespace's node selector applies to its pods, which are refused if they contradict it")

@@ -59,7 +59,7 @@ struct PodConstraintsTests {
             """
         let cluster = ManifestImport.cluster(ManifestImport.pod(spec: spec))
         #expect(
-            cluster.pod("p")?.standing
+            cluster.pod("p")?.schedulingPhase
                 == .invalid("a field of the pod could not be read; see the findings about the input"))
     }
 

@@ -17,7 +17,7 @@ struct RefusedWorkloadTests {
     /// Why the only pod cannot be planned; nil if it can.
     private func refusal(_ manifests: String...) -> String? {
         let cluster = ManifestImport.cluster(ManifestImport.node(), manifests.joined(separator: "\n---\n"))
-        guard cluster.snapshot.pods.count == 1, case .invalid(let why) = cluster.snapshot.pods[0].standing else {
+        guard cluster.snapshot.pods.count == 1, case .invalid(let why) = cluster.snapshot.pods[0].schedulingPhase else {
             return nil
         }
         return why

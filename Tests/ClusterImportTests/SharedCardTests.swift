@@ -59,10 +59,10 @@ struct SharedCardTests {
     @Test("a pending pod is imported again when the first node with shared cards joins")
     func firstSharingNode() {
         func objects(_ text: String) -> [ManifestObject] { ManifestReader.read(text, file: "world.yaml").objects }
-        let follower = ClusterFollower()
-        _ = follower.take(
+        let importer = IncrementalImporter()
+        _ = importer.take(
             objects([Self.whole, ManifestImport.pod(limits: "nvidia.com/gpu: 1")].joined(separator: "\n---\n")))
-        let changes = follower.take(objects(Self.sliced))
+        let changes = importer.take(objects(Self.sliced))
         #expect(changes.pods.flatMap(\.state.deviceRequests).map(\.kind) == [.slot])
     }
 

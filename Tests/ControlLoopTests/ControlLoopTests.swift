@@ -111,7 +111,7 @@ struct ControlLoopTests {
     @Test("an older version from the watch does not replace a newer one")
     func staleWatch() {
         var bound = gated("a", version: 5)
-        bound.state.standing = .bound(NodeName("n1"))
+        bound.state.schedulingPhase = .bound(NodeName("n1"))
         var (loop, _) = leader(ObservedCluster(nodes: [.gpu("n1", count: 8)], pods: [bound]))
         #expect(loop.apply(.podChanged(gated("a", version: 4)), atMillis: 5).isEmpty)
         #expect(loop.published?.snapshot.pods.first?.node == NodeName("n1"))

@@ -16,13 +16,13 @@ struct InterruptionTests {
     }
 
     private static func member(
-        _ name: String, on node: String?, uid: String? = nil, version: UInt64 = 1, movesWhole: Bool = false,
+        _ name: String, on node: String?, uid: String? = nil, version: UInt64 = 1, restartsWithGang: Bool = false,
         isRecreated: Bool = true
     ) -> ObservedPod {
         var pod = ObservedPod(
             state: .gpu(name, count: 8, on: node, group: "pair"), uid: uid ?? name, version: version,
             mechanism: node == nil ? .gate : .scheduler, isRecreated: isRecreated)
-        pod.movesWhole = movesWhole
+        pod.restartsWithGang = restartsWithGang
         pod.isPinnedByUs = node != nil
         return pod
     }
@@ -124,7 +124,7 @@ struct InterruptionTests {
     @Test("a gang that cannot continue with a replaced member ends as a whole, in time")
     func moved() {
         var world = Self.world([
-            Self.member("a", on: "m1", movesWhole: true), Self.member("b", on: "m2", movesWhole: true),
+            Self.member("a", on: "m1", restartsWithGang: true), Self.member("b", on: "m2", restartsWithGang: true),
         ])
         world.apply(Self.noticed)
         #expect(Self.answers(&world) == [.move])
@@ -140,7 +140,7 @@ struct InterruptionTests {
     func movedWithNewMember() {
         var group = PodGroup(key: Self.group, minMember: 2)
         group.topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
-        let pods = [Self.member("a", on: "m1", movesWhole: true), Self.member("b", on: nil)]
+        let pods = [Self.member("a", on: "m1", restartsWithGang: true), Self.member("b", on: nil)]
         let cluster = ObservedCluster(
             nodes: [Self.node("m1"), Self.node("m2"), Self.node("n1", zone: "b"), Self.node("n2", zone: "b")],
             pods: pods, groups: [group],

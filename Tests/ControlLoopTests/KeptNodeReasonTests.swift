@@ -7,7 +7,7 @@ import Testing
 struct KeptNodeReasonTests {
     private static func small(_ name: String, isRecreated: Bool = true, isProtected: Bool = false) -> ObservedPod {
         var state = PodState(
-            key: PodKey(namespace: "ml", name: name), standing: .bound(NodeName("m1")),
+            key: PodKey(namespace: "ml", name: name), schedulingPhase: .bound(NodeName("m1")),
             requests: ResourceAmounts([.cpu: 100]))
         state.isProtected = isProtected
         return ObservedPod(state: state, uid: name, version: 1, mechanism: .scheduler, isRecreated: isRecreated)

@@ -124,7 +124,7 @@ struct LoopPreemptionTests {
         let eviction = try #require(actions.first)
         #expect(actions.briefs == ["evict g-2"])
         _ = loop.apply(.finished(eviction.id, .rejected("denied by a policy")), atMillis: 30_010)
-        pinned.state.standing = .bound(NodeName("n1"))
+        pinned.state.schedulingPhase = .bound(NodeName("n1"))
         pinned.version = 2
         actions = loop.apply(.podChanged(pinned), atMillis: 30_020)
         actions += loop.apply(.podChanged(Self.pod("new", count: 4, priority: 1)), atMillis: 30_030)

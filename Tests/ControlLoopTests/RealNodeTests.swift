@@ -18,7 +18,7 @@ struct RealNodeTests {
     private static let agent: PodState = {
         var pod = PodState.gpu("agent", count: 0)
         pod.requests[.cpu] = 4000
-        pod.belongsToNode = true
+        pod.isDaemonOrStaticPod = true
         return pod
     }()
 
@@ -107,7 +107,7 @@ struct RealNodeTests {
     private static func withUnknownAgent(port: Int? = nil) -> CapacityWorld {
         var world = Self.launched(Self.pod())
         var agent = ObservedPod(state: Self.agent, uid: "agent", version: 1, mechanism: .scheduler)
-        agent.state.standing = .bound(NodeName("m1"))
+        agent.state.schedulingPhase = .bound(NodeName("m1"))
         if let port { agent.state.constraints.hostPorts = [HostPort(port: port)] }
         world.apply([.nodeChanged(Self.node()), .podChanged(agent)])
         world.write()
@@ -182,7 +182,7 @@ struct RealNodeTests {
         pool.offerings.removeLast()
         var pod = Self.pod()
         var daemon = ObservedPod(state: Self.agent, uid: "agent", version: 1, mechanism: .scheduler)
-        daemon.state.standing = .bound(NodeName("m1"))
+        daemon.state.schedulingPhase = .bound(NodeName("m1"))
         daemon.state.labels = ["app": "agent"]
         let away = PodAffinityTerm(
             selector: LabelSelector([LabelRequirement(key: "app", .isIn(["agent"]))]), namespaces: nil,
@@ -338,7 +338,7 @@ struct RealNodeTests {
         for index in pool.offerings.indices { pool.offerings[index].template.labels["disk"] = "fast" }
         var pods = [Self.pod("a"), Self.pod("b")]
         for index in pods.indices { pods[index].state.constraints.nodeSelector = ["disk": "fast"] }
-        pods[0].state.standing = .bound(NodeName("m1"))
+        pods[0].state.schedulingPhase = .bound(NodeName("m1"))
         let node = Self.node {
             $0.labels.merge([NodePool.label: "gpus", "node.kubernetes.io/instance-type": "box-8"]) { $1 }
         }

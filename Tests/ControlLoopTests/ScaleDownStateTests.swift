@@ -77,6 +77,6 @@ struct ScaleDownStateTests {
 
 extension PodState {
     fileprivate static func waiting(_ name: String) -> PodState {
-        PodState(key: PodKey(namespace: "ml", name: name), standing: .pending, labels: ["app": name])
+        PodState(key: PodKey(namespace: "ml", name: name), schedulingPhase: .pending, labels: ["app": name])
     }
 }

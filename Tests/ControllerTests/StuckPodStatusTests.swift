@@ -39,7 +39,7 @@ struct StuckPodStatusTests {
             (1, "Job ml/train creates a new pod after its back-off of 40 s"),
         ])
     func eviction(_ evictionsLeft: Int, _ text: String) {
-        var pod = PodState(key: PodKey(namespace: "ml", name: "train-0"), standing: .bound(NodeName("n1")))
+        var pod = PodState(key: PodKey(namespace: "ml", name: "train-0"), schedulingPhase: .bound(NodeName("n1")))
         pod.jobRetries = JobRetries(job: "train", evictionsLeft: evictionsLeft, lossCount: 2)
         pod.isTerminating = true
         let event = ClusterEvent(

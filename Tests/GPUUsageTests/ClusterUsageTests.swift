@@ -52,7 +52,7 @@ struct ClusterUsageTests {
         let node = NodeState(name: NodeName("n1"), allocatable: ResourceAmounts([.nvidiaGPU: 4, .pods: 110]))
         let pods = ["busy", "notebook", "young"].map { name in
             PodState(
-                key: PodKey(namespace: "ml", name: name), standing: .bound(node.name),
+                key: PodKey(namespace: "ml", name: name), schedulingPhase: .bound(node.name),
                 requests: ResourceAmounts([.nvidiaGPU: 1]),
                 deviceRequests: [DeviceRequest(resource: .nvidiaGPU, kind: .whole, count: 1)])
         }

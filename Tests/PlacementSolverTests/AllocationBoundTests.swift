@@ -9,7 +9,7 @@ struct AllocationBoundTests {
     private func bound(_ nodes: [NodeState], _ pods: [PodState]) -> Double {
         let snapshot = ClusterSnapshot(nodes: nodes, pods: pods)
         var state = SolverState(snapshot)
-        let demand = snapshot.pods.indices.filter { snapshot.pods[$0].standing == .pending }
+        let demand = snapshot.pods.indices.filter { snapshot.pods[$0].schedulingPhase == .pending }
         return state.servedDevices(of: demand, provesBound: true) { _ in false }.atMost
     }
 

@@ -40,7 +40,7 @@ struct ChangingWorld {
         let pod = self.generator.int(in: 0...pods.count - 1)
         let isLeaving = pods[pod].node != nil && self.generator.once(in: 2)
         let node = self.generator.pick(nodes)
-        pods[pod].standing = isLeaving ? .pending : .bound(node.name)
+        pods[pod].schedulingPhase = isLeaving ? .pending : .bound(node.name)
         pods[pod].knownDevices = []
         if !isLeaving, self.generator.once(in: 3), let request = pods[pod].deviceRequests.first, request.count == 1,
             let pool = node.pool(for: request.resource), request.isServed(by: pool)
@@ -55,7 +55,9 @@ struct ChangingWorld {
         self.nextName += 1
         pod.key = PodKey(namespace: "ml", name: "\(self.generator.pick(["a", "p3x", "z"]))\(self.nextName)")
         pod.group = self.generator.once(in: 2) ? self.snapshot.groups.randomElement(using: &self.generator)?.key : nil
-        if pod.node != nil, let node = nodes.randomElement(using: &self.generator) { pod.standing = .bound(node.name) }
+        if pod.node != nil, let node = nodes.randomElement(using: &self.generator) {
+            pod.schedulingPhase = .bound(node.name)
+        }
         pods.append(pod)
     }
 

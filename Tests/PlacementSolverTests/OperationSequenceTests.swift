@@ -94,11 +94,11 @@ private struct OperationSequence {
         var pods = self.state.snapshot.pods
         for pod in pods.indices {
             guard let node = self.state.node(of: pod) else {
-                if pods[pod].node != nil { pods[pod].standing = .pending }
+                if pods[pod].node != nil { pods[pod].schedulingPhase = .pending }
                 pods[pod].knownDevices = []
                 continue
             }
-            pods[pod].standing = .bound(self.state.snapshot.nodes[node].name)
+            pods[pod].schedulingPhase = .bound(self.state.snapshot.nodes[node].name)
             pods[pod].knownDevices = self.state.devices(of: pod)
         }
         let snapshot = self.state.snapshot

@@ -61,7 +61,9 @@ struct TrialLogTests {
         guard !state.snapshot.pods.isEmpty else { return }
         let pod = generator.int(in: 0...state.snapshot.pods.count - 1)
         if state.node(of: pod) != nil { return state.release(pod) }
-        guard state.snapshot.pods[pod].standing == .pending, let candidate = state.bestNode(for: pod) else { return }
+        guard state.snapshot.pods[pod].schedulingPhase == .pending, let candidate = state.bestNode(for: pod) else {
+            return
+        }
         let before = Self.shortages(state)
         state.assume(pod, candidate)
         #expect(Self.shortages(state) == before, "seed \(seed): pod \(pod) over-commits")
@@ -95,9 +97,9 @@ struct TrialLogTests {
             }
             // A new state with the same placements as observed pods, without any history.
             var pods = state.snapshot.pods
-            for pod in pods.indices where pods[pod].standing == .pending {
+            for pod in pods.indices where pods[pod].schedulingPhase == .pending {
                 guard let node = state.node(of: pod) else { continue }
-                pods[pod].standing = .bound(state.snapshot.nodes[node].name)
+                pods[pod].schedulingPhase = .bound(state.snapshot.nodes[node].name)
                 pods[pod].knownDevices = state.devices(of: pod)
             }
             for pod in pods.indices where state.snapshot.pods[pod].node != nil {
@@ -132,7 +134,7 @@ struct TrialLogTests {
     @Test("a pod has no rejections on a node exactly if it fits", arguments: 1...200)
     func rejectionsAgreeWithFit(seed: UInt64) {
         var state = SolverState(SmallWorld(seed: seed, demand: .mixed).snapshot)
-        for pod in state.snapshot.pods.indices where state.snapshot.pods[pod].standing == .pending {
+        for pod in state.snapshot.pods.indices where state.snapshot.pods[pod].schedulingPhase == .pending {
             for node in state.snapshot.nodes.indices {
                 let fits = state.fit(pod, on: node) != nil
                 let reasons = state.rejections(pod, on: node)

@@ -14,7 +14,9 @@ struct HeldDevicesTests {
         for seed in UInt64(0)..<500 {
             let world = SmallWorld(seed: seed, demand: demand).snapshot
             var pods = world.pods
-            for pod in pods.indices where pods[pod].node == nil { pods[pod].standing = .bound(world.nodes[0].name) }
+            for pod in pods.indices where pods[pod].node == nil {
+                pods[pod].schedulingPhase = .bound(world.nodes[0].name)
+            }
             let crowded = ClusterSnapshot(nodes: world.nodes, pods: pods)
             let held = HeldDevices(crowded, on: nil).byPod
             #expect(held == crowded.heldDevices().filter { !$0.value.isEmpty }, "seed \(seed)")

@@ -10,9 +10,9 @@ struct ReportRuleTests {
     /// A gang of two ranked members in two racks, a pod that cannot be placed, a gated pod and a foreign pod.
     private static let snapshot: ClusterSnapshot = {
         var gated = World.pod("s1")
-        gated.standing = .gatedElsewhere(gate: "else")
+        gated.schedulingPhase = .gatedElsewhere(gate: "else")
         var foreign = World.pod("s2")
-        foreign.standing = .foreignScheduler("other")
+        foreign.schedulingPhase = .foreignScheduler("other")
         return World.snapshot(
             [World.node("a", rack: "r1"), World.node("b", rack: "r2")],
             [

@@ -27,7 +27,7 @@ struct SmallWorldTests {
         var fitting = 0
         for seed in UInt64(0)..<400 {
             let snapshot = SmallWorld(seed: seed, demand: .singlePod).snapshot
-            for pod in snapshot.pods where pod.standing == .pending {
+            for pod in snapshot.pods where pod.schedulingPhase == .pending {
                 fitting += BruteForce(snapshot).feasibleNodes(for: pod.key).isEmpty ? 0 : 1
             }
         }
@@ -68,7 +68,7 @@ struct SmallWorldTests {
     @Test("a failing world is reduced to a small one")
     func shrinking() {
         let snapshot = SmallWorld(seed: 3, demand: .mixed).snapshot
-        let smallest = snapshot.shrunk { $0.pods.contains { $0.standing == .pending } }
+        let smallest = snapshot.shrunk { $0.pods.contains { $0.schedulingPhase == .pending } }
         #expect(smallest.pods.count == 1)
         #expect(smallest.nodes.count <= 1)
     }

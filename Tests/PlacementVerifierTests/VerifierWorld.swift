@@ -31,7 +31,7 @@ enum VerifierWorld {
         _ change: (inout SchedulingConstraints) -> Void = { _ in }
     ) -> PodState {
         var pod = PodState(key: Self.key(name), labels: labels, group: group, rank: rank)
-        if let node { pod.standing = .bound(NodeName(node)) }
+        if let node { pod.schedulingPhase = .bound(NodeName(node)) }
         pod.requests[.cpu] = cpu
         if let request {
             pod.deviceRequests = [request]

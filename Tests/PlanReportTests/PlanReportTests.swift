@@ -55,7 +55,7 @@ struct PlanReportTests {
     @Test("a running gang is shown with the nodes of its members")
     func runningGang() throws {
         var pods = SamplePlan.snapshot.pods.filter { $0.group != nil }
-        for index in pods.indices { pods[index].standing = .bound(NodeName("gpu-\(index + 1)")) }
+        for index in pods.indices { pods[index].schedulingPhase = .bound(NodeName("gpu-\(index + 1)")) }
         let snapshot = ClusterSnapshot(
             nodes: SamplePlan.snapshot.nodes, pods: pods, groups: SamplePlan.snapshot.groups,
             topology: SamplePlan.topology)

@@ -118,7 +118,7 @@ struct TextTests {
 
     @Test("a fix by eviction names the budget that currently forbids it", arguments: [(0, true), (1, false)])
     func budget(disruptionsAllowed: Int, isNamed: Bool) {
-        let victim = PodState(key: PodKey(namespace: "ml", name: "low"), standing: .bound(NodeName("a")))
+        let victim = PodState(key: PodKey(namespace: "ml", name: "low"), schedulingPhase: .bound(NodeName("a")))
         let budget = DisruptionBudget(
             namespace: "ml", name: "keep", selector: LabelSelector([]),
             disruptionsAllowed: disruptionsAllowed)

@@ -23,7 +23,7 @@ struct AppliedFix {
         self.pods = snapshot.pods.indices.map { index in
             var pod = snapshot.pods[index]
             if let assignment = placed[pod.key] {
-                pod.standing = .bound(assignment.node)
+                pod.schedulingPhase = .bound(assignment.node)
                 pod.knownDevices = assignment.devices
                 pod.claimedDevices = assignment.claimedDevices
             } else if pod.node != nil {
@@ -103,7 +103,7 @@ struct AppliedFix {
     /// Removes pods from their nodes.
     mutating func release(_ keys: [PodKey]) {
         for index in self.pods.indices where keys.contains(self.pods[index].key) {
-            self.pods[index].standing = .pending
+            self.pods[index].schedulingPhase = .pending
             self.pods[index].knownDevices = []
             self.pods[index].group = nil
         }

@@ -25,7 +25,7 @@ enum OracleProperty {
     // MARK: Single pods
 
     static func singlePodIsPlacedIffItFits(_ snapshot: ClusterSnapshot) -> String? {
-        guard let pod = snapshot.pods.first(where: { $0.standing == .pending }) else { return nil }
+        guard let pod = snapshot.pods.first(where: { $0.schedulingPhase == .pending }) else { return nil }
         let plan = Self.barePlan(snapshot)
         if let refusal = Self.refusal(of: plan, snapshot) { return refusal }
         let feasible = BruteForce(snapshot).feasibleNodes(for: pod.key)
@@ -122,7 +122,7 @@ enum OracleProperty {
         case .failure(let refused): return "refused: \(refused.violations)\n\(refused.plan.assignments)"
         }
         let rest = BruteForce(snapshot, after: plan.assignments)
-        for pod in snapshot.pods where pod.group == nil && pod.standing == .pending {
+        for pod in snapshot.pods where pod.group == nil && pod.schedulingPhase == .pending {
             guard plan.pending.contains(where: { $0.pod == pod.key }) else { continue }
             let nodes = rest.feasibleNodes(for: pod.key)
             if !nodes.isEmpty { return "\(pod.key) stays pending and fits on \(nodes) beside \(plan.assignments)" }

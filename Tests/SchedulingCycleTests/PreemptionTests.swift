@@ -61,7 +61,8 @@ struct PreemptionTests {
             Refusal(testDescription: "for a pod that would not fit either way") {
                 $1 = .gpu("new", count: 9, priority: 9)
             },
-            Refusal(testDescription: "where the only victim belongs to its node") { old, _ in old.belongsToNode = true
+            Refusal(testDescription: "where the only victim belongs to its node") { old, _ in
+                old.isDaemonOrStaticPod = true
             },
             Refusal(testDescription: "where the only victim is protected") { old, _ in old.isProtected = true },
             Refusal(testDescription: "where the only victim is leaving anyway") { old, _ in old.isTerminating = true },
@@ -154,7 +155,7 @@ struct PreemptionTests {
         let plan = try Self.plan(Self.node, [old, new, .gpu("low", count: 4)])
         #expect(plan.assignments.isEmpty)
         #expect(plan.preemptions.map(\.disruptions) == [[]])
-        old.leavesLate = true
+        old.isTerminationOverdue = true
         #expect(try Self.plan(Self.node, [old, new, .gpu("low", count: 4)]).assignments.map(\.pod.name) == ["low"])
     }
 
@@ -182,9 +183,9 @@ struct PreemptionTests {
             #expect(plan.assignments.isEmpty == !isPlaced)
             #expect(plan.preemptions.isEmpty)
         }
-        old.leavesLate = true
+        old.isTerminationOverdue = true
         #expect(try Self.plan(node, [old, large, .gpu("small", count: 2)]).assignments.count == 1)
-        old.leavesLate = false
+        old.isTerminationOverdue = false
         // The first pod uses the capacity for which the second one would otherwise have to evict a pod.
         let pods: [PodState] = [
             old, .gpu("runs", count: 2, on: "n1"), .gpu("first", count: 2, priority: 15),
@@ -198,7 +199,7 @@ struct PreemptionTests {
         var leaving = PodState.gpu("old", count: 4, on: "n1")
         leaving.isTerminating = true
         var foreign = PodState.gpu("foreign", count: 6, priority: 5)
-        foreign.standing = .foreignScheduler("default-scheduler")
+        foreign.schedulingPhase = .foreignScheduler("default-scheduler")
         foreign.nominatedNode = NodeName("n1")
         for (priority, isPlaced) in [(4, false), (5, false), (6, true)] as [(Int32, Bool)] {
             let plan = try Self.plan(Self.node, [leaving, foreign, .gpu("ours", count: 4, priority: priority)])
@@ -213,7 +214,7 @@ struct PreemptionTests {
     @Test("so is capacity reserved for a pod that no longer fits, because kube-scheduler still counts it on the node")
     func foreignNomineeThatNeverFits() throws {
         var foreign = PodState.gpu("foreign", count: 16, priority: 5)
-        foreign.standing = .foreignScheduler("default-scheduler")
+        foreign.schedulingPhase = .foreignScheduler("default-scheduler")
         foreign.nominatedNode = NodeName("n1")
         for (priority, isPlaced) in [(4, false), (5, false), (6, true)] as [(Int32, Bool)] {
             let plan = try Self.plan(Self.node, [foreign, .gpu("ours", count: 1, priority: priority)])
@@ -288,13 +289,13 @@ struct PreemptionTests {
             var isTorn = false
             for pod in gone.map({ pods[$0] }) {
                 let group = groups.first { $0.key == pod.group }
-                let standing = left.count { $0.group == pod.group }
-                if let group, standing > 0, standing < group.minMember { isTorn = true }
+                let placed = left.count { $0.group == pod.group }
+                if let group, placed > 0, placed < group.minMember { isTorn = true }
                 // Within a gang, Berth evicts the members with the highest ranks first.
-                if group != nil, standing > 0, left.contains(where: { $0.group == pod.group && $0.key > pod.key }) {
+                if group != nil, placed > 0, left.contains(where: { $0.group == pod.group && $0.key > pod.key }) {
                     isTorn = true
                 }
-                let isShrink = group != nil && standing > 0
+                let isShrink = group != nil && placed > 0
                 cost.shrunkPods += isShrink ? 1 : 0
                 cost.evictedPods += isShrink ? 0 : 1
                 if !isShrink { cost.highestPriority = max(cost.highestPriority, Int(pod.priority)) }

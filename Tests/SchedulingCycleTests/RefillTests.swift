@@ -89,7 +89,7 @@ extension ClusterSnapshot {
         let pods = self.pods.map { pod in
             guard let assignment = assignments[pod.key] else { return pod }
             var bound = pod
-            bound.standing = .bound(assignment.node)
+            bound.schedulingPhase = .bound(assignment.node)
             bound.knownDevices = assignment.devices
             return bound
         }

@@ -89,7 +89,7 @@ struct VolumeOracleTests {
                 var pod = Self.pod("p\(index)", &random)
                 let snapshot = ClusterSnapshot(nodes: oracle.nodes, pods: bound + [pod])
                 let allowed = oracle.nodes.map(\.name).filter { node in
-                    pod.standing = .bound(node)
+                    pod.schedulingPhase = .bound(node)
                     return oracle.allows(bound + [pod])
                 }
                 #expect(BruteForce(snapshot).feasibleNodes(for: pod.key) == allowed, "seed \(seed), pod \(index)")
@@ -99,7 +99,7 @@ struct VolumeOracleTests {
                     pendingCount += 1
                     continue
                 }
-                pod.standing = .bound(chosen)
+                pod.schedulingPhase = .bound(chosen)
                 bound.append(pod)
             }
         }

@@ -5,7 +5,7 @@ import Testing
 @Suite("Changes between two snapshots")
 struct SnapshotChangesTests {
     private static let podEdits: [String: @Sendable (inout PodState) -> Void] = [
-        "standing": { $0.standing = .bound(NodeName("n")) },
+        "schedulingPhase": { $0.schedulingPhase = .bound(NodeName("n")) },
         "labels": { $0.labels["a"] = "b" },
         "creationSeconds": { $0.creationSeconds += 1 },
         "priority": { $0.priority += 1 },
@@ -20,11 +20,11 @@ struct SnapshotChangesTests {
         "isTerminating": { $0.isTerminating.toggle() },
         "nominatedNode": { $0.nominatedNode = NodeName("n") },
         "mayPreempt": { $0.mayPreempt.toggle() },
-        "belongsToNode": { $0.belongsToNode.toggle() },
+        "isDaemonOrStaticPod": { $0.isDaemonOrStaticPod.toggle() },
         "isProtected": { $0.isProtected.toggle() },
         "refusesDisruption": { $0.refusesDisruption.toggle() },
         "deadline": { $0.deadline = WorkDeadline(finishBySeconds: 2, runSeconds: 1) },
-        "leavesLate": { $0.leavesLate.toggle() },
+        "isTerminationOverdue": { $0.isTerminationOverdue.toggle() },
         "jobRetries": { $0.jobRetries = JobRetries(job: "j", evictionsLeft: 1) },
         "claimedDevices": { $0.claimedDevices = [ClaimedDevice(claim: 0, request: 0, device: 1)] },
         "boxedOrigins": { $0.origins.shares = [.init(container: "c", resource: .nvidiaGPU, count: 1)] },

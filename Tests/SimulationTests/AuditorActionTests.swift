@@ -21,7 +21,7 @@ struct AuditorActionTests {
             mechanism: .binding, minMember: minMember)
         var state = workload.pod(0)
         state.key = Self.key(name)
-        if let node { state.standing = .bound(node) }
+        if let node { state.schedulingPhase = .bound(node) }
         change(&state)
         return ObservedPod(state: state, uid: name, version: 1, mechanism: .binding)
     }

@@ -57,7 +57,7 @@ struct AuditorEndTests {
                 if let holder {
                     if let group = holder.podGroup { world.store.put(group) }
                     var pod = holder.pod(0)
-                    pod.standing = .bound(Self.n0)
+                    pod.schedulingPhase = .bound(Self.n0)
                     world.store.create(pod, mechanism: .binding)
                 }
                 world.store.create(waiting.pod(0), mechanism: .binding)
@@ -103,7 +103,7 @@ struct AuditorEndTests {
             guard let machine, let node = world.cloud.instances[machine].flatMap(world.cloud.node) else { return }
             world.store.put(node)
             var pod = Self.workload("user").pod(0)
-            pod.standing = .bound(node.name)
+            pod.schedulingPhase = .bound(node.name)
             world.store.create(pod, mechanism: .binding)
             world.autoscaler.protected = [machine]
             change(&world)
@@ -157,7 +157,7 @@ struct AuditorEndTests {
     func unbought() {
         let finding = Self.bought { world in
             var pod = Self.workload("v").pod(0)
-            pod.standing = .bound(Self.n0)
+            pod.schedulingPhase = .bound(Self.n0)
             world.store.create(pod, mechanism: .binding)
             world.store.create(Self.workload("w").pod(0), mechanism: .binding)
         }

@@ -101,7 +101,7 @@ struct AuditorTests {
     }
 
     @Test("a machine that is deleted while pods run on it is found, and an incomplete gang that no plan explains")
-    func standingPod() throws {
+    func placedPod() throws {
         var world = ChaosWorld(seed: 1, options: ChaosOptions())
         let workload = SimulatedWorkload(
             name: "w", podCount: 2, devicesPerPod: 1, priority: 0, mechanism: .binding, minMember: 2)

@@ -31,7 +31,7 @@ enum CycleBenchmark {
     private static func newcomer(_ number: Int) -> PodState {
         var pod = Worlds.boundPods(1, nodes: 1)[0]
         pod.key = PodKey(namespace: "bench", name: "new-\(number)")
-        pod.standing = .pending
+        pod.schedulingPhase = .pending
         return pod
     }
 }

@@ -69,7 +69,7 @@ enum SnapshotBenchmark {
                 changes.nodes.append(node)
             } else if let pod = snapshot.podIndex(of: PodKey(namespace: "bench", name: "bound-\(index)")) {
                 var changed = snapshot.pods[pod]
-                changed.standing = changed.node == nil ? .bound(snapshot.nodes[index].name) : .pending
+                changed.schedulingPhase = changed.node == nil ? .bound(snapshot.nodes[index].name) : .pending
                 changes.pods.append(changed)
             }
         }
@@ -79,7 +79,7 @@ enum SnapshotBenchmark {
     private static func newcomer(_ number: Int) -> PodState {
         var pod = Worlds.boundPods(1, nodes: 1)[0]
         pod.key = PodKey(namespace: "bench", name: "new-\(number)")
-        pod.standing = .pending
+        pod.schedulingPhase = .pending
         return pod
     }
 }

@@ -59,7 +59,8 @@ enum Worlds {
         return (0..<count).map { index in
             let node = String(1_000_000 + index % nodes).dropFirst()
             return PodState(
-                key: PodKey(namespace: "bench", name: "bound-\(index)"), standing: .bound(NodeName("gpu-\(node)")),
+                key: PodKey(namespace: "bench", name: "bound-\(index)"),
+                schedulingPhase: .bound(NodeName("gpu-\(node)")),
                 creationSeconds: Int64(index), requests: requests,
                 deviceRequests: [DeviceRequest(resource: .nvidiaGPU, kind: .whole, count: 2)])
         }

@@ -154,7 +154,7 @@ struct PlanRun: Sendable {
             configuration: settings, topology: snapshot.topology, surroundings: cluster.surroundings
         ).pools()
         if self.request.isStrict, !findings.isEmpty { return Self.refused(findings) }
-        let waiting = snapshot.pods.count { $0.standing == .pending }
+        let waiting = snapshot.pods.count { $0.schedulingPhase == .pending }
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
             let published = try self.oneTick(snapshot, pools, claims, settings, stranded: stranded)

@@ -11,7 +11,7 @@ final class ClusterObserver {
     private var buysNodes: Bool
     /// In a dry run, pools without a provider are included too, because purchases are only shown.
     private let isDryRun: Bool
-    private let follower: ClusterFollower
+    private let importer: IncrementalImporter
     private let podReader: ObservedPodReader
     /// Nil before the first import.
     private var topology: Topology?
@@ -24,20 +24,20 @@ final class ClusterObserver {
         self.configuration = configuration
         self.buysNodes = buysNodes
         self.isDryRun = isDryRun
-        self.follower = ClusterFollower(configuration: configuration)
+        self.importer = IncrementalImporter(configuration: configuration)
         self.podReader = ObservedPodReader(configuration: configuration)
     }
 
     /// The number of objects or fields in the cluster that cannot be used.
-    var findingCount: Int { self.follower.findingCount + self.poolFindingCount }
+    var findingCount: Int { self.importer.findingCount + self.poolFindingCount }
 
     /// Returns the whole cluster on the first call, and the changes after that.
     ///
     /// Pods that do not exist yet, which a dry run creates from their workloads, are left out because no action on them is possible.
     func observe(_ changes: ClusterCache.Changes) -> [Event] {
         let isClaim: (ManifestObject) -> Bool = { self.buysNodes && $0.kind == "ConfigMap" }
-        self.follower.setListed(changes.listed)
-        let imported = self.follower.take(
+        self.importer.setListed(changes.listed)
+        let imported = self.importer.take(
             changes.objects.filter { !isClaim($0) }, removed: changes.removed.filter { !isClaim($0) })
         let claims = changes.objects.filter(isClaim).compactMap(LaunchClaimObject.claim)
         for pod in imported.removedPods { self.reportedAsPending.remove(pod.key) }
@@ -81,7 +81,7 @@ final class ClusterObserver {
     /// Takes new prices and limits, and returns the event for the loop; none before the first import.
     func use(_ pools: [PoolSettings]) -> [Event] {
         self.configuration.pools = pools
-        self.surroundings = self.follower.use(pools)
+        self.surroundings = self.importer.use(pools)
         return self.topology.map { [.poolsChanged(self.pools($0))] } ?? []
     }
 

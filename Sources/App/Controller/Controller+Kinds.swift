@@ -5,7 +5,7 @@ extension Controller {
     func follow(_ path: ResourcePath) async {
         let reflector = Reflector(self.client, path, checkInterval: self.options.selfCheckInterval)
         let watch = Task { await reflector.run { await self.take($0, of: path) } }
-        self.followers[path] = watch
+        self.watchTasks[path] = watch
         await withTaskCancellationHandler {
             await watch.value
         } onCancel: {
@@ -29,7 +29,7 @@ extension Controller {
                 self.cache.add(path)
                 continue
             }
-            self.followers.removeValue(forKey: old)?.cancel()
+            self.watchTasks.removeValue(forKey: old)?.cancel()
             self.paths.removeAll { $0 == old }
             self.cache.move(old, to: path)
         }

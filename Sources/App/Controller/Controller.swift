@@ -29,7 +29,7 @@ public actor Controller {
     private var importPace = ImportPace()
     private var queue: ArraySlice<Action> = []
     /// The running watches.
-    var followers: [ResourcePath: Task<Void, Never>] = [:]
+    var watchTasks: [ResourcePath: Task<Void, Never>] = [:]
     /// Collections that the API server does not serve at this path, or no longer.
     var unserved: Set<ResourcePath> = []
     /// Results that the loop has not handled yet.

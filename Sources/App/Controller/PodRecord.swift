@@ -64,7 +64,7 @@ struct PodRecord {
     }
 
     private static func isRecorded(_ pod: ObservedPod) -> Bool {
-        !pod.state.belongsToNode
+        !pod.state.isDaemonOrStaticPod
             && (!pod.state.deviceRequests.isEmpty || pod.state.claimsDevices || pod.mechanism != .scheduler
                 || pod.isPinnedByUs)
     }

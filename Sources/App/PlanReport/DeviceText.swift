@@ -19,8 +19,8 @@ enum DeviceText {
     /// The summary with the device indexes, and whether they are known or assumed: `8 nvidia.com/gpu: 0-7 (assumed)`.
     static func full(_ devices: [DeviceAssignment]) -> String {
         let kinds = Self.byKind(devices).map { kind in
-            let standing = kind.allSatisfy(\.isAssumed) ? "assumed" : "known"
-            return "\(Self.summary(kind)): \(Self.ranges(kind.map(\.index))) (\(standing))"
+            let source = kind.allSatisfy(\.isAssumed) ? "assumed" : "known"
+            return "\(Self.summary(kind)): \(Self.ranges(kind.map(\.index))) (\(source))"
         }
         return kinds.isEmpty ? "none" : kinds.joined(separator: "; ")
     }

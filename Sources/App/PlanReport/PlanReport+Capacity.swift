@@ -59,7 +59,7 @@ extension PlanReport {
     /// Describes what runs on a node and why it is kept although it is unused; nil if the plan does not have the node.
     public func explanation(ofNode name: NodeName) -> String? {
         guard self.node(name) != nil else { return nil }
-        let pods = self.snapshot.pods.filter { $0.node == name && !$0.belongsToNode }.map(\.key)
+        let pods = self.snapshot.pods.filter { $0.node == name && !$0.isDaemonOrStaticPod }.map(\.key)
         var lines = ["Node \(name)", "  \(AmountText.count(pods.count, "pod")) besides those of DaemonSets"]
         if let kept = self.keptNodes.first(where: { $0.node == name }) {
             lines += ["", "Unused, but not scaled down:"]

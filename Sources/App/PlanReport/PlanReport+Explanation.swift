@@ -26,13 +26,13 @@ extension PlanReport {
         } else if let pending = self.plan.pending.first(where: { $0.pod == key }) {
             lines += self.why(pending, style)
         } else {
-            lines.append(self.standing(of: pod))
+            lines.append(self.statusText(of: pod))
         }
         return lines
     }
 
-    private func standing(of pod: PodState) -> String {
-        switch pod.standing {
+    private func statusText(of pod: PodState) -> String {
+        switch pod.schedulingPhase {
         case .bound(let node) where self.unbound.contains(pod.key):
             "Released to \(node). Its scheduler has not bound it yet"
         case .bound(let node):

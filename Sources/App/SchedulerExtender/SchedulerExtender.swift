@@ -194,7 +194,7 @@ public final class SchedulerExtender: Sendable {
         let object = ManifestObject(
             apiVersion: "v1", kind: "Pod", value: request.pod, origin: ManifestOrigin(file: "extender"))
         guard var state = self.importedPod(object), !state.deviceRequests.isEmpty else { return nil }
-        state.standing = .pending
+        state.schedulingPhase = .pending
         return state
     }
 
@@ -242,7 +242,7 @@ public final class SchedulerExtender: Sendable {
     /// Nil before the first plan.
     func seated(_ state: PodState, _ binding: ExtenderBinding) -> ExtenderView.BindingVerdict? {
         var demand = state
-        demand.standing = .pending
+        demand.schedulingPhase = .pending
         self.note(unknownPod: binding.uid)
         return self.withView { view in
             view.bindUnknownPod(view.subject(uid: binding.uid, demand), to: binding.node)

@@ -34,7 +34,7 @@ struct ResolvedGroup: Sendable {
     }
 
     /// The first group with the requested offering.
-    static func giving(_ request: LaunchRequest, _ groups: [ResolvedGroup]) throws(NodePoolError) -> ResolvedGroup {
+    static func matching(_ request: LaunchRequest, _ groups: [ResolvedGroup]) throws(NodePoolError) -> ResolvedGroup {
         try request.validate()
         guard let group = groups.first(where: { $0.offering == request.offering }) else {
             throw NodePoolError(.invalid, "no group of pool \(request.pool) provides \(request.offering)")

@@ -16,7 +16,7 @@ struct CapacityDemand {
     }
 
     /// Members of a gang that already have nodes.
-    private struct Standing {
+    private struct PlacedMembers {
         var count = 0
         var zones: Set<String> = []
     }
@@ -46,7 +46,7 @@ struct CapacityDemand {
                 self.notForLackOfNodes.insert(pod.pod)
             }
         }
-        let standing = Self.standing(of: Set(byGang.keys), in: snapshot)
+        let placed = Self.placedMembers(of: Set(byGang.keys), in: snapshot)
         var ordered: [(gang: Gang, priority: Int32)] = []
         for (key, members) in byGang {
             // One invalid member blocks the whole gang.
@@ -55,7 +55,7 @@ struct CapacityDemand {
                 continue
             }
             let pods = members.compactMap { snapshot.podIndex(of: $0.pod) }.sorted()
-            let known = standing[key] ?? Standing()
+            let known = placed[key] ?? PlacedMembers()
             var gang = Gang(
                 key: key, pods: pods, requiredAxes: Self.requiredAxes(of: key, in: snapshot), zones: known.zones,
                 terms: terms(pods))
@@ -67,20 +67,20 @@ struct CapacityDemand {
         self.singles.sort()
     }
 
-    private static func standing(
+    private static func placedMembers(
         of gangs: Set<PodGroupKey>, in snapshot: ClusterSnapshot
-    ) -> [PodGroupKey: Standing] {
+    ) -> [PodGroupKey: PlacedMembers] {
         guard !gangs.isEmpty else { return [:] }
         let hierarchy = GroupHierarchy(snapshot.groups)
-        var standing: [PodGroupKey: Standing] = [:]
+        var placed: [PodGroupKey: PlacedMembers] = [:]
         for pod in snapshot.pods {
             guard let top = hierarchy.gang(of: pod), gangs.contains(top),
                 let node = pod.node.flatMap(snapshot.nodeIndex)
             else { continue }
-            standing[top, default: Standing()].count += 1
-            if let zone = snapshot.nodes[node].labels[Self.zoneLabel] { standing[top]?.zones.insert(zone) }
+            placed[top, default: PlacedMembers()].count += 1
+            if let zone = snapshot.nodes[node].labels[Self.zoneLabel] { placed[top]?.zones.insert(zone) }
         }
-        return standing
+        return placed
     }
 
     private static let zoneLabel = "topology.kubernetes.io/zone"

@@ -9,7 +9,7 @@ extension CapacityPlanner {
     /// - Returns: A lower bound for the cost of nodes for these pods.
     func buySingles(
         _ singles: [Int], _ terms: DeadlineTerms, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
-        _ refusals: inout Refusals
+        _ refusals: inout UnservedReasons
     ) throws(RefusedPlan) -> Double {
         guard terms != .cheapest else { return try self.buySingles(singles, &available, &trial, &refusals) }
         var (could, others) = ([Int](), [Int]())
@@ -18,7 +18,7 @@ extension CapacityPlanner {
             let other = terms == .patient ? self.leastCost(of: shape.pod, available) { !terms.allows($0) } : .infinity
             if wanted < .infinity, wanted <= other { could += shape.pods } else { others += shape.pods }
         }
-        var (limited, noted) = (available.only(terms), Refusals())
+        var (limited, noted) = (available.only(terms), UnservedReasons())
         let bound = try self.buySingles(could.sorted(), &limited, &trial, &noted)
         available.take(used: trial.usedNodes)
         let waiting = could.filter { trial.isPending($0) }
@@ -39,7 +39,7 @@ extension CapacityPlanner {
     /// - Returns: A lower bound for the cost of nodes for these pods.
     private func buySingles(
         _ singles: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
-        _ refusals: inout Refusals
+        _ refusals: inout UnservedReasons
     ) throws(RefusedPlan) -> Double {
         let (before, first) = (available, singles.filter { trial.isPending($0) })
         guard !first.isEmpty else { return 0 }
@@ -49,7 +49,7 @@ extension CapacityPlanner {
             let isOnly = available.priorities.count == 1
             for round in 0..<Self.coverRounds {
                 let waiting = singles.filter { trial.isPending($0) }
-                var noted = isOnly ? refusals : Refusals()
+                var noted = isOnly ? refusals : UnservedReasons()
                 let open = available.only(priority: priority)
                 let choice =
                     isOnly && round == 0 ? whole : self.choice(for: waiting, in: trial.original, open, &noted)
@@ -67,7 +67,7 @@ extension CapacityPlanner {
         let served = first.filter { !trial.isPending($0) }
         guard served.count < first.count else { return whole.lowerBound }
         // The lower bound counts only the pods that got nodes.
-        var ignored = Refusals()
+        var ignored = UnservedReasons()
         return self.choice(for: served, in: trial.original, before, &ignored).lowerBound
     }
 

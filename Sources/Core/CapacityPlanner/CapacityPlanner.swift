@@ -42,7 +42,7 @@ public struct CapacityPlanner: Sendable {
         let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending, terms: terms)
         var available = AvailableOfferings(pools: pools, blocked: blocked)
         var trial = PurchaseTrial(snapshot: snapshot, plan: plan)
-        var refusals = Refusals()
+        var refusals = UnservedReasons()
         let start = available
         try self.buyAtOnce(demand.gangs, &available, &trial)
         for gang in demand.gangs where trial.placedCount(of: gang.pods) < gang.pods.count {
@@ -99,7 +99,7 @@ public struct CapacityPlanner: Sendable {
             trial.original, leaving: plan, available: available, interruptions: self.interruptions)
         let gangs = demand.gangs.map { gang in bound.mustBeBoughtFor(gang.pods.filter { !trial.isPending($0) }) }
         let singles = demand.singles.filter { !trial.isPending($0) }
-        var ignored = Refusals()
+        var ignored = UnservedReasons()
         let together = self.choice(for: gangs.flatMap(\.self) + singles, in: trial.original, available, &ignored)
         return max(together.lowerBound, gangs.map(bound.ofEquals).max() ?? 0)
     }
@@ -126,7 +126,7 @@ public struct CapacityPlanner: Sendable {
     public func search(_ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool]) -> [OfferingKey: Int] {
         let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending)
         let available = AvailableOfferings(pools: pools, blocked: [])
-        var refusals = Refusals()
+        var refusals = UnservedReasons()
         let choice = self.choice(for: demand.singles, in: snapshot, available, &refusals)
         let counts = choice.launches.map { (available.offerings[$0.offering].key, $0.count) }
         return Dictionary(counts, uniquingKeysWith: +)
@@ -134,7 +134,8 @@ public struct CapacityPlanner: Sendable {
 
     /// The cheapest nodes that hold these pods, by offering.
     func choice(
-        for pods: [Int], in snapshot: ClusterSnapshot, _ available: AvailableOfferings, _ refusals: inout Refusals
+        for pods: [Int], in snapshot: ClusterSnapshot, _ available: AvailableOfferings,
+        _ refusals: inout UnservedReasons
     ) -> (launches: [Launch], lowerBound: Double) {
         // TPU slices are left out: they are bought whole, for gangs only.
         let open = available.openOfferings.filter { available.offerings[$0].template.slice == nil }
@@ -160,7 +161,7 @@ public struct CapacityPlanner: Sendable {
 
     /// The shapes that some open offering can run. For the others the reason is noted.
     private func runnable(
-        _ shapes: [DemandShape], _ available: AvailableOfferings, _ open: [Int], _ refusals: inout Refusals
+        _ shapes: [DemandShape], _ available: AvailableOfferings, _ open: [Int], _ refusals: inout UnservedReasons
     ) -> [DemandShape] {
         shapes.filter { shape in
             if open.contains(where: { CoverProblem.runs(shape.pod, on: available.offerings[$0].template) }) {
@@ -176,7 +177,7 @@ public struct CapacityPlanner: Sendable {
 }
 
 /// Why no nodes were bought for pods. The first reason for a pod counts.
-struct Refusals {
+struct UnservedReasons {
     private var reasons: [Int: UnservedPod.Reason] = [:]
     /// Pools whose limit allows some of a gang's nodes but not enough.
     private var fullPools: [Int: [FullPool]] = [:]

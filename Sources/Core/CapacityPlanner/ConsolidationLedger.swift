@@ -40,11 +40,13 @@ struct ConsolidationLedger {
     /// their gangs on any node. Nil if one of them must not move.
     func movablePods(on node: NodeName) -> [Int]? {
         let here = self.snapshot.pods.indices.filter {
-            self.snapshot.pods[$0].node == node && !self.snapshot.pods[$0].belongsToNode
+            self.snapshot.pods[$0].node == node && !self.snapshot.pods[$0].isDaemonOrStaticPod
         }
         let gangs = Set(here.compactMap { self.gang(of: $0) })
         let pods = self.snapshot.pods.indices.filter { pod in
-            guard self.snapshot.pods[pod].node != nil, !self.snapshot.pods[pod].belongsToNode else { return false }
+            guard self.snapshot.pods[pod].node != nil, !self.snapshot.pods[pod].isDaemonOrStaticPod else {
+                return false
+            }
             return self.snapshot.pods[pod].node == node || self.gang(of: pod).map(gangs.contains) ?? false
         }
         let isFree = pods.allSatisfy {
@@ -76,7 +78,7 @@ struct ConsolidationLedger {
             // Other pending pods are left out, because they must not take the capacity first.
             var pod = state
             if moving.contains(index) {
-                pod.standing = .pending
+                pod.schedulingPhase = .pending
                 pod.dropDevices()
             } else if pod.node == nil || pod.node == node {
                 continue
@@ -99,7 +101,7 @@ struct ConsolidationLedger {
         let pods = self.snapshot.pods.compactMap { state -> PodState? in
             var pod = state
             if let place = places[pod.key] {
-                pod.standing = .bound(place.node)
+                pod.schedulingPhase = .bound(place.node)
                 pod.holdDevices(of: place)
             }
             return pod.node == node.name ? nil : pod

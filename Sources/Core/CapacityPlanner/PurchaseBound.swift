@@ -6,7 +6,7 @@ import SchedulingModel
 /// split over offerings, zones and launches, may share nodes with any pod, and may use all free capacity of existing nodes.
 struct PurchaseBound {
     private let snapshot: ClusterSnapshot
-    private let freeRoom: FreeRoom
+    private let freeRoom: UnusedCapacity
     private let offerings: [NodeOffering]
     /// The lowest cost of one node of each offering.
     private let costs: [Double]
@@ -15,7 +15,7 @@ struct PurchaseBound {
         _ snapshot: ClusterSnapshot, leaving plan: Plan, available: AvailableOfferings, interruptions: InterruptionModel
     ) {
         self.snapshot = snapshot
-        self.freeRoom = FreeRoom(snapshot, with: plan)
+        self.freeRoom = UnusedCapacity(snapshot, with: plan)
         self.offerings = available.offerings
         // Price the nodes as independent. Nodes of a gang have a higher expected cost, so this is a lower bound.
         self.costs = available.offerings.map { interruptions.expectedCostPerHour($0, count: 1, together: false) }
@@ -54,7 +54,7 @@ struct PurchaseBound {
 }
 
 /// The free resources of the nodes after the plan has been carried out.
-private struct FreeRoom {
+private struct UnusedCapacity {
     private let nodes: [NodeState]
     private var free: [ResourceAmounts]
 

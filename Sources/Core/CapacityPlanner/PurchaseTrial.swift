@@ -42,7 +42,7 @@ struct PurchaseTrial {
     private mutating func bind(_ assignments: [Assignment]) {
         for assignment in assignments {
             guard let index = self.original.podIndex(of: assignment.pod) else { continue }
-            self.pods[index].standing = .bound(assignment.node)
+            self.pods[index].schedulingPhase = .bound(assignment.node)
             self.pods[index].holdDevices(of: assignment)
             if let rank = assignment.rank { self.pods[index].rank = rank }
         }
@@ -128,7 +128,8 @@ struct PurchaseTrial {
     // MARK: Result
 
     func purchasePlan(
-        demand: CapacityDemand, available: AvailableOfferings, interruptions: InterruptionModel, refusals: Refusals,
+        demand: CapacityDemand, available: AvailableOfferings, interruptions: InterruptionModel,
+        refusals: UnservedReasons,
         bound: Double
     ) -> PurchasePlan {
         let podsByNode = Dictionary(grouping: self.pods.filter { $0.node != nil }, by: \.node)

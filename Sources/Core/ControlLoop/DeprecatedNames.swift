@@ -12,6 +12,12 @@ extension ObservedPod {
         set { self.mechanism = newValue }
     }
 
+    @available(*, deprecated, renamed: "restartsWithGang")
+    public var movesWhole: Bool {
+        get { self.restartsWithGang }
+        set { self.restartsWithGang = newValue }
+    }
+
     @available(*, deprecated, renamed: "init(state:uid:version:mechanism:pinnedNode:isRecreated:)")
     public init(
         state: PodState, uid: String, version: UInt64, door: PlacementMechanism, pinnedNode: NodeName? = nil,

@@ -61,7 +61,7 @@ public struct ObservedPod: Hashable, Sendable {
     /// Whether a controller creates the pod again when it is deleted.
     public var isRecreated: Bool
     /// Whether its gang cannot continue with a re-created member and must start again as a whole.
-    public var movesWhole = false
+    public var restartsWithGang = false
     /// Until when a terminating pod may still run (`metadata.deletionTimestamp`), in seconds since 1970; nil if unknown.
     public var terminatesBySeconds: Int64?
 

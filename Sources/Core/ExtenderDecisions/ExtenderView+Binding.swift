@@ -47,9 +47,9 @@ extension ExtenderView {
     private mutating func move(_ pod: Int, _ state: PodState, to name: NodeName) -> BindingVerdict {
         // Choose the devices with a pending copy of the pod, because the devices of a placed pod may only be assumed.
         var guest = state
-        guest.standing = .pending
+        guest.schedulingPhase = .pending
         guest.dropDevices()
-        guard self.state.seat(guest, at: Self.guest), let node = self.nodeTable.position(of: name) else {
+        guard self.state.replacePod(at: Self.guest, with: guest), let node = self.nodeTable.position(of: name) else {
             return .refused(Self.noCapacity)
         }
         let start = self.free(pod)

@@ -33,7 +33,7 @@ package struct ExtenderView: Sendable {
         var pods = snapshot.pods
         for assignment in published.plan.assignments {
             guard let pod = snapshot.podIndex(of: assignment.pod) else { continue }
-            pods[pod].standing = .bound(assignment.node)
+            pods[pod].schedulingPhase = .bound(assignment.node)
             pods[pod].holdDevices(of: assignment)
             pods[pod].knownDevices.removeAll(where: \.isAssumed)
         }
@@ -41,7 +41,7 @@ package struct ExtenderView: Sendable {
         // or later.
         for reservation in published.plan.preemptions.flatMap(\.reservations) {
             guard let pod = snapshot.podIndex(of: reservation.pod) else { continue }
-            pods[pod].standing = .bound(reservation.node)
+            pods[pod].schedulingPhase = .bound(reservation.node)
             pods[pod].holdDevices(of: reservation)
         }
         self.isFactByPod = [false] + snapshot.pods.map { $0.node != nil }
@@ -98,7 +98,7 @@ package struct ExtenderView: Sendable {
         if let pod = self.podByUID[uid] { return .pod(pod) }
         if self.keys.contains(state.key) { return .otherUnderItsName }
         if state.group != nil { return .newGangMember }
-        return self.state.seat(state, at: Self.guest) ? .pod(Self.guest) : .unservable
+        return self.state.replacePod(at: Self.guest, with: state) ? .pod(Self.guest) : .unservable
     }
 
     // MARK: Filter

@@ -82,7 +82,7 @@ extension GangSearch {
     private func isConsistent(_ group: Int, _ state: inout SolverState) -> Bool {
         for below in state.subtree(of: group).dropFirst() {
             let hasNew = state.groups.pods(below: below).contains { pod in
-                state.occupancy.places.nodeByPod[pod] >= 0 && state.snapshot.pods[pod].standing == .pending
+                state.occupancy.places.nodeByPod[pod] >= 0 && state.snapshot.pods[pod].schedulingPhase == .pending
             }
             if hasNew, !self.isSatisfied(below, state) { return false }
         }

@@ -168,7 +168,7 @@ extension SolverState {
     }
 
     func isPlaceable(_ pod: Int) -> Bool {
-        self.occupancy.places.nodeByPod[pod] < 0 && self.snapshot.pods[pod].standing == .pending
+        self.occupancy.places.nodeByPod[pod] < 0 && self.snapshot.pods[pod].schedulingPhase == .pending
     }
 
     func subtree(of group: Int) -> [Int] {

@@ -16,7 +16,7 @@ struct NodeIndexes: Sendable {
     /// Nodes by free claimable devices. Empty if the cluster has none.
     private(set) var claimable: FreeUnitIndex
     /// A cached hash of each node's free capacity; 0 if the node has changed since the hash was computed.
-    private(set) var offerByNode: [UInt64]
+    private(set) var fingerprintByNode: [UInt64]
     private let nodeCount: Int
 
     /// The devices of a node that pods can claim.
@@ -29,7 +29,7 @@ struct NodeIndexes: Sendable {
         self.parts = Array(repeating: nil, count: poolRowCount)
         self.bystanders = FreeUnitIndex(nodeCount: nodeCount)
         self.claimable = FreeUnitIndex(nodeCount: hasClaimableDevices ? nodeCount : 0)
-        self.offerByNode = Array(repeating: 0, count: nodeCount)
+        self.fingerprintByNode = Array(repeating: 0, count: nodeCount)
     }
 
     /// - Parameters:
@@ -37,7 +37,7 @@ struct NodeIndexes: Sendable {
     ///   - counts: Nil if no node has claimable devices.
     @inline(__always)
     mutating func update(_ node: Int, _ devices: DeviceTable, freeAmount: Int64, claimable counts: ClaimableCounts?) {
-        self.offerByNode[node] = 0
+        self.fingerprintByNode[node] = 0
         let level = FreeUnitIndex.level(of: freeAmount)
         var total = 0
         let pools = devices.pools(of: node)
@@ -72,7 +72,7 @@ struct NodeIndexes: Sendable {
 
     mutating func removeParts() { self.parts = Array(repeating: nil, count: self.parts.count) }
 
-    mutating func keepOffer(_ offer: UInt64, of node: Int) { self.offerByNode[node] = offer }
+    mutating func keepFingerprint(_ fingerprint: UInt64, of node: Int) { self.fingerprintByNode[node] = fingerprint }
 }
 
 extension DeviceTable {

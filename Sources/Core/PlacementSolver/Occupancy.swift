@@ -163,7 +163,9 @@ struct Occupancy: Sendable {
 
     mutating func forgetParts() { self.indexes.removeParts() }
 
-    mutating func keepOffer(_ offer: UInt64, of node: Int) { self.indexes.keepOffer(offer, of: node) }
+    mutating func keepFingerprint(_ fingerprint: UInt64, of node: Int) {
+        self.indexes.keepFingerprint(fingerprint, of: node)
+    }
 
     // MARK: Updates
 

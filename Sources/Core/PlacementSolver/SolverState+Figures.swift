@@ -62,7 +62,7 @@ extension SolverState {
 
     /// Pending pods that currently have no node, ascending. Bound pods, which are the majority, are not examined.
     public func demand() -> [Int] {
-        self.podsWithoutNode().filter { self.snapshot.pods[$0].standing == .pending }
+        self.podsWithoutNode().filter { self.snapshot.pods[$0].schedulingPhase == .pending }
     }
 
     /// Terminating pods that still have a node, ascending.

@@ -13,14 +13,14 @@ extension SolverState {
             for node in 0..<self.nodeCount { rejections.append(self.rejections(pod, on: node, besides: others)) }
             return rejections
         }
-        let standings = self.standings(of: pod, shape)
-        var judged = JudgedNodes()
+        let states = self.filterStates(of: pod, shape)
+        var checked = CheckedNodes()
         for node in 0..<self.nodeCount {
-            let sight = RejectionKey(offer: self.offer(of: node), standing: standings[node])
-            if let alike = judged.node(with: sight) {
+            let key = RejectionKey(fingerprint: self.fingerprint(of: node), filterState: states[node])
+            if let alike = checked.node(with: key) {
                 rejections.append(answerOf: alike)
             } else {
-                judged.insert(node, sight)
+                checked.insert(node, key)
                 rejections.append(self.rejections(pod, on: node, besides: others))
             }
         }
@@ -38,74 +38,74 @@ extension SolverState {
     }
 
     /// The properties of a node for one pod, except its free amounts and devices.
-    private struct Standing: Hashable {
+    private struct FilterState: Hashable {
         /// The same number for nodes with the same taints, kinds of devices, selector result and volumes for the shape. -1 if all of these
         /// allow the shape.
-        var openness: Int32 = -1
+        var filterResult: Int32 = -1
         /// The same number for nodes on which the pod's own gang holds the same devices. 0 if it holds none.
         var siblings: Int32 = 0
     }
 
     /// All inputs of the answer for a node.
     private struct RejectionKey: Hashable {
-        let offer: UInt64
-        let standing: Standing
+        let fingerprint: UInt64
+        let filterState: FilterState
     }
 
     /// The first checked node for each distinct `RejectionKey`. Recent entries are searched first.
-    private struct JudgedNodes {
+    private struct CheckedNodes {
         private static let recentCount = 4
-        private var recent: [(sight: RejectionKey, node: Int)] = []
+        private var recent: [(key: RejectionKey, node: Int)] = []
         private var oldest = 0
         private var nodes: [RejectionKey: Int] = [:]
 
-        mutating func node(with sight: RejectionKey) -> Int? {
-            for judged in self.recent where judged.sight == sight { return judged.node }
-            guard let node = self.nodes[sight] else { return nil }
-            self.remember(node, sight)
+        mutating func node(with key: RejectionKey) -> Int? {
+            for checked in self.recent where checked.key == key { return checked.node }
+            guard let node = self.nodes[key] else { return nil }
+            self.remember(node, key)
             return node
         }
 
-        mutating func insert(_ node: Int, _ sight: RejectionKey) {
-            self.nodes[sight] = node
-            self.remember(node, sight)
+        mutating func insert(_ node: Int, _ key: RejectionKey) {
+            self.nodes[key] = node
+            self.remember(node, key)
         }
 
-        private mutating func remember(_ node: Int, _ sight: RejectionKey) {
-            if self.recent.count < Self.recentCount { return self.recent.append((sight, node)) }
-            self.recent[self.oldest] = (sight, node)
+        private mutating func remember(_ node: Int, _ key: RejectionKey) {
+            if self.recent.count < Self.recentCount { return self.recent.append((key, node)) }
+            self.recent[self.oldest] = (key, node)
             self.oldest = (self.oldest + 1) % Self.recentCount
         }
     }
 
-    private func standings(of pod: Int, _ shape: Int) -> [Standing] {
-        var standings = [Standing](repeating: Standing(), count: self.nodeCount)
+    private func filterStates(of pod: Int, _ shape: Int) -> [FilterState] {
+        var states = [FilterState](repeating: FilterState(), count: self.nodeCount)
         let allowed = self.classes.shapes[shape].allowedNodes
         let constraints = self.classes.shapes[shape].constraints
-        for node in standings.indices where !allowed.contains(node) {
-            var openness = self.cluster.nodeKinds.kindByNode[node] * 8
-            if !constraints.selectsEveryNode, constraints.selects(self.snapshot.nodes[node]) { openness += 1 }
+        for node in states.indices where !allowed.contains(node) {
+            var filterResult = self.cluster.nodeKinds.kindByNode[node] * 8
+            if !constraints.selectsEveryNode, constraints.selects(self.snapshot.nodes[node]) { filterResult += 1 }
             if constraints.volumes != .none, constraints.volumes.allow(self.snapshot.nodes[node]) {
-                openness += 2
+                filterResult += 2
             }
-            if constraints.missingFeature(of: self.snapshot.nodes[node]) != nil { openness += 4 }
-            standings[node].openness = openness
+            if constraints.missingFeature(of: self.snapshot.nodes[node]) != nil { filterResult += 4 }
+            states[node].filterResult = filterResult
         }
-        self.numberSiblings(of: pod, in: &standings)
-        return standings
+        self.numberSiblings(of: pod, in: &states)
+        return states
     }
 
-    private func numberSiblings(of pod: Int, in standings: inout [Standing]) {
+    private func numberSiblings(of pod: Int, in states: inout [FilterState]) {
         let top = self.groups.topGroupByPod[pod]
         guard top >= 0 else { return }
         var numbers: [[DeviceSet]: Int32] = [:]
         for member in self.groups.pods(below: top) {
             let node = Int(self.occupancy.places.nodeByPod[member])
-            guard node >= 0, standings[node].siblings == 0 else { continue }
+            guard node >= 0, states[node].siblings == 0 else { continue }
             let held = self.occupancy.devices.pools(of: node).map { self.siblingDevices(of: pod, on: node, in: $0) }
             let number = numbers[held] ?? Int32(numbers.count) + 1
             numbers[held] = number
-            standings[node].siblings = number
+            states[node].siblings = number
         }
     }
 
@@ -113,17 +113,17 @@ extension SolverState {
     ///
     /// Different nodes can have the same hash by chance. In a cluster with a hundred thousand different nodes this happens once in some
     /// billions of clusters; one of the two nodes then gets the other's rejection reason.
-    mutating func offer(of node: Int) -> UInt64 {
+    mutating func fingerprint(of node: Int) -> UInt64 {
         // A device that several nodes reach may be taken without a change to the other nodes, so the cached value cannot be used.
-        if self.claims.hasRemoteDevices { return self.countedOffer(of: node) }
-        let known = self.occupancy.indexes.offerByNode[node]
+        if self.claims.hasRemoteDevices { return self.computedFingerprint(of: node) }
+        let known = self.occupancy.indexes.fingerprintByNode[node]
         if known != 0 { return known }
-        let offer = self.countedOffer(of: node)
-        self.occupancy.keepOffer(offer, of: node)
-        return offer
+        let fingerprint = self.computedFingerprint(of: node)
+        self.occupancy.keepFingerprint(fingerprint, of: node)
+        return fingerprint
     }
 
-    func countedOffer(of node: Int) -> UInt64 {
+    func computedFingerprint(of node: Int) -> UInt64 {
         var mixed: UInt64 = 0x9E37_79B9_7F4A_7C15
         func mix(_ word: Int64) {
             mixed = (mixed ^ UInt64(bitPattern: word)) &* 0xBF58_476D_1CE4_E5B9

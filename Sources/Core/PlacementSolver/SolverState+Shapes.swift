@@ -17,11 +17,11 @@ extension SolverState {
     ///
     /// - Returns: False, without any change, if the pod requests a resource that no pod in the snapshot requests, or is a member of a
     ///   group. Such a pod needs its own state.
-    public mutating func seat(_ guest: PodState, at index: Int) -> Bool {
+    public mutating func replacePod(at index: Int, with guest: PodState) -> Bool {
         precondition(self.node(of: index) == nil && self.groups.leafByPod[index] < 0, "the place is taken")
         let isKnown = guest.requests.entries.allSatisfy { self.cluster.rowByResource[$0.name] != nil }
         guard isKnown, guest.group == nil else { return false }
-        self.snapshot.seat(guest, at: index)
+        self.snapshot.replacePod(at: index, with: guest)
         self.classes.forget(index)
         self.occupancy.forgetKind(of: index)
         self.counters.replace(index, labels: guest.labels)
@@ -85,7 +85,7 @@ extension SolverState {
 
     /// Computes the hashes that distinguish nodes, and the domains for gangs, so that later copies of the state need not do it again.
     public mutating func compileForCopies() {
-        for node in 0..<self.nodeCount { _ = self.offer(of: node) }
+        for node in 0..<self.nodeCount { _ = self.fingerprint(of: node) }
         guard !self.groups.groups.isEmpty else { return }
         for level in self.snapshot.topology.levels.indices { _ = self.axisDomains(.level(level)) }
         if self.cluster.hasNVLinkDomains { _ = self.axisDomains(.nvlink) }

@@ -79,7 +79,7 @@ struct GroupForest {
 extension PodState {
     /// Whether this planner should place the pod, even if its request is invalid.
     var isDemand: Bool {
-        switch self.standing {
+        switch self.schedulingPhase {
         case .pending, .invalid: true
         case .bound, .gatedElsewhere, .foreignScheduler: false
         }

@@ -73,7 +73,7 @@ struct HeldDevices {
         if load.clients.isEmpty { return 1 }
         let fits =
             !request.needsIdleDevices && max(1, request.thousandthsPerDevice ?? 0) <= 1000 - load.thousandths
-            && Replay.memoryViolations(request, at: index, of: pool, beside: load).isEmpty
+            && PlanReplay.memoryViolations(request, at: index, of: pool, beside: load).isEmpty
         return fits ? 0 : 2
     }
 }

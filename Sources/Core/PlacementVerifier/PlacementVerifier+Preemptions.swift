@@ -42,7 +42,7 @@ extension PlacementVerifier {
         let lowest = self.pods(preemption.reservations.map(\.pod)).map(\.priority).min() ?? .min
         var violations: [Violation] = []
         for pod in states {
-            let isFree = pod.node != nil && !pod.isTerminating && !pod.belongsToNode && !pod.isProtected
+            let isFree = pod.node != nil && !pod.isTerminating && !pod.isDaemonOrStaticPod && !pod.isProtected
             if !isFree { violations.append(Violation(.victimUntouchable, pod: pod.key)) }
             if pod.priority >= lowest {
                 violations.append(
@@ -114,12 +114,12 @@ extension PlacementVerifier {
         let pods = self.snapshot.pods.indices.compactMap { index -> PodState? in
             var pod = self.snapshot.pods[index]
             if let assignment = placed[pod.key] {
-                pod.standing = .bound(assignment.node)
+                pod.schedulingPhase = .bound(assignment.node)
                 pod.holdDevices(of: assignment)
                 return pod
             }
             guard pod.node != nil else { return pod }
-            if victims.contains(pod.key) || pod.isTerminating && !pod.leavesLate { return nil }
+            if victims.contains(pod.key) || pod.isTerminating && !pod.isTerminationOverdue { return nil }
             pod.knownDevices = held[index] ?? []
             if pod.knownDevices.isEmpty { pod.knownDevices = Self.none(of: pod) }
             return pod

@@ -28,8 +28,8 @@ public struct PlacementVerifier: Sendable {
     /// Every rule that the assignments break. Does not check a plan's reports on groups, pending pods and totals.
     public func violations(of assignments: [Assignment]) -> [Violation] { self.replayed(assignments).violations }
 
-    private func replayed(_ assignments: [Assignment]) -> (replay: Replay, violations: [Violation]) {
-        var replay = Replay(snapshot: self.snapshot, self.forest, assumingOn: Set(assignments.map(\.node)))
+    private func replayed(_ assignments: [Assignment]) -> (replay: PlanReplay, violations: [Violation]) {
+        var replay = PlanReplay(snapshot: self.snapshot, self.forest, assumingOn: Set(assignments.map(\.node)))
         var violations: [Violation] = []
         let roots = assignments.map { self.root(of: $0.pod) }
         var lastOfRoot: [PodGroupKey: Int] = [:]

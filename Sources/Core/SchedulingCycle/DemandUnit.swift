@@ -89,7 +89,7 @@ struct DemandUnit {
         }
         for top in state.groups.topGroups {
             let members = state.groups.pods(below: top)
-            let pending = members.filter { state.snapshot.pods[$0].standing == .pending }
+            let pending = members.filter { state.snapshot.pods[$0].schedulingPhase == .pending }
             guard !pending.isEmpty else { continue }
             let running = members.count { state.snapshot.pods[$0].node != nil }
             let isBegun = running > 0 && running < state.groups.groups[top].minMember

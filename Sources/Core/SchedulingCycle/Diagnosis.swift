@@ -166,7 +166,7 @@ struct Diagnosis {
         let running = groups.membersByGroup[leaf].count { self.search.state.node(of: $0) != nil }
         guard leaf != top, running < minimum else { return nil }
         let waiting = groups.membersByGroup[leaf].filter { member in
-            self.snapshot.pods[member].standing == .pending && self.search.state.node(of: member) == nil
+            self.snapshot.pods[member].schedulingPhase == .pending && self.search.state.node(of: member) == nil
         }
         if running + waiting.count < minimum {
             return self.explain(

@@ -290,7 +290,7 @@ struct Explainer {
         for pod in self.onFacts.search.state.podsWithoutNode() {
             let top = groups.topGroupByPod[pod]
             let group = top < 0 ? nil : groups.groups[top].key
-            if case .invalid(let detail) = pods[pod].standing {
+            if case .invalid(let detail) = pods[pod].schedulingPhase {
                 pending.append(
                     PendingPod(
                         pod: pods[pod].key, group: group, reason: .invalidRequest, evidence: Evidence(detail: detail),

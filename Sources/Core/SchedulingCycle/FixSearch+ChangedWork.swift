@@ -87,7 +87,7 @@ extension FixSearch {
         // All pending pods of the workload are changed together. Running pods stay unchanged.
         let alike = self.snapshot.pods.indices.filter { other in
             let other = self.snapshot.pods[other]
-            return other.standing == .pending && other.key.namespace == state.key.namespace
+            return other.schedulingPhase == .pending && other.key.namespace == state.key.namespace
                 && other.labels == state.labels && other.constraints == state.constraints
         }
         var trial = SolverState(self.snapshot(changing: Set(alike)) { $0.constraints.relax(code) })

@@ -32,7 +32,7 @@ extension FixSearch {
 
     func pending(_ top: Int) -> [Int] {
         self.state.groups.pods(below: top).filter { pod in
-            self.snapshot.pods[pod].standing == .pending && self.state.node(of: pod) == nil
+            self.snapshot.pods[pod].schedulingPhase == .pending && self.state.node(of: pod) == nil
         }
     }
 
@@ -246,11 +246,11 @@ extension FixSearch {
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
         // Nodes only fill up here, so a pod equal to a refused one does not fit either.
-        var refusals = Refusals()
+        var failed = FailedShapes()
         return members.filter { member in
-            if refusals.cover(member, in: &self.state) { return true }
+            if failed.cover(member, in: &self.state) { return true }
             guard let candidate = self.state.bestNode(for: member, in: nodes) else {
-                refusals.insert(member, in: &self.state)
+                failed.insert(member, in: &self.state)
                 return true
             }
             self.state.assume(member, candidate)

@@ -21,7 +21,7 @@ extension FixSearch {
     /// A node like `pattern` with a new name. The requests of DaemonSet pods are subtracted from its capacity.
     func newNode(number: Int, like pattern: Int) -> NodeState {
         var node = self.snapshot.nodes[pattern]
-        for pod in self.state.pods(on: pattern) where self.snapshot.pods[pod].belongsToNode {
+        for pod in self.state.pods(on: pattern) where self.snapshot.pods[pod].isDaemonOrStaticPod {
             let daemon = self.snapshot.pods[pod]
             node.allocatable.subtract(daemon.requests)
             node.allocatable[.pods] -= 1
@@ -55,7 +55,7 @@ extension FixSearch {
     private func podAsItStands(_ index: Int) -> PodState? {
         var pod = self.snapshot.pods[index]
         guard let node = self.state.node(of: index) else { return pod.node == nil ? pod : nil }
-        pod.standing = .bound(self.snapshot.nodes[node].name)
+        pod.schedulingPhase = .bound(self.snapshot.nodes[node].name)
         pod.knownDevices = self.state.devices(of: index)
         pod.claimedDevices = self.state.claimedDevices(of: index)
         return pod

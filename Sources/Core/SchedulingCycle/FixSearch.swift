@@ -189,7 +189,7 @@ struct FixSearch {
     func victims(on node: Int, where isEligible: (Int) -> Bool) -> [Int] {
         self.state.pods(on: node).filter { pod in
             let state = self.snapshot.pods[pod]
-            return state.node != nil && !state.belongsToNode && self.goesAlone(pod) && isEligible(pod)
+            return state.node != nil && !state.isDaemonOrStaticPod && self.goesAlone(pod) && isEligible(pod)
         }.sorted { lhs, rhs in
             let (left, right) = (self.snapshot.pods[lhs], self.snapshot.pods[rhs])
             let devices = (self.deviceCount(lhs), self.deviceCount(rhs))
@@ -312,7 +312,7 @@ struct FixSearch {
     mutating func fitsEmpty(_ pods: some Sequence<Int>, on node: Int) -> Int {
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
-        for other in self.state.pods(on: node) where !self.snapshot.pods[other].belongsToNode {
+        for other in self.state.pods(on: node) where !self.snapshot.pods[other].isDaemonOrStaticPod {
             self.state.release(other)
         }
         var count = 0

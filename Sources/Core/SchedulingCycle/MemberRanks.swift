@@ -47,7 +47,7 @@ struct MemberRanks {
 extension PodState {
     /// Whether the pod counts as a member of its group. Pods behind another component's gate, or with another scheduler, do not.
     var isMember: Bool {
-        switch self.standing {
+        switch self.schedulingPhase {
         case .bound, .pending, .invalid: true
         case .gatedElsewhere, .foreignScheduler: false
         }

@@ -54,6 +54,6 @@ extension PlanningCycle {
         guard groups.childrenByGroup[group].isEmpty else { return [] }
         let members = groups.membersByGroup[group].filter { self.state.node(of: $0) != nil }
         let extra = max(0, members.count - groups.groups[group].minMember)
-        return members.filter { self.snapshot.pods[$0].standing == .pending }.suffix(extra)
+        return members.filter { self.snapshot.pods[$0].schedulingPhase == .pending }.suffix(extra)
     }
 }

@@ -18,7 +18,7 @@ extension PlanningCycle {
             self.state.observe(bound[position], in: &mix)
         }
         for pod in self.snapshot.pods.indices
-        where self.snapshot.pods[pod].standing == .pending && self.state.node(of: pod) == nil {
+        where self.snapshot.pods[pod].schedulingPhase == .pending && self.state.node(of: pod) == nil {
             self.state.observe(pod, in: &mix)
             // Members of gangs that did not fit are left out: they need a change of the cluster.
             if self.state.groups.topGroupByPod[pod] < 0 { self.state.observe(pod, in: &pending) }
@@ -30,7 +30,7 @@ extension PlanningCycle {
     /// Whether the pod is bound and competes for nodes with devices. Other pods say nothing about the future demand there.
     private func isEvidence(_ pod: Int) -> Bool {
         let state = self.snapshot.pods[pod]
-        guard !state.belongsToNode, let node = self.state.node(of: pod) else { return false }
+        guard !state.isDaemonOrStaticPod, let node = self.state.node(of: pod) else { return false }
         return !state.deviceRequests.isEmpty || !self.snapshot.nodes[node].devicePools.isEmpty
     }
 }

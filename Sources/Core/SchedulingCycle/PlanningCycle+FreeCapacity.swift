@@ -29,7 +29,9 @@ extension PlanningCycle {
         // Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for
         // the rest of its gang.
         for (pending, pod) in zip(plan.pending, pods) {
-            guard let group = pending.group, let pod, self.snapshot.pods[pod].standing == .pending else { continue }
+            guard let group = pending.group, let pod, self.snapshot.pods[pod].schedulingPhase == .pending else {
+                continue
+            }
             let key = self.explainer.refusalKey(pod, &self.state)
             if known[key] == nil {
                 guard known.count < Self.examinedPods else { continue }

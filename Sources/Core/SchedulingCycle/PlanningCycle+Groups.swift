@@ -10,7 +10,7 @@ extension PlanningCycle {
         for top in self.state.groups.topGroups {
             let pods = self.state.groups.pods(below: top)
             let hasDemand = pods.contains { pod in
-                switch self.snapshot.pods[pod].standing {
+                switch self.snapshot.pods[pod].schedulingPhase {
                 case .pending, .invalid: true
                 case .bound, .gatedElsewhere, .foreignScheduler: false
                 }

@@ -25,7 +25,7 @@ struct PlanningCycle {
         self.explainer = Explainer(facts: self.facts, configuration: configuration)
         self.preemption = PreemptionRecord(snapshot, configuration)
         self.preemption.foreignNominees = facts.podsWithoutNode().filter { pod in
-            guard case .foreignScheduler = snapshot.pods[pod].standing else { return false }
+            guard case .foreignScheduler = snapshot.pods[pod].schedulingPhase else { return false }
             return snapshot.pods[pod].nominatedNode != nil
         }.sorted { (snapshot.pods[$0].priority, $1) < (snapshot.pods[$1].priority, $0) }
     }
@@ -184,7 +184,7 @@ struct PlanningCycle {
         summary.placedPods = self.placedPods.count
         summary.searchLimitReached = self.state.searchLimitReached || self.preemptionLimitReached
         for pod in self.facts.podsWithoutNode() {
-            switch self.snapshot.pods[pod].standing {
+            switch self.snapshot.pods[pod].schedulingPhase {
             case .gatedElsewhere: summary.gatedElsewhere += 1
             case .foreignScheduler: summary.foreignScheduler += 1
             case .bound, .pending, .invalid: break

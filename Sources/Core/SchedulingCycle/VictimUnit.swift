@@ -70,33 +70,33 @@ struct VictimUnits {
     }
 
     private mutating func addGang(_ top: Int, _ state: SolverState) {
-        let standing = state.groups.pods(below: top).filter {
+        let placed = state.groups.pods(below: top).filter {
             (state.node(of: $0) != nil || self.snapshot.pods[$0].node != nil) && !self.snapshot.pods[$0].isTerminating
         }
-        let isSettled = standing.allSatisfy { state.node(of: $0) != nil && self.snapshot.pods[$0].node != nil }
-        guard !standing.isEmpty, isSettled else { return }
-        let above = self.membersAboveMinimum(top, state).prefix(self.spareCount(top, standing.count, state))
+        let isSettled = placed.allSatisfy { state.node(of: $0) != nil && self.snapshot.pods[$0].node != nil }
+        guard !placed.isEmpty, isSettled else { return }
+        let above = self.membersAboveMinimum(top, state).prefix(self.spareCount(top, placed.count, state))
         let extra = Set(self.losses.spared(Array(above), in: self.snapshot))
         for pod in extra.sorted() { self.add(.shrink, [pod], group: top) }
-        guard standing.allSatisfy({ self.snapshot.pods[$0].isEvictable }) else { return }
-        self.add(.gang, standing.filter { !extra.contains($0) }, group: top)
+        guard placed.allSatisfy({ self.snapshot.pods[$0].isEvictable }) else { return }
+        self.add(.gang, placed.filter { !extra.contains($0) }, group: top)
     }
 
     /// How many members the gang can lose without violating its minimum number of pods across all subgroups.
-    private func spareCount(_ top: Int, _ standing: Int, _ state: SolverState) -> Int {
+    private func spareCount(_ top: Int, _ placed: Int, _ state: SolverState) -> Int {
         let groups = state.groups
-        guard groups.hasPodMinimums else { return standing }
-        return groups.hasPodMinimum(below: top) ? 0 : max(0, standing - groups.groups[top].minPods)
+        guard groups.hasPodMinimums else { return placed }
+        return groups.hasPodMinimum(below: top) ? 0 : max(0, placed - groups.groups[top].minPods)
     }
 
     private func membersAboveMinimum(_ top: Int, _ state: SolverState) -> [Int] {
         let children = state.groups.childrenByGroup[top]
         guard children.isEmpty else { return children.flatMap { self.membersAboveMinimum($0, state) } }
-        let standing = state.groups.membersByGroup[top].filter {
+        let placed = state.groups.membersByGroup[top].filter {
             self.snapshot.pods[$0].node != nil && !self.snapshot.pods[$0].isTerminating
         }
-        let extra = max(0, standing.count - state.groups.groups[top].minMember)
-        return standing.reversed().filter { self.snapshot.pods[$0].isEvictable }.prefix(extra).map(\.self)
+        let extra = max(0, placed.count - state.groups.groups[top].minMember)
+        return placed.reversed().filter { self.snapshot.pods[$0].isEvictable }.prefix(extra).map(\.self)
     }
 
     private mutating func add(_ kind: Disruption.Kind, _ pods: [Int], group: Int) {

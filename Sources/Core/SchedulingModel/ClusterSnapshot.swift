@@ -55,7 +55,7 @@ public struct ClusterSnapshot: Hashable, Sendable {
     /// Replaces the pod at `index` with a hypothetical pod, so that the planner can be asked about it.
     ///
     /// The pods are then no longer sorted by key, so the hypothetical pod is found only by its index.
-    public mutating func seat(_ guest: PodState, at index: Int) { self.pods[index] = guest }
+    public mutating func replacePod(at index: Int, with guest: PodState) { self.pods[index] = guest }
 
     /// The first position for which `isBefore` is false, or nil if there is none.
     static func position(in count: Int, isBefore: (Int) -> Bool) -> Int? {

@@ -16,7 +16,7 @@ extension PodState: ComparedInPlace {
     static func isSame(_ lhs: UnsafePointer<PodState>, _ rhs: UnsafePointer<PodState>) -> Bool {
         Self.hasSameNumbers(lhs, rhs)
             && lhs.pointee.key == rhs.pointee.key
-            && lhs.pointee.standing == rhs.pointee.standing
+            && lhs.pointee.schedulingPhase == rhs.pointee.schedulingPhase
             && lhs.pointee.labels == rhs.pointee.labels
             && lhs.pointee.requests == rhs.pointee.requests
             && lhs.pointee.deviceRequests == rhs.pointee.deviceRequests
@@ -38,10 +38,10 @@ extension PodState: ComparedInPlace {
             && lhs.pointee.deadline == rhs.pointee.deadline
             && lhs.pointee.isTerminating == rhs.pointee.isTerminating
             && lhs.pointee.mayPreempt == rhs.pointee.mayPreempt
-            && lhs.pointee.belongsToNode == rhs.pointee.belongsToNode
+            && lhs.pointee.isDaemonOrStaticPod == rhs.pointee.isDaemonOrStaticPod
             && lhs.pointee.isProtected == rhs.pointee.isProtected
             && lhs.pointee.refusesDisruption == rhs.pointee.refusesDisruption
-            && lhs.pointee.leavesLate == rhs.pointee.leavesLate
+            && lhs.pointee.isTerminationOverdue == rhs.pointee.isTerminationOverdue
     }
 }
 

@@ -1,7 +1,7 @@
 /// One pod as the planner sees it: the resources that it holds or requests, and its scheduling constraints.
 public struct PodState: Hashable, Sendable {
     /// Whether this planner has to place the pod.
-    public enum Standing: Hashable, Sendable {
+    public enum SchedulingPhase: Hashable, Sendable {
         /// The pod has a node and holds its resources, running or not.
         case bound(NodeName)
         /// The pod waits for this planner to place it.
@@ -18,7 +18,7 @@ public struct PodState: Hashable, Sendable {
     }
 
     public var key: PodKey
-    public var standing: Standing
+    public var schedulingPhase: SchedulingPhase
     public var labels: [String: String]
     /// Seconds since 1970; 0 if unknown.
     public var creationSeconds: Int64
@@ -87,8 +87,8 @@ public struct PodState: Hashable, Sendable {
     public var nominatedNode: NodeName?
     /// Whether the pod may preempt others (`preemptionPolicy` is not `Never`).
     public var mayPreempt: Bool
-    /// Whether the pod is bound to its node for good, as DaemonSet and static pods are. Never a victim.
-    public var belongsToNode: Bool
+    /// Such a pod cannot run on another node, so it is never a victim.
+    public var isDaemonOrStaticPod: Bool
     /// Never a victim: the pod is part of the cluster's own components, or another action for it is in progress.
     public var isProtected = false
     /// Whether the pod must not be moved to save cost: `karpenter.sh/do-not-disrupt` and similar annotations. Preemption ignores this.
@@ -98,7 +98,7 @@ public struct PodState: Hashable, Sendable {
     /// How the pod's Job reacts to losing it. Nil for pods without a Job.
     public var jobRetries: JobRetries?
     /// The pod has been terminating for so long that its capacity is no longer expected to become free soon.
-    public var leavesLate = false
+    public var isTerminationOverdue = false
     /// Where the pod's requests come from. Only for messages.
     public var origins: DemandOrigins {
         get { self.boxedOrigins?.value ?? DemandOrigins() }
@@ -107,14 +107,15 @@ public struct PodState: Hashable, Sendable {
     var boxedOrigins: DemandOriginsBox?
 
     public init(
-        key: PodKey, standing: Standing = .pending, labels: [String: String] = [:], creationSeconds: Int64 = 0,
+        key: PodKey, schedulingPhase: SchedulingPhase = .pending, labels: [String: String] = [:],
+        creationSeconds: Int64 = 0,
         priority: Int32 = 0, requests: ResourceAmounts = ResourceAmounts(), deviceRequests: [DeviceRequest] = [],
         knownDevices: [DeviceAssignment] = [], constraints: SchedulingConstraints = SchedulingConstraints(),
         group: PodGroupKey? = nil, rank: Int? = nil, isTerminating: Bool = false, nominatedNode: NodeName? = nil,
-        mayPreempt: Bool = true, belongsToNode: Bool = false
+        mayPreempt: Bool = true, isDaemonOrStaticPod: Bool = false
     ) {
         self.key = key
-        self.standing = standing
+        self.schedulingPhase = schedulingPhase
         self.labels = labels
         self.creationSeconds = creationSeconds
         self.priority = priority
@@ -127,11 +128,11 @@ public struct PodState: Hashable, Sendable {
         self.isTerminating = isTerminating
         self.nominatedNode = nominatedNode
         self.mayPreempt = mayPreempt
-        self.belongsToNode = belongsToNode
+        self.isDaemonOrStaticPod = isDaemonOrStaticPod
     }
 
     public var node: NodeName? {
-        if case .bound(let node) = self.standing { node } else { nil }
+        if case .bound(let node) = self.schedulingPhase { node } else { nil }
     }
 
     /// Records the devices of an assignment as held by the pod.

@@ -109,9 +109,9 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
 extension PodState {
     /// Whether the pod may be evicted, regardless of priority and disruption budgets.
     public var isEvictable: Bool {
-        self.node != nil && !self.isTerminating && !self.belongsToNode && !self.isProtected
+        self.node != nil && !self.isTerminating && !self.isDaemonOrStaticPod && !self.isProtected
     }
 
     /// Whether the pod's capacity is expected to become free soon.
-    public var isLeaving: Bool { self.isTerminating && !self.leavesLate }
+    public var isLeaving: Bool { self.isTerminating && !self.isTerminationOverdue }
 }

@@ -34,7 +34,7 @@ extension Auditor {
                 if pod.state.node != nil { self.report("\(target.key) is evicted as \(reason) and runs, at \(now)") }
             case .gangIncomplete(let top), .gangBroken(let top):
                 guard let group = replica.view.groups[top],
-                    replica.standingCount(of: top, isGone: replica.isLeaving) >= group.minMember
+                    replica.placedCount(of: top, isGone: replica.isLeaving) >= group.minMember
                 else { continue }
                 self.report("\(target.key) is evicted with its gang, which is whole, at \(now)")
             case .preempted, .interrupted, .consolidated, .gangMoves: break

@@ -33,7 +33,8 @@ extension Auditor {
             return
         }
         let pods = world.store.pods.values.filter { pod in
-            !pod.state.isTerminating && !pod.state.belongsToNode && (pod.state.node ?? pod.observed.pinnedNode) == name
+            !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod
+                && (pod.state.node ?? pod.observed.pinnedNode) == name
         }
         if let pod = pods.min(by: { $0.key < $1.key }) {
             self.report("\(machine) is deleted under \(pod.key) at \(now)")

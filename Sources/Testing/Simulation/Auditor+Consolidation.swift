@@ -46,9 +46,9 @@ extension Auditor {
         let places = Dictionary(published.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
         let pods = published.snapshot.pods.compactMap { state -> PodState? in
             var pod = state
-            if let place = places[pod.key] { pod.standing = .bound(place) }
+            if let place = places[pod.key] { pod.schedulingPhase = .bound(place) }
             if moved.contains(pod.key) {
-                pod.standing = .pending
+                pod.schedulingPhase = .pending
             } else if pod.node == nil || pod.node == node {
                 return nil
             }

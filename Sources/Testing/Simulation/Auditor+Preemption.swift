@@ -46,7 +46,7 @@ extension Auditor {
         let gone = Set((again + victims).map(\.uid))
         for key in Set(again.compactMap(\.state.group)).sorted() {
             guard let group = replica.view.groups[key] else { continue }
-            let left = replica.standingCount(of: key, isGone: { gone.contains($0.uid) })
+            let left = replica.placedCount(of: key, isGone: { gone.contains($0.uid) })
             let before = left + again.count { $0.state.group == key }
             if left > 0, left < group.minMember, before >= group.minMember {
                 self.report("gang \(key) is left with \(left) of at least \(group.minMember) members at \(now)")

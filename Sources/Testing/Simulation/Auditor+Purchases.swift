@@ -145,20 +145,20 @@ extension Auditor {
         let rooms = Dictionary(preemptions.flatMap(\.reservations).map { ($0.pod, $0.node) }) { $1 }
         let victims = Set(preemptions.flatMap(\.victims))
         return published.snapshot.pods.compactMap { state in
-            if state.belongsToNode, state.node.map(taken.contains) ?? false { return nil }
-            if victims.contains(state.key) || state.node != nil && state.isTerminating && !state.leavesLate {
+            if state.isDaemonOrStaticPod, state.node.map(taken.contains) ?? false { return nil }
+            if victims.contains(state.key) || state.node != nil && state.isTerminating && !state.isTerminationOverdue {
                 return nil
             }
             var pod = state
-            if let room = rooms[pod.key] { pod.standing = .bound(room) }
+            if let room = rooms[pod.key] { pod.schedulingPhase = .bound(room) }
             if let place = places[pod.key] {
-                pod.standing = .bound(place.node)
+                pod.schedulingPhase = .bound(place.node)
                 pod.holdDevices(of: place)
             }
             let isMoving = pod.group.map(moving.contains) ?? false
             guard let node = pod.node, isMoving || taken.contains(node) else { return pod }
             if pod.isTerminating { return nil }
-            pod.standing = .pending
+            pod.schedulingPhase = .pending
             pod.dropDevices()
             return pod
         }

@@ -25,7 +25,7 @@ extension Auditor {
         }
         let pods = purchase.pods.compactMap { snapshot.podIndex(of: $0).map { snapshot.pods[$0] } }
         let shown = seen.first { node in
-            let daemons = snapshot.pods.filter { $0.node == node.name && $0.belongsToNode }
+            let daemons = snapshot.pods.filter { $0.node == node.name && $0.isDaemonOrStaticPod }
             return !pods.contains { pod in
                 let isSelected = pod.constraints.nodeSelector.allSatisfy { real.labels[$0.key] == $0.value }
                 return real.takes(pod, beside: daemons) && (isSelected || !isSettled)

@@ -51,12 +51,12 @@ struct Auditor {
         for key in gangs.sorted() {
             guard let group = replica.view.groups[key] else { continue }
             let members = replica.view.pods.values.filter { $0.state.group == key }
-            let standing = members.count { pod in
+            let placed = members.count { pod in
                 !pod.state.isTerminating
                     && (pod.state.node != nil || pod.pinnedNode != nil || going[pod.state.key] == pod.uid)
             }
-            if standing < group.minMember {
-                self.report("gang \(key) is released with \(standing) of at least \(group.minMember) members at \(now)")
+            if placed < group.minMember {
+                self.report("gang \(key) is released with \(placed) of at least \(group.minMember) members at \(now)")
             }
         }
     }
@@ -106,16 +106,16 @@ struct Auditor {
         }
         for pod in world.store.podsByKey where pod.state.isTerminating { return "\(pod.key) never ends" }
         for group in world.store.groups.values.sorted(by: { $0.key < $1.key }) {
-            let standing = world.store.pods.values.count { $0.state.group == group.key && $0.state.node != nil }
-            if standing > 0, standing < group.minMember, !world.store.isHeldByBudget(group.key),
+            let placed = world.store.pods.values.count { $0.state.group == group.key && $0.state.node != nil }
+            if placed > 0, placed < group.minMember, !world.store.isHeldByBudget(group.key),
                 !self.endsJob(world.store.pods.values.map(\.state).filter { $0.group == group.key }),
                 self.keepsOthersWaiting(group.key, world)
             {
-                return "gang \(group.key) holds capacity with \(standing) of at least \(group.minMember) members"
+                return "gang \(group.key) holds capacity with \(placed) of at least \(group.minMember) members"
             }
-            if standing > 0, standing < group.minMember, !self.isExplained(group.key, world) {
+            if placed > 0, placed < group.minMember, !self.isExplained(group.key, world) {
                 return
-                    "gang \(group.key) stands with \(standing) of at least \(group.minMember) members, and no plan says why"
+                    "gang \(group.key) stands with \(placed) of at least \(group.minMember) members, and no plan says why"
             }
         }
         return self.unplaced(world) ?? self.capacityFinding(of: world)
@@ -133,11 +133,11 @@ struct Auditor {
     /// Whether a pending pod would get a node if the gang started again.
     private func keepsOthersWaiting(_ group: PodGroupKey, _ world: ChaosWorld) -> Bool {
         let cluster = world.store.observed
-        let waiting = Set(cluster.pods.filter { $0.state.standing == .pending }.map(\.state.key))
+        let waiting = Set(cluster.pods.filter { $0.state.schedulingPhase == .pending }.map(\.state.key))
         let pods = cluster.pods.map { pod in
             var state = pod.state
             guard state.group == group else { return state }
-            state.standing = .pending
+            state.schedulingPhase = .pending
             state.dropDevices()
             state.constraints.requiredNodeAffinity = nil
             return state
@@ -162,7 +162,7 @@ struct Auditor {
         cluster.pods.map { pod in
             var state = pod.state
             if state.node == nil, let pin = pod.pinnedNode, self.endsJob([state]) {
-                state.standing = .invalid("pinned to \(pin)")
+                state.schedulingPhase = .invalid("pinned to \(pin)")
             }
             return state
         }

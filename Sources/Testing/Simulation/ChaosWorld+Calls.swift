@@ -131,6 +131,6 @@ extension ActionResult {
     var brief: String {
         guard case .found(let pod) = self else { return "\(self)" }
         return
-            "found \(pod.uid) \(pod.mechanism) \(pod.state.standing) pinned \(pod.pinnedNode.map(\.rawValue) ?? "nowhere")"
+            "found \(pod.uid) \(pod.mechanism) \(pod.state.schedulingPhase) pinned \(pod.pinnedNode.map(\.rawValue) ?? "nowhere")"
     }
 }

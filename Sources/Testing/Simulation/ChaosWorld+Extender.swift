@@ -40,7 +40,7 @@ extension ChaosWorld {
     /// Whether the extender is asked about the pod. Other schedulers do not ask it.
     func asksExtender(_ pod: ObservedPod) -> Bool {
         guard self.hasExtender else { return false }
-        if case .foreignScheduler = pod.state.standing { return false }
+        if case .foreignScheduler = pod.state.schedulingPhase { return false }
         return true
     }
 
@@ -124,11 +124,11 @@ extension ChaosWorld {
             let group = published.snapshot.groups.first(where: { $0.key == key })
         else { return nil }
         let placed = Set(published.plan.assignments.map(\.pod))
-        let standing = published.snapshot.pods.count { member in
+        let placedCount = published.snapshot.pods.count { member in
             member.group == key && !member.isTerminating && (member.node != nil || placed.contains(member.key))
         }
-        return standing < group.minMember
-            ? "\(pod.state.key) passes the extender with \(standing) of at least \(group.minMember) members" : nil
+        return placedCount < group.minMember
+            ? "\(pod.state.key) passes the extender with \(placedCount) of at least \(group.minMember) members" : nil
     }
 
     /// The victims that the extender accepts. If its plan has chosen victims on one of the proposed nodes, these are returned; otherwise

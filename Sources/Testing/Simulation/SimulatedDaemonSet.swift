@@ -25,7 +25,7 @@ struct SimulatedDaemonSet {
     var template: PodState {
         var pod = PodState(
             key: PodKey(namespace: Self.namespace, name: self.name), labels: ["app": self.name],
-            priority: 2_000_001_000, requests: ResourceAmounts([.cpu: self.cpuMillis]), belongsToNode: true)
+            priority: 2_000_001_000, requests: ResourceAmounts([.cpu: self.cpuMillis]), isDaemonOrStaticPod: true)
         pod.constraints.tolerations = [Toleration(key: nil)]
         if !self.nodeSelector.isEmpty { pod.constraints.nodeSelector = self.nodeSelector }
         return pod
@@ -35,7 +35,7 @@ struct SimulatedDaemonSet {
     func pod(on node: NodeName) -> PodState {
         var pod = self.template
         pod.key = self.podKey(on: node)
-        pod.standing = .bound(node)
+        pod.schedulingPhase = .bound(node)
         pod.requests[.cpu] += self.addedCPUMillis
         if let addedPort { pod.constraints.hostPorts = [addedPort] }
         return pod
@@ -128,10 +128,10 @@ extension ChaosWorld {
                 continue
             }
             // kube-scheduler evicts nothing for a pod that conflicts with another DaemonSet.
-            guard node.takes(daemon, beside: pods.map(\.state).filter(\.belongsToNode)) else { continue }
+            guard node.takes(daemon, beside: pods.map(\.state).filter(\.isDaemonOrStaticPod)) else { continue }
             let staying = pods.filter { !$0.state.isTerminating }
             if !node.takes(daemon, beside: staying.map(\.state)) {
-                let lower = staying.filter { !$0.state.belongsToNode }
+                let lower = staying.filter { !$0.state.isDaemonOrStaticPod }
                 let inTheWay = lower.filter { daemon.conflictsOverPorts(with: $0.state) }
                 let victim = (inTheWay.isEmpty ? lower : inTheWay).min {
                     ($0.state.priority, $0.key) < ($1.state.priority, $1.key)

@@ -83,7 +83,7 @@ struct SimulatedReplica {
     }
 
     /// The number of the group's members that are bound to existing nodes and are not leaving.
-    func standingCount(of group: PodGroupKey, isGone: (ObservedPod) -> Bool) -> Int {
+    func placedCount(of group: PodGroupKey, isGone: (ObservedPod) -> Bool) -> Int {
         self.view.pods.keys.compactMap(self.pod).count { pod in
             // A member on a deleted node is lost.
             let stands = pod.state.node.map { self.view.nodes[$0] != nil } ?? false

@@ -80,7 +80,7 @@ struct SimulatedStore {
     func pods(on node: NodeName) -> [Pod] { self.podsByKey.filter { $0.state.node == node } }
 
     /// The pods on the node, except for those of DaemonSets.
-    func workPods(on node: NodeName) -> [Pod] { self.pods(on: node).filter { !$0.state.belongsToNode } }
+    func workPods(on node: NodeName) -> [Pod] { self.pods(on: node).filter { !$0.state.isDaemonOrStaticPod } }
 
     func pod(_ key: PodKey, uid: String) -> Pod? {
         self.pods[key].flatMap { $0.observed.uid == uid ? $0 : nil }
@@ -201,7 +201,7 @@ struct SimulatedStore {
         }
         if let bound = pod.state.node { return bound == node ? .succeeded : .conflict }
         self.update(key) { pod in
-            pod.observed.state.standing = .bound(node)
+            pod.observed.state.schedulingPhase = .bound(node)
             pod.observed.state.nominatedNode = nil
             if isPlacedByBerth { pod.isPlacedByBerth = true }
         }

@@ -71,7 +71,8 @@ struct SimulatedWorkload {
             resource: resource, kind: self.sharesDevices ? .slot : .whole, count: self.devicesPerPod)
         var pod = PodState(
             key: self.podKey(index),
-            standing: self.isForeign ? .foreignScheduler("default-scheduler") : .pending, labels: ["app": self.name],
+            schedulingPhase: self.isForeign ? .foreignScheduler("default-scheduler") : .pending,
+            labels: ["app": self.name],
             creationSeconds: self.createdSeconds, priority: self.priority,
             requests: ResourceAmounts([.cpu: self.cpuMillis, resource: Int64(self.devicesPerPod)]),
             deviceRequests: self.devicesPerPod > 0 ? [devices] : [],

@@ -52,7 +52,7 @@ private struct GangSearch {
         self.snapshot = snapshot
         self.root = root
         self.stateLimit = stateLimit
-        let replay = Replay(snapshot: snapshot)
+        let replay = PlanReplay(snapshot: snapshot)
         self.members = replay.memberIndices(under: root)
         let stripped = snapshot.pods.map(Self.stripped)
         self.likeness = stripped.map { pod in stripped.firstIndex(of: pod) ?? 0 }
@@ -66,7 +66,7 @@ private struct GangSearch {
         return copy
     }
 
-    mutating func explore(_ world: Replay, path: [Assignment]) {
+    mutating func explore(_ world: PlanReplay, path: [Assignment]) {
         guard self.seen.insert(WorldKey(world, likeness: self.likeness)).inserted else { return }
         guard self.seen.count <= self.stateLimit else {
             self.found.isComplete = false
@@ -75,14 +75,15 @@ private struct GangSearch {
         if !path.isEmpty { self.record(world, path: path) }
         var tried: Set<Int> = []
         for member in self.members where world.nodeOfPod[member] == nil {
-            guard self.snapshot.pods[member].standing == .pending, tried.insert(self.likeness[member]).inserted else {
+            guard self.snapshot.pods[member].schedulingPhase == .pending, tried.insert(self.likeness[member]).inserted
+            else {
                 continue
             }
             for node in self.snapshot.nodes.indices { self.place(member, on: node, in: world, path: path) }
         }
     }
 
-    private mutating func place(_ member: Int, on node: Int, in world: Replay, path: [Assignment]) {
+    private mutating func place(_ member: Int, on node: Int, in world: PlanReplay, path: [Assignment]) {
         for devices in DeviceChoices.all(for: member, on: node, in: self.snapshot) {
             let assignment = Assignment(
                 pod: self.snapshot.pods[member].key, node: self.snapshot.nodes[node].name, devices: devices,
@@ -93,7 +94,7 @@ private struct GangSearch {
         }
     }
 
-    private mutating func record(_ world: Replay, path: [Assignment]) {
+    private mutating func record(_ world: PlanReplay, path: [Assignment]) {
         guard world.groupViolations(under: self.root).isEmpty,
             world.lateAffinityViolations(under: self.root).isEmpty
         else { return }
@@ -126,7 +127,7 @@ private struct WorldKey: Hashable {
     var loads: [[[Load]]]
     var unmet: [Int]
 
-    init(_ world: Replay, likeness: [Int]) {
+    init(_ world: PlanReplay, likeness: [Int]) {
         self.pods = world.podsOnNode.map { $0.map { likeness[$0] }.sorted() }
         self.unmet = world.unmetAffinity.map { likeness[$0] }.sorted()
         self.loads = world.snapshot.nodes.indices.map { node in

@@ -11,7 +11,7 @@ extension BruteForce {
             // The examples come from a dictionary, so the smallest one is chosen to get the same result in every run.
             plan.assignments += choices.min { "\($0)" < "\($1)" } ?? []
         }
-        for pod in snapshot.pods where pod.group == nil && pod.standing == .pending {
+        for pod in snapshot.pods where pod.group == nil && pod.schedulingPhase == .pending {
             plan.assignments += BruteForce(snapshot, after: plan.assignments).assignments(of: pod.key).prefix(1)
         }
         plan.pending = Self.pendingPods(of: snapshot, beside: plan.assignments)
@@ -20,8 +20,8 @@ extension BruteForce {
         plan.summary.pendingPods = plan.pending.count
         plan.summary.placedPods = plan.assignments.count
         for pod in snapshot.pods {
-            if case .gatedElsewhere = pod.standing { plan.summary.gatedElsewhere += 1 }
-            if case .foreignScheduler = pod.standing { plan.summary.foreignScheduler += 1 }
+            if case .gatedElsewhere = pod.schedulingPhase { plan.summary.gatedElsewhere += 1 }
+            if case .foreignScheduler = pod.schedulingPhase { plan.summary.foreignScheduler += 1 }
         }
         return plan
     }
@@ -71,8 +71,8 @@ extension BruteForce {
     }
 
     private static func isDemand(_ pod: PodState) -> Bool {
-        if case .invalid = pod.standing { return true }
-        return pod.standing == .pending
+        if case .invalid = pod.schedulingPhase { return true }
+        return pod.schedulingPhase == .pending
     }
 
     private static func root(of key: PodGroupKey, in snapshot: ClusterSnapshot) -> PodGroupKey {

@@ -6,11 +6,11 @@ public import SchedulingModel
 /// It uses the verifier's replay to check whether each step is valid. It has no heuristics and shares no code with the solver.
 public struct BruteForce {
     private let snapshot: ClusterSnapshot
-    let replay: Replay
+    let replay: PlanReplay
 
     /// - Parameter assignments: Earlier decisions, which are applied whether or not they are valid.
     public init(_ snapshot: ClusterSnapshot, after assignments: [Assignment] = []) {
-        var replay = Replay(snapshot: snapshot)
+        var replay = PlanReplay(snapshot: snapshot)
         for assignment in assignments { _ = replay.assume(assignment) }
         self.snapshot = snapshot
         self.replay = replay
@@ -51,7 +51,7 @@ enum DeviceChoices {
                 return []
             }
             let sets = Self.subsets(of: pool.deviceCount, size: request.count).map { indices in
-                indices.map { Replay.statement(of: request, on: pool, index: $0) }
+                indices.map { PlanReplay.statement(of: request, on: pool, index: $0) }
             }
             choices = choices.flatMap { begun in sets.map { begun + $0 } }
         }

@@ -33,7 +33,7 @@ extension PodState {
             amounts[request.resource] = amounts[request.resource].addingSaturated(Int64(request.count))
         }
         return PodState(
-            key: PodKey(namespace: "ml", name: name), standing: node.map { .bound(NodeName($0)) } ?? .pending,
+            key: PodKey(namespace: "ml", name: name), schedulingPhase: node.map { .bound(NodeName($0)) } ?? .pending,
             creationSeconds: created, priority: priority, requests: amounts, deviceRequests: requests)
     }
 }

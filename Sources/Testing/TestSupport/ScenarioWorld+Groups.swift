@@ -32,8 +32,8 @@ extension ScenarioWorld {
             pod.key = PodKey(namespace: namespace, name: "\(Self.podName(of: name))-\(number)")
             pod.group = key
             pod.rank = isRanked ? firstRank + number : nil
-            if let node = bound[number] { pod.standing = .bound(node) }
-            if gated.contains(number) { pod.standing = .gatedElsewhere(gate: "example.com/hold") }
+            if let node = bound[number] { pod.schedulingPhase = .bound(node) }
+            if gated.contains(number) { pod.schedulingPhase = .gatedElsewhere(gate: "example.com/hold") }
             try self.append(pod, line)
         }
     }

@@ -13,7 +13,7 @@ extension ScenarioWorld {
             return PodGroupKey(namespace: key.namespace, name: key.name)
         }
         template.rank = try line.integer("rank")
-        if let node = try line.value("on") { template.standing = .bound(NodeName(node)) }
+        if let node = try line.value("on") { template.schedulingPhase = .bound(NodeName(node)) }
         for number in 0..<(count ?? 1) {
             template.key = PodKey(namespace: namespace, name: count == nil ? name : "\(name)-\(number)")
             try self.append(template, line)
@@ -34,11 +34,11 @@ extension ScenarioWorld {
         pod.labels = try line.parsed("labels", ScenarioExpression.labels) ?? [:]
         pod.priority = Int32(clamping: try line.integer("priority") ?? 0)
         pod.creationSeconds = Int64(try line.integer("created") ?? 0)
-        if let gate = try line.value("gate") { pod.standing = .gatedElsewhere(gate: gate) }
-        if let scheduler = try line.value("scheduler") { pod.standing = .foreignScheduler(scheduler) }
-        if let problem = try line.value("invalid") { pod.standing = .invalid(problem) }
+        if let gate = try line.value("gate") { pod.schedulingPhase = .gatedElsewhere(gate: gate) }
+        if let scheduler = try line.value("scheduler") { pod.schedulingPhase = .foreignScheduler(scheduler) }
+        if let problem = try line.value("invalid") { pod.schedulingPhase = .invalid(problem) }
         pod.isTerminating = line.flag("terminating")
-        pod.belongsToNode = line.flag("daemon")
+        pod.isDaemonOrStaticPod = line.flag("daemon")
         pod.mayPreempt = !line.flag("neverPreempts")
         pod.nominatedNode = try line.value("nominated").map { NodeName($0) }
         try self.addRequests(to: &pod, &line)

@@ -74,7 +74,7 @@ extension DevicePool {
 
 extension PodState {
     fileprivate var sketch: String {
-        var parts = ["pod \(self.key) \(self.standing)", "app=\(self.labels["app"] ?? "-")"]
+        var parts = ["pod \(self.key) \(self.schedulingPhase)", "app=\(self.labels["app"] ?? "-")"]
         if let group { parts.append("group=\(group) rank=\(self.rank ?? -1)") }
         parts.append("priority=\(self.priority) created=\(self.creationSeconds)")
         parts.append("requests=\(self.requests.entries.map { "\($0.name)=\($0.amount)" })")

@@ -44,7 +44,7 @@ extension SmallWorldMaker {
             member.key = PodKey(namespace: "ml", name: "p\(self.pods.count)")
             member.group = leaf
             member.rank = areRanked ? rank : nil
-            if self.generator.once(in: 7) { member.standing = .bound(self.generator.pick(self.nodes).name) }
+            if self.generator.once(in: 7) { member.schedulingPhase = .bound(self.generator.pick(self.nodes).name) }
             self.pods.append(member)
         }
     }

@@ -115,7 +115,7 @@ struct SmallWorldMaker {
     private mutating func makeBoundPod() {
         var pod = self.pod()
         let node = self.generator.pick(self.nodes)
-        pod.standing = .bound(node.name)
+        pod.schedulingPhase = .bound(node.name)
         pod.isTerminating = self.generator.once(in: 8)
         if let request = pod.deviceRequests.first, let pool = node.pool(for: request.resource), request.count == 1,
             request.isServed(by: pool), self.generator.once(in: 3)
@@ -134,7 +134,7 @@ struct SmallWorldMaker {
         self.makeSinglePods(count: self.generator.int(in: 1...3))
         if self.generator.once(in: 8), self.pods.count < Self.podLimit {
             var odd = self.pod()
-            odd.standing = self.generator.pick([
+            odd.schedulingPhase = self.generator.pick([
                 .gatedElsewhere(gate: "else"), .foreignScheduler("other"), .invalid("unreadable"),
             ])
             self.pods.append(odd)

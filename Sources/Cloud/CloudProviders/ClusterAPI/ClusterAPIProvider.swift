@@ -39,7 +39,7 @@ public struct ClusterAPIProvider: NodePoolProvider {
     // MARK: NodePoolProvider
 
     public func grow(_ request: LaunchRequest) async throws(NodePoolError) -> [LaunchedMachine] {
-        let group = try ResolvedGroup.giving(request, self.groups)
+        let group = try ResolvedGroup.matching(request, self.groups)
         for _ in 0..<Self.attemptLimit {
             do throws(NodePoolConflict) {
                 return try await self.step(request, group)

@@ -117,38 +117,38 @@ extension ControlLoop {
 
     /// The pod's state with its decisions applied; nil for a pod that neither holds capacity nor needs it any longer.
     private func fact(_ pod: ObservedPod, _ decided: DecidedFacts, _ now: Int64) -> PodState? {
-        guard var state = self.standing(pod, now) else { return nil }
-        if state.standing == .pending, let group = state.group, decided.gatheringGroups.contains(group) {
-            state.standing = .awaitingMembers
+        guard var state = self.plannedState(pod, now) else { return nil }
+        if state.schedulingPhase == .pending, let group = state.group, decided.gatheringGroups.contains(group) {
+            state.schedulingPhase = .awaitingMembers
         }
         return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
     }
 
-    private func standing(_ pod: ObservedPod, _ now: Int64) -> PodState? {
+    private func plannedState(_ pod: ObservedPod, _ now: Int64) -> PodState? {
         var state = pod.state
         if self.isLeaving(pod) {
             // The pod still holds its capacity but is no longer a member: no other member may start because of it.
             state.group = nil
             if state.node == nil, !state.isTerminating, let pinned = pod.pinnedNode, self.nodes[pinned] != nil {
-                state.standing = .bound(pinned)
+                state.schedulingPhase = .bound(pinned)
             }
             state.isTerminating = true
             return state.node == nil ? nil : state
         }
         guard state.node == nil else { return state }
         if let pinned = pod.pinnedNode {
-            state.standing =
+            state.schedulingPhase =
                 self.nodes[pinned] != nil
                 ? .bound(pinned) : .invalid("pinned to node \(pinned), which is gone")
         } else if let assignment = self.decisions.assignment(of: state.key) {
-            state.standing = .bound(assignment.node)
+            state.schedulingPhase = .bound(assignment.node)
             state.holdDevices(of: assignment)
             state.knownDevices.removeAll(where: \.isAssumed)
             if !state.claimedDevices.isEmpty { state.claimedDevices = self.claimedDevices(of: assignment) }
         } else if let refusal = self.decisions.refusals[state.key], refusal.untilMillis > now,
-            state.standing == .pending
+            state.schedulingPhase == .pending
         {
-            state.standing = .invalid(refusal.message)
+            state.schedulingPhase = .invalid(refusal.message)
         }
         return state
     }

@@ -61,7 +61,7 @@ struct SnapshotDigest {
     private mutating func mix(_ pod: PodState) {
         self.mix(pod.key.namespace)
         self.mix(pod.key.name)
-        self.mix(pod.standing)
+        self.mix(pod.schedulingPhase)
         self.mix(pod.labels)
         self.mix(UInt64(bitPattern: Int64(pod.priority)))
         self.mix(UInt64(bitPattern: pod.creationSeconds))
@@ -75,9 +75,9 @@ struct SnapshotDigest {
         self.mix(pod.group?.namespace ?? "-")
         self.mix(pod.group?.name ?? "-")
         self.mix(UInt64(bitPattern: Int64(pod.rank ?? -1)))
-        self.mix(pod.isTerminating ? pod.leavesLate ? 2 : 1 : 0)
+        self.mix(pod.isTerminating ? pod.isTerminationOverdue ? 2 : 1 : 0)
         self.mix(pod.nominatedNode?.rawValue ?? "-")
-        self.mix((pod.mayPreempt ? 1 : 0) | (pod.isProtected ? 2 : 0) | (pod.belongsToNode ? 4 : 0))
+        self.mix((pod.mayPreempt ? 1 : 0) | (pod.isProtected ? 2 : 0) | (pod.isDaemonOrStaticPod ? 4 : 0))
         self.mix(self.digest(ofConstraintsOf: pod))
     }
 
@@ -109,8 +109,8 @@ struct SnapshotDigest {
         return digest.state
     }
 
-    private mutating func mix(_ standing: PodState.Standing) {
-        switch standing {
+    private mutating func mix(_ schedulingPhase: PodState.SchedulingPhase) {
+        switch schedulingPhase {
         case .bound(let node): self.mix(node.rawValue)
         case .pending: self.mix("?pending")
         case .gatedElsewhere(let gate): self.mix("?gate \(gate)")

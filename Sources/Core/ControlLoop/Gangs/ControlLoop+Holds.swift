@@ -54,7 +54,9 @@ extension ControlLoop {
 
     private mutating func uselessPinsOfAll(_ now: Int64) -> [(PodKey, EvictionReason)] {
         let due = self.pinned.takeDue(now)
-        let waiting = self.pinned.holds.keys.sorted().compactMap { self.pods[$0] }.filter { !$0.state.belongsToNode }
+        let waiting = self.pinned.holds.keys.sorted().compactMap { self.pods[$0] }.filter {
+            !$0.state.isDaemonOrStaticPod
+        }
         var useless: [(PodKey, EvictionReason)] = []
         var looks: [ObservedPod] = []
         for pod in waiting {
@@ -97,7 +99,7 @@ extension ControlLoop {
                     nominated[node, default: []].append(state.key)
                 }
                 guard keys.contains(state.key) || state.nominatedNode.map(names.contains) ?? false else { continue }
-                state.standing = .pending
+                state.schedulingPhase = .pending
                 state.group = nil
             } else if state.isTerminating, !countingTerminating {
                 continue

@@ -20,27 +20,27 @@ extension ControlLoop {
 
     mutating func notePartialGangs(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Int64) {
         // Pods whose placement the API server refused do not count: they may be planned repeatedly and never be bound.
-        let standing = GangStanding(snapshot, plan, besides: self.decisions.refusals.keys, stuck: self.pinned.stuck)
-        let incomplete = standing.incompleteTopGroups.isEmpty ? [] : self.gangsToMend(standing, snapshot)
+        let status = GangStatus(snapshot, plan, besides: self.decisions.refusals.keys, stuck: self.pinned.stuck)
+        let incomplete = status.incompleteTopGroups.isEmpty ? [] : self.gangsToMend(status, snapshot)
         self.partialGangs.note(incomplete, isNews: isNews, now)
-        let incompleteGroups = Set(standing.incompleteTopGroups)
+        let incompleteGroups = Set(status.incompleteTopGroups)
         self.partialGangs.noteMinimums(of: snapshot.groups) {
-            !incompleteGroups.contains(standing.hierarchy.gang(of: $0))
+            !incompleteGroups.contains(status.hierarchy.gang(of: $0))
         }
     }
 
     /// Incomplete gangs that a restart could complete: enough member pods exist, and Berth placed those that have
     /// nodes. Gangs that are incomplete only because their minimum was raised are left out.
-    private func gangsToMend(_ standing: GangStanding, _ snapshot: ClusterSnapshot) -> [PodGroupKey] {
-        let all = GangStanding(snapshot.groups, members: snapshot.pods) { !$0.isTerminating }
+    private func gangsToMend(_ status: GangStatus, _ snapshot: ClusterSnapshot) -> [PodGroupKey] {
+        let all = GangStatus(snapshot.groups, members: snapshot.pods) { !$0.isTerminating }
         let before = snapshot.groups.map { group in
             var group = group
             group.minMember = min(group.minMember, self.partialGangs.wholeMinimums[group.key] ?? .max)
             return group
         }
-        let lost = Set(standing.incompleteTopGroups(of: before))
+        let lost = Set(status.incompleteTopGroups(of: before))
         let others = self.gangsPlacedByOthers(snapshot).union(all.incompleteTopGroups)
-        return standing.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }
+        return status.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }
     }
 
     /// Whether evicting these pods helps: a pending pod gets a node, or Berth can scale down nodes that it pays for.

@@ -48,7 +48,7 @@ extension ControlLoop {
         var memberCounts: [PodGroupKey: Int] = [:]
         for pod in self.pods.values {
             guard let node = pod.state.node else { continue }
-            if !pod.state.belongsToNode { podsByNode[node, default: []].append(pod.state) }
+            if !pod.state.isDaemonOrStaticPod { podsByNode[node, default: []].append(pod.state) }
             if let gang = hierarchy.gang(of: pod.state), !self.isLeaving(pod) { memberCounts[gang, default: 0] += 1 }
         }
         return Surroundings(
@@ -62,8 +62,10 @@ extension ControlLoop {
         }
         guard !waiting.isEmpty else { return plan }
         let surroundings = self.surroundings(snapshot)
-        let stuck = waiting.keys.compactMap { self.pods[$0] }.filter { !self.isLeaving($0) && !$0.state.belongsToNode }
-            .map { self.pending($0, surroundings) }
+        let stuck = waiting.keys.compactMap { self.pods[$0] }.filter {
+            !self.isLeaving($0) && !$0.state.isDaemonOrStaticPod
+        }
+        .map { self.pending($0, surroundings) }
         let keys = Set(stuck.map(\.pod))
         var plan = plan
         let others = plan.pending.filter { !keys.contains($0.pod) }

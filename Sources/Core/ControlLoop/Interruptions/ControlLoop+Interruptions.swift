@@ -8,7 +8,7 @@ extension ControlLoop {
     mutating func answerInterruptions(_ snapshot: ClusterSnapshot, _ now: Int64) {
         let taken = Set(self.interruptions.notices.keys)
         let gangs =
-            taken.isEmpty ? nil : InterruptedGangs(snapshot, taken: taken, movesWhole: self.movesWhole)
+            taken.isEmpty ? nil : InterruptedGangs(snapshot, taken: taken, restartsWithGang: self.restartsWithGang)
         for gang in self.interruptions.answer(gangs?.answers ?? [:]) {
             if let answer = self.interruptions.answers[gang] { self.record(answer, of: gang, now) }
         }
@@ -16,9 +16,9 @@ extension ControlLoop {
 
     /// Whether the pod's gang must restart as a whole when it loses a member: the pod declares that, or runs on a TPU
     /// slice.
-    private func movesWhole(_ key: PodKey) -> Bool {
+    private func restartsWithGang(_ key: PodKey) -> Bool {
         guard let pod = self.pods[key] else { return false }
-        return pod.movesWhole || self.place(of: pod).flatMap { self.nodes[$0]?.slice } != nil
+        return pod.restartsWithGang || self.place(of: pod).flatMap { self.nodes[$0]?.slice } != nil
     }
 
     private mutating func record(_ answer: InterruptionAnswer, of gang: PodGroupKey, _ now: Int64) {
@@ -42,7 +42,7 @@ extension ControlLoop {
     private func holders(of gang: PodGroupKey) -> [ObservedPod] {
         let hierarchy = GroupHierarchy(self.groups.values)
         return self.pods.values.filter { pod in
-            pod.state.node != nil && !pod.state.belongsToNode && !self.isLeaving(pod)
+            pod.state.node != nil && !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod)
                 && hierarchy.gang(of: pod.state) == gang
         }
         .sorted { $0.state.key < $1.state.key }
@@ -98,6 +98,6 @@ extension ControlLoop {
     /// Notes which gangs below their minimum will be complete once the bought nodes have joined and terminating pods are gone.
     mutating func noteGangsOnTheirWay(_ future: ClusterSnapshot, _ ahead: Plan) {
         guard !self.partialGangs.isEmpty else { return self.partialGangs.noteNoneOnTheirWay() }
-        self.partialGangs.noteOnTheirWay(besides: Set(GangStanding(future, ahead).incompleteTopGroups))
+        self.partialGangs.noteOnTheirWay(besides: Set(GangStatus(future, ahead).incompleteTopGroups))
     }
 }

@@ -166,8 +166,8 @@ extension ControlLoop {
             gangs[group, default: [:]][name] = .max
             self.interruptions.add(group, on: name)
         }
-        for pod in self.pods.values where pod.state.node != nil && !pod.state.isTerminating && !pod.state.belongsToNode
-        {
+        for pod in self.pods.values
+        where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
             var nodes = (pod.state.group.flatMap { gangs[$0] } ?? [:]).filter { pod.state.creationSeconds <= $0.value }
             if let name = pod.state.node, names.contains(name) { nodes[name] = .max }
             let marks = nodes.keys.map { name in
@@ -202,7 +202,7 @@ extension ControlLoop {
     }
 
     private func isToLeave(_ pod: ObservedPod, _ name: NodeName) -> Bool {
-        pod.state.node == name && !pod.state.belongsToNode && !self.isLeaving(pod)
+        pod.state.node == name && !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod)
     }
 
     /// Deletes the machine if no pod uses the node and none can still be bound to it.

@@ -15,18 +15,18 @@ struct InterruptedGangs {
     /// By top-level group.
     private(set) var answers: [PodGroupKey: InterruptionAnswer] = [:]
 
-    /// - Parameter movesWhole: Whether the pod declares that its gang cannot continue with a re-created member.
-    init(_ snapshot: ClusterSnapshot, taken: Set<NodeName>, movesWhole: (PodKey) -> Bool) {
+    /// - Parameter restartsWithGang: Whether the pod declares that its gang cannot continue with a re-created member.
+    init(_ snapshot: ClusterSnapshot, taken: Set<NodeName>, restartsWithGang: (PodKey) -> Bool) {
         let hierarchy = GroupHierarchy(snapshot.groups)
-        let standing = snapshot.pods.filter { $0.node != nil && !$0.belongsToNode }
-        let lost = standing.filter { $0.node.map(taken.contains) ?? false }
+        let placed = snapshot.pods.filter { $0.node != nil && !$0.isDaemonOrStaticPod }
+        let lost = placed.filter { $0.node.map(taken.contains) ?? false }
         let touched = Set(lost.compactMap(hierarchy.gang(of:)))
         guard !touched.isEmpty else { return }
-        let left = standing.filter { !($0.node.map(taken.contains) ?? false) }
+        let left = placed.filter { !($0.node.map(taken.contains) ?? false) }
         // A gang without remaining members holds no capacity, so it is not among those below their minimum.
         let living = Set(left.compactMap(hierarchy.gang(of:)))
-        let incomplete = Set(GangStanding(snapshot.groups, members: left).incompleteTopGroups)
-        let moving = Set(standing.filter { movesWhole($0.key) }.compactMap(hierarchy.gang(of:)))
+        let incomplete = Set(GangStatus(snapshot.groups, members: left).incompleteTopGroups)
+        let moving = Set(placed.filter { restartsWithGang($0.key) }.compactMap(hierarchy.gang(of:)))
         for gang in touched {
             if living.contains(gang), !incomplete.contains(gang) {
                 self.answers[gang] = .shrink

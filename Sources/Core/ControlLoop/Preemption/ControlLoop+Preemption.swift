@@ -117,7 +117,7 @@ extension ControlLoop {
 
     /// Whether the pod has been terminating for so long that the planner no longer expects its capacity to become free
     /// soon.
-    func leavesLate(_ key: PodKey, _ now: Int64) -> Bool {
+    func isTerminationOverdue(_ key: PodKey, _ now: Int64) -> Bool {
         self.cluster.terminatingSince[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
 
@@ -126,7 +126,7 @@ extension ControlLoop {
         _ state: PodState, _ pod: ObservedPod, _ unsettled: Set<PodGroupKey>, _ now: Int64
     ) -> PodState {
         var state = state
-        if state.isTerminating { state.leavesLate = self.leavesLate(state.key, now) }
+        if state.isTerminating { state.isTerminationOverdue = self.isTerminationOverdue(state.key, now) }
         // Only running pods are evicted for others: a binding in progress may still succeed.
         if state.node != nil, pod.state.node == nil || self.decisions.isLeftAlone(state.key, now) {
             state.isProtected = true

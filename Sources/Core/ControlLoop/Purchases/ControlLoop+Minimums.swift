@@ -38,7 +38,7 @@ extension ControlLoop {
     /// - Parameter used: Nodes that pending pods will run on.
     func emptyCounts(_ future: FutureCluster, _ used: Set<NodeName>) -> [String: Int] {
         guard self.templates.pools.contains(where: { $0.warmNodes > 0 }) else { return [:] }
-        let holders = used.union(future.snapshot.pods.filter { !$0.belongsToNode }.compactMap(\.node))
+        let holders = used.union(future.snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
         let unfit = holders.union(self.closedNodes())
         let pools = self.poolsByNode
         var counts: [String: Int] = [:]

@@ -13,11 +13,11 @@ extension ControlLoop {
             return purchase.nodeCount
         }
         let placed = Set(ahead.assignments.map(\.pod))
-        let standing = self.pods.values.count { pod in
+        let placedCount = self.pods.values.count { pod in
             let hasPlace = placed.contains(pod.state.key) || self.place(of: pod).map { self.nodes[$0] != nil } ?? false
             return pod.state.group == gang && hasPlace && !self.isLeaving(pod) && !members.contains(pod.state.key)
         }
-        let missing = group.minMember - standing
+        let missing = group.minMember - placedCount
         let membersPerNode = max(1, members.count / purchase.nodeCount)
         return min(purchase.nodeCount, max(1, (missing + membersPerNode - 1) / membersPerNode))
     }

@@ -64,7 +64,7 @@ extension PodState {
     /// Turns the pod into a single pending pod without a gang or rules about other pods.
     package mutating func standAlone() {
         self.key = PodKey(namespace: self.key.namespace, name: "pod")
-        self.standing = .pending
+        self.schedulingPhase = .pending
         self.creationSeconds = 0
         self.group = nil
         self.rank = nil

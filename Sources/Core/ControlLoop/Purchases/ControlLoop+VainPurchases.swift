@@ -106,7 +106,7 @@ extension ControlLoop {
         }
         guard !unused.isEmpty else { return [:] }
         let used = Set(ahead.assignments.map(\.node))
-            .union(future.snapshot.pods.filter { !$0.belongsToNode }.compactMap(\.node))
+            .union(future.snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
         return unused.filter { !used.contains($0.key) }
     }
 }

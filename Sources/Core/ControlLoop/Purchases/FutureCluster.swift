@@ -96,10 +96,12 @@ struct FutureCluster {
         let victims = Set(plan.preemptions.flatMap(\.victims))
         let occupied = Set(staying.compactMap { loop.pods[$0]?.state.node })
         return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
-            if state.node != nil, state.isTerminating, !state.leavesLate, !staying.contains(state.key) { return nil }
+            if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
+                return nil
+            }
             if victims.contains(state.key) { return nil }
             let isMoving =
-                state.node != nil && !state.belongsToNode
+                state.node != nil && !state.isDaemonOrStaticPod
                 && (hierarchy.gang(of: state).map(moving.contains) ?? false)
             guard isMoving || lost.contains(state.key) else { return state }
             guard loop.pods[state.key]?.isRecreated != false else { return nil }
@@ -121,15 +123,15 @@ struct FutureCluster {
         let nodeByPod = Dictionary(reservations.map { ($0.pod, $0.node) }) { $1 }
         return snapshot.pods.compactMap { state in
             var pod = state
-            if let node = nodeByPod[pod.key] { pod.standing = .bound(node) }
+            if let node = nodeByPod[pod.key] { pod.schedulingPhase = .bound(node) }
             if let place = places[pod.key] {
-                pod.standing = .bound(place.node)
+                pod.schedulingPhase = .bound(place.node)
                 pod.holdDevices(of: place)
                 if let rank = place.rank { pod.rank = rank }
             }
             guard let node = pod.node, taken.contains(node) else { return pod }
-            if pod.isTerminating || pod.belongsToNode { return nil }
-            pod.standing = .pending
+            if pod.isTerminating || pod.isDaemonOrStaticPod { return nil }
+            pod.schedulingPhase = .pending
             pod.dropDevices()
             return pod
         }
@@ -146,7 +148,7 @@ extension NodeState {
 extension PodState {
     /// Makes the pod pending, like the pod that its controller would create to replace it.
     mutating func startAgain() {
-        self.standing = .pending
+        self.schedulingPhase = .pending
         self.dropDevices()
         self.dropPin()
     }

@@ -53,7 +53,7 @@ extension PodState {
     fileprivate var asKind: PodState {
         var kind = self
         kind.key = PodKey(namespace: self.key.namespace, name: "")
-        kind.standing = .pending
+        kind.schedulingPhase = .pending
         kind.creationSeconds = 0
         kind.rank = nil
         kind.nominatedNode = nil

@@ -37,7 +37,7 @@ extension ControlLoop {
         let evicted = self.scaleDowns.emptying.reduce(into: Set<String>()) { $0.formUnion($1.value.evicted) }
         guard !evicted.isEmpty else { return [] }
         let pods = self.pods.values.filter { evicted.contains($0.uid) }.map(\.state.key)
-        return Set(pods.filter { !self.leavesLate($0, self.lastMillis) })
+        return Set(pods.filter { !self.isTerminationOverdue($0, self.lastMillis) })
     }
 
     /// Whether no eviction and no launch is under way.
@@ -56,7 +56,7 @@ extension ControlLoop {
     private mutating func noteOccupancy(_ now: Int64) {
         let bought = Set(self.cluster.nodeByMachine.values)
         var pods: [NodeName: Set<String>] = [:]
-        for pod in self.pods.values where !pod.state.belongsToNode {
+        for pod in self.pods.values where !pod.state.isDaemonOrStaticPod {
             guard let node = pod.state.node, bought.contains(node) else { continue }
             pods[node, default: []].insert(pod.uid)
         }

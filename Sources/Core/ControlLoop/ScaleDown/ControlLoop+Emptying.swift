@@ -88,7 +88,7 @@ extension ControlLoop {
             return false
         }
         let occupants = self.pods.values.filter { pod in
-            !pod.state.belongsToNode && self.place(of: pod) == name
+            !pod.state.isDaemonOrStaticPod && self.place(of: pod) == name
         }
         guard let evicted = emptying.evictedMillis else {
             if occupants.isEmpty {

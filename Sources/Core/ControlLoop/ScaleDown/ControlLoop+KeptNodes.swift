@@ -16,7 +16,7 @@ extension ControlLoop {
         }
         guard !idle.isEmpty else { return [] }
         var pods: [NodeName: [ObservedPod]] = [:]
-        for pod in self.pods.values where !pod.state.belongsToNode {
+        for pod in self.pods.values where !pod.state.isDaemonOrStaticPod {
             guard let name = self.place(of: pod), idle[name] != nil else { continue }
             if pod.state.deviceRequests.isEmpty { pods[name, default: []].append(pod) } else { idle[name] = nil }
         }

@@ -46,7 +46,7 @@ extension ControlLoop {
     mutating func scaleDownIdleNodes(
         _ snapshot: ClusterSnapshot, wanted: Set<NodeName>, _ now: Int64
     ) throws(RefusedPlan) {
-        let holders = Set(snapshot.pods.filter { !$0.belongsToNode }.compactMap(\.node))
+        let holders = Set(snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
         // The hosts of a TPU slice stay as long as one of them is needed.
         let slices = Set(
             snapshot.nodes.lazy.filter { $0.refusesDisruption || holders.contains($0.name) || wanted.contains($0.name) }

@@ -37,7 +37,7 @@ extension ControlLoop {
             now >= since + self.configuration.unreadyMillis, self.scaleDowns[node.name] == nil
         else { return false }
         return !self.pods.values.contains { pod in
-            !pod.state.belongsToNode && !self.isLeaving(pod) && self.place(of: pod) == node.name
+            !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod) && self.place(of: pod) == node.name
         }
     }
 

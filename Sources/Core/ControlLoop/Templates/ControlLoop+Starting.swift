@@ -66,7 +66,7 @@ extension ControlLoop {
 
     private static func owned(on nodes: Set<NodeName>, _ snapshot: ClusterSnapshot) -> [NodeName: OwnedPods] {
         var owned: [NodeName: OwnedPods] = [:]
-        for pod in snapshot.pods where pod.belongsToNode && !pod.isTerminating {
+        for pod in snapshot.pods where pod.isDaemonOrStaticPod && !pod.isTerminating {
             if let node = pod.node, nodes.contains(node) { owned[node, default: OwnedPods()].add(pod) }
         }
         return owned

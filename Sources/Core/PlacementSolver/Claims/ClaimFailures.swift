@@ -54,7 +54,7 @@ extension SolverState {
         if self.amountsFit(shape, on: node), claims.mayFail(on: self.claims.layouts[layout]) {
             let settled = claims.haveSpecialCases ? self.claimsWithoutSearch(claims.claims, on: node) : []
             failure = claims.failure(
-                on: self.claims.layouts[layout], at: layout, self.claims.standing(of: node), settled: settled)
+                on: self.claims.layouts[layout], at: layout, self.claims.remaining(of: node), settled: settled)
         }
         self.claimFailures[shape]?.set(failure, on: node)
     }

@@ -6,9 +6,9 @@ extension ClaimLedger {
 
     func layout(of node: Int) -> InventoryLayout { self.layouts[self.layoutIndex(of: node)] }
 
-    func standing(of node: Int) -> DeviceStanding {
+    func remaining(of node: Int) -> RemainingDevices {
         let layout = self.layout(of: node)
-        guard layout.deviceCount > 0 else { return DeviceStanding(layout) }
+        guard layout.deviceCount > 0 else { return RemainingDevices(layout) }
         let slots = self.slots[self.firstDevice[node]..<self.firstDevice[node] + layout.deviceCount]
         var capacities: [Int64] = []
         if layout.capacityCount > 0 {
@@ -19,7 +19,7 @@ extension ClaimLedger {
             }
         }
         let firstCounter = self.firstCounter[node]
-        return DeviceStanding(
+        return RemainingDevices(
             holders: slots.map { self.holders[$0] },
             counters: layout.inventory.counters.indices.map { self.counters[self.counterSlots[firstCounter + $0]] },
             capacities: capacities)

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Records which claims hold which devices.
 ///
-/// Use: 1. `standing` returns what a node has left, and `settledDevices` the devices that a shared claim already has.
+/// Use: 1. `remaining` returns what a node has left, and `settledDevices` the devices that a shared claim already has.
 /// 2. `hold` books the devices that a search chose. 3. `release` frees exactly these.
 struct ClaimLedger: Sendable {
     /// A claim that several pods use. Its devices are booked once.

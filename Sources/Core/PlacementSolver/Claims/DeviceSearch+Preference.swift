@@ -71,15 +71,15 @@ extension DeviceSearch {
 
     private func left(of device: Int) -> Int64 {
         let capacities = self.layout.firstCapacity[device]..<self.layout.firstCapacity[device + 1]
-        return self.standing.capacities[capacities].reduce(0) { $0.addingSaturated($1) }
+        return self.remaining.capacities[capacities].reduce(0) { $0.addingSaturated($1) }
     }
 
     /// The total size of free devices that could no longer be allocated if this one is.
     private func spoiled(by device: Int) -> Int64 {
-        var after = self.standing
+        var after = self.remaining
         after.book(device, [], sign: 1, self.layout)
         return self.layout.rivals[device].reduce(0) { sum, rival in
-            guard self.standing.holders[rival] == 0, self.standing.canDraw(rival, self.layout),
+            guard self.remaining.holders[rival] == 0, self.remaining.canDraw(rival, self.layout),
                 !after.canDraw(rival, self.layout)
             else { return sum }
             return sum.addingSaturated(max(1, self.layout.size[rival]))

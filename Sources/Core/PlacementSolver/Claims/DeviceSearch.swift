@@ -26,7 +26,7 @@ struct DeviceSearch {
 
     let layout: InventoryLayout
     let demand: ClaimDemand
-    private(set) var standing: DeviceStanding
+    private(set) var remaining: RemainingDevices
     /// For shared devices, the capacities left before the pod took any; nil if this does not matter.
     private let capacitiesBefore: [Int64]?
     /// Claims that already have devices, or that need none on this node.
@@ -43,13 +43,13 @@ struct DeviceSearch {
     private var values: [[Int]]
 
     init(
-        _ demand: ClaimDemand, on layout: InventoryLayout, _ standing: DeviceStanding, settled: Set<Int> = [],
+        _ demand: ClaimDemand, on layout: InventoryLayout, _ remaining: RemainingDevices, settled: Set<Int> = [],
         leniency: Leniency = [], findsFailures: Bool = false
     ) {
         self.demand = demand
         self.layout = layout
-        self.standing = standing
-        self.capacitiesBefore = demand.asksWhatWasLeft ? standing.capacities : nil
+        self.remaining = remaining
+        self.capacitiesBefore = demand.asksWhatWasLeft ? remaining.capacities : nil
         self.settled = settled
         self.leniency = leniency
         self.findsFailures = findsFailures
@@ -111,9 +111,9 @@ struct DeviceSearch {
             self.takeBack(choice)
             if self.failure != nil { return false }
             // Devices that are equal to this one would fail as well.
-            let (twin, holders) = (self.layout.twins[device], self.standing.holders[device])
+            let (twin, holders) = (self.layout.twins[device], self.remaining.holders[device])
             if self.layout.isPlain {
-                open.removeAll { self.layout.twins[$0] == twin && self.standing.holders[$0] == holders }
+                open.removeAll { self.layout.twins[$0] == twin && self.remaining.holders[$0] == holders }
             }
         }
         if self.findsFailures { _ = self.fails(choice, on: last + 1..<self.layout.deviceCount) }
@@ -126,7 +126,7 @@ struct DeviceSearch {
     private mutating func fails(_ choice: ClaimDemand.Choice, on devices: Range<Int>) -> Bool {
         let isRead = choice.failing.contains { device in
             devices.contains(device)
-                && (choice.hasAdminAccess || self.standing.holders[device] == 0
+                && (choice.hasAdminAccess || self.remaining.holders[device] == 0
                     || self.layout.inventory.devices[device].servesSeveralClaims)
         }
         if isRead { self.failure = Failure(choice: choice, constraint: nil) }
@@ -166,9 +166,9 @@ struct DeviceSearch {
             return self.leniency.contains(.capacities) || self.hadLeft(device, for: choice)
         } else if let amounts = choice.amounts[device] {
             guard self.leniency.contains(.capacities) || self.hasLeft(amounts, of: device) else { return false }
-            guard self.standing.holders[device] > 0 || self.canDraw(device) else { return false }
+            guard self.remaining.holders[device] > 0 || self.canDraw(device) else { return false }
         } else {
-            guard self.standing.holders[device] == 0, self.canDraw(device) else { return false }
+            guard self.remaining.holders[device] == 0, self.canDraw(device) else { return false }
             // kube-scheduler does not allocate a device to which the same pod already has administrative access.
             if self.hasAdminAccess, self.chosen.contains(where: { $0.device == device }) { return false }
         }
@@ -176,12 +176,12 @@ struct DeviceSearch {
     }
 
     private func canDraw(_ device: Int) -> Bool {
-        self.leniency.contains(.counters) || self.standing.canDraw(device, self.layout)
+        self.leniency.contains(.counters) || self.remaining.canDraw(device, self.layout)
     }
 
     private func hasLeft(_ amounts: [Int64], of device: Int) -> Bool {
         let first = self.layout.firstCapacity[device]
-        return amounts.indices.allSatisfy { self.standing.capacities[first + $0] >= amounts[$0] }
+        return amounts.indices.allSatisfy { self.remaining.capacities[first + $0] >= amounts[$0] }
     }
 
     private func isAllowed(_ device: Int, by constraint: Int) -> Bool {
@@ -197,7 +197,7 @@ struct DeviceSearch {
 
     private mutating func take(_ device: Int, for choice: ClaimDemand.Choice) {
         let amounts = choice.hasAdminAccess ? [] : choice.amounts[device] ?? []
-        if !choice.hasAdminAccess { self.standing.book(device, amounts, sign: 1, self.layout) }
+        if !choice.hasAdminAccess { self.remaining.book(device, amounts, sign: 1, self.layout) }
         for constraint in choice.constraints {
             self.values[constraint].append(self.demand.constraints[constraint].values[device])
         }
@@ -209,7 +209,7 @@ struct DeviceSearch {
 
     private mutating func takeBack(_ choice: ClaimDemand.Choice) {
         let last = self.chosen.removeLast()
-        if !last.hasAdminAccess { self.standing.book(last.device, last.amounts, sign: -1, self.layout) }
+        if !last.hasAdminAccess { self.remaining.book(last.device, last.amounts, sign: -1, self.layout) }
         for constraint in choice.constraints { self.values[constraint].removeLast() }
     }
 }

@@ -20,13 +20,13 @@ extension ShapeClaims {
     ///
     /// - Parameter position: The position of the layout in the ledger.
     func failure(
-        on layout: InventoryLayout, at position: Int, _ standing: DeviceStanding, settled: Set<Int>
+        on layout: InventoryLayout, at position: Int, _ remaining: RemainingDevices, settled: Set<Int>
     ) -> DeviceShortage? {
         for (number, claim) in self.claims.enumerated() where !settled.contains(number) {
-            if let failure = claim.failure(on: layout.inventory, standing) { return failure }
+            if let failure = claim.failure(on: layout.inventory, remaining) { return failure }
         }
         var search = DeviceSearch(
-            self.demands[position], on: layout, standing, settled: settled, findsFailures: true)
+            self.demands[position], on: layout, remaining, settled: settled, findsFailures: true)
         guard search.run() == nil, let failure = search.failure else { return nil }
         let claim = self.claims[failure.choice.claim]
         let request = claim.requests[failure.choice.request]
@@ -37,7 +37,7 @@ extension ShapeClaims {
             let first = self.claims[..<failure.choice.claim].reduce(0) { $0 + $1.constraints.count }
             cause = .constraint(attribute: claim.constraints[constraint - first].attribute)
         }
-        return claim.shortage(cause, request, alternative, selected, standing)
+        return claim.shortage(cause, request, alternative, selected, remaining)
     }
 }
 
@@ -68,15 +68,15 @@ extension DeviceClaim {
     }
 
     /// kube-scheduler evaluates a request for all devices on every device, and evaluates all alternatives.
-    fileprivate func failure(on inventory: DeviceInventory, _ standing: DeviceStanding) -> DeviceShortage? {
+    fileprivate func failure(on inventory: DeviceInventory, _ remaining: RemainingDevices) -> DeviceShortage? {
         for request in self.requests {
             for alternative in request.alternatives where alternative.count == nil {
                 let selected = inventory.selections[alternative.selection]
                 if let driver = inventory.incompleteDrivers.first {
-                    return self.shortage(.incompletePool(driver: driver), request, alternative, selected, standing)
+                    return self.shortage(.incompletePool(driver: driver), request, alternative, selected, remaining)
                 }
                 if let selected, !selected.failing.isEmpty {
-                    return self.shortage(selected.failureCause, request, alternative, selected, standing)
+                    return self.shortage(selected.failureCause, request, alternative, selected, remaining)
                 }
             }
         }
@@ -85,19 +85,19 @@ extension DeviceClaim {
             let alternative = request.alternatives.last
         else { return nil }
         let selected = inventory.selections[alternative.selection]
-        var shortage = self.shortage(.tooMany, request, alternative, selected, standing)
+        var shortage = self.shortage(.tooMany, request, alternative, selected, remaining)
         shortage.requested = count
         return shortage
     }
 
     fileprivate func shortage(
         _ cause: DeviceShortage.Cause, _ request: Request, _ alternative: Alternative, _ selected: SelectedDevices?,
-        _ standing: DeviceStanding
+        _ remaining: RemainingDevices
     ) -> DeviceShortage {
         let matching = selected?.matching ?? []
         return DeviceShortage(
             cause, claim: self.name, request: request.name, selection: alternative.selection,
             requested: alternative.count, matching: matching.count,
-            free: matching.count { standing.holders[$0] == 0 })
+            free: matching.count { remaining.holders[$0] == 0 })
     }
 }

@@ -52,7 +52,7 @@ struct ShapeClaims: Sendable {
     /// Whether a node with this inventory could serve the claims if all its devices were free. Claims in `settled` are
     /// ignored.
     func fitEmpty(_ layout: InventoryLayout, at position: Int, settled: Set<Int>) -> Bool {
-        var search = DeviceSearch(self.demands[position], on: layout, DeviceStanding(layout), settled: settled)
+        var search = DeviceSearch(self.demands[position], on: layout, RemainingDevices(layout), settled: settled)
         return search.run() != nil
     }
 }

@@ -22,9 +22,9 @@ extension SolverState {
         let isTriedOnce = !rule.holdsPortsOrVolumes && rule.deviceRequestCount == 0
         var counts: [UInt64: Int32] = [:]
         for node in candidates {
-            let offer = isTriedOnce ? self.offer(of: node) : 0
-            let count = (isTriedOnce ? counts[offer] : nil) ?? Int32(self.countByTrial(leaf, on: node))
-            counts[offer] = count
+            let fingerprint = isTriedOnce ? self.fingerprint(of: node) : 0
+            let count = (isTriedOnce ? counts[fingerprint] : nil) ?? Int32(self.countByTrial(leaf, on: node))
+            counts[fingerprint] = count
             capacity[node] = count
         }
         return capacity

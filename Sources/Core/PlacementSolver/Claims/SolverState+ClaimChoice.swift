@@ -27,7 +27,7 @@ extension SolverState {
         if open.isEmpty { return nil }
         let companions = self.occupancy.places.nodeByPod.indices.filter { other in
             guard other != pod, self.occupancy.places.nodeByPod[other] < 0,
-                self.snapshot.pods[other].standing == .pending,
+                self.snapshot.pods[other].schedulingPhase == .pending,
                 self.snapshot.pods[other].claimsDevices
             else { return false }
             return self.snapshot.pods[other].constraints.deviceClaims.contains {

@@ -13,7 +13,7 @@ extension SolverState {
         let layout = self.claims.layoutIndex(of: node)
         var explainer = ShortageExplainer(
             claims: claims.claims, demand: claims.demands[layout], layout: self.claims.layouts[layout],
-            standing: self.claims.standing(of: node), settled: settled.positions)
+            remaining: self.claims.remaining(of: node), settled: settled.positions)
         return explainer.shortage().map { .devicesUnavailable($0) }
     }
 
@@ -30,22 +30,22 @@ private struct ShortageExplainer {
     let claims: [DeviceClaim]
     let demand: ClaimDemand
     let layout: InventoryLayout
-    let standing: DeviceStanding
+    let remaining: RemainingDevices
     let settled: Set<Int>
 
     /// Nil if all claims can be served.
     mutating func shortage() -> DeviceShortage? {
-        if self.fits(self.standing) { return nil }
-        let empty = DeviceStanding(self.layout)
+        if self.fits(self.remaining) { return nil }
+        let empty = RemainingDevices(self.layout)
         let fitsEmpty = self.fits(empty)
         // The first request that cannot be served together with those before it.
         let count = (1...max(1, self.demand.requests.count)).first { count in
-            !self.fits(fitsEmpty ? self.standing : empty, requestCount: count)
+            !self.fits(fitsEmpty ? self.remaining : empty, requestCount: count)
         }
         guard let position = count.map({ $0 - 1 }), self.demand.requests.indices.contains(position),
             let choice = self.demand.requests[position].max(by: { $0.devices.count < $1.devices.count })
         else { return nil }
-        let cause = fitsEmpty ? self.causeInUse(position + 1, self.standing) : self.cause(of: choice, position + 1)
+        let cause = fitsEmpty ? self.causeInUse(position + 1, self.remaining) : self.cause(of: choice, position + 1)
         let claim = self.claims[choice.claim]
         let alternative = claim.requests[choice.request].alternatives[choice.alternative]
         var matching = choice.devices
@@ -71,7 +71,7 @@ private struct ShortageExplainer {
             shortage.isShortForAll = choice.devices.count >= requested
         }
         guard shortage.cause == .taken, shortage.free >= requested else { return }
-        if self.fits(self.standing, requestCount: requestCount, leniency: .constraints),
+        if self.fits(self.remaining, requestCount: requestCount, leniency: .constraints),
             let first = choice.constraints.first
         {
             let before = self.claims[..<choice.claim].reduce(0) { $0 + $1.constraints.count }
@@ -82,25 +82,25 @@ private struct ShortageExplainer {
     }
 
     private func fits(
-        _ standing: DeviceStanding, requestCount: Int? = nil, leniency: DeviceSearch.Leniency = []
+        _ remaining: RemainingDevices, requestCount: Int? = nil, leniency: DeviceSearch.Leniency = []
     ) -> Bool {
         let demand = requestCount.map { self.demand.prefix($0) } ?? self.demand
-        var search = DeviceSearch(demand, on: self.layout, standing, settled: self.settled, leniency: leniency)
+        var search = DeviceSearch(demand, on: self.layout, remaining, settled: self.settled, leniency: leniency)
         return search.run() != nil
     }
 
     private func isFree(_ device: Int, for choice: ClaimDemand.Choice) -> Bool {
         guard let amounts = choice.amounts[device] else {
-            return self.standing.holders[device] == 0 && self.standing.canDraw(device, self.layout)
+            return self.remaining.holders[device] == 0 && self.remaining.canDraw(device, self.layout)
         }
         let first = self.layout.firstCapacity[device]
-        return amounts.indices.allSatisfy { self.standing.capacities[first + $0] >= amounts[$0] }
+        return amounts.indices.allSatisfy { self.remaining.capacities[first + $0] >= amounts[$0] }
     }
 
     /// The cause if other pods, or other requests of this pod, use the devices: counters, capacity, or taken devices.
-    private func causeInUse(_ requestCount: Int, _ standing: DeviceStanding) -> DeviceShortage.Cause {
-        if self.fits(standing, requestCount: requestCount, leniency: .counters) { return .counters }
-        if self.fits(standing, requestCount: requestCount, leniency: .capacities) { return .capacity }
+    private func causeInUse(_ requestCount: Int, _ remaining: RemainingDevices) -> DeviceShortage.Cause {
+        if self.fits(remaining, requestCount: requestCount, leniency: .counters) { return .counters }
+        if self.fits(remaining, requestCount: requestCount, leniency: .capacities) { return .capacity }
         return .taken
     }
 
@@ -123,14 +123,14 @@ private struct ShortageExplainer {
         if matching.count < needed || choice.isHopeless {
             return inventory.incompleteDrivers.first.map { .incompletePool(driver: $0) } ?? .noMatch
         }
-        if self.fits(DeviceStanding(self.layout), requestCount: requestCount, leniency: .constraints),
+        if self.fits(RemainingDevices(self.layout), requestCount: requestCount, leniency: .constraints),
             let constraint = claim.constraints.first(where: { $0.covers(claim.requests[choice.request], alternative) })
         {
             return .constraint(attribute: constraint.attribute)
         }
         if needed > DeviceClaim.maximumDeviceCount { return .tooMany }
         // Each request would fit alone, but together they need too much of one device.
-        let cause = self.causeInUse(requestCount, DeviceStanding(self.layout))
+        let cause = self.causeInUse(requestCount, RemainingDevices(self.layout))
         return cause == .taken ? .noMatch : cause
     }
 }

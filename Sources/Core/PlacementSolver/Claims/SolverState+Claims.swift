@@ -10,15 +10,15 @@ extension SolverState {
         var known: [ClaimedDevice] = []
         var settled: Set<Int> = []
         if claims.haveSpecialCases {
-            guard let standing = self.settledClaims(claims.claims, on: node),
+            guard let remaining = self.settledClaims(claims.claims, on: node),
                 !claims.claims.contains(where: { $0.sharedName.map(self.claims.isPromisedToOthers) ?? false })
             else { return nil }
-            (settled, known) = (standing.positions, standing.devices)
+            (settled, known) = (remaining.positions, remaining.devices)
         } else if let choice = claims.demands[layout].firstFree {
             return self.claims.firstFreeDevices(for: choice, on: node)
         }
         var search = DeviceSearch(
-            claims.demands[layout], on: self.claims.layouts[layout], self.claims.standing(of: node), settled: settled)
+            claims.demands[layout], on: self.claims.layouts[layout], self.claims.remaining(of: node), settled: settled)
         guard let found = search.run() else { return nil }
         if known.isEmpty { return found }
         return (known + found).sorted { ($0.claim, $0.request, $0.device) < ($1.claim, $1.request, $1.device) }
@@ -102,7 +102,7 @@ extension SolverState {
             if settled.positions.count < claims.count {
                 let layout = self.claims.layout(of: node)
                 var search = DeviceSearch(
-                    ClaimDemand(claims, on: layout), on: layout, self.claims.standing(of: node),
+                    ClaimDemand(claims, on: layout), on: layout, self.claims.remaining(of: node),
                     settled: settled.positions)
                 devices += search.run() ?? []
             }

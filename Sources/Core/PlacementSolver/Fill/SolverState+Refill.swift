@@ -6,7 +6,7 @@ extension SolverState {
     public mutating func isRefillable(_ pod: Int) -> Bool {
         let shape = self.shape(of: pod)
         let rule = self.classes.rules[shape]
-        return self.snapshot.pods[pod].standing == .pending && self.groups.topGroupByPod[pod] < 0
+        return self.snapshot.pods[pod].schedulingPhase == .pending && self.groups.topGroupByPod[pod] < 0
             && (rule.deviceRequestCount > 0 || rule.claimedUnits > 0)
             && !rule.isCoupledAcrossNodes && !rule.hasPreferences
             && self.snapshot.pods[pod].nominatedNode == nil

@@ -60,7 +60,7 @@ struct NamedNodeReview {
         guard let name = pod.node, let node = self.nodes[name] else { return pod }
         if let lack = self.lack(of: node, for: pod) {
             var refused = pod
-            refused.standing = .invalid("spec.nodeName: found \(name), \(lack)")
+            refused.schedulingPhase = .invalid("spec.nodeName: found \(name), \(lack)")
             return refused
         }
         self.podsByNode[name, default: []].append(pod)

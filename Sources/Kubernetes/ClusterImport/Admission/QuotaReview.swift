@@ -77,7 +77,7 @@ struct QuotaReview {
     }
 }
 
-extension ClusterFollower {
+extension IncrementalImporter {
     /// Checks the new pods of all namespaces with quotas, in order of pod name.
     func reviewQuotas() {
         let quotas: [ResourceQuota] = self.objects.all(.resourceQuota)

@@ -46,7 +46,7 @@ extension GangNode {
     }
 }
 
-extension ClusterFollower {
+extension IncrementalImporter {
     /// Findings for ComputeDomains whose `numNodes` differs from the size of their gangs.
     ///
     /// NVIDIA's driver before 25.8 does not start the containers until that many nodes have joined; later versions only

@@ -14,19 +14,19 @@ public struct ClusterImporter: Sendable {
 
     /// - Parameters:
     ///   - listed: The collections that were listed, if the objects come from a running cluster; nil for files. See
-    ///     `ClusterFollower.setListed`.
+    ///     `IncrementalImporter.setListed`.
     ///   - offers: How the cluster's nodes share devices, if the nodes are not in the input.
     /// - Complexity: O(*n* log *n*) in the number of objects.
     public func importCluster(
         _ input: [ManifestObject], listed: Set<String>? = nil, besides offers: DeviceOffers? = nil
     ) -> ImportedCluster {
         let inventory = ObjectInventory(input)
-        let follower = ClusterFollower(configuration: self.configuration, besides: offers)
-        if let listed { follower.setListed(listed) }
+        let importer = IncrementalImporter(configuration: self.configuration, besides: offers)
+        if let listed { importer.setListed(listed) }
         let update = RollingUpdate(inventory.objects, changed: inventory.declaredWorkloads)
         let placeholders = YuniKornPlaceholders(update.objects)
-        follower.load(placeholders.objects)
-        var cluster = follower.cluster
+        importer.load(placeholders.objects)
+        var cluster = importer.cluster
         cluster.snapshot = NamedNodeReview.reviewed(cluster.snapshot, inventory.objects)
         var further = inventory.findings + inventory.lost
         var nameless: [Finding] = []
@@ -46,12 +46,12 @@ public struct ClusterImporter: Sendable {
         cluster.ignoredKinds = inventory.ignoredKinds
         cluster.doubts =
             update.doubts + placeholders.doubts
-            + self.doubts(inventory, follower, lost: nameless + follower.lostObjects(cluster.findings))
+            + self.doubts(inventory, importer, lost: nameless + importer.lostObjects(cluster.findings))
         return cluster
     }
 
     private func doubts(
-        _ inventory: ObjectInventory, _ follower: ClusterFollower, lost: [Finding]
+        _ inventory: ObjectInventory, _ importer: IncrementalImporter, lost: [Finding]
     ) -> [InputDoubt] {
         var doubts: [InputDoubt] = []
         if let lost = InputDoubt.unreadable(inventory.lost + lost) { doubts.append(lost) }
@@ -74,11 +74,11 @@ public struct ClusterImporter: Sendable {
         }
         doubts +=
             UnplannedWorkloads(known: inventory.objects, others: inventory.others, hooks: inventory.laterHooks).doubts
-        return doubts + follower.unplannedPods()
+        return doubts + importer.unplannedPods()
     }
 }
 
-extension ClusterFollower {
+extension IncrementalImporter {
     /// The whole cluster in its current state.
     ///
     /// - Complexity: O(*n* log *n*) in the number of objects.

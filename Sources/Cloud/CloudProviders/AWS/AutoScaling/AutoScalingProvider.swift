@@ -36,7 +36,7 @@ public struct AutoScalingProvider: NodePoolProvider {
     // MARK: NodePoolProvider
 
     public func grow(_ request: LaunchRequest) async throws(NodePoolError) -> [LaunchedMachine] {
-        let group = try ResolvedGroup.giving(request, self.groups)
+        let group = try ResolvedGroup.matching(request, self.groups)
         return try await self.alone { () async throws(NodePoolError) in try await self.step(request, group) }
     }
 

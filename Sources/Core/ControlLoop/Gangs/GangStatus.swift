@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Counts the members of gangs that hold capacity, and finds the gangs below their minimum.
-struct GangStanding {
+struct GangStatus {
     /// Top-level groups that hold capacity with fewer members than their minimum, sorted.
     let incompleteTopGroups: [PodGroupKey]
     let hierarchy: GroupHierarchy

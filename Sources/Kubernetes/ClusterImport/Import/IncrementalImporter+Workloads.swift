@@ -2,7 +2,7 @@ import KubernetesAPI
 import SchedulingModel
 
 /// Adds the pods that workloads have not created yet, so that they count as members of their gangs.
-extension ClusterFollower {
+extension IncrementalImporter {
     /// The pods and findings of one namespace.
     struct Expansion {
         var pods: Set<String> = []

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Rules for volumes that pods cannot share freely.
-extension Replay {
+extension PlanReplay {
     func volumeUseViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         let uses = self.volumeUses(of: pod)
         if uses.isEmpty { return [] }

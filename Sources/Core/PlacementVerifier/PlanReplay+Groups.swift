@@ -1,7 +1,7 @@
 package import SchedulingModel
 
 /// Rules for groups: all or nothing, required domains, exclusive domains.
-extension Replay {
+extension PlanReplay {
     /// Pod indices of all bound and pending members of a group, including subgroups.
     package func memberIndices(under root: PodGroupKey) -> [Int] { self.forest.members(under: root) }
 

@@ -5,7 +5,7 @@ import SchedulingModel
 ///
 /// The first convention that a pod follows decides (see `GangConventions`). Members are running and pending pods,
 /// including those held by another scheduler or gate: a gang must not start without the part that is held elsewhere.
-extension ClusterFollower {
+extension IncrementalImporter {
     var conventions: GangConventions {
         GangConventions(
             catalog: GangCatalog(objects: self.objects, declared: self.declaredTopology),
@@ -58,7 +58,7 @@ extension ClusterFollower {
         gang.root = root
         gang.nodeCountsByDomain = root == nil ? [:] : builder.nodeCountsByDomain
         gang.hasDemand = gang.members.contains {
-            $0.state.map { $0.standing.countsForGangs && $0.node == nil } ?? false
+            $0.state.map { $0.schedulingPhase.countsForGangs && $0.node == nil } ?? false
         }
         let notes = root != nil && gang.hasDemand ? builder.notes : []
         if !notes.isEmpty || !self.gangFindings.isEmpty {
@@ -116,7 +116,7 @@ extension ClusterFollower {
         var used: Set<PodGroupKey> = []
         for pod in gang.members {
             guard let state = pod.state else { continue }
-            let membership = state.standing.countsForGangs ? resolution.memberships[pod.key] : nil
+            let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
             var next = membership?.group
             while let key = next, used.insert(key).inserted { next = parents[key] ?? nil }
             guard state.group != membership?.group || state.rank != membership?.rank else { continue }
@@ -133,7 +133,7 @@ extension ClusterFollower {
     }
 }
 
-extension PodState.Standing {
+extension PodState.SchedulingPhase {
     /// Whether the pod counts as a member: Berth plans it, or it runs.
     fileprivate var countsForGangs: Bool {
         switch self {

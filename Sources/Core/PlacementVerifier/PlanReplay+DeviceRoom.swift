@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Checks whether one more client fits on a device, and whether the node's plugin would pick that device.
-extension Replay {
+extension PlanReplay {
     func roomViolations(
         _ request: DeviceRequest, at index: Int, for pod: Int, on node: Int, pool position: Int
     ) -> [Violation.Kind] {

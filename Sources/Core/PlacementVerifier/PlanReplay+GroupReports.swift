@@ -1,7 +1,7 @@
 package import SchedulingModel
 
 /// Compares the plan's report on groups with the replayed assignments.
-extension Replay {
+extension PlanReplay {
     /// The plan must contain one report per top-level group with pending pods, sorted by key, with correct figures.
     func reportViolations(in plan: Plan) -> [Violation] {
         let demanded = self.snapshot.pods.filter(\.isDemand).compactMap(\.group)

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Checks one pod against one node.
-extension Replay {
+extension PlanReplay {
     /// The pod's constraints. Reading them through `PodState.constraints` would copy the pod and all of them.
     func constraints(of pod: Int) -> ConstraintsBox { self.snapshot.pods[pod].boxedConstraints ?? .empty }
 

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// DoNotSchedule constraints, by the rules of kube-scheduler's PodTopologySpread filter.
-extension Replay {
+extension PlanReplay {
     func spreadViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         let constraints = self.constraints(of: pod).value.topologySpread.filter(\.isRequired)
         return constraints.compactMap { constraint in

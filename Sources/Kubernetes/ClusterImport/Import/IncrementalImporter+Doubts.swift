@@ -2,29 +2,29 @@ import KubernetesAPI
 import SchedulingModel
 
 /// Reports pending pods that Berth does not plan.
-extension ClusterFollower {
+extension IncrementalImporter {
     /// One message for each other scheduler and each other scheduling gate that holds pods, sorted by name.
     func unplannedPods() -> [InputDoubt] {
-        var held: [PodState.Standing: [FollowedPod]] = [:]
+        var held: [PodState.SchedulingPhase: [FollowedPod]] = [:]
         for pod in self.pods.values.flatMap(\.values) {
-            guard let standing = pod.state?.standing else { continue }
-            switch standing {
-            case .foreignScheduler, .gatedElsewhere: held[standing, default: []].append(pod)
+            guard let schedulingPhase = pod.state?.schedulingPhase else { continue }
+            switch schedulingPhase {
+            case .foreignScheduler, .gatedElsewhere: held[schedulingPhase, default: []].append(pod)
             case .bound, .pending, .invalid: continue
             }
         }
-        return held.map { standing, pods in
+        return held.map { schedulingPhase, pods in
             let objects = pods.map { "Pod \($0.key)" }.sorted()
             let isLoss = pods.contains { self.isNewManifest($0) }
             return InputDoubt(
-                .unplannedPods, Self.message(standing, objects), objects: objects, isLoss: isLoss)
+                .unplannedPods, Self.message(schedulingPhase, objects), objects: objects, isLoss: isLoss)
         }.sorted { $0.message < $1.message }
     }
 
-    private static func message(_ standing: PodState.Standing, _ pods: [String]) -> String {
+    private static func message(_ schedulingPhase: PodState.SchedulingPhase, _ pods: [String]) -> String {
         let count = InputDoubt.count(pods.count, "pod")
         let verb = pods.count == 1 ? "is" : "are"
-        switch standing {
+        switch schedulingPhase {
         case .foreignScheduler(let name):
             return "\(count) of the scheduler \(name) \(verb) not planned (\(InputDoubt.list(pods))); "
                 + "to include its pods, add the scheduler to schedulerNames in berth.yaml"

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Required pod affinity and anti-affinity, by the rules of kube-scheduler's InterPodAffinity filter.
-extension Replay {
+extension PlanReplay {
     private func label(_ key: String, ofNode node: Int?) -> String? {
         node.flatMap { self.snapshot.nodes[$0].labels[key] }
     }

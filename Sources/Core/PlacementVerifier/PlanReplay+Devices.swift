@@ -1,7 +1,7 @@
 package import SchedulingModel
 
 /// Checks which pod gets which devices, and whether these have enough capacity.
-extension Replay {
+extension PlanReplay {
     /// Books a device that a pod holds. An index that the pool does not have is ignored, because it affects no other pod.
     mutating func book(_ device: DeviceAssignment, for pod: Int, on node: Int) {
         guard let pool = self.snapshot.nodes[node].devicePools.firstIndex(where: { $0.resource == device.resource }),

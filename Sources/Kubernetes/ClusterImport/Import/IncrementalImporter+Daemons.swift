@@ -2,7 +2,7 @@ import KubernetesAPI
 import SchedulingModel
 
 /// Predicts which DaemonSet pods will run on nodes that do not exist yet.
-extension ClusterFollower {
+extension IncrementalImporter {
     /// A label that only GPU feature discovery writes.
     static let gpuFeatureLabel = "nvidia.com/gpu.product"
     private static let gpuFeatureAgent = "gpu-feature-discovery"
@@ -55,7 +55,7 @@ extension ClusterFollower {
         let pod = set.template.pod(named: set.metadata.name, ownedBy: owner, of: set.metadata)
         guard case .pod(let imported) = podImport.pod(pod, isExpanded: true) else { return nil }
         var state = imported.state
-        state.standing = .pending
+        state.schedulingPhase = .pending
         state.constraints.tolerations += self.addedTolerations
         if pod.spec.usesHostNetwork {
             state.constraints.tolerations.append(
@@ -90,7 +90,7 @@ extension ClusterFollower {
                 return nil
             }
             daemon.key = owner
-            daemon.standing = .pending
+            daemon.schedulingPhase = .pending
             daemon.knownDevices = []
             daemon.constraints.requiredNodeAffinity = daemon.constraints.requiredNodeAffinity?.withoutNames
             let constraints = daemon.constraints

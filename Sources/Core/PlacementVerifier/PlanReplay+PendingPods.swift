@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Every pending pod must be either placed or reported as pending. The summary must count both.
-extension Replay {
+extension PlanReplay {
     func pendingViolations(in plan: Plan) -> [Violation] {
         var violations: [Violation] = []
         var seen: Set<PodKey> = []
@@ -30,7 +30,7 @@ extension Replay {
         var gated = 0
         var foreign = 0
         for pod in pods {
-            switch pod.standing {
+            switch pod.schedulingPhase {
             case .gatedElsewhere: gated += 1
             case .foreignScheduler: foreign += 1
             case .bound, .pending, .invalid: break

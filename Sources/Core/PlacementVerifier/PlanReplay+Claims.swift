@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Checks whether an assignment's claimed devices match the claims and are free.
-extension Replay {
+extension PlanReplay {
     /// Books the devices that claims already hold.
     mutating func takeClaimFacts() {
         for node in self.snapshot.nodes.indices {

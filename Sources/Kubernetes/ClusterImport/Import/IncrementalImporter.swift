@@ -3,16 +3,16 @@ import SchedulingModel
 
 /// Imports a cluster, and keeps the result up to date as objects change.
 ///
-///     let follower = ClusterFollower(configuration: configuration)
-///     let all = follower.take(objects)                       // first call: everything is new
-///     let changes = follower.take(changed, removed: gone)    // later calls: only what changed
+///     let importer = IncrementalImporter(configuration: configuration)
+///     let all = importer.take(objects)                       // first call: everything is new
+///     let changes = importer.take(changed, removed: gone)    // later calls: only what changed
 ///
 /// The result after any changes equals a fresh import of the same objects. `ClusterImporter` is such a fresh import, so
 /// there is only one way to import. A node, pod or gang is imported again only if its object changed, or an object that
 /// it depends on (`DependencyTracker`). So the cost of a change does not grow with the cluster.
 ///
 /// Not safe for concurrent use.
-public final class ClusterFollower {
+public final class IncrementalImporter {
     private(set) var configuration: BerthConfiguration
     let objects = ObjectDirectory()
     let devices: DeviceCatalog

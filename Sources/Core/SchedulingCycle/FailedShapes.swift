@@ -2,7 +2,7 @@ import PlacementSolver
 import SchedulingModel
 
 /// Shapes of pods that found no node. While nodes only fill up, equal pods of the same gang need no new search.
-struct Refusals {
+struct FailedShapes {
     private var shapes: Set<Int> = []
 
     /// Whether an equal pod was refused earlier.

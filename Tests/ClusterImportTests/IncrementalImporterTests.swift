@@ -6,20 +6,20 @@ import Testing
 @testable import ClusterImport
 
 @Suite("Incremental import")
-struct ClusterFollowerTests {
+struct IncrementalImporterTests {
     @Test(
         "after any changes the result equals a fresh import, and the reported changes add up to it",
         .longCalculation,
         arguments: Array(1...12) as [UInt64])
     func equalsFirstLook(seed: UInt64) {
         var world = ChangingWorld(seed: seed)
-        let follower = ClusterFollower()
+        let importer = IncrementalImporter()
         var told = ToldCluster()
-        told.take(follower.take(world.objects()))
+        told.take(importer.take(world.objects()))
         for step in 0..<60 {
             let (changed, removed) = world.change()
-            told.take(follower.take(changed, removed: removed))
-            let (known, fresh) = (follower.cluster, ClusterImporter().importCluster(world.objects()))
+            told.take(importer.take(changed, removed: removed))
+            let (known, fresh) = (importer.cluster, ClusterImporter().importCluster(world.objects()))
             #expect(known.snapshot == fresh.snapshot, "seed \(seed), step \(step)")
             #expect(known.findings == fresh.findings, "seed \(seed), step \(step)")
             #expect(told.snapshot == fresh.snapshot, "seed \(seed), step \(step)")
@@ -30,19 +30,19 @@ struct ClusterFollowerTests {
     @Test("a heartbeat of a node reports nothing; a changed pod also reports its gang if that changes")
     func tellsWhatChanged() throws {
         func objects(_ text: String) -> [ManifestObject] { ManifestReader.read(text, file: "test.yaml").objects }
-        let follower = ClusterFollower()
+        let importer = IncrementalImporter()
         let gang = "berth.dev/pod-group: g"
         let all = objects(
             [ManifestImport.node(), ManifestImport.pod("a", annotations: gang), ManifestImport.pod("b")]
                 .joined(separator: "\n---\n"))
-        #expect(follower.take(all).pods.count == 2)
-        let heartbeat = follower.take(
+        #expect(importer.take(all).pods.count == 2)
+        let heartbeat = importer.take(
             objects(ManifestImport.node(rest: "spec: {unschedulable: false}")))
         #expect(heartbeat.nodes.isEmpty && heartbeat.pods.isEmpty && heartbeat.groups.isEmpty)
-        let joined = follower.take(objects(ManifestImport.pod("c", annotations: gang)))
+        let joined = importer.take(objects(ManifestImport.pod("c", annotations: gang)))
         #expect(joined.pods.map(\.state.key.name) == ["c"])
         #expect(joined.groups.map(\.minMember) == [2])
-        let bound = follower.take(objects(ManifestImport.pod("b", spec: "nodeName: n1")))
+        let bound = importer.take(objects(ManifestImport.pod("b", spec: "nodeName: n1")))
         #expect(bound.pods.map(\.state.node) == [NodeName("n1")])
         #expect(bound.groups.isEmpty)
     }
@@ -56,17 +56,17 @@ struct ClusterFollowerTests {
                 """
             return ManifestReader.read(text, file: "test.yaml").objects
         }
-        let follower = ClusterFollower()
-        follower.maximumExpandedPods = 3
-        func namespaces() -> [String] { follower.cluster.snapshot.pods.map(\.key.namespace) }
-        _ = follower.take(deployment("b"))
+        let importer = IncrementalImporter()
+        importer.maximumExpandedPods = 3
+        func namespaces() -> [String] { importer.cluster.snapshot.pods.map(\.key.namespace) }
+        _ = importer.take(deployment("b"))
         #expect(namespaces() == ["b", "b"])
-        _ = follower.take(deployment("a"))
+        _ = importer.take(deployment("a"))
         #expect(namespaces() == ["a", "a"])
-        #expect(follower.cluster.findings.map(\.found) == ["2 pods"])
-        _ = follower.take([], removed: deployment("a"))
+        #expect(importer.cluster.findings.map(\.found) == ["2 pods"])
+        _ = importer.take([], removed: deployment("a"))
         #expect(namespaces() == ["b", "b"])
-        #expect(follower.cluster.findings.isEmpty)
+        #expect(importer.cluster.findings.isEmpty)
     }
 }
 

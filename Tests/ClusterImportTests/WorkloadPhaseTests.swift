@@ -3,7 +3,7 @@ import SchedulingModel
 import Testing
 
 @Suite("Workloads that get no more pods")
-struct WorkloadStandingTests {
+struct WorkloadPhaseTests {
     private static let template = "{metadata: {labels: {a: b}}, spec: {containers: [{name: c}]}}"
 
     /// One workload of each kind, with the given additional fields.

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite("Scale-down planning")
-struct GiveBackTests {
+struct ScaleDownPlanningTests {
     private func owned(
         _ name: String, price: Int64 = 8_000_000, empty: Int64? = nil, stays: Bool = false
     )

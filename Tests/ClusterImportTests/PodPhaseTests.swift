@@ -4,13 +4,13 @@ import SchedulingModel
 import Testing
 
 @Suite("How pods are classified")
-struct PodStandingTests {
+struct PodPhaseTests {
     private static let gpu = "nvidia.com/gpu: 1"
 
     @Test(
-        "standing",
+        "schedulingPhase",
         arguments: [
-            ("", "", PodState.Standing.pending),
+            ("", "", PodState.SchedulingPhase.pending),
             ("nodeName: n1", "phase: Running", .bound(NodeName("n1"))),
             ("nodeName: n1, schedulerName: other", "phase: Pending", .bound(NodeName("n1"))),
             ("schedulingGates: [{name: berth.dev/placement}]", "", .pending),
@@ -21,9 +21,10 @@ struct PodStandingTests {
             ("schedulerName: berth", "", .pending),
             ("schedulerName: kai-scheduler", "", .foreignScheduler("kai-scheduler")),
         ])
-    func standing(spec: String, status: String, expected: PodState.Standing) {
+    func schedulingPhase(spec: String, status: String, expected: PodState.SchedulingPhase) {
         #expect(
-            ManifestImport.state(ManifestImport.pod(limits: Self.gpu, spec: spec, status: status))?.standing == expected
+            ManifestImport.state(ManifestImport.pod(limits: Self.gpu, spec: spec, status: status))?.schedulingPhase
+                == expected
         )
     }
 
@@ -33,13 +34,13 @@ struct PodStandingTests {
     func claims() throws {
         let spec = "resourceClaims: [{name: g, resourceClaimTemplateName: one}]"
         let claiming = ManifestImport.cluster(ManifestImport.node(), ManifestImport.pod(spec: spec))
-        guard case .invalid(let why) = try #require(claiming.snapshot.pods.first).standing else {
+        guard case .invalid(let why) = try #require(claiming.snapshot.pods.first).schedulingPhase else {
             Issue.record("\(claiming.snapshot.pods)")
             return
         }
         #expect(why.hasPrefix("spec.resourceClaims: found 1 claim and no device"))
         let beside = ManifestImport.cluster(ManifestImport.node(), ManifestImport.pod(limits: Self.gpu, spec: spec))
-        #expect(beside.snapshot.pods.map(\.standing) == [.pending])
+        #expect(beside.snapshot.pods.map(\.schedulingPhase) == [.pending])
         #expect(beside.findings.map(\.severity) == [.warning])
         let bound = ManifestImport.pod(spec: spec + ", nodeName: n1")
         #expect(ManifestImport.cluster(ManifestImport.node(), bound).findings.isEmpty)
@@ -83,7 +84,7 @@ struct PodStandingTests {
             metadata:
                 "annotations: {berth.dev/finish-by: \"2026-01-02T03:04:05Z\", berth.dev/run-time: \"\(text)\"}")
         #expect(ManifestImport.state(pod)?.deadline?.runSeconds == expected)
-        #expect(ManifestImport.state(pod)?.standing == .pending)
+        #expect(ManifestImport.state(pod)?.schedulingPhase == .pending)
         if expected != nil { #expect(ManifestImport.state(pod)?.deadline?.finishBySeconds == 1_767_323_045) }
     }
 
@@ -115,8 +116,8 @@ struct PodStandingTests {
         let cluster = ManifestImport.cluster(
             ManifestImport.pod("a", spec: "schedulerName: mine, schedulingGates: [{name: example.com/hold}]"),
             ManifestImport.pod("b"), configuration: configuration)
-        #expect(cluster.pod("a")?.standing == .pending)
-        #expect(cluster.pod("b")?.standing == .foreignScheduler("default-scheduler"))
+        #expect(cluster.pod("a")?.schedulingPhase == .pending)
+        #expect(cluster.pod("b")?.schedulingPhase == .foreignScheduler("default-scheduler"))
     }
 
     // MARK: Demand that cannot be read
@@ -132,13 +133,13 @@ struct PodStandingTests {
     func invalid(limits: String, annotations: String) throws {
         let pod = ManifestImport.pod(limits: limits, annotations: annotations)
         let cluster = ManifestImport.cluster(ManifestImport.node(), pod, ManifestImport.pod("good"))
-        guard case .invalid(let why) = cluster.pod("p")?.standing else {
-            Issue.record("\(String(describing: cluster.pod("p")?.standing))")
+        guard case .invalid(let why) = cluster.pod("p")?.schedulingPhase else {
+            Issue.record("\(String(describing: cluster.pod("p")?.schedulingPhase))")
             return
         }
         #expect(!why.isEmpty)
         #expect(cluster.findings.contains { $0.severity == .error && $0.object == "Pod p" })
-        #expect(cluster.pod("good")?.standing == .pending)
+        #expect(cluster.pod("good")?.schedulingPhase == .pending)
     }
 
     @Test("requests of extended resources must equal limits")
@@ -206,13 +207,13 @@ struct PodStandingTests {
     }
 
     @Test("DaemonSet and mirror pods belong to their node")
-    func belongsToNode() {
+    func isDaemonOrStaticPod() {
         let owner = "ownerReferences: [{apiVersion: apps/v1, kind: DaemonSet, name: d, controller: true}]"
-        #expect(ManifestImport.state(ManifestImport.pod(metadata: owner))?.belongsToNode == true)
+        #expect(ManifestImport.state(ManifestImport.pod(metadata: owner))?.isDaemonOrStaticPod == true)
         #expect(
-            ManifestImport.state(ManifestImport.pod(annotations: "kubernetes.io/config.mirror: x"))?.belongsToNode
+            ManifestImport.state(ManifestImport.pod(annotations: "kubernetes.io/config.mirror: x"))?.isDaemonOrStaticPod
                 == true)
-        #expect(ManifestImport.state(ManifestImport.pod())?.belongsToNode == false)
+        #expect(ManifestImport.state(ManifestImport.pod())?.isDaemonOrStaticPod == false)
     }
 
     @Test("creation time and nomination are read, except for a nomination to a missing node")

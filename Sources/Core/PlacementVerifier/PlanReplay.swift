@@ -4,7 +4,7 @@ package import SchedulingModel
 ///
 /// Protocol of use: 1. create a replay; 2. call `assume` for each assignment in the plan's order, which returns the rules that it breaks;
 /// 3. call `lateAffinityViolations` and `groupViolations` for the assumed groups. Copies are independent.
-package struct Replay {
+package struct PlanReplay {
     package let snapshot: ClusterSnapshot
     let forest: GroupForest
     /// The node of each pod, whether it was bound before or assigned here.
@@ -68,7 +68,7 @@ package struct Replay {
         guard let node = self.snapshot.nodeIndex(of: name) else {
             return [Violation(.unknownNode, pod: key, node: name)]
         }
-        guard self.snapshot.pods[pod].standing == .pending else {
+        guard self.snapshot.pods[pod].schedulingPhase == .pending else {
             return [Violation(.notDemand, pod: key, node: name)]
         }
         guard self.nodeOfPod[pod] == nil else { return [Violation(.assignedTwice, pod: key, node: name)] }
