@@ -59,6 +59,14 @@ struct FixTests {
         #expect(Self.everyFixHelps(snapshot) == nil)
     }
 
+    @Test("the reason is about the node with the most matching devices, even if they are in use")
+    func tooFewMatching() {
+        let snapshot = ClusterSnapshot(
+            nodes: [.claimable("a", .gpus(0)), .claimable("a2", .gpus(2)), .claimable("b", .gpus(4))],
+            pods: [.claiming("holder", 4, on: "b", holding: [0, 1, 2, 3]), .claiming("p", 16)])
+        #expect(Self.planner.unverifiedPlan(snapshot).pending.map(\.evidence.bestNode) == [NodeName("b")])
+    }
+
     private static func everyFixHelps(_ snapshot: ClusterSnapshot) -> String? {
         let plan = Self.planner.unverifiedPlan(snapshot)
         for pending in plan.pending {

@@ -124,7 +124,10 @@ struct ReasonFunnel {
     private static func shortage(_ reasons: [RejectionReason]) -> Int64 {
         reasons.reduce(0) { sum, reason in
             if let shortage = reason.deviceShortage {
-                return sum + Int64(max(0, (shortage.requested ?? shortage.matching) - shortage.free))
+                let requested = shortage.requested ?? shortage.matching
+                guard shortage.cause == .noMatch else { return sum + Int64(max(0, requested - shortage.free)) }
+                // Too few matching devices, even if all are in use, are closer to a fit than none.
+                return sum + (shortage.matching == 0 ? Int64(Int32.max) : Int64(max(0, requested - shortage.matching)))
             }
             guard case .insufficient(let resource, let requested, let free, _) = reason, resource.isAccelerator else {
                 return sum
