@@ -35,6 +35,17 @@ struct ReadyCapacityTests {
             packings: ReplicaPacking.all(for: workload, load, in: pools), seed: 1, sampleLimit: sampleLimit)
     }
 
+    @Test("cold starts keep their share of the latencies when other requests queue")
+    func coldAndQueued() throws {
+        // Every 2,000 seconds the only instance has to start again, and is then half busy for 400 seconds.
+        let requests = (0..<20_000).map { $0 % 2000 >= 1600 ? 5.0 : 0 }
+        let trial = Self.trial(requests, [.gpus: 1, .startSeconds: 5], cards: 1)
+        let latency = try #require(
+            trial.serverlessOptions().first { $0.name == "Cloud Run with an L4" }?.figures?.latency)
+        #expect(latency.coldShare > 0.01)
+        #expect(latency.quantile(1 - 0.9 * latency.coldShare) > 5)
+    }
+
     @Test("a target that needs mostly idle replicas is met with enough of them")
     func tightTarget() throws {
         let trial = Self.trial([Double](repeating: 10, count: 1800), [.secondsPerRequest: 1, .latencySeconds: 3])

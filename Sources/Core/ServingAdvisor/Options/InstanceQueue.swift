@@ -31,13 +31,15 @@ struct InstanceQueue {
     /// - Parameter load: The load of one model.
     static func sample(_ instances: InstanceTimes, _ rules: Rules, _ load: Load, _ arrivals: Arrivals) -> LatencySample
     {
-        let starts = self.sampleOfStarts(instances, rules, load, arrivals)
-        return rules.chargesInstances ? InstanceWaits.adding(to: starts, instances, rules, load, arrivals) : starts
+        let (all, cold) = self.sampleOfStarts(instances, rules, load, arrivals)
+        guard rules.chargesInstances else { return all }
+        return InstanceWaits.adding(to: all, cold: cold, instances, rules, load, arrivals)
     }
 
+    /// The latencies of all requests, and of those that wait for an instance to start.
     private static func sampleOfStarts(
         _ instances: InstanceTimes, _ rules: Rules, _ load: Load, _ arrivals: Arrivals
-    ) -> LatencySample {
+    ) -> (all: LatencySample, cold: LatencySample) {
         guard arrivals.isComplete else {
             let share = ColdStarts.share(of: load, rules, opening: instances.opening)
             var (warm, cold) = (LatencySample(), LatencySample())
@@ -45,19 +47,20 @@ struct InstanceQueue {
                 warm.add(seconds)
                 cold.add(rules.startSeconds + seconds, isCold: true)
             }
-            return LatencySample.merged([(warm, 1 - share), (cold, share)])
+            return (LatencySample.merged([(warm, 1 - share), (cold, share)]), cold)
         }
         var queue = InstanceQueue(rules)
         // Requests arrive at random, so the peak number of places in use is above the average.
         let busy = Double(instances.opening * rules.concurrency)
         queue.idle = [Double](repeating: 0, count: max(rules.readyPlaces, Int(busy + 4 * busy.squareRoot())))
-        var sample = LatencySample()
+        var (all, cold) = (LatencySample(), LatencySample())
         arrivals.forEach(in: [arrivals.whole]) { time, seconds in
             let wait = queue.wait(at: time)
             queue.occupy(until: time + wait + seconds)
-            sample.add(wait + seconds, isCold: wait > 0)
+            all.add(wait + seconds, isCold: wait > 0)
+            if wait > 0 { cold.add(wait + seconds, isCold: true) }
         }
-        return sample
+        return (all, cold)
     }
 
     private mutating func wait(at time: Double) -> Double {

@@ -10,11 +10,14 @@ enum InstanceWaits {
     private static let stepsPerPeriod = 20
     private static let drawCount = 2000
 
-    /// Replaces a part of the latencies by those of requests that wait.
+    /// Replaces a part of the latencies by those of requests that wait. The share of cold starts stays the same.
     ///
-    /// - Parameter load: The load of one model.
+    /// - Parameters:
+    ///   - cold: The latencies of the cold starts in `sample`.
+    ///   - load: The load of one model.
     static func adding(
-        to sample: LatencySample, _ instances: InstanceTimes, _ rules: InstanceQueue.Rules, _ load: Load,
+        to sample: LatencySample, cold: LatencySample, _ instances: InstanceTimes, _ rules: InstanceQueue.Rules,
+        _ load: Load,
         _ arrivals: Arrivals
     ) -> LatencySample {
         let waits = self.waits(instances, rules, load)
@@ -26,11 +29,10 @@ enum InstanceWaits {
             for draw in 0..<Self.drawCount {
                 part.add(min(rules.startSeconds, wait.meanSeconds * random.exponential()) + times[draw % times.count])
             }
-            return (part, wait.share)
+            return (part, wait.share * (1 - sample.coldShare))
         }
-        var merged = LatencySample.merged(waiting + [(sample, max(0, 1 - waits.reduce(0) { $0 + $1.share }))])
-        merged.coldShare = sample.coldShare
-        return merged
+        let replaced = min(1, waits.reduce(0) { $0 + $1.share })
+        return LatencySample.merged(waiting + [(sample, 1 - replaced), (cold, replaced * sample.coldShare)])
     }
 
     /// The shares of all requests that wait, in groups whose mean waits differ by less than a factor of two; shortest first.

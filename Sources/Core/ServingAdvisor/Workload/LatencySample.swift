@@ -40,10 +40,7 @@ public struct LatencySample: Hashable, Sendable {
     }
 
     public var mean: Double { self.count > 0 ? self.sum / Double(self.count) : 0 }
-    public internal(set) var coldShare: Double {
-        get { self.count > 0 ? Double(self.coldCount) / Double(self.count) : 0 }
-        set { self.coldCount = Int((newValue * Double(self.count)).rounded()) }
-    }
+    public var coldShare: Double { self.count > 0 ? Double(self.coldCount) / Double(self.count) : 0 }
 
     /// The latency that this share of the requests does not exceed; 0 without requests.
     public func quantile(_ share: Double) -> Double {
