@@ -19,8 +19,9 @@ enum DefaultPools {
     /// The average saving of spot over on demand in percent, for types without a spot price in Berth's catalogue.
     /// From the AWS Spot Instance Advisor, us-east-1, 2025-06-28.
     private static let spotSavings: [String: Int64] = [
-        "g4dn.xlarge": 64, "g4dn.2xlarge": 61, "g5.xlarge": 59, "g5.2xlarge": 58, "g6.xlarge": 49, "g6.2xlarge": 58,
-        "g6e.xlarge": 58, "g6e.2xlarge": 63, "g6e.12xlarge": 56, "g6e.48xlarge": 68,
+        "g4dn.xlarge": 64, "g4dn.2xlarge": 61, "g4dn.4xlarge": 68, "g5.xlarge": 59, "g5.2xlarge": 58, "g5.4xlarge": 60,
+        "g6.xlarge": 49, "g6.2xlarge": 58, "g6.4xlarge": 57, "g6e.xlarge": 58, "g6e.2xlarge": 63, "g6e.4xlarge": 62,
+        "g6e.12xlarge": 56, "g6e.48xlarge": 68,
     ]
 
     private static var general: String {
@@ -44,15 +45,12 @@ enum DefaultPools {
         if let machine, !machine.hasPrefix("m7i.") {
             pools = Self.pool("named", [machine], zone: Self.zone(of: machine))
         } else if needsGPU {
+            // Models that share a GPU need the cores and memory of the larger sizes.
+            let aws = ["g4dn", "g5", "g6", "g6e"].flatMap { ["\($0).xlarge", "\($0).2xlarge", "\($0).4xlarge"] }
+            let google = [4, 8, 12, 16, 32].map { "g2-standard-\($0)" }
             pools =
-                Self.pool(
-                    "aws",
-                    [
-                        "g4dn.xlarge", "g4dn.2xlarge", "g5.xlarge", "g5.2xlarge", "g6.xlarge", "g6.2xlarge",
-                        "g6e.xlarge",
-                        "g6e.2xlarge", "p5.4xlarge",
-                    ], zone: "us-east-1a")
-                + Self.pool("google", ["g2-standard-4", "g2-standard-8", "a2-highgpu-1g"], zone: "us-central1-a")
+                Self.pool("aws", aws + ["p5.4xlarge"], zone: "us-east-1a")
+                + Self.pool("google", google + ["a2-highgpu-1g"], zone: "us-central1-a")
         } else {
             pools = Self.general
         }
