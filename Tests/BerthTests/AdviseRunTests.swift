@@ -64,6 +64,15 @@ struct AdviseRunTests {
         #expect(prices == [.onDemand: 1_006_000, .spot: 412_460])
     }
 
+    @Test("the answers use the latency target of a language model, and say when half of it is missed")
+    func languageModel() async throws {
+        let rows = (0..<300).map { "\(1_700_000_000 + $0 * 2),\($0 % 10 == 0 ? 2000 : 300)\n" }
+        let text = try await self.respond("timestamp,GeneratedTokens\n" + rows.joined(), output: .table).standardOutput
+        #expect(text.contains("People to run it") && !text.contains("Kubernetes misses the latency target"))
+        let line = try #require(text.split(separator: "\n").first { $0.hasPrefix("  latencySeconds") })
+        #expect(line.contains("matters") && line.contains("(misses the latency target)"))
+    }
+
     @Test("the simulated berth.yaml has no findings and gives the same answer")
     func configuration() async throws {
         for workload in ["{secondsPerRequest: 0.2, latencySeconds: 5}", "{gpuMemory: 12Gi, machine: g5.xlarge}"] {
@@ -71,6 +80,8 @@ struct AdviseRunTests {
             #expect(first.status == .success && first.standardError.isEmpty)
             let answer = try #require(
                 try JSONSerialization.jsonObject(with: Data(first.standardOutput.utf8)) as? [String: Any])
+            let changes = (answer["assumptions"] as? [[String: Any]])?.first?["changes"] as? [[String: Any]]
+            #expect(changes?.first?["meetsLatency"] is Bool)
             let yaml = try #require(answer["configuration"] as? String)
             #expect(BerthConfiguration.read(yaml, file: "berth.yaml").findings.isEmpty)
             let second = try await self.respond(Self.traffic, workload: workload, configuration: yaml)

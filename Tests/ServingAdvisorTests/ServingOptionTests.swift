@@ -7,8 +7,8 @@ import Testing
 
 @Suite("The cost of an option")
 struct ServingOptionTests {
-    /// One machine type with four cores and 16 GiB, for one dollar per hour.
-    private static func pool(interruptionsPerHour: Double = 0) -> NodePool {
+    /// One machine type with four cores and 16 GiB, by default for one dollar per hour.
+    private static func pool(interruptionsPerHour: Double = 0, price: Int64 = 1_000_000) -> NodePool {
         let template = NodeState(
             name: NodeName("template"), allocatable: ResourceAmounts([.cpu: 4000, .memory: 16 << 30, .pods: 110]))
         let key = OfferingKey(instanceType: "box", zone: "a", capacityType: .onDemand)
@@ -16,7 +16,7 @@ struct ServingOptionTests {
             name: "pool",
             offerings: [
                 NodeOffering(
-                    pool: "pool", key: key, pricePerHourMicroUSD: 1_000_000, interruptionsPerHour: interruptionsPerHour,
+                    pool: "pool", key: key, pricePerHourMicroUSD: price, interruptionsPerHour: interruptionsPerHour,
                     template: template)
             ])
     }
@@ -174,6 +174,24 @@ struct ServingOptionTests {
             return
         }
         #expect(refusal == .limit("instances at a time", "", needed: 3000, most: 200))
+    }
+
+    @Test("timestamps and counts per minute of the same traffic have the same turning point", .longCalculation)
+    func turningPointOfTimestamps() throws {
+        var random = SeededGenerator(seed: 1)
+        var requests = [Double](repeating: 0, count: 600)
+        for _ in 0..<600 { requests[random.int(in: 0...599)] += 1 }
+        let rates = stride(from: 0, to: 600, by: 60).map { requests[$0..<$0 + 60].reduce(0, +) / 60 }
+        let counts = Traffic(startSeconds: 0, requests: SmoothCounts.spread(rates, length: 60), intervalSeconds: 60)
+        let workload = Self.workload([.secondsPerRequest: 0.1])
+        let points = try [Traffic(startSeconds: 0, requests: requests), counts].map { traffic in
+            let advisor = ServingAdvisor(traffic: traffic, workload: workload, pools: [Self.pool(price: 80_000)])
+            let packings = ReplicaPacking.all(for: workload, Load(traffic, workload), in: advisor.pools)
+            let start = ServingOption(name: "Lambda", kind: .serverless, outcome: .cannotRun(.noPrice))
+            let above = advisor.turningPoints(from: start, packings).first { $0.isAbove }
+            return try #require(above).requestsPerSecond
+        }
+        #expect(abs(points[0] / points[1] - 1) < 0.2)
     }
 
     @Test("if no option is fast enough, the cheapest of the fastest is recommended")

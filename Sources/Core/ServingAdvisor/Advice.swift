@@ -83,11 +83,13 @@ public struct Assumption: Hashable, Sendable {
         /// The recommended option with this value; nil if nothing can run the workload.
         public var option: String?
         public var dollarsPerMonth: Double
+        /// Whether that option meets the latency target.
+        public var meetsLatency: Bool
     }
 
     public var value: Workload.Value
     public var assumed: Double
-    /// The recommendations for half and twice the value. Those that do not change are left out.
+    /// The recommendations for half and twice the value, each limited to the value's range.
     public var changes: [Change]
 }
 

@@ -32,10 +32,14 @@ public struct ServingAdvisor: Sendable {
         // Trials with changed assumptions simulate fewer requests, which alone may change the recommendation. So their
         // results are compared with `alike`, the result for the unchanged workload at the same sample size.
         let alike = found.lazy.compactMap(\.unchanged).first
+        let isAlikeQuick = alike?.meetsLatency(of: self.workload) ?? false
         let assumptions = found.compactMap(\.assumption).map { assumption in
             var assumption = assumption
             for index in assumption.changes.indices where assumption.changes[index].option == alike?.name {
                 assumption.changes[index].option = recommended?.name
+                if assumption.value != .latencySeconds, assumption.changes[index].meetsLatency == isAlikeQuick {
+                    assumption.changes[index].meetsLatency = choice?.meetsLatency ?? false
+                }
                 if assumption.changes[index].dollarsPerMonth == alike?.figures?.dollarsPerMonth {
                     assumption.changes[index].dollarsPerMonth = recommended?.figures?.dollarsPerMonth ?? 0
                 }
@@ -120,8 +124,16 @@ public struct ServingAdvisor: Sendable {
             let best = self.best(
                 workload, load, isPackedAlike ? packings : ReplicaPacking.all(for: workload, load, in: self.pools))
             return Assumption.Change(
-                value: workload[value], option: best?.name, dollarsPerMonth: best?.figures?.dollarsPerMonth ?? 0)
+                value: workload[value], option: best?.name, dollarsPerMonth: best?.figures?.dollarsPerMonth ?? 0,
+                meetsLatency: best?.meetsLatency(of: workload) ?? false)
         }
         return Assumption(value: value, assumed: assumed, changes: changes)
+    }
+}
+
+extension ServingOption {
+    /// False also for an option that cannot run the workload.
+    func meetsLatency(of workload: Workload) -> Bool {
+        self.figures.map { $0.latency.quantile(0.99) <= workload[.latencySeconds] } ?? false
     }
 }

@@ -64,9 +64,7 @@ struct ServingTrial {
         self.keepsHistory ? ServingHistory(instances: instances.map { Double($0 * copies) }, cost: cost) : nil
     }
 
-    func isQuick(_ option: ServingOption) -> Bool {
-        option.figures.map { self.isQuickEnough($0.latency) } ?? false
-    }
+    func isQuick(_ option: ServingOption) -> Bool { option.meetsLatency(of: self.workload) }
 
     /// The option with the smallest count that meets the latency target, to within 3 %. If none does, that with the largest count.
     func smallestQuick(above slow: Int, upTo most: Int, _ option: (Int) -> ServingOption) -> ServingOption {

@@ -72,7 +72,7 @@ struct AdviceQuestions {
         guard let serverless, let kubernetes else {
             return "not relevant: only one kind of platform can run the service"
         }
-        guard kubernetes.figures.latency.quantile(0.99) <= self.workload[.latencySeconds] else {
+        guard kubernetes.figures.latency.quantile(0.99) <= self.workload[.latencySeconds, self.advice] else {
             return "not relevant: Kubernetes misses the latency target here"
         }
         let saved = serverless.figures.dollarsPerMonth - kubernetes.figures.dollarsPerMonth

@@ -92,6 +92,7 @@ extension AdviceReport {
                         .object([
                             .init("value", .number(change.value)), .init("recommended", .optional(change.option)),
                             .init("dollarsPerMonth", .number(change.dollarsPerMonth)),
+                            .init("meetsLatency", .bool(change.meetsLatency)),
                         ])
                     })),
         ])

@@ -149,11 +149,15 @@ struct AdviceReport {
 
     func sentence(_ assumption: Assumption, _ advice: Advice) -> String {
         let changes = assumption.changes.map { change in
+            let miss = change.meetsLatency ? "" : " (misses the latency target)"
             let outcome =
-                change.option.map { "\($0), $\(Self.number(change.dollarsPerMonth, 2))" } ?? "no option can run it"
+                change.option.map { "\($0), $\(Self.number(change.dollarsPerMonth, 2))\(miss)" }
+                ?? "no option can run it"
             return "with \(Self.number(change.value, 3)): \(outcome)"
         }
-        let isStable = assumption.changes.allSatisfy { $0.option == advice.chosen?.name }
+        let isStable = assumption.changes.allSatisfy {
+            $0.option == advice.chosen?.name && $0.meetsLatency == advice.meetsLatency
+        }
         return "  \(assumption.value.rawValue) \(Self.number(assumption.assumed, 3))  "
             + (isStable ? "same recommendation " : "matters: ") + changes.joined(separator: "; ")
     }
