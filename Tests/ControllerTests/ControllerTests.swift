@@ -226,7 +226,8 @@ struct ControllerTests {
         }
         try await cluster.withController(cluster.controller()) {
             for (pod, why) in [
-                ("with-bound", "its volume v1 does not exist"), ("with-unbound", "the unbound claim unbound"),
+                ("with-bound", "its volume v1 does not exist"),
+                ("with-unbound", "PersistentVolumeClaim unbound is unbound"),
             ] {
                 try await eventually("\(pod) is told why it waits") {
                     let condition = try await cluster.condition("berth.dev/Placed", of: pod)

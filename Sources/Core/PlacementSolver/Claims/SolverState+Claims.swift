@@ -10,10 +10,10 @@ extension SolverState {
         var known: [ClaimedDevice] = []
         var settled: Set<Int> = []
         if claims.haveSpecialCases {
-            guard let remaining = self.settledClaims(claims.claims, on: node),
+            guard let allocated = self.settledClaims(claims.claims, on: node),
                 !claims.claims.contains(where: { $0.sharedName.map(self.claims.isPromisedToOthers) ?? false })
             else { return nil }
-            (settled, known) = (remaining.positions, remaining.devices)
+            (settled, known) = (allocated.positions, allocated.devices)
         } else if let choice = claims.demands[layout].firstFree {
             return self.claims.firstFreeDevices(for: choice, on: node)
         }

@@ -99,7 +99,7 @@ extension IncrementalImporter {
     }
 }
 
-extension FollowedPod {
+extension TrackedPod {
     /// Whether the pod does not exist in the cluster yet, so that admission still applies.
     fileprivate var isNew: Bool { self.wire.map { self.object == nil || !$0.existsInCluster } ?? false }
 }

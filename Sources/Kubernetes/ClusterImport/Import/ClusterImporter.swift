@@ -92,7 +92,7 @@ extension IncrementalImporter {
         return cluster
     }
 
-    private func allFindings(_ pods: [FollowedPod]) -> [Finding] {
+    private func allFindings(_ pods: [TrackedPod]) -> [Finding] {
         let found =
             self.findings.values.flatMap(\.self) + self.gangFindings.values.flatMap(\.self)
             + self.computeDomainFindings
@@ -109,7 +109,7 @@ extension IncrementalImporter {
     }
 
     /// One warning for all pods whose volume claims cannot be checked, because the input has no PersistentVolumeClaim.
-    private func unjudgedClaims(_ pods: [FollowedPod]) -> [Finding] {
+    private func unjudgedClaims(_ pods: [TrackedPod]) -> [Finding] {
         let index = VolumeIndex(objects: self.objects)
         if index.knowsClaims { return self.unjudgedVolumes(pods, index) }
         let waiting = pods.filter { pod in
@@ -127,7 +127,7 @@ extension IncrementalImporter {
     }
 
     /// One warning for all pods that need existing volumes, if the input has no PersistentVolume.
-    private func unjudgedVolumes(_ pods: [FollowedPod], _ index: VolumeIndex) -> [Finding] {
+    private func unjudgedVolumes(_ pods: [TrackedPod], _ index: VolumeIndex) -> [Finding] {
         guard self.objects.saysNothing(about: .volume) else { return [] }
         let waiting = pods.filter { $0.state?.node == nil }
         let found = waiting.lazy.compactMap { pod in
@@ -142,7 +142,7 @@ extension IncrementalImporter {
         ]
     }
 
-    private func warning(about pod: FollowedPod, found: String, expected: String) -> Finding {
+    private func warning(about pod: TrackedPod, found: String, expected: String) -> Finding {
         let place = self.place(of: pod)
         return Finding(
             .warning, origin: place.origin, object: place.title, field: "spec.volumes", found: found, expected: expected

@@ -5,7 +5,7 @@ import SchedulingModel
 extension IncrementalImporter {
     /// One message for each other scheduler and each other scheduling gate that holds pods, sorted by name.
     func unplannedPods() -> [InputDoubt] {
-        var held: [PodState.SchedulingPhase: [FollowedPod]] = [:]
+        var held: [PodState.SchedulingPhase: [TrackedPod]] = [:]
         for pod in self.pods.values.flatMap(\.values) {
             guard let schedulingPhase = pod.state?.schedulingPhase else { continue }
             switch schedulingPhase {
@@ -35,7 +35,7 @@ extension IncrementalImporter {
     }
 
     /// Whether neither the pod nor its workload exists yet: the user wants its manifest planned.
-    private func isNewManifest(_ pod: FollowedPod) -> Bool {
+    private func isNewManifest(_ pod: TrackedPod) -> Bool {
         if let object = pod.object { return object.uid.isEmpty }
         return pod.wire?.metadata.controller?.uid == nil
     }

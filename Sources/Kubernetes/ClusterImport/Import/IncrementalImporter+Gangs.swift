@@ -12,7 +12,7 @@ extension IncrementalImporter {
             topology: self.topology, knowsNVLinkDomains: self.knowsNVLinkDomains)
     }
 
-    func join(_ pod: FollowedPod, _ claim: GangClaim?) {
+    func join(_ pod: TrackedPod, _ claim: GangClaim?) {
         let gang = claim.map { self.gang($0.identity) }
         if pod.gang !== gang {
             if let old = pod.gang {
@@ -26,9 +26,9 @@ extension IncrementalImporter {
         if let gang { self.markStale(gang) }
     }
 
-    private func gang(_ identity: GangIdentity) -> FollowedGang {
+    private func gang(_ identity: GangIdentity) -> TrackedGang {
         if let known = self.gangs[identity] { return known }
-        let gang = FollowedGang(identity)
+        let gang = TrackedGang(identity)
         self.gangs[identity] = gang
         return gang
     }
@@ -45,7 +45,7 @@ extension IncrementalImporter {
         changes.removedGroups.removeAll(where: reported.contains)
     }
 
-    private func importGang(_ gang: FollowedGang, _ conventions: GangConventions) {
+    private func importGang(_ gang: TrackedGang, _ conventions: GangConventions) {
         gang.isStale = false
         if gang.members.isEmpty { self.gangs[gang.identity] = nil }
         let members = gang.members.sorted { $0.key < $1.key }.compactMap { member in
@@ -78,7 +78,7 @@ extension IncrementalImporter {
     /// in the name.
     ///
     /// - Returns: Gangs that are not among `stale` and have a different name than before.
-    private func nameGangs(_ stale: [FollowedGang]) -> [FollowedGang] {
+    private func nameGangs(_ stale: [TrackedGang]) -> [TrackedGang] {
         var names: Set<PodGroupKey> = []
         for gang in stale {
             let name = gang.identity.plainKey
@@ -87,7 +87,7 @@ extension IncrementalImporter {
             gang.key = nil
             if gang.root != nil { self.namesakes[name, default: []].append(gang) }
         }
-        var renamed: [FollowedGang] = []
+        var renamed: [TrackedGang] = []
         for name in names {
             guard let gangs = self.namesakes[name], !gangs.isEmpty else {
                 self.namesakes[name] = nil
@@ -106,7 +106,7 @@ extension IncrementalImporter {
     // MARK: Reporting
 
     /// Sets each member's group and rank. Groups without any member that counts for Berth are left out.
-    private func report(_ gang: FollowedGang, _ changes: inout ClusterChanges) {
+    private func report(_ gang: TrackedGang, _ changes: inout ClusterChanges) {
         var resolution = GangResolution()
         if let root = gang.root, let key = gang.key {
             resolution.add(root, key: key, parent: nil, gang.identity.source)

@@ -23,17 +23,17 @@ public final class IncrementalImporter {
     private var mustReadDeclaredTopology = false
     private var offers: DeviceOffers
     /// By namespace and name.
-    private(set) var pods: [String: [String: FollowedPod]] = [:]
-    var gangs: [GangIdentity: FollowedGang] = [:]
+    private(set) var pods: [String: [String: TrackedPod]] = [:]
+    var gangs: [GangIdentity: TrackedGang] = [:]
     /// Gangs by the name that each has if the name is unique.
-    var namesakes: [PodGroupKey: [FollowedGang]] = [:]
+    var namesakes: [PodGroupKey: [TrackedGang]] = [:]
 
-    private var podDependencies = DependencyTracker<FollowedPod>()
-    var gangDependencies = DependencyTracker<FollowedGang>()
+    private var podDependencies = DependencyTracker<TrackedPod>()
+    var gangDependencies = DependencyTracker<TrackedGang>()
     private var staleNodes: Set<String> = []
-    private var stalePods: [FollowedPod] = []
-    var staleGangs: [FollowedGang] = []
-    private var changedPods: [FollowedPod] = []
+    private var stalePods: [TrackedPod] = []
+    var staleGangs: [TrackedGang] = []
+    private var changedPods: [TrackedPod] = []
     /// UIDs of the pods that were removed since the last call.
     private var removedUIDs: [PodKey: String] = [:]
 
@@ -167,13 +167,13 @@ public final class IncrementalImporter {
         if !found.isEmpty { self.findings[key] = found } else if !self.findings.isEmpty { self.findings[key] = nil }
     }
 
-    func markStale(_ gang: FollowedGang) {
+    func markStale(_ gang: TrackedGang) {
         if gang.isStale { return }
         gang.isStale = true
         self.staleGangs.append(gang)
     }
 
-    func markStale(_ pod: FollowedPod) {
+    func markStale(_ pod: TrackedPod) {
         if pod.isStale { return }
         pod.isStale = true
         self.stalePods.append(pod)
@@ -274,9 +274,9 @@ public final class IncrementalImporter {
         self.pods[namespace]?[name].flatMap { $0.object == nil ? nil : $0.wire }
     }
 
-    func pod(_ key: PodKey) -> FollowedPod {
+    func pod(_ key: PodKey) -> TrackedPod {
         if let known = self.pods[key.namespace]?[key.name] { return known }
-        let pod = FollowedPod(key)
+        let pod = TrackedPod(key)
         self.pods[key.namespace, default: [:]][key.name] = pod
         return pod
     }
@@ -293,7 +293,7 @@ public final class IncrementalImporter {
     }
 
     /// A claim's volume is counted differently if several pods use it.
-    private func countClaims(of pod: FollowedPod) {
+    private func countClaims(of pod: TrackedPod) {
         let claims = pod.wire.map { $0.isTerminal ? [] : Set(VolumeIndex.claims(of: $0)).sorted() } ?? []
         guard claims != pod.countedClaims else { return }
         let changes = pod.countedClaims.map { ($0, -1) } + claims.map { ($0, 1) }
@@ -313,7 +313,7 @@ public final class IncrementalImporter {
         for pod in stale { self.importPod(pod, podImport, conventions) }
     }
 
-    private func importPod(_ pod: FollowedPod, _ podImport: PodImport, _ conventions: GangConventions) {
+    private func importPod(_ pod: TrackedPod, _ podImport: PodImport, _ conventions: GangConventions) {
         var found = pod.readFindings
         let (claim, dependencies) = self.objects.recordingDependencies { () -> GangClaim? in
             pod.state = nil
@@ -351,7 +351,7 @@ public final class IncrementalImporter {
 
     /// Where findings about the pod are reported. For a pod that does not exist yet, this is the object that creates
     /// it.
-    func place(of pod: FollowedPod) -> (origin: ManifestOrigin, title: String) {
+    func place(of pod: TrackedPod) -> (origin: ManifestOrigin, title: String) {
         if let object = pod.object { return (object.origin, object.title) }
         let maker = pod.wire?.metadata.controller.flatMap { owner in
             (WorkloadObject.kindsByName[owner.kind] ?? []).lazy
@@ -360,7 +360,7 @@ public final class IncrementalImporter {
         return (maker?.object.origin ?? ManifestOrigin(file: "pods that controllers would make"), "Pod \(pod.key)")
     }
 
-    func markChanged(_ pod: FollowedPod) {
+    func markChanged(_ pod: TrackedPod) {
         if pod.isChanged { return }
         pod.isChanged = true
         self.changedPods.append(pod)

@@ -2,7 +2,7 @@ import KubernetesAPI
 import SchedulingModel
 
 /// A pod, and the result of its last import.
-final class FollowedPod {
+final class TrackedPod {
     let key: PodKey
     /// Nil for a pod that a controller would create, and for a deleted one.
     var object: ManifestObject?
@@ -14,7 +14,7 @@ final class FollowedPod {
     var refusal: Problem?
     /// Nil for a pod that needs no resources or is ignored.
     var state: PodState?
-    var gang: FollowedGang?
+    var gang: TrackedGang?
     /// The names of the subgroups that the pod is in, outermost first.
     var path: [String] = []
     /// What the last import depended on.
@@ -34,9 +34,9 @@ final class FollowedPod {
 }
 
 /// A gang, and the result of its last import.
-final class FollowedGang {
+final class TrackedGang {
     let identity: GangIdentity
-    var members: [FollowedPod] = []
+    var members: [TrackedPod] = []
     /// Set between import and report; nil if the members turned out not to be a gang.
     var root: GangNode?
     /// Whether a pending member is to be placed by Berth.
