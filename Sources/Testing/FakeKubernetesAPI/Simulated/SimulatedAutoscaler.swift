@@ -3,9 +3,10 @@ public import KubernetesAPI
 /// Simulates cluster-autoscaler with provisioning requests and one node group.
 ///
 /// A request gets all its nodes or none. Each node gets the labels that the request's pod template requires. Empty nodes are removed after
-/// some time if they may be scaled down. Call `step` regularly. The result depends only on the server's objects and clock.
+/// some time if they may be scaled down, but not while their request books them. Call `step` regularly. The result depends only on the server's objects and clock.
 public struct SimulatedAutoscaler: Sendable {
     private static let mark = "fake-apiserver.berth.dev/autoscaled"
+    private static let bookingSeconds: Int64 = 600
 
     /// The maximum size of the node group.
     public var maxSize: Int
@@ -14,6 +15,8 @@ public struct SimulatedAutoscaler: Sendable {
     /// How long a node must be empty before it is removed.
     public var unneededSeconds: Int64
     private var emptySince: [String: Int64] = [:]
+    /// For each node, its request and the time until which that request books it.
+    private var bookings: [String: (request: JSONTree?, untilSeconds: Int64)] = [:]
     private var count = 0
 
     public init(maxSize: Int, allocatable: JSONTree, unneededSeconds: Int64 = 5) {
@@ -39,11 +42,14 @@ public struct SimulatedAutoscaler: Sendable {
         guard let template, size + wanted <= self.maxSize else {
             return Self.answer(request, isProvisioned: false, "CapacityIsNotFound", &server)
         }
-        for _ in 0..<wanted { self.addNode(Self.labels(template), &server) }
+        for _ in 0..<wanted {
+            let node = self.addNode(Self.labels(template), &server)
+            self.bookings[node] = (request[path: ["metadata", "uid"]], server.now() + Self.bookingSeconds)
+        }
         Self.answer(request, isProvisioned: true, "CapacityIsProvisioned", &server)
     }
 
-    private mutating func addNode(_ labels: JSONTree, _ server: inout FakeAPIServer) {
+    private mutating func addNode(_ labels: JSONTree, _ server: inout FakeAPIServer) -> String {
         self.count += 1
         let name = "pool-\(self.count)"
         var labels = labels
@@ -58,14 +64,21 @@ public struct SimulatedAutoscaler: Sendable {
             ],
         ]
         server.perform("POST", "/api/v1/nodes", node)
+        return name
     }
 
     private mutating func scaleDown(_ server: inout FakeAPIServer) {
         let used = Set(server.objects(kind: "Pod").compactMap { $0[path: ["spec", "nodeName"]]?.string })
+        let requests = server.objects(kind: "ProvisioningRequest").map { $0[path: ["metadata", "uid"]] }
+        self.bookings = self.bookings.filter {
+            requests.contains($0.value.request) && server.now() < $0.value.untilSeconds
+        }
         let disabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
         for node in server.objects(kind: "Node") where node[path: ["metadata", "labels", Self.mark]] != nil {
             let name = node[path: ["metadata", "name"]]?.string ?? ""
-            guard !used.contains(name), node[path: ["metadata", "annotations", disabled]]?.string != "true" else {
+            guard !used.contains(name), self.bookings[name] == nil,
+                node[path: ["metadata", "annotations", disabled]]?.string != "true"
+            else {
                 self.emptySince[name] = nil
                 continue
             }
