@@ -3,7 +3,8 @@ public import SchedulingModel
 /// Simulates recorded traffic on each way to run a service, and compares costs and latencies.
 public struct ServingAdvisor: Sendable {
     var traffic: Traffic
-    let workload: Workload
+    /// The given workload with the tokens of the traffic, on which its assumed values depend.
+    public let workload: Workload
     let pools: [NodePool]
     let seed: UInt64
     /// The largest number of simulated requests per option: for the main result, and for each changed assumption or

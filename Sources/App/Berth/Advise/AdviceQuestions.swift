@@ -22,7 +22,7 @@ struct AdviceQuestions {
         let all = self.advice.options.filter { isIncluded($0.kind) }.compactMap { option in
             option.figures.map { (option.name, $0) }
         }
-        let target = self.workload[.latencySeconds, self.advice]
+        let target = self.workload[.latencySeconds]
         let quick = all.filter { $0.1.latency.quantile(0.99) <= target }
         return quick.min { $0.1.dollarsPerMonth < $1.1.dollarsPerMonth }
             ?? all.min { $0.1.latency.quantile(0.99) < $1.1.latency.quantile(0.99) }
@@ -34,7 +34,7 @@ struct AdviceQuestions {
     }
 
     private var gpu: String {
-        let memory = self.workload[.gpuMemory, self.advice]
+        let memory = self.workload[.gpuMemory]
         guard memory > 0 else {
             return "none needed, so every platform is possible; set --gpu-memory if the service needs one"
         }
@@ -50,7 +50,7 @@ struct AdviceQuestions {
         guard let serverless else { return "no serverless option to compare" }
         let share = AdviceReport.percent(serverless.figures.latency.coldShare)
         let p99 = serverless.figures.latency.quantile(0.99)
-        let target = self.workload[.latencySeconds, self.advice]
+        let target = self.workload[.latencySeconds]
         return "\(share) of the requests wait for a cold start on \(serverless.name); its 99th percentile of "
             + "\(AdviceReport.seconds(p99)) is \(p99 <= target ? "within" : "beyond") the target of \(AdviceReport.seconds(target))"
     }
@@ -72,7 +72,7 @@ struct AdviceQuestions {
         guard let serverless, let kubernetes else {
             return "not relevant: only one kind of platform can run the service"
         }
-        guard kubernetes.figures.latency.quantile(0.99) <= self.workload[.latencySeconds, self.advice] else {
+        guard kubernetes.figures.latency.quantile(0.99) <= self.workload[.latencySeconds] else {
             return "not relevant: Kubernetes misses the latency target here"
         }
         let saved = serverless.figures.dollarsPerMonth - kubernetes.figures.dollarsPerMonth

@@ -74,7 +74,7 @@ struct AdviceReport {
         guard let chosen = advice.chosen, let figures = chosen.figures else {
             return "No option can run this service; see the reasons below."
         }
-        let target = Self.seconds(self.workload[.latencySeconds, advice])
+        let target = Self.seconds(self.workload[.latencySeconds])
         let cost = "$\(Self.number(figures.dollarsPerMonth, 2)) a month"
         return advice.meetsLatency
             ? "\(chosen.name), \(cost): the cheapest option that answers 99 % of the requests within \(target)."
@@ -120,7 +120,7 @@ struct AdviceReport {
 
     /// A note that request times differ between GPU types, which the simulation cannot know.
     private func unlikeGPUs(_ advice: Advice) -> [String] {
-        guard self.workload.machine == nil, self.workload[.gpuMemory, advice] > 0 else { return [] }
+        guard self.workload.machine == nil, self.workload[.gpuMemory] > 0 else { return [] }
         let machines = advice.options.compactMap { $0.figures?.nodes?.offering.instanceType }
         let families = Set(machines.map { $0.prefix { $0 != "." && $0 != "-" } })
         guard families.count > 1 else { return [] }
@@ -199,11 +199,4 @@ struct AdviceReport {
 
 extension Advice {
     var chosen: ServingOption? { self.recommended.map { self.options[$0] } }
-}
-
-extension Workload {
-    /// The value that the simulation used. Assumed values also depend on the traffic.
-    subscript(value: Value, advice: Advice) -> Double {
-        advice.assumptions.first { $0.value == value }?.assumed ?? self[value]
-    }
 }

@@ -98,10 +98,9 @@ struct AdviseRun {
         let settings = configuration.flatMap { $0.pools.isEmpty ? nil : $0 } ?? self.defaults(workload, loaded)
         let (pools, findings) = NodePoolBuilder(configuration: settings, topology: Topology()).pools()
         self.progress("replaying \(Int(loaded.traffic.requestCount)) requests on each option")
-        let advice = ServingAdvisor(
-            traffic: loaded.traffic, workload: workload, pools: pools, seed: self.seed
-        ).advice(using: self.runner)
-        var report = AdviceReport(workload: workload, training: TrainingReport(jobs: training))
+        let advisor = ServingAdvisor(traffic: loaded.traffic, workload: workload, pools: pools, seed: self.seed)
+        let advice = advisor.advice(using: self.runner)
+        var report = AdviceReport(workload: advisor.workload, training: TrainingReport(jobs: training))
         report.advice = advice
         report.traffic = loaded
         report.sources = reader.sources
