@@ -55,7 +55,7 @@ public struct ServingAdvisor: Sendable {
 
     func choice(among options: [ServingOption], _ workload: Workload) -> (index: Int, meetsLatency: Bool)? {
         let runnable = options.enumerated().compactMap { index, option in option.figures.map { (index, $0) } }
-        let quick = runnable.filter { $0.1.latency.quantile(0.99) <= workload[.latencySeconds] }
+        let quick = runnable.filter { options[$0.0].meetsLatency(of: workload) }
         if let best = quick.min(by: { $0.1.dollarsPerMonth < $1.1.dollarsPerMonth }) { return (best.0, true) }
         // Options within 2 % of the fastest count as equally fast, because the requests are random samples.
         guard let least = runnable.map({ $0.1.latency.quantile(0.99) }).min() else { return nil }

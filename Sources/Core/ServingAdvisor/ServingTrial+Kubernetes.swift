@@ -5,7 +5,8 @@ extension ServingTrial {
     /// that keep nodes or replicas ready.
     func kubernetesOptions(on capacityTypes: [CapacityType] = [.onDemand, .spot]) -> [ServingOption] {
         let needed = self.neededReplicas
-        let demand = self.demand(needed)
+        let modelCount = self.modelCount
+        let demand = needed.reduce(into: [:]) { $0[$1 * modelCount, default: 0] += 1 }
         return capacityTypes.flatMap { terms -> [ServingOption] in
             guard let packing = self.cheapest([terms], demand: demand),
                 let pool = self.pools.first(where: { $0.name == packing.offering.pool })
@@ -17,8 +18,8 @@ extension ServingTrial {
             }
             let timeline = self.timeline(packing, pool)
             let plain = self.option(timeline, packing, pool)
-            guard let figures = plain.figures, !self.isQuickEnough(figures.latency) else { return [plain] }
-            return [plain] + self.keptReady(packing, pool, needed, besides: timeline)
+            guard !self.isQuick(plain) else { return [plain] }
+            return [plain] + self.keptReady(packing, pool, needed, demand, besides: timeline)
         }
     }
 
@@ -59,12 +60,6 @@ extension ServingTrial {
         let perReplica = ReplicaTimeline.targetUse * self.workload[.concurrency] * Double(self.modelCount)
         let least = Int(self.workload[.minReplicas])
         return self.load.work.indices.map { max(least, Int((self.load.inFlight($0) / perReplica).rounded(.up))) }
-    }
-
-    /// Maps a replica count of all models together to the number of steps that need it.
-    private func demand(_ needed: [Int]) -> [Int: Int] {
-        let modelCount = self.modelCount
-        return needed.reduce(into: [:]) { $0[$1 * modelCount, default: 0] += 1 }
     }
 
     /// The cheapest offering for `demand`, which maps a replica count to the number of steps that need it. Among
@@ -152,19 +147,20 @@ extension ServingTrial {
     /// Up to two options: one with a higher replica minimum, and one that keeps empty nodes ready. The second is left
     /// out if the pool already has warm nodes, a minimum or schedules.
     private func keptReady(
-        _ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int], besides plain: ReplicaTimeline
+        _ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int], _ demand: [Int: Int],
+        besides plain: ReplicaTimeline
     ) -> [ServingOption] {
         let isSet = pool.warmNodes > 0 || pool.minNodes > 0 || !pool.schedules.isEmpty
         let nodes = isSet ? nil : self.readyNodes(packing, pool, needed, besides: plain)
-        return [nodes, self.readyReplicas(packing, pool, needed)].compactMap(\.self)
+        return [nodes, self.readyReplicas(packing, pool, demand)].compactMap(\.self)
     }
 
     /// The smallest minimum of replicas that meets the latency target. If none does, a little more than the largest
     /// number that is ever needed.
-    private func readyReplicas(_ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int]) -> ServingOption? {
+    private func readyReplicas(_ packing: ReplicaPacking, _ pool: NodePool, _ steps: [Int: Int]) -> ServingOption? {
         let (least, most) = (Int(self.workload[.minReplicas]), packing.mostReplicas / self.modelCount)
-        guard let peak = needed.max(), peak > 0, most > least else { return nil }
-        let steps = self.demand(needed)
+        let peak = (steps.keys.max() ?? 0) / self.modelCount
+        guard peak > 0, most > least else { return nil }
         func option(ready count: Int) -> ServingOption {
             // With more replicas at all times, larger nodes may be cheaper.
             let demand = Dictionary(steps.map { (max($0.key, count * self.modelCount), $0.value) }, uniquingKeysWith: +)

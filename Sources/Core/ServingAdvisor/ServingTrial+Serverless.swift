@@ -24,9 +24,7 @@ extension ServingTrial {
                 return [ServingOption(name: platform.name, kind: .serverless, outcome: .cannotRun(limit))]
             }
             let plain = self.option(platform, ready: platform.minReady, &runs)
-            guard platform.ready != nil, let figures = plain.figures, !self.isQuickEnough(figures.latency) else {
-                return [plain]
-            }
+            guard platform.ready != nil, !self.isQuick(plain) else { return [plain] }
             return [plain, self.keptReady(platform, &runs)]
         }
     }

@@ -58,8 +58,6 @@ struct ServingTrial {
         dollars / (self.load.requestCount * self.load.monthFactor) * 1e6
     }
 
-    func isQuickEnough(_ latency: LatencySample) -> Bool { latency.quantile(0.99) <= self.workload[.latencySeconds] }
-
     func history(instances: [Int], times copies: Int, cost: [Double]) -> ServingHistory? {
         self.keepsHistory ? ServingHistory(instances: instances.map { Double($0 * copies) }, cost: cost) : nil
     }
