@@ -149,7 +149,7 @@ final class Cluster: Sendable {
     }
 }
 
-/// Waits up to eight minutes for a condition, because the machine may be busy with other tests.
+/// Waits up to twenty minutes for a condition, because the machine may be busy with other tests.
 func eventually(_ what: String, _ isSo: () async throws -> Bool) async throws {
     let end = ContinuousClock.now + .seconds(1_200)
     while ContinuousClock.now < end {

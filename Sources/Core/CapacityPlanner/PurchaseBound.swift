@@ -6,7 +6,7 @@ import SchedulingModel
 /// split over offerings, zones and launches, may share nodes with any pod, and may use all free capacity of existing nodes.
 struct PurchaseBound {
     private let snapshot: ClusterSnapshot
-    private let freeRoom: UnusedCapacity
+    private let unused: UnusedCapacity
     private let offerings: [NodeOffering]
     /// The lowest cost of one node of each offering.
     private let costs: [Double]
@@ -15,7 +15,7 @@ struct PurchaseBound {
         _ snapshot: ClusterSnapshot, leaving plan: Plan, available: AvailableOfferings, interruptions: InterruptionModel
     ) {
         self.snapshot = snapshot
-        self.freeRoom = UnusedCapacity(snapshot, with: plan)
+        self.unused = UnusedCapacity(snapshot, with: plan)
         self.offerings = available.offerings
         // Price the nodes as independent. Nodes of a gang have a higher expected cost, so this is a lower bound.
         self.costs = available.offerings.map { interruptions.expectedCostPerHour($0, count: 1, together: false) }
@@ -24,7 +24,7 @@ struct PurchaseBound {
     /// Members of a gang that cannot fit into the free capacity, however it is used.
     func mustBeBoughtFor(_ members: [Int]) -> [Int] {
         DemandShape.shapes(of: members, in: self.snapshot).flatMap { shape in
-            shape.pods.dropFirst(self.freeRoom.most(shape.pod, atMost: shape.pods.count))
+            shape.pods.dropFirst(self.unused.most(shape.pod, atMost: shape.pods.count))
         }.sorted()
     }
 

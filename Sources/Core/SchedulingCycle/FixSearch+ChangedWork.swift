@@ -157,8 +157,9 @@ extension FixSearch {
         guard let shortage = shortages.max(by: { $0.free < $1.free }),
             let claim = claims.first(where: { $0.name == shortage.claim }),
             let request = claim.requests.first(where: { $0.name == shortage.request }),
-            let alternative = request.alternatives.last(where: { $0.selection == shortage.selection && $0.count != nil }
-            ),
+            let alternative = request.alternatives.last(where: {
+                $0.selection == shortage.selection && $0.count != nil
+            }),
             let requested = alternative.count
         else { return nil }
         var best: Fix?

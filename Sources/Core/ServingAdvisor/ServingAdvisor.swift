@@ -77,7 +77,7 @@ public struct ServingAdvisor: Sendable {
     // MARK: Trials
 
     /// What one trial has found.
-    private struct Finding {
+    private struct TrialResult {
         var options: [ServingOption] = []
         var turningPoints: [TurningPoint] = []
         var assumption: Assumption?
@@ -86,23 +86,23 @@ public struct ServingAdvisor: Sendable {
     }
 
     /// The longest trial is first, so that the others can run beside it.
-    private func trials(_ load: Load) -> [@Sendable () -> Finding] {
+    private func trials(_ load: Load) -> [@Sendable () -> TrialResult] {
         let packings = ReplicaPacking.all(for: self.workload, load, in: self.pools)
-        var trials: [@Sendable () -> Finding] = [{ self.comparison(load, packings) }]
+        var trials: [@Sendable () -> TrialResult] = [{ self.comparison(load, packings) }]
         let values = self.workload.assumedValues
-        for value in values { trials.append { Finding(assumption: self.assumption(value, packings)) } }
-        if !values.isEmpty { trials.append { Finding(unchanged: self.best(self.workload, load, packings)) } }
+        for value in values { trials.append { TrialResult(assumption: self.assumption(value, packings)) } }
+        if !values.isEmpty { trials.append { TrialResult(unchanged: self.best(self.workload, load, packings)) } }
         return trials
     }
 
     /// All options for the recorded traffic, and the rates at which the best one changes.
-    private func comparison(_ load: Load, _ packings: [ReplicaPacking]) -> Finding {
+    private func comparison(_ load: Load, _ packings: [ReplicaPacking]) -> TrialResult {
         let options = ServingTrial(
             traffic: self.traffic, workload: self.workload, load: load, pools: self.pools, packings: packings,
             seed: self.seed, sampleLimit: self.sampleLimit, keepsHistory: true
         ).options()
-        guard let choice = self.choice(among: options, self.workload) else { return Finding(options: options) }
-        return Finding(options: options, turningPoints: self.turningPoints(from: options[choice.index], packings))
+        guard let choice = self.choice(among: options, self.workload) else { return TrialResult(options: options) }
+        return TrialResult(options: options, turningPoints: self.turningPoints(from: options[choice.index], packings))
     }
 
     private func best(_ workload: Workload, _ load: Load, _ packings: [ReplicaPacking]) -> ServingOption? {

@@ -17,8 +17,7 @@ enum InstanceWaits {
     ///   - load: The load of one model.
     static func adding(
         to sample: LatencySample, cold: LatencySample, _ instances: InstanceTimes, _ rules: InstanceQueue.Rules,
-        _ load: Load,
-        _ arrivals: Arrivals
+        _ load: Load, _ arrivals: Arrivals
     ) -> LatencySample {
         let waits = self.waits(instances, rules, load)
         guard !waits.isEmpty else { return sample }
