@@ -44,6 +44,12 @@ struct ReadyCapacityTests {
             trial.serverlessOptions().first { $0.name == "Cloud Run with an L4" }?.figures?.latency)
         #expect(latency.coldShare > 0.01)
         #expect(latency.quantile(1 - 0.9 * latency.coldShare) > 5)
+        let platform = try #require(ServerlessPlatform.all.first { $0.name == "Cloud Run with an L4" })
+        var rules = trial.rules(platform, ready: 0)
+        rules.chargesInstances = false
+        let withoutQueues = InstanceQueue.sample(
+            trial.instances(platform, trial.load), rules, trial.load, trial.arrivals(trial.load))
+        #expect(abs(latency.coldShare - withoutQueues.coldShare) < 1e-4)
     }
 
     @Test("a target that needs mostly idle replicas is met with enough of them")
