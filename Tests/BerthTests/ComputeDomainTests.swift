@@ -3,7 +3,8 @@ import Testing
 
 @testable import Berth
 
-/// Gangs whose pods claim channels of NVIDIA's ComputeDomains. Nodes have 4 GPUs of a device plugin and one channel each.
+/// Gangs whose pods claim channels of NVIDIA's ComputeDomains. Nodes have 4 GPUs of a device plugin and one channel
+/// each.
 @Suite("ComputeDomains")
 struct ComputeDomainTests {
     // MARK: Objects

@@ -3,7 +3,8 @@ import Testing
 
 @testable import Berth
 
-/// kube-scheduler's rules about claimed devices. Node `a` has devices of the driver `gpu.example.com`; pods `p` and `q` claim some.
+/// kube-scheduler's rules about claimed devices. Node `a` has devices of the driver `gpu.example.com`; pods `p` and `q`
+/// claim some.
 @Suite("Claims, as kube-scheduler judges them")
 struct DeviceRuleTests {
     // MARK: Objects

@@ -27,7 +27,8 @@ struct KubeSchedulerVerdictTests {
         }
     }
 
-    /// Waiting pods' messages by name, such as `0/12 nodes are available: 5 Insufficient cpu, 7 node(s) were unschedulable`.
+    /// Waiting pods' messages by name, such as `0/12 nodes are available: 5 Insufficient cpu, 7 node(s) were
+    /// unschedulable`.
     private static func verdicts(_ file: String) throws -> [String: String] {
         let packed = [UInt8](try Data(contentsOf: URL(filePath: file)))
         let lines = try GzipReader.unpack(packed, file: file, limit: 1 << 20).split(separator: UInt8(ascii: "\n"))

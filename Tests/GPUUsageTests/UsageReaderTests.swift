@@ -5,8 +5,8 @@ import Testing
 
 @testable import GPUUsage
 
-/// A Prometheus with two hours of samples for one GPU, one every 30 seconds, without memory metrics. The samples are divided equally among
-/// the pods that held the GPU one after the other.
+/// A Prometheus with two hours of samples for one GPU, one every 30 seconds, without memory metrics. The samples are
+/// divided equally among the pods that held the GPU one after the other.
 private struct TwoHours: HTTPTransport {
     var podCount = 1
 

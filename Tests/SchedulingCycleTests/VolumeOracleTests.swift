@@ -3,8 +3,8 @@ import SchedulingModel
 import TestSupport
 import Testing
 
-/// kube-scheduler's rules on pod slots, node features and volumes, as conditions on a whole cluster. `BruteForce` asks the verifier about
-/// each step; this oracle shares no code with either, so that a mistake of both is found.
+/// kube-scheduler's rules on pod slots, node features and volumes, as conditions on a whole cluster. `BruteForce` asks
+/// the verifier about each step; this oracle shares no code with either, so that a mistake of both is found.
 private struct VolumeOracle {
     let nodes: [NodeState]
 

@@ -4,7 +4,8 @@ import Synchronization
 
 /// Numbers audit lines and adds the previous line's hash to each, so that missing and changed lines can be detected.
 ///
-/// Every process has its own chain. The first line of a new leader refers to the last known line of the previous leader's chain.
+/// Every process has its own chain. The first line of a new leader refers to the last known line of the previous
+/// leader's chain.
 package final class AuditChain: Sendable {
     /// A reference to one line of a chain.
     package struct Link: Hashable, Sendable {

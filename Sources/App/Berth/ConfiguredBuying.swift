@@ -95,7 +95,8 @@ struct SupplyService: Service {
 
     private static let searchInterval = Duration.seconds(300)
     private static let priceInterval = Duration.seconds(3600)
-    /// The first wait after a problem, doubled until it reaches the usual interval. A node group may be created after the controller.
+    /// The first wait after a problem, doubled until it reaches the usual interval. A node group may be created after
+    /// the controller.
     private static let retryInterval = Duration.seconds(30)
 
     func run() async throws {

@@ -4,8 +4,8 @@ import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 
-/// Performs the loop's actions on the API server. Each is one main call; some need others before it, such as the removal of the gate before
-/// a binding.
+/// Performs the loop's actions on the API server. Each is one main call; some need others before it, such as the
+/// removal of the gate before a binding.
 struct ActionPerformer: Sendable {
     /// Fenced, so that nothing is written once another replica may lead.
     let client: KubernetesClient
@@ -96,11 +96,11 @@ struct ActionPerformer: Sendable {
     /// How often one patch is tried on a pod that others write to at the same time.
     private static let patchLimit = 4
 
-    /// Patches a pod. If its status or metadata were written meanwhile, the patch is made again for the newest version at once, because a
-    /// wait would delay the pod behind its gang.
+    /// Patches a pod. If its status or metadata were written meanwhile, the patch is made again for the newest version
+    /// at once, because a wait would delay the pod behind its gang.
     ///
-    /// - Returns: False if another pod has the name now, if the pod is being deleted, if its specification has changed, or if it no longer
-    ///   needs the patch.
+    /// - Returns: False if another pod has the name now, if the pod is being deleted, if its specification has changed,
+    ///   or if it no longer needs the patch.
     private func patch(
         _ target: PodTarget, _ known: ManifestObject, with make: (ManifestObject) -> ReleasePatch?
     ) async throws(KubernetesError) -> Bool {
@@ -171,8 +171,9 @@ struct ActionPerformer: Sendable {
 
     /// Writes the nomination, which shows restarted processes and other schedulers that the capacity is kept.
     ///
-    /// A restarted kube-scheduler does not know the nominations of gated pods until the pods change. So a nomination that already exists is
-    /// written together with a time: otherwise the API server would not count the write as a change.
+    /// A restarted kube-scheduler does not know the nominations of gated pods until the pods change. So a nomination
+    /// that already exists is written together with a time: otherwise the API server would not count the write as a
+    /// change.
     private func nominate(_ target: PodTarget, _ node: NodeName?) async throws(KubernetesError) -> ActionResult {
         let name: JSONTree = node.map { .string($0.rawValue) } ?? .null
         var patch: JSONTree = ["metadata": ["uid": .string(target.uid)], "status": ["nominatedNodeName": name]]

@@ -12,7 +12,8 @@ final class ClusterCache: Sendable {
     struct Changes {
         var objects: [ManifestObject] = []
         var removed: [ManifestObject] = []
-        /// The plural names of the collections that could be listed. If one of them is empty, the cluster has no such objects.
+        /// The plural names of the collections that could be listed. If one of them is empty, the cluster has no such
+        /// objects.
         var listed: Set<String> = []
     }
 
@@ -61,8 +62,8 @@ final class ClusterCache: Sendable {
         }
     }
 
-    /// Marks the start of a list that is made while the watch continues. Until `endRelist` the cache remembers what the watch removes,
-    /// because the list may be older.
+    /// Marks the start of a list that is made while the watch continues. Until `endRelist` the cache remembers what the
+    /// watch removes, because the list may be older.
     func beginRelist(of path: ResourcePath) {
         self.collections.withLock { $0[path, default: Collection()].beginRelist() }
     }
@@ -79,7 +80,8 @@ final class ClusterCache: Sendable {
         self.collections.withLock { $0[path, default: Collection()].check(list) }
     }
 
-    /// - Returns: Whether the collection has never been listed and has failed so often that the cache should no longer wait for it.
+    /// - Returns: Whether the collection has never been listed and has failed so often that the cache should no longer
+    ///   wait for it.
     func noteFailure(of path: ResourcePath) -> Bool {
         self.collections.withLock { $0[path, default: Collection()].noteFailure() }
     }
@@ -122,7 +124,8 @@ extension ClusterCache {
         private(set) var isGivenUp = false
         /// The version of the newest list.
         private var listedVersion = ""
-        /// The state of each changed object at the last import; the inner nil means that it did not exist. Nil before the first import.
+        /// The state of each changed object at the last import; the inner nil means that it did not exist. Nil before
+        /// the first import.
         private var changed: [ManifestObject.Key: ManifestObject?]?
 
         /// The number of lists in progress beside the watch.

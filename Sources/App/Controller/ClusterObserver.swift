@@ -33,7 +33,8 @@ final class ClusterObserver {
 
     /// Returns the whole cluster on the first call, and the changes after that.
     ///
-    /// Pods that do not exist yet, which a dry run creates from their workloads, are left out because no action on them is possible.
+    /// Pods that do not exist yet, which a dry run creates from their workloads, are left out because no action on them
+    /// is possible.
     func observe(_ changes: ClusterCache.Changes) -> [Event] {
         let isClaim: (ManifestObject) -> Bool = { self.buysNodes && $0.kind == "ConfigMap" }
         self.importer.setListed(changes.listed)

@@ -13,8 +13,9 @@ extension Controller {
         }
     }
 
-    /// Finds kinds that have been installed since the last call, for example with an operator, and adds them to the cache. If the watched
-    /// version of a kind is no longer served, the cache keeps its objects until the new version is listed.
+    /// Finds kinds that have been installed since the last call, for example with an operator, and adds them to the
+    /// cache. If the watched version of a kind is no longer served, the cache keeps its objects until the new version
+    /// is listed.
     func installedKinds() async -> [ResourcePath] {
         guard let served = try? await PlanningResources(servedBy: self.client) else { return [] }
         // If another version of a kind is already watched, it has the same objects.

@@ -10,8 +10,8 @@ public import SchedulingModel
 
 /// The controller: watches the cluster, passes events to `ControlLoop`, and performs the actions that it returns.
 ///
-/// Every replica watches and plans; only the one that holds the lease acts. All decisions are made by the loop. This type only passes
-/// events in and actions out, and keeps no cluster state except the cache.
+/// Every replica watches and plans; only the one that holds the lease acts. All decisions are made by the loop. This
+/// type only passes events in and actions out, and keeps no cluster state except the cache.
 public actor Controller {
     let client: KubernetesClient
     let configuration: BerthConfiguration
@@ -80,7 +80,8 @@ public actor Controller {
 
     // MARK: Status
 
-    /// Whether every collection has been listed, the verifier has accepted a plan made from them, and this replica is able to lead.
+    /// Whether every collection has been listed, the verifier has accepted a plan made from them, and this replica is
+    /// able to lead.
     public var isReady: Bool { self.accepted != nil && self.leaseProblem == nil }
 
     /// Why this replica cannot lead: the API server refuses it access to the lease. Nil if it can.
@@ -96,8 +97,8 @@ public actor Controller {
 
     // MARK: Running
 
-    /// Runs until the task is cancelled. Then it finishes the actions in progress, as far as the lease's renew deadline allows, and
-    /// releases the lease.
+    /// Runs until the task is cancelled. Then it finishes the actions in progress, as far as the lease's renew deadline
+    /// allows, and releases the lease.
     public func run() async throws(KubernetesError) {
         var paths = try await PlanningResources(servedBy: self.client).paths
         if self.buysNodes { paths.append(LaunchClaimObject.collection(self.options.leaseNamespace)) }
@@ -122,8 +123,8 @@ public actor Controller {
         await self.stop()
     }
 
-    /// Starts no new calls and waits for those in progress. They are cancelled when the fence closes. That happens at the renew deadline at
-    /// the latest, because the lease is no longer renewed.
+    /// Starts no new calls and waits for those in progress. They are cancelled when the fence closes. That happens at
+    /// the renew deadline at the latest, because the lease is no longer renewed.
     private func stop() async {
         let wasLeader = self.loop.isLeader && !self.isStopping
         self.isStopping = true
@@ -264,8 +265,8 @@ public actor Controller {
                 self.cache.beginRelist(of: .pods)
                 defer { self.cache.endRelist(of: .pods) }
                 let list = try await self.client.list(.pods)
-                // The claims are listed after the pods: if a bound pod's claims still looked unallocated, the pod would seem to hold no
-                // devices.
+                // The claims are listed after the pods: if a bound pod's claims still looked unallocated, the pod would
+                // seem to hold no devices.
                 try await self.listDeviceClaims()
                 if self.buysNodes { try await self.listClaims() }
                 guard !Task.isCancelled else { return }
@@ -392,7 +393,8 @@ public actor Controller {
 
     // MARK: Actions
 
-    /// Releases and bindings come first. Thousands of nominations may be queued, and a gang that waits behind them may lose its nodes.
+    /// Releases and bindings come first. Thousands of nominations may be queued, and a gang that waits behind them may
+    /// lose its nodes.
     private func enqueue(_ actions: [Action]) {
         let placing = actions.filter(\.kind.isPlacing)
         self.queue.insert(contentsOf: placing, at: self.queue.startIndex)

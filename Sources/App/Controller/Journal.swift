@@ -67,7 +67,8 @@ public struct Journal: Sendable {
 }
 
 extension Journal {
-    /// Writes an action on bought or interrupted nodes. Listing a provider's machines is not a decision and is left out.
+    /// Writes an action on bought or interrupted nodes. Listing a provider's machines is not a decision and is left
+    /// out.
     func audit(_ action: PoolAction) {
         if case .list = action.kind { return }
         var line: JSONTree = [

@@ -8,7 +8,8 @@ public final class Metrics: Sendable {
         case histogram
     }
 
-    /// The name, type and meaning of a metric. Each family is declared once, so that its name cannot be misspelt elsewhere.
+    /// The name, type and meaning of a metric. Each family is declared once, so that its name cannot be misspelt
+    /// elsewhere.
     public struct Family: Sendable, Hashable {
         public let name: String
         public let kind: Kind

@@ -35,7 +35,8 @@ struct PodRecord {
         }
     }
 
-    /// The starts and ends in these events, for pods that use GPUs or whose node Berth chooses. Call it before the loop handles the events.
+    /// The starts and ends in these events, for pods that use GPUs or whose node Berth chooses. Call it before the loop
+    /// handles the events.
     static func all(in events: [Event], _ loop: ControlLoop) -> [PodRecord] {
         events.flatMap { event -> [PodRecord] in
             switch event {

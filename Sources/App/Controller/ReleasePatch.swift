@@ -2,12 +2,12 @@ import ClusterImport
 import KubernetesAPI
 import SchedulingModel
 
-/// The JSON patch that releases a pod: it removes Berth's gate, pins the pod to its node, and records the pin and the chosen devices in
-/// annotations.
+/// The JSON patch that releases a pod: it removes Berth's gate, pins the pod to its node, and records the pin and the
+/// chosen devices in annotations.
 ///
-/// The pin is a required node affinity on `matchFields: metadata.name`. It is added to every existing term: terms are alternatives, so a
-/// term without the pin would allow other nodes. The patch tests UID and version, so it fails as a whole if the pod was replaced or has
-/// changed.
+/// The pin is a required node affinity on `matchFields: metadata.name`. It is added to every existing term: terms are
+/// alternatives, so a term without the pin would allow other nodes. The patch tests UID and version, so it fails as a
+/// whole if the pod was replaced or has changed.
 struct ReleasePatch {
     let operations: JSONTree
 
@@ -51,7 +51,8 @@ struct ReleasePatch {
         return operations
     }
 
-    /// Only removes the gate, for a pod that Berth binds itself and that needs no pin. Nil if the pod does not have the gate.
+    /// Only removes the gate, for a pod that Berth binds itself and that needs no pin. Nil if the pod does not have the
+    /// gate.
     init?(ungating pod: ManifestObject, gate: String) {
         guard let operations = Self.removal(of: gate, from: pod) else { return nil }
         self.operations = .array(operations)

@@ -69,10 +69,11 @@ public struct UsageReader: Sendable {
             .reduce(into: [:]) { $0[$1.labels] = $1.samples.first?.value }
     }
 
-    /// Computes the hours from the number of samples. If several series cover the same device at the same time, the time is divided among
-    /// them.
+    /// Computes the hours from the number of samples. If several series cover the same device at the same time, the
+    /// time is divided among them.
     ///
-    /// - Parameter whole: The number of samples in the period. Nil if unknown: then the series with the most samples covers it.
+    /// - Parameter whole: The number of samples in the period. Nil if unknown: then the series with the most samples
+    ///   covers it.
     static func devices(
         _ uses: [Use], memoryUsed: [[String: String]: Double], memoryFree: [[String: String]: Double], hours: Double,
         whole: Double? = nil

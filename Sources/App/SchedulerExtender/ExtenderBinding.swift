@@ -32,9 +32,9 @@ struct ExtenderBinding {
 extension SchedulerExtender {
     /// Binds a pod to the node that kube-scheduler has chosen, if the plan allows that.
     ///
-    /// A gang member is bound only to its planned node; a single pod is bound if it fits beside everything that is planned. If the pod is
-    /// already bound to this node, the call succeeds, because kube-scheduler repeats it after a lost answer. The devices that the planner
-    /// chose are written on the pod in the same call.
+    /// A gang member is bound only to its planned node; a single pod is bound if it fits beside everything that is
+    /// planned. If the pod is already bound to this node, the call succeeds, because kube-scheduler repeats it after a
+    /// lost answer. The devices that the planner chose are written on the pod in the same call.
     ///
     /// - Parameter body: `ExtenderBindingArgs`.
     /// - Returns: `ExtenderBindingResult`, with the reason if the pod was not bound.
@@ -62,8 +62,8 @@ extension SchedulerExtender {
         case refused(String)
     }
 
-    /// Decides whether the binding is allowed. A pod that the view does not contain is read from the API server, because only the pod
-    /// itself shows whether it belongs to a gang.
+    /// Decides whether the binding is allowed. A pod that the view does not contain is read from the API server,
+    /// because only the pod itself shows whether it belongs to a gang.
     private func permission(
         for binding: ExtenderBinding, _ binder: any PodBinder
     ) async throws(PodBindingFailure) -> Permission {

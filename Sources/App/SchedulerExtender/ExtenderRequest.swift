@@ -87,8 +87,8 @@ struct ExtenderRequest {
         self.answer([ExtenderView.Verdict](repeating: verdict, count: self.names.count))
     }
 
-    /// The answer to a filter call. Every candidate node is in exactly one of the lists. If no node passes, the list of names is an empty
-    /// array, because null has another meaning.
+    /// The answer to a filter call. Every candidate node is in exactly one of the lists. If no node passes, the list of
+    /// names is an empty array, because null has another meaning.
     func answer(_ verdicts: [ExtenderView.Verdict]) -> [UInt8] {
         var writer = JSONWriter(capacity: 256 + 64 * verdicts.count)
         let passing = verdicts.indices.lazy.filter { verdicts[$0] == .fits }

@@ -2,7 +2,8 @@ public import ClusterImport
 public import KubernetesAPI
 public import SchedulingModel
 
-/// Binds pods for the extender's `bind` verb. The extender decides whether to bind; the conforming type calls the API server.
+/// Binds pods for the extender's `bind` verb. The extender decides whether to bind; the conforming type calls the API
+/// server.
 public protocol PodBinder: Sendable {
     /// The pod as the API server has it now; nil if it does not exist.
     func pod(_ key: PodKey) async throws(PodBindingFailure) -> ManifestObject?

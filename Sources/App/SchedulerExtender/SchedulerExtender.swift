@@ -125,9 +125,9 @@ public final class SchedulerExtender: Sendable {
         return request.answer(scores: scores)
     }
 
-    /// Chooses among the victims that kube-scheduler proposes. If the plan has chosen victims for the pod on one of the candidate nodes,
-    /// these are the answer. Otherwise the answer contains the nodes on which the pod fits without the proposed victims and no gang is
-    /// broken.
+    /// Chooses among the victims that kube-scheduler proposes. If the plan has chosen victims for the pod on one of the
+    /// candidate nodes, these are the answer. Otherwise the answer contains the nodes on which the pod fits without the
+    /// proposed victims and no gang is broken.
     ///
     /// - Parameter body: `ExtenderPreemptionArgs`.
     /// - Returns: `ExtenderPreemptionResult`.

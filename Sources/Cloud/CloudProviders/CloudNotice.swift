@@ -2,7 +2,8 @@ public import SchedulingModel
 
 /// A cloud's notice about a machine that it reclaims, stops or has ended.
 ///
-/// `takenAtSeconds` is set for interruptions and nil for rebalance recommendations. A machine with the kind `ended` is gone.
+/// `takenAtSeconds` is set for interruptions and nil for rebalance recommendations. A machine with the kind `ended` is
+/// gone.
 public struct CloudNotice: Hashable, Sendable {
     public enum Kind: String, Hashable, Sendable, CaseIterable {
         /// The cloud needs the spot capacity back.

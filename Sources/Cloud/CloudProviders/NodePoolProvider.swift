@@ -6,18 +6,18 @@ public import SchedulingModel
 /// How to use it:
 /// 1. Write down the request with a new client token.
 /// 2. Call `grow` with that token.
-/// 3. After a crash or a retryable error, call `grow` again with the same token; it never buys twice. After any other error, a new launch
-///    needs a new token.
+/// 3. After a crash or a retryable error, call `grow` again with the same token; it never buys twice. After any other
+///    error, a new launch needs a new token.
 /// 4. `delete` machines that are no longer needed.
 public protocol NodePoolProvider: Sendable {
-    /// Buys `request.count` machines in one zone. If fewer are available, it buys those. If even `request.minCount` are not available, it
-    /// buys none.
+    /// Buys `request.count` machines in one zone. If fewer are available, it buys those. If even `request.minCount` are
+    /// not available, it buys none.
     ///
-    /// A launch with fewer than `minCount` machines is undone before this method throws an error that is not retryable. A provider that
-    /// cannot undo it at once returns the machines instead, and the caller deletes them.
+    /// A launch with fewer than `minCount` machines is undone before this method throws an error that is not retryable.
+    /// A provider that cannot undo it at once returns the machines instead, and the caller deletes them.
     ///
-    /// - Throws: `NodePoolError`. After `transient` and `throttled` the outcome is unknown. After `inProgress` the launch continues. In all
-    ///   three cases repeat the call with the same token.
+    /// - Throws: `NodePoolError`. After `transient` and `throttled` the outcome is unknown. After `inProgress` the
+    ///   launch continues. In all three cases repeat the call with the same token.
     func grow(_ request: LaunchRequest) async throws(NodePoolError) -> [LaunchedMachine]
 
     /// Deletes these machines of the pool. Machines that are already gone cause no error, so the call may be repeated.
@@ -29,8 +29,8 @@ public protocol NodePoolProvider: Sendable {
     /// The machine shapes, prices and limits that the provider knows for the pool; empty if it knows none.
     func supply(of pool: PoolSettings) async throws(NodePoolError) -> PoolSupply
 
-    /// The topology labels that the nodes of these machines will have, by machine. They are known before the nodes join. Machines without
-    /// known labels are left out.
+    /// The topology labels that the nodes of these machines will have, by machine. They are known before the nodes
+    /// join. Machines without known labels are left out.
     func topologyLabels(
         of machines: [MachineID], in pool: String
     ) async throws(NodePoolError) -> [MachineID: [String: String]]
@@ -49,7 +49,8 @@ public struct LaunchRequest: Hashable, Sendable {
     public var pool: String
     public var offering: OfferingKey
     public var count: Int
-    /// With fewer machines the launch is useless. A gang needs the machines for its minimum; single pods can use even one.
+    /// With fewer machines the launch is useless. A gang needs the machines for its minimum; single pods can use even
+    /// one.
     public var minCount: Int
     /// At most 64 characters, unique for each launch, and written down before the call.
     public var clientToken: String
@@ -75,8 +76,8 @@ public struct LaunchRequest: Hashable, Sendable {
 public struct LaunchedMachine: Hashable, Sendable {
     public var id: MachineID
     public var offering: OfferingKey
-    /// The client token of the launch that bought the machine. Nil if the cloud does not report it, and for machines that Berth did not
-    /// buy.
+    /// The client token of the launch that bought the machine. Nil if the cloud does not report it, and for machines
+    /// that Berth did not buy.
     public var clientToken: String?
     /// The future `spec.providerID` of the machine's node; nil if it is not known yet.
     public var providerID: String?
@@ -103,8 +104,8 @@ public struct NodePoolError: Error, Equatable, Sendable, CustomStringConvertible
         case invalid
         /// The outcome is unknown. Repeat the call with the same token.
         case transient
-        /// Not a failure: the machines are being created, or another launch of the same group comes first. Repeat the call with the same
-        /// token.
+        /// Not a failure: the machines are being created, or another launch of the same group comes first. Repeat the
+        /// call with the same token.
         case inProgress
     }
 

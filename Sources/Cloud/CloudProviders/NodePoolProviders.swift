@@ -5,8 +5,8 @@ public import SchedulingModel
 /// What the providers need besides the configuration.
 public struct ProviderEnvironment: Sendable {
     public var aws: AWSEnvironment
-    /// A client for the cluster whose objects represent machines. It must be fenced, so that only the leader writes. Nil if no pool needs
-    /// it.
+    /// A client for the cluster whose objects represent machines. It must be fenced, so that only the leader writes.
+    /// Nil if no pool needs it.
     public var kubernetes: KubernetesClient?
     /// The cloud behind `simulated`; nil outside of demos and tests.
     public var simulated: (any NodePoolProvider)?
@@ -66,7 +66,8 @@ public struct NodePoolProviders: NodePoolProvider {
             + (self.noticeProblem.map { ["aws.noticeQueueURL: \($0)"] } ?? [])
     }
 
-    /// The configuration with the data that the providers have about their pools. If a provider does not answer, its pool stays as it is.
+    /// The configuration with the data that the providers have about their pools. If a provider does not answer, its
+    /// pool stays as it is.
     ///
     /// - Parameter last: The previous result, which is used for a pool whose provider does not answer now.
     /// - Returns: The configuration, and for each pool what could not be determined.

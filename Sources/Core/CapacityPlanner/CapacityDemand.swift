@@ -90,7 +90,8 @@ struct CapacityDemand {
         return group.topology.filter(\.isRequired).map(\.axis) + (group.exclusiveAxis.map { [$0] } ?? [])
     }
 
-    /// Whether new nodes could remove the reason. They cannot provide a missing claim, correct a declaration or create missing members.
+    /// Whether new nodes could remove the reason. They cannot provide a missing claim, correct a declaration or create
+    /// missing members.
     static func isForLackOfNodes(_ reason: ReasonCode) -> Bool {
         switch reason {
         case .volumeUnavailable, .volumeInUse, .tooFewMembers, .groupInvalid, .invalidRequest, .pinnedNodeUnavailable,

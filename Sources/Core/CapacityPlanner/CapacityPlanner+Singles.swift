@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// Buys nodes for pods that do not belong to a gang.
 extension CapacityPlanner {
-    /// Buys nodes for single pods with the same deadline terms. Urgent pods use spot if nothing else is available. Patient pods do not wait
-    /// for spot if no spot offering fits them, or if on-demand is cheaper.
+    /// Buys nodes for single pods with the same deadline terms. Urgent pods use spot if nothing else is available.
+    /// Patient pods do not wait for spot if no spot offering fits them, or if on-demand is cheaper.
     ///
     /// - Returns: A lower bound for the cost of nodes for these pods.
     func buySingles(
@@ -27,8 +27,8 @@ extension CapacityPlanner {
         return max(bound, try self.buySingles(rest.sorted(), &available, &trial, &refusals))
     }
 
-    /// The expected cost of the cheapest node that runs the pod on the wanted capacity types, whether or not it is available now. Infinite
-    /// if there is none.
+    /// The expected cost of the cheapest node that runs the pod on the wanted capacity types, whether or not it is
+    /// available now. Infinite if there is none.
     private func leastCost(
         of pod: PodState, _ available: AvailableOfferings, on isWanted: (CapacityType) -> Bool
     ) -> Double {

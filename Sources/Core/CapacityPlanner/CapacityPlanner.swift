@@ -4,8 +4,9 @@ public import SchedulingModel
 /// Decides which nodes to buy for pending pods: for each gang as a whole in one launch, and for single pods the
 /// cheapest set of nodes that holds them.
 ///
-/// Nodes that could be bought are added to the snapshot like real ones. The usual planner places pods on them, and the verifier checks the
-/// result. Nodes that remain empty are not bought, and neither are nodes for pods that could not start.
+/// Nodes that could be bought are added to the snapshot like real ones. The usual planner places pods on them, and the
+/// verifier checks the result. Nodes that remain empty are not bought, and neither are nodes for pods that could not
+/// start.
 public struct CapacityPlanner: Sendable {
     public var interruptions: InterruptionModel
     public var configuration: PlannerConfiguration
@@ -25,12 +26,14 @@ public struct CapacityPlanner: Sendable {
 
     /// Decides what to buy for the pods that `plan` leaves pending in `snapshot`.
     ///
-    /// Gangs come first, by priority, then by key. Offerings are chosen in this order: those that meet the deadline terms; for gangs, those
-    /// in zones where members already run; those of pools with higher priority; the cheapest. Ties go to the order of the pools.
+    /// Gangs come first, by priority, then by key. Offerings are chosen in this order: those that meet the deadline
+    /// terms; for gangs, those in zones where members already run; those of pools with higher priority; the cheapest.
+    /// Ties go to the order of the pools.
     ///
     /// - Parameters:
     ///   - blocked: Offerings that are in back-off.
-    ///   - now: Seconds since 1970. If it is given, deadlines count: pods with time to spare wait for spot, and urgent pods avoid it.
+    ///   - now: Seconds since 1970. If it is given, deadlines count: pods with time to spare wait for spot, and urgent
+    ///     pods avoid it.
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     public func plan(
         _ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool], blocked: Set<OfferingKey> = [],
@@ -73,8 +76,8 @@ public struct CapacityPlanner: Sendable {
         var (reserved, counts) = (available, [Int: Int]())
         let fitting = try trial.membersThatFit(gangs, self.configuration)
         for gang in gangs {
-            // If some members fit on existing nodes, only the others need new ones. If that turns out too few, the gang is tried again
-            // alone.
+            // If some members fit on existing nodes, only the others need new ones. If that turns out too few, the gang
+            // is tried again alone.
             var rest = gang
             rest.pods = gang.requiredAxes.isEmpty ? gang.pods.filter { !fitting.contains($0) } : gang.pods
             let launches = GangLaunches(
@@ -90,8 +93,8 @@ public struct CapacityPlanner: Sendable {
         available.take(used: trial.usedNodes)
     }
 
-    /// A lower bound for the cost of nodes for everything that was served: the largest of the bounds for all pods together and for each
-    /// gang.
+    /// A lower bound for the cost of nodes for everything that was served: the largest of the bounds for all pods
+    /// together and for each gang.
     private func lowerBound(
         _ demand: CapacityDemand, _ plan: Plan, _ available: AvailableOfferings, _ trial: PurchaseTrial
     ) -> Double {
@@ -122,7 +125,8 @@ public struct CapacityPlanner: Sendable {
         }
     }
 
-    /// The launches that `plan` would choose for single pods, before the planner places anything on them. For benchmarks of the search.
+    /// The launches that `plan` would choose for single pods, before the planner places anything on them. For
+    /// benchmarks of the search.
     public func search(_ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool]) -> [OfferingKey: Int] {
         let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending)
         let available = AvailableOfferings(pools: pools, blocked: [])

@@ -1,11 +1,12 @@
 public import SchedulingCycle
 public import SchedulingModel
 
-/// Decides which bought nodes to scale down: empty ones after a delay, and under-used ones if their pods provably fit elsewhere and the
-/// savings justify the disruption.
+/// Decides which bought nodes to scale down: empty ones after a delay, and under-used ones if their pods provably fit
+/// elsewhere and the savings justify the disruption.
 ///
-/// The proof is a plan for the cluster without the node. The planner places the node's pods, and the verifier checks the result. Gangs move
-/// as a whole or not at all. Pool minimums, protected pods and disruption budgets apply to all nodes of one call together.
+/// The proof is a plan for the cluster without the node. The planner places the node's pods, and the verifier checks
+/// the result. Gangs move as a whole or not at all. Pool minimums, protected pods and disruption budgets apply to all
+/// nodes of one call together.
 public struct ConsolidationPlanner: Sendable {
     /// How long a node must have been empty.
     public var emptyDelaySeconds: Int64 = 300
@@ -32,8 +33,8 @@ public struct ConsolidationPlanner: Sendable {
         public var pricePerHourMicroUSD: Int64
         /// When the last pod left; nil while there are pods.
         public var emptySinceSeconds: Int64?
-        /// Whether the node refuses disruption, by `karpenter.sh/do-not-disrupt`, `cluster-autoscaler.kubernetes.io/scale-down-disabled` or
-        /// similar.
+        /// Whether the node refuses disruption, by `karpenter.sh/do-not-disrupt`,
+        /// `cluster-autoscaler.kubernetes.io/scale-down-disabled` or similar.
         public var mustStay: Bool
 
         public init(
@@ -83,8 +84,8 @@ public struct ConsolidationPlanner: Sendable {
         public var savedPerHourMicroUSD: Int64
     }
 
-    /// Chooses empty nodes first, then under-used ones, each group by price, highest first, then by name. Each choice takes the earlier
-    /// ones into account.
+    /// Chooses empty nodes first, then under-used ones, each group by price, highest first, then by name. Each choice
+    /// takes the earlier ones into account.
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     public func plan(
@@ -121,8 +122,8 @@ public struct ConsolidationPlanner: Sendable {
         return self.savingHours > (self.lostWorkHours + waitHours) * Self.share(of: moved, on: pools)
     }
 
-    /// The share of a node's devices that the pods hold, with at least one device counted. It exceeds 1 if they also hold devices on other
-    /// nodes.
+    /// The share of a node's devices that the pods hold, with at least one device counted. It exceeds 1 if they also
+    /// hold devices on other nodes.
     static func share(of pods: [PodState], on pools: [DevicePool]) -> Double {
         let held = pods.reduce(0) { sum, pod in sum + pod.deviceRequests.reduce(0) { $0 + $1.count } }
         let all = pools.reduce(0) { $0 + $1.deviceCount * $1.slotsPerDevice }

@@ -24,10 +24,11 @@ struct CoverPricing {
         shapes.map { ($0, value($0)) }.sorted { ($1.1, $0.0) < ($0.1, $1.0) }.map(\.0)
     }
 
-    /// An upper bound for the value of any filling of the offering, and a filling with that value if the search found one.
+    /// An upper bound for the value of any filling of the offering, and a filling with that value if the search found
+    /// one.
     ///
-    /// Searches depth first with a bound per resource. Devices are counted together, so a filling may not fit on the single devices. If the
-    /// search reaches the step limit, the result is the bound at its root.
+    /// Searches depth first with a bound per resource. Devices are counted together, so a filling may not fit on the
+    /// single devices. If the search reaches the step limit, the result is the bound at its root.
     func ceiling(_ offering: Int, stepLimit: Int) -> (value: Double, pattern: CoverProblem.Pattern?) {
         var search = FillingSearch(self.problem, self.prices, offering, stepLimit: stepLimit)
         search.run()
@@ -45,7 +46,8 @@ private struct FillingSearch {
     /// `item * width + resource`.
     private let shares: [Double]
     private let width: Int
-    /// `item * width + resource`: the highest worth per share from this item on; infinite if an item does not use the resource.
+    /// `item * width + resource`: the highest worth per share from this item on; infinite if an item does not use the
+    /// resource.
     private let densities: [Double]
     private var left: [Double]
     private var counts: [Int]
@@ -125,10 +127,11 @@ private struct FillingSearch {
         return min(bound, weighed)
     }
 
-    /// Resource weights of a whole node at which no shape is worth more than the resources it uses. Their sum is therefore an upper bound.
+    /// Resource weights of a whole node at which no shape is worth more than the resources it uses. Their sum is
+    /// therefore an upper bound.
     ///
-    /// Solves the dual of the fractional filling by multiplicative weights (Young 1995): each step raises the weights of the resources that
-    /// the most profitable shape uses. The weights with the smallest sum are kept.
+    /// Solves the dual of the fractional filling by multiplicative weights (Young 1995): each step raises the weights
+    /// of the resources that the most profitable shape uses. The weights with the smallest sum are kept.
     private static func surrogate(_ worths: [Double], _ shares: [Double], width: Int) -> [Double] {
         var weights = [Double](repeating: 1, count: width)
         var (best, bestSum) = (weights, Double.infinity)

@@ -1,7 +1,7 @@
 /// The fractional cover: the cheapest patterns that together hold every pod, found by the revised simplex method.
 ///
-/// Minimises *c·x* subject to *P x ≥ d*, *x ≥ 0*. The first basis consists of one pattern for each shape. New columns can be added between
-/// two calls of `solve`. `prices` is the cost of one more pod of each shape.
+/// Minimises *c·x* subject to *P x ≥ d*, *x ≥ 0*. The first basis consists of one pattern for each shape. New columns
+/// can be added between two calls of `solve`. `prices` is the cost of one more pod of each shape.
 ///
 /// - SeeAlso: Gilmore and Gomory (1961) for column generation.
 struct CoverProgram {

@@ -9,7 +9,8 @@ struct CoverRounding {
         var left: [Int]
     }
 
-    /// The best of several roundings, each completed greedily and then improved: the fewest pods left over, then the lowest cost.
+    /// The best of several roundings, each completed greedily and then improved: the fewest pods left over, then the
+    /// lowest cost.
     func best(of solution: [(pattern: CoverProblem.Pattern, nodes: Double)]) -> Cover {
         // The least fraction of a node that is rounded up. Above 1, none is.
         let thresholds = [1.01, 0.75, 0.4]

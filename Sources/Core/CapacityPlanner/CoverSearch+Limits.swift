@@ -4,8 +4,8 @@ extension CoverSearch {
     /// The surcharge favours larger machines, which hold more pods. Returns the result that leaves the fewest pods;
     /// ties go to the cheapest.
     ///
-    /// The linear program does not know the limits. The surcharge acts as the multiplier of a binding limit; two values are tried instead of a
-    /// search for the best one.
+    /// The linear program does not know the limits. The surcharge acts as the multiplier of a binding limit; two values
+    /// are tried instead of a search for the best one.
     func runWithinLimits() -> Result {
         let first = self.run()
         let full = self.fullPools(first)

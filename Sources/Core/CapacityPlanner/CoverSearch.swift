@@ -48,8 +48,8 @@ struct CoverSearch {
 
     /// Adds columns as long as some filling is worth more than its node costs.
     ///
-    /// - Returns: The best lower bound. Prices at which no filling is worth more than its node are a solution of the dual program; other
-    ///   prices are scaled down until they are (Farley 1990).
+    /// - Returns: The best lower bound. Prices at which no filling is worth more than its node are a solution of the
+    ///   dual program; other prices are scaled down until they are (Farley 1990).
     private func improve(_ program: inout CoverProgram) -> Double {
         var (bound, proofs) = (0.0, 0)
         for round in 0..<self.roundLimit {

@@ -31,7 +31,7 @@ enum DeadlineTerms: Int, CaseIterable {
 }
 
 extension InterruptionModel {
-    /// The time that must remain before the latest start if pods are started on spot: enough for two interruptions, each with the lost work
-    /// and the time until the restart.
+    /// The time that must remain before the latest start if pods are started on spot: enough for two interruptions,
+    /// each with the lost work and the time until the restart.
     public var reserveSeconds: Int64 { Int64((2 * (self.lostWorkHours + self.restartHours) * 3600).rounded()) }
 }

@@ -42,8 +42,8 @@ struct DeviceTake: Hashable {
 
     /// Nil if the node's devices cannot serve the pod, even when they are all free.
     ///
-    /// Requests of several containers for one resource are added. For a pod that requests several resources only the largest use counts;
-    /// the planner makes the exact check.
+    /// Requests of several containers for one resource are added. For a pod that requests several resources only the
+    /// largest use counts; the planner makes the exact check.
     static func of(_ pod: PodState, on node: NodeState) -> DeviceTake? {
         var largest = DeviceTake.nothing
         var takes: [ResourceName: DeviceTake] = [:]

@@ -1,8 +1,8 @@
 public import SchedulingModel
 
 extension NodeState {
-    /// The node that a machine with this template will become, with the given name. On topology levels without a known domain it shares a
-    /// domain with its launch if the pool promises that; otherwise it gets a domain of its own.
+    /// The node that a machine with this template will become, with the given name. On topology levels without a known
+    /// domain it shares a domain with its launch if the pool promises that; otherwise it gets a domain of its own.
     ///
     /// - Parameter launch: Identifies the launch.
     func expected(as name: NodeName, launch: String, sharedLevel: Int?, sharesNVLink: Bool) -> NodeState {

@@ -3,9 +3,10 @@ import SchedulingModel
 /// The launches that could hold a whole gang, each of one offering.
 struct GangLaunches {
     let gang: CapacityDemand.Gang
-    /// The launches to try, best first. They are compared by these rules, in this order: the zone already has members of the gang; all
-    /// members of an elastic gang fit; the pool has a higher priority; the expected cost is lower; the pool comes first. A gang with a
-    /// deadline may need spot or on-demand nodes: the other kind is left out or comes last.
+    /// The launches to try, best first. They are compared by these rules, in this order: the zone already has members
+    /// of the gang; all members of an elastic gang fit; the pool has a higher priority; the expected cost is lower; the
+    /// pool comes first. A gang with a deadline may need spot or on-demand nodes: the other kind is left out or comes
+    /// last.
     private(set) var candidates: [Launch] = []
     /// Why there are no candidates; nil if there are some.
     private(set) var refusal: UnservedPod.Reason?
@@ -24,8 +25,8 @@ struct GangLaunches {
             pools: (available.poolByOffering, available.headroom))
         var found: [(launch: Launch, cost: Double, isPart: Bool)] = []
         var worst = UnservedPod.Reason.noOfferingFits
-        // The lowest cost of nodes for the whole gang, on the preferred capacity types and on the others, whether or not they are available
-        // now.
+        // The lowest cost of nodes for the whole gang, on the preferred capacity types and on the others, whether or
+        // not they are available now.
         var (wantedCost, otherCost) = (Double.infinity, Double.infinity)
         let nodeCounts = NodeCounts(gang, in: snapshot)
         for offering in available.offerings.indices {

@@ -9,8 +9,8 @@ public struct InterruptionModel: Hashable, Sendable {
 
     public init() {}
 
-    /// The expected cost per hour of `count` nodes, in millionths of a dollar. If the nodes work together, all of them lose their work when
-    /// one is interrupted.
+    /// The expected cost per hour of `count` nodes, in millionths of a dollar. If the nodes work together, all of them
+    /// lose their work when one is interrupted.
     ///
     /// price · count · (1 + count · rate · (lost + restart))
     public func expectedCostPerHour(_ offering: NodeOffering, count: Int, together: Bool) -> Double {

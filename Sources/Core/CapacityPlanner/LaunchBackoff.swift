@@ -1,6 +1,7 @@
 public import SchedulingModel
 
-/// The offerings that are in back-off, and until when: those that were refused recently, and those whose machines were lost.
+/// The offerings that are in back-off, and until when: those that were refused recently, and those whose machines were
+/// lost.
 ///
 /// This is a value type. Times are parameters, and the jitter comes from a seed, so a replay gives the same waits.
 public struct LaunchBackoff: Sendable {
@@ -51,7 +52,8 @@ public struct LaunchBackoff: Sendable {
     /// Notes that no machine of a launch has become a usable node in time.
     public mutating func machineNeverJoined(_ key: OfferingKey, atSeconds now: Int64) {
         var setbacks = self.setbacks
-        // The first wait is longer, because a machine that never joins is paid for during the whole time that it may take to join.
+        // The first wait is longer, because a machine that never joins is paid for during the whole time that it may
+        // take to join.
         setbacks.machineNeverJoined(key, atSeconds: now) { self.wait(after: $0 + 4) }
         self.setbacks = setbacks
     }

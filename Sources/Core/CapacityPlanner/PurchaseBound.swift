@@ -2,8 +2,9 @@ import SchedulingModel
 
 /// A lower bound for the expected cost of nodes for given pods, independent of how the nodes are chosen.
 ///
-/// Running pods, and pods that the plan places on existing nodes, stay where they are. All other constraints are relaxed: gangs may be
-/// split over offerings, zones and launches, may share nodes with any pod, and may use all free capacity of existing nodes.
+/// Running pods, and pods that the plan places on existing nodes, stay where they are. All other constraints are
+/// relaxed: gangs may be split over offerings, zones and launches, may share nodes with any pod, and may use all free
+/// capacity of existing nodes.
 struct PurchaseBound {
     private let snapshot: ClusterSnapshot
     private let unused: UnusedCapacity
@@ -28,8 +29,8 @@ struct PurchaseBound {
         }.sorted()
     }
 
-    /// A lower bound for the cost of nodes for these pods: the exact cost for the most expensive group of equal pods, by a knapsack over
-    /// the offerings.
+    /// A lower bound for the cost of nodes for these pods: the exact cost for the most expensive group of equal pods,
+    /// by a knapsack over the offerings.
     ///
     /// - Complexity: O(*n* · *o*), *n* pods, *o* offerings.
     func ofEquals(among pods: [Int]) -> Double {
@@ -68,7 +69,8 @@ private struct UnusedCapacity {
         }
     }
 
-    /// An upper bound for the number of these pods that fit. Each node is checked alone, and its devices are counted together.
+    /// An upper bound for the number of these pods that fit. Each node is checked alone, and its devices are counted
+    /// together.
     func most(_ pod: PodState, atMost limit: Int) -> Int {
         var count = 0
         for (node, free) in zip(self.nodes, self.free) where count < limit {

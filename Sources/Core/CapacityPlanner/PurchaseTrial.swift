@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// A snapshot with additional nodes that could be bought. Pods that are placed on them stay there.
 ///
-/// How to use it: 1. `add` nodes. 2. `replan` places the pending pods and verifies the result. 3. `dropUnusedNodes`. Then continue with 1,
-/// or finish with `purchasePlan`. A copy of the value is a separate trial.
+/// How to use it: 1. `add` nodes. 2. `replan` places the pending pods and verifies the result. 3. `dropUnusedNodes`.
+/// Then continue with 1, or finish with `purchasePlan`. A copy of the value is a separate trial.
 struct PurchaseTrial {
     let original: ClusterSnapshot
     /// Like `original.pods`, but the placed pods are bound.
@@ -110,7 +110,8 @@ struct PurchaseTrial {
         return Set(plan.assignments.compactMap { self.original.podIndex(of: $0.pod) })
     }
 
-    /// Assigns each bought node to the gang that uses it alone, because equal nodes may have been exchanged between gangs.
+    /// Assigns each bought node to the gang that uses it alone, because equal nodes may have been exchanged between
+    /// gangs.
     mutating func attributeNodes(to gangs: [CapacityDemand.Gang]) {
         var holders: [NodeName: Set<PodGroupKey>] = [:]
         for gang in gangs {

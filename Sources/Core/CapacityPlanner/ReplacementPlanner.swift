@@ -1,10 +1,11 @@
 public import SchedulingCycle
 public import SchedulingModel
 
-/// Decides whether to replace a bought node by a cheaper one: spot by cheaper spot, or on-demand by spot that is available again.
+/// Decides whether to replace a bought node by a cheaper one: spot by cheaper spot, or on-demand by spot that is
+/// available again.
 ///
-/// Only nodes whose pods and gangs run entirely there are replaced, because all members of a larger gang would lose their work for one
-/// node. The proof is a plan for the cluster with the new node instead of the old one.
+/// Only nodes whose pods and gangs run entirely there are replaced, because all members of a larger gang would lose
+/// their work for one node. The proof is a plan for the cluster with the new node instead of the old one.
 public struct ReplacementPlanner: Sendable {
     public var interruptions: InterruptionModel
     /// The period over which savings are counted, in hours.
@@ -21,8 +22,8 @@ public struct ReplacementPlanner: Sendable {
         self.configuration.refillLimit = 0
     }
 
-    /// The cheapest offering whose savings justify replacing the node; nil if the node should stay. Only the first `trialLimit` cheaper
-    /// offerings are tried, from pools with at least the priority of the node's pool.
+    /// The cheapest offering whose savings justify replacing the node; nil if the node should stay. Only the first
+    /// `trialLimit` cheaper offerings are tried, from pools with at least the priority of the node's pool.
     ///
     /// - Parameters:
     ///   - node: A node with pods.
@@ -75,8 +76,8 @@ public struct ReplacementPlanner: Sendable {
         return try ledger.moves(of: pods, awayFrom: node.name, self.configuration) != nil
     }
 
-    /// Whether the savings over `savingHours` exceed the cost of the lost work, at the old price, and of the time in which both nodes are
-    /// paid for.
+    /// Whether the savings over `savingHours` exceed the cost of the lost work, at the old price, and of the time in
+    /// which both nodes are paid for.
     private func pays(_ candidate: NodeOffering, over offering: NodeOffering, moving pods: [PodState]) -> Bool {
         let share = ConsolidationPlanner.share(of: pods, on: offering.template.devicePools)
         let lost = self.cost(offering) * share * (self.interruptions.lostWorkHours + self.interruptions.restartHours)

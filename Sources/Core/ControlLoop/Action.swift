@@ -15,13 +15,16 @@ public struct ActionID: Hashable, Comparable, Sendable, CustomStringConvertible 
 /// performed in any order and concurrently.
 public struct Action: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
-        /// One patch that removes Berth's scheduling gate and pins the pod by `matchFields: metadata.name`. Precondition: UID and version.
+        /// One patch that removes Berth's scheduling gate and pins the pod by `matchFields: metadata.name`.
+        /// Precondition: UID and version.
         case release(PodTarget, Assignment)
-        /// One binding, with the UID as precondition. If the pod is already bound to this node, the action has succeeded.
+        /// One binding, with the UID as precondition. If the pod is already bound to this node, the action has
+        /// succeeded.
         case bind(PodTarget, Assignment)
         /// An eviction through the Eviction API, so that PodDisruptionBudgets apply. Precondition: UID.
         case evict(PodTarget, EvictionReason)
-        /// Writes or removes `status.nominatedNodeName`: the node whose capacity is kept for the pod. Precondition: UID.
+        /// Writes or removes `status.nominatedNodeName`: the node whose capacity is kept for the pod. Precondition:
+        /// UID.
         case nominate(PodTarget, NodeName?)
         /// Reads the pod from the API server itself, not from a cache; answered with `.found` or `.notFound`.
         case read(PodTarget)

@@ -1,8 +1,8 @@
 import SchedulingCycle
 public import SchedulingModel
 
-/// Makes all decisions of the controller: takes events and times, and returns actions. It does no I/O and reads no clock, so equal events
-/// give equal actions.
+/// Makes all decisions of the controller: takes events and times, and returns actions. It does no I/O and reads no
+/// clock, so equal events give equal actions.
 ///
 /// How to use it:
 /// 1. Call `apply(.observed)` with a first list.

@@ -4,8 +4,8 @@ public import SchedulingCycle
 /// The settings of a control loop.
 public struct ControlLoopConfiguration: Hashable, Sendable {
     public var planner = PlannerConfiguration()
-    /// Whether Berth nominates all gated pods of a gang before it releases any, so that kube-scheduler keeps their capacity. On by default
-    /// in `berth.yaml`.
+    /// Whether Berth nominates all gated pods of a gang before it releases any, so that kube-scheduler keeps their
+    /// capacity. On by default in `berth.yaml`.
     public var nominatesReleases = false
     /// Whether single pods without a gate are nominated to their planned nodes, too.
     public var nominatesPlannedPods = false
@@ -45,7 +45,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     public var leavingMillis: Int64 = 600_000
     /// The seed for the jitter of retries. It should differ between replicas.
     public var seed: UInt64 = 0
-    /// The prefix of the client tokens of launches. It must differ for every process that ever leads, and have at most 40 characters.
+    /// The prefix of the client tokens of launches. It must differ for every process that ever leads, and have at most
+    /// 40 characters.
     public var tokenPrefix = "berth"
     /// The wall-clock time that event time 0 stands for, in milliseconds since 1970.
     public var epochMillis: Int64 = 0
@@ -54,7 +55,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// How long an offering is not tried again after a refusal: at first, and at most.
     public var firstBackoffSeconds: Int64 = 60
     public var longestBackoffSeconds: Int64 = 1800
-    /// How long pods must have been pending before nodes are bought for them, so that pods that arrive together share a purchase.
+    /// How long pods must have been pending before nodes are bought for them, so that pods that arrive together share a
+    /// purchase.
     public var purchaseDelayMillis: Int64 = 2000
     /// How long to wait before the provider is asked again about a launch in progress.
     public var launchPollMillis: Int64 = 2000

@@ -1,9 +1,10 @@
 public import SchedulingModel
 
-/// Something that happened, as input for the loop. An event contains no time of its own: the time is passed beside it, in milliseconds of a
-/// clock that only goes forward.
+/// Something that happened, as input for the loop. An event contains no time of its own: the time is passed beside it,
+/// in milliseconds of a clock that only goes forward.
 public enum Event: Hashable, Sendable {
-    /// The whole cluster from one list: the first sync, a relist, or the only input of a dry run. Replaces everything seen before.
+    /// The whole cluster from one list: the first sync, a relist, or the only input of a dry run. Replaces everything
+    /// seen before.
     case observed(ObservedCluster)
     case topologyChanged(Topology)
     /// Replaces the pools from which nodes may be bought.
@@ -62,7 +63,8 @@ public struct ObservedPod: Hashable, Sendable {
     public var isRecreated: Bool
     /// Whether its gang cannot continue with a re-created member and must start again as a whole.
     public var restartsWithGang = false
-    /// Until when a terminating pod may still run (`metadata.deletionTimestamp`), in seconds since 1970; nil if unknown.
+    /// Until when a terminating pod may still run (`metadata.deletionTimestamp`), in seconds since 1970; nil if
+    /// unknown.
     public var terminatesBySeconds: Int64?
 
     public init(

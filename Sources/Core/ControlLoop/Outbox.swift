@@ -45,8 +45,8 @@ struct Outbox: Sendable {
 
     mutating func requestCycle() { self.wantsCycle = true }
 
-    /// How long to wait before an action is repeated. The wait doubles with each failure. It is randomized between half and all of that,
-    /// so that replicas and pods do not retry in step.
+    /// How long to wait before an action is repeated. The wait doubles with each failure. It is randomized between half
+    /// and all of that, so that replicas and pods do not retry in step.
     mutating func waitMillis(after failures: Int) -> Int64 {
         let wait = min(self.waitsMillis.upperBound, self.waitsMillis.lowerBound << Int64(min(failures, 16)))
         return wait / 2 + Int64(self.generator.int(in: 0...Int(max(0, wait - wait / 2))))

@@ -4,7 +4,8 @@ public import SchedulingModel
 /// `Event.poolFinished`. Performing an action twice is safe.
 public struct PoolAction: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
-        /// Writes the claim: creates it if its version is 0, otherwise replaces that version. Answered with `.recorded`.
+        /// Writes the claim: creates it if its version is 0, otherwise replaces that version. Answered with
+        /// `.recorded`.
         case record(LaunchClaim)
         /// Buys the machines of the claim, with its token. Answered with `.launched` or `.refused`.
         case launch(LaunchClaim)
@@ -16,7 +17,8 @@ public struct PoolAction: Hashable, Sendable {
         case list(pool: String)
         /// Adds the taint to the node, replacing one with the same key, or removes it.
         case taint(NodeName, Taint, isPresent: Bool)
-        /// Notifies a pod that its gang loses a node, by the annotation `berth.dev/checkpoint-by` and an event. Precondition: UID.
+        /// Notifies a pod that its gang loses a node, by the annotation `berth.dev/checkpoint-by` and an event.
+        /// Precondition: UID.
         case mark(PodTarget, CheckpointMark)
     }
 

@@ -4,13 +4,14 @@ package import SchedulingModel
 /// Decides whether a pod may be bound, and with which devices.
 extension ExtenderView {
     package enum BindingVerdict: Hashable {
-        /// The binding is allowed. The devices are set only if the planner chose all of them, sorted by resource and index.
+        /// The binding is allowed. The devices are set only if the planner chose all of them, sorted by resource and
+        /// index.
         case allowed([DeviceAssignment])
         case refused(String)
     }
 
-    /// Decides on a binding and, unlike a filter call, remembers it. If the pod goes to another node than the planned one, the view counts
-    /// it there until the next plan.
+    /// Decides on a binding and, unlike a filter call, remembers it. If the pod goes to another node than the planned
+    /// one, the view counts it there until the next plan.
     package mutating func bind(_ pod: Int, to name: NodeName) -> BindingVerdict {
         let state = self.state.snapshot.pods[pod]
         let isFact = self.isFactByPod[pod]
@@ -24,7 +25,8 @@ extension ExtenderView {
         return self.move(pod, state, to: name)
     }
 
-    /// Decides on the binding of a pod that the snapshot does not contain. The view does not remember it; the next plan will include it.
+    /// Decides on the binding of a pod that the snapshot does not contain. The view does not remember it; the next plan
+    /// will include it.
     package mutating func bindUnknownPod(_ subject: Subject, to name: NodeName) -> BindingVerdict {
         switch subject {
         case .pod(let pod) where pod != Self.guest: return self.bind(pod, to: name)

@@ -35,8 +35,8 @@ extension ExtenderView {
 
     /// Takes over the refusals of the previous view.
     ///
-    /// - Returns: The pods to recall, sorted by key. Only the first member of each gang is included, because kube-scheduler tries the
-    ///   others again when that one is bound.
+    /// - Returns: The pods to recall, sorted by key. Only the first member of each gang is included, because
+    ///   kube-scheduler tries the others again when that one is bound.
     package mutating func recalls(refused: [String: Refusal]) -> [PodRecall] {
         var gangs: Set<Int> = []
         var recalls: [PodRecall] = []

@@ -62,8 +62,8 @@ package struct ExtenderView: Sendable {
         self.nodeTable = NodeNameTable(snapshot.nodes.lazy.map(\.name))
     }
 
-    /// A placeholder for pods that no plan has seen. It requests every resource that nodes have, because such a pod may be the first to
-    /// request one of them. Its name is empty and therefore sorts before all others.
+    /// A placeholder for pods that no plan has seen. It requests every resource that nodes have, because such a pod may
+    /// be the first to request one of them. Its name is empty and therefore sorts before all others.
     private static func placeForGuests(on nodes: [NodeState]) -> PodState {
         var place = PodState(key: PodKey(namespace: "", name: ""))
         var last = ResourceAmounts()
@@ -152,8 +152,8 @@ package struct ExtenderView: Sendable {
 
     package func position(of name: NodeName) -> Int? { self.nodeTable.position(of: name) }
 
-    /// The verdict for each node. A gang member may only go to its planned node. A single pod may go to any node where it fits beside
-    /// everything that is planned.
+    /// The verdict for each node. A gang member may only go to its planned node. A single pod may go to any node where
+    /// it fits beside everything that is planned.
     package mutating func verdicts(of pod: Int, on nodes: [Int?]) -> [Verdict] {
         if self.isGangMember(pod) {
             guard let planned = self.plannedPosition(of: pod) else { return nodes.map { _ in .busy(.gangWaits) } }
@@ -166,8 +166,8 @@ package struct ExtenderView: Sendable {
         } else {
             verdicts = self.ownVerdicts(of: pod, on: nodes)
         }
-        // The pod always fits on its planned node, even beside capacity that is kept for others there. Capacity that is kept for the pod
-        // itself is not included: a later plan places the pod when that capacity is free.
+        // The pod always fits on its planned node, even beside capacity that is kept for others there. Capacity that is
+        // kept for the pod itself is not included: a later plan places the pod when that capacity is free.
         if let planned = self.plannedPosition(of: pod), let position = nodes.firstIndex(of: planned) {
             verdicts[position] = .fits
         }
@@ -247,8 +247,8 @@ package struct ExtenderView: Sendable {
 
     // MARK: Preempt
 
-    /// The planned victims for a single pod. Nil if there are none, or if they run on other nodes: kube-scheduler cannot evict those, so
-    /// the controller does.
+    /// The planned victims for a single pod. Nil if there are none, or if they run on other nodes: kube-scheduler
+    /// cannot evict those, so the controller does.
     package func plannedVictims(of pod: Int) -> (node: NodeName, uids: [String])? {
         guard let preemption = self.preemptionByPod[pod], preemption.group == nil,
             let node = preemption.reservations.first?.node
@@ -260,8 +260,8 @@ package struct ExtenderView: Sendable {
         return uids.count == victims.count ? (node, uids) : nil
     }
 
-    /// Whether the pod fits on the node without these victims. False if the pod or a victim belongs to a gang: evicting a member would
-    /// break its gang, and capacity for one member does not help a gang.
+    /// Whether the pod fits on the node without these victims. False if the pod or a victim belongs to a gang: evicting
+    /// a member would break its gang, and capacity for one member does not help a gang.
     package mutating func fits(_ pod: Int, on name: NodeName, without victims: [String]) -> Bool {
         guard let node = self.nodeTable.position(of: name), !victims.isEmpty, !self.isGangMember(pod)
         else { return false }

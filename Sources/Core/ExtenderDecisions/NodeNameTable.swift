@@ -1,10 +1,10 @@
 import SchedulingModel
 
-/// Finds the positions of nodes by the bytes of their names. A request contains thousands of names. Each is found by one pass over its
-/// words and one comparison, without creating a string.
+/// Finds the positions of nodes by the bytes of their names. A request contains thousands of names. Each is found by
+/// one pass over its words and one comparison, without creating a string.
 ///
-/// Uses open addressing, with at most half of the slots occupied. The names are those of the cluster's own nodes, so they are not chosen to
-/// collide.
+/// Uses open addressing, with at most half of the slots occupied. The names are those of the cluster's own nodes, so
+/// they are not chosen to collide.
 struct NodeNameTable: Sendable {
     /// The position of a name in `words`.
     private struct Entry {

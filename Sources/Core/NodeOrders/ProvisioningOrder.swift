@@ -1,8 +1,10 @@
-/// The rules for a launch through cluster-autoscaler, with one ProvisioningRequest: given its current state, what to do next.
+/// The rules for a launch through cluster-autoscaler, with one ProvisioningRequest: given its current state, what to do
+/// next.
 ///
 /// The autoscaler only promises capacity. A launch is complete when all its nodes have registered.
 public struct ProvisioningOrder: Hashable, Sendable {
-    /// How long a request may have no condition at all. An autoscaler that serves its class sets one within ten seconds.
+    /// How long a request may have no condition at all. An autoscaler that serves its class sets one within ten
+    /// seconds.
     public static let acceptanceSeconds: Int64 = 60
 
     /// The state of the request according to its conditions.
@@ -47,7 +49,8 @@ public struct ProvisioningOrder: Hashable, Sendable {
     /// The next step if the request does not exist.
     ///
     /// - Parameters:
-    ///   - nodeCount: The number of the launch's nodes. The request of a complete launch is deleted, so only its nodes remain.
+    ///   - nodeCount: The number of the launch's nodes. The request of a complete launch is deleted, so only its nodes
+    ///     remain.
     ///   - wasCreated: Whether this process has seen or created the request.
     public func withoutRequest(nodeCount: Int, wasCreated: Bool) -> Step {
         if nodeCount >= self.minCount { return .complete }

@@ -1,10 +1,10 @@
 import SchedulingModel
 
-/// Classifies bound pods by their shape, by whether their devices are known, and by whether they are terminating. Pods can then be booked
-/// with plain numbers, without names or references.
+/// Classifies bound pods by their shape, by whether their devices are known, and by whether they are terminating. Pods
+/// can then be booked with plain numbers, without names or references.
 ///
-/// A cluster has many pods but few kinds. Pods of one kind have the same shape, and a pod keeps its kind between cycles, so the shape of
-/// bound pods is computed once per kind.
+/// A cluster has many pods but few kinds. Pods of one kind have the same shape, and a pod keeps its kind between
+/// cycles, so the shape of bound pods is computed once per kind.
 struct BoundPodClasses: Sendable {
     struct Kind: Sendable {
         /// The range in `rows` and `amounts`. It does not include `pods`.

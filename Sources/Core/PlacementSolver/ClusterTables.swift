@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// What the solver compiles from a snapshot and never changes while it places pods: resources, allocatable amounts and topology.
+/// What the solver compiles from a snapshot and never changes while it places pods: resources, allocatable amounts and
+/// topology.
 ///
 /// Existing values change only when an update calls `refresh` or `forgetLabelAxes`.
 struct ClusterTables: Sendable {
@@ -144,8 +145,8 @@ struct ClusterTables: Sendable {
         }
     }
 
-    /// The order of nodes along the topology tree: by path from the widest level. The nodes of an NVLink domain are kept together at the
-    /// position of its first node.
+    /// The order of nodes along the topology tree: by path from the widest level. The nodes of an NVLink domain are
+    /// kept together at the position of its first node.
     private static func nodesAlongTree(_ snapshot: ClusterSnapshot) -> [Int] {
         let narrowest = snapshot.topology.levels.count - 1
         let paths = snapshot.nodes.map { $0.domain(on: .level(narrowest)).path }

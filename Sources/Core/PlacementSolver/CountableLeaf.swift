@@ -138,7 +138,8 @@ extension SolverState {
 
     // MARK: Filling
 
-    /// Places the first `count` pods on nodes of a cell. They use the fewest domains, in ring order along the topology tree.
+    /// Places the first `count` pods on nodes of a cell. They use the fewest domains, in ring order along the topology
+    /// tree.
     mutating func fill(
         _ leaf: CountableLeaf, count: Int, cell: Int, _ cells: TopologyCells, _ capacity: [Int32]
     ) -> Bool {
@@ -185,7 +186,8 @@ extension SolverState {
     }
 
     private func divideAmongNodes(_ count: Int, of shape: Int, nodes: [Int], capacity: [Int32]) -> [Share] {
-        // Among nodes with equal capacity for these pods: the preferred node, then the fuller one, then the earlier one in the tree.
+        // Among nodes with equal capacity for these pods: the preferred node, then the fuller one, then the earlier one
+        // in the tree.
         let preferences = nodes.map { self.classes.rules[shape].hasPreferences ? self.nodePreference(shape, $0) : 0 }
         let ordered = nodes.indices.sorted { lhs, rhs in
             let (left, right) = (nodes[lhs], nodes[rhs])
@@ -197,7 +199,8 @@ extension SolverState {
         }
     }
 
-    /// The fewest parts that hold `count`: the largest parts are filled, and the remainder goes to the smallest part that holds it.
+    /// The fewest parts that hold `count`: the largest parts are filled, and the remainder goes to the smallest part
+    /// that holds it.
     static func fewest(_ count: Int, of capacities: [Int]) -> [(part: Int, count: Int)] {
         let descending = capacities.indices.sorted { (-capacities[$0], $0) < (-capacities[$1], $1) }
         var chosen: [(part: Int, count: Int)] = []

@@ -90,7 +90,8 @@ struct DeviceTable: Sendable {
 
     /// `choose` for one of several requests of a pod.
     ///
-    /// Two containers may get slots on the same shared device if a plugin allocates them. Other requests get separate devices.
+    /// Two containers may get slots on the same shared device if a plugin allocates them. Other requests get separate
+    /// devices.
     ///
     /// - Parameter own: The pool's devices that the pod's earlier requests would get.
     func choose(

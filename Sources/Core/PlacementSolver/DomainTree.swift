@@ -1,10 +1,11 @@
 import SchedulingModel
 
-/// Nested topology domains with the number of pods that fit in each. Finds the domains for a gang that needs several of them.
+/// Nested topology domains with the number of pods that fit in each. Finds the domains for a gang that needs several of
+/// them.
 ///
-/// The cost is the number of domains in use, summed over all divisions. If a ring of pods follows the tree, it crosses between domains of a
-/// division as often as it uses domains there. The cost is therefore the ring's number of hops; a hop between blocks also counts as one
-/// between racks.
+/// The cost is the number of domains in use, summed over all divisions. If a ring of pods follows the tree, it crosses
+/// between domains of a division as often as it uses domains there. The cost is therefore the ring's number of hops; a
+/// hop between blocks also counts as one between racks.
 struct DomainTree {
     /// Widest first.
     let divisions: [AxisDomains]
@@ -18,7 +19,8 @@ struct DomainTree {
         var capacity: Int
     }
 
-    /// The smallest number of domains that hold `count` pods, summed over the divisions. Nil if all nodes together do not hold them.
+    /// The smallest number of domains that hold `count` pods, summed over the divisions. Nil if all nodes together do
+    /// not hold them.
     ///
     /// - Parameter nodes: In tree order, so that the nodes of one domain are adjacent on every division.
     /// - Complexity: O(*n* + *d* · *w*²), *d* domains with free capacity, *w* the maximum number of domains in use.
@@ -26,8 +28,8 @@ struct DomainTree {
         self.most(nodes, depth: 0, cap: count).firstIndex { $0 >= count }
     }
 
-    /// The fewest domains that hold `count` pods. The last of the narrowest domains is chosen to leave the least unused capacity. Ties go
-    /// to the first in tree order.
+    /// The fewest domains that hold `count` pods. The last of the narrowest domains is chosen to leave the least unused
+    /// capacity. Ties go to the first in tree order.
     func choice(holding count: Int, among nodes: ArraySlice<Int>) -> Choice? {
         guard let cost = self.fewestDomains(holding: count, among: nodes) else { return nil }
         var leaves: [ArraySlice<Int>] = []
@@ -42,7 +44,8 @@ struct DomainTree {
     /// Element *k* is the largest number of pods that fit on these nodes using *k* domains, counted from `depth` down.
     /// The array ends at the first element that reaches `cap`.
     ///
-    /// The children are combined by (max, +) convolution. A child in use costs one more than the domains in use inside it.
+    /// The children are combined by (max, +) convolution. A child in use costs one more than the domains in use inside
+    /// it.
     private func most(_ nodes: ArraySlice<Int>, depth: Int, cap: Int) -> [Int] {
         guard depth < self.divisions.count else { return [self.sum(nodes)] }
         return self.children(of: nodes, depth).reduce([0]) { most, child in

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// The part of a pod that all pods of a class have in common. Pods with the same key have the same `ShapeKey.fingerprint`.
+/// The part of a pod that all pods of a class have in common. Pods with the same key have the same
+/// `ShapeKey.fingerprint`.
 protocol PodClassKey: Sendable {
     /// Takes the array and an index, because passing the pod itself would copy it.
     func isKey(of pod: Int, in pods: [PodState]) -> Bool

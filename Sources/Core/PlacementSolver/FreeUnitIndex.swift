@@ -4,7 +4,8 @@
 /// Free CPU is grouped into levels, four per doubling, so that a search skips nodes with free devices but too little
 /// CPU.
 ///
-/// - Complexity: Moving a node is O(1). Finding one costs a step per non-empty bucket, *n*/4096 per bucket searched, and the nodes tried.
+/// - Complexity: Moving a node is O(1). Finding one costs a step per non-empty bucket, *n*/4096 per bucket searched,
+///   and the nodes tried.
 struct FreeUnitIndex: Sendable {
     /// Nodes with more free units than this share the last bucket.
     static let largestUnits = 128
@@ -93,8 +94,8 @@ struct FreeUnitIndex: Sendable {
 
     // MARK: Finding
 
-    /// The first node for which `fits` holds, among `allowed` nodes with at least `units` free units and at least the CPU level `level`.
-    /// The order is: fewest free units, then lowest CPU level, then lowest index.
+    /// The first node for which `fits` holds, among `allowed` nodes with at least `units` free units and at least the
+    /// CPU level `level`. The order is: fewest free units, then lowest CPU level, then lowest index.
     @inline(__always)
     func firstFit(units: Int, level: Int, allowed: NodeBitset, fits: (Int) -> Bool) -> Int? {
         var current = min(units, Self.largestUnits)

@@ -4,8 +4,8 @@ public struct GangQuery: Sendable {
     public var ignoresRequiredTopology = false
     /// Replaces `minMember` of a top-level group without subgroups. Ignored for other groups.
     public var minMember: Int?
-    /// The maximum number of trial placements in an exhaustive search. It runs only if the greedy search fails and the members differ.
-    /// Placing a ring of different members may use twice as many.
+    /// The maximum number of trial placements in an exhaustive search. It runs only if the greedy search fails and the
+    /// members differ. Placing a ring of different members may use twice as many.
     public var stepLimit = 20_000
 
     public init() {}

@@ -46,8 +46,8 @@ extension GangSearch {
         return sums
     }
 
-    /// The best cell with enough capacity for the members. The order is: fewest domains needed, then least unused capacity, then fewest
-    /// free devices, then the first. Nil if no cell has enough.
+    /// The best cell with enough capacity for the members. The order is: fewest domains needed, then least unused
+    /// capacity, then fewest free devices, then the first. Nil if no cell has enough.
     private func bestCell(
         of cells: TopologyCells, for wanted: Int, _ capacity: [Int32], _ state: inout SolverState
     ) -> Int? {

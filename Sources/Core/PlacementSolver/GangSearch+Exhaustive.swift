@@ -3,9 +3,9 @@ import SchedulingModel
 extension GangSearch {
     /// Tries assignments of the group's pending members to `nodes` until one satisfies the whole subtree.
     ///
-    /// The search is depth-first: large members first, nodes in index order. It places at least `search.wantedCount` members.
-    /// Interchangeable members of a leaf group go to nodes in ascending order, so that each combination is tried once. The search ends when
-    /// `stepsLeft` is used up.
+    /// The search is depth-first: large members first, nodes in index order. It places at least `search.wantedCount`
+    /// members. Interchangeable members of a leaf group go to nodes in ascending order, so that each combination is
+    /// tried once. The search ends when `stepsLeft` is used up.
     func placeExhaustively(_ group: Int, in nodes: NodeBitset, _ state: inout SolverState) -> Bool {
         let leaves = state.subtree(of: group).filter { state.groups.childrenByGroup[$0].isEmpty }
         var members: [ExhaustiveMember] = []
@@ -56,7 +56,8 @@ extension GangSearch {
             && self.descend(members.dropFirst(), nodes, group, &state, goal: goal)
     }
 
-    /// Whether a member of `leaf` may use `node` without violating the required and exclusive domains of its groups below `top`.
+    /// Whether a member of `leaf` may use `node` without violating the required and exclusive domains of its groups
+    /// below `top`.
     private func subgroupsAllow(_ node: Int, leaf: Int, upTo top: Int, _ state: inout SolverState) -> Bool {
         var group = leaf
         while group >= 0 {
@@ -78,7 +79,8 @@ extension GangSearch {
         return true
     }
 
-    /// Whether the group and every subgroup with newly placed members are satisfied, and siblings share no exclusive domain.
+    /// Whether the group and every subgroup with newly placed members are satisfied, and siblings share no exclusive
+    /// domain.
     private func isConsistent(_ group: Int, _ state: inout SolverState) -> Bool {
         for below in state.subtree(of: group).dropFirst() {
             let hasNew = state.groups.pods(below: below).contains { pod in

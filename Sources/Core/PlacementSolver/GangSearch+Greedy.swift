@@ -33,8 +33,8 @@ extension GangSearch {
         return false
     }
 
-    /// The cells whose free units may be enough for the demand. Fewest free units first if all members must fit, otherwise most free units
-    /// first.
+    /// The cells whose free units may be enough for the demand. Fewest free units first if all members must fit,
+    /// otherwise most free units first.
     func cellOrder(_ cells: TopologyCells, demand: [Int], _ state: inout SolverState) -> [Int] {
         var unitsByRow: [Int: Int] = [:]
         for pod in demand {

@@ -75,8 +75,8 @@ extension GangSearch {
 }
 
 extension SolverState {
-    /// The first subgroup that the gang needs and that does not fit even alone. If that subgroup has subgroups itself, the innermost such
-    /// one.
+    /// The first subgroup that the gang needs and that does not fit even alone. If that subgroup has subgroups itself,
+    /// the innermost such one.
     public mutating func subgroupWithoutRoom(below top: Int, _ query: GangQuery) -> Int? {
         guard !self.groups.childrenByGroup[top].isEmpty else { return nil }
         self.stepsLeft = query.stepLimit
@@ -85,8 +85,8 @@ extension SolverState {
 
     // MARK: Domains
 
-    /// Whether counting each shape of members separately overestimates how many fit. This is so if members differ, or if subgroups have
-    /// their own domains.
+    /// Whether counting each shape of members separately overestimates how many fit. This is so if members differ, or
+    /// if subgroups have their own domains.
     func dependOnEachOther(below top: Int, shapeCount: Int) -> Bool {
         shapeCount > 1
             || self.subtree(of: top).dropFirst().contains { group in
@@ -95,7 +95,8 @@ extension SolverState {
             }
     }
 
-    /// The number of pending members that fit on these nodes, placed subgroup by subgroup with the subgroups' own constraints.
+    /// The number of pending members that fit on these nodes, placed subgroup by subgroup with the subgroups' own
+    /// constraints.
     mutating func fittingMembers(of top: Int, in nodes: NodeBitset) -> Int {
         let start = self.checkpoint
         defer { self.rollback(to: start) }

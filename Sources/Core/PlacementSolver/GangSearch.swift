@@ -14,7 +14,8 @@ struct GangSearch {
     let query: GangQuery
     let top: Int
     var mode = Mode.all
-    /// For mode `atLeastMinimum`: the number of members that the widest domain can hold. Narrower domains must hold as many.
+    /// For mode `atLeastMinimum`: the number of members that the widest domain can hold. Narrower domains must hold as
+    /// many.
     var wantedCount = 0
     /// For each group the number of preferred levels that are treated as required, counted from the first.
     var honouredWishes: [Int: Int] = [:]
@@ -63,10 +64,11 @@ extension GangSearch {
 
     // MARK: The tree
 
-    /// Places a group within `allowed` and within its own topology constraints. Returns false and changes nothing if that is impossible.
+    /// Places a group within `allowed` and within its own topology constraints. Returns false and changes nothing if
+    /// that is impossible.
     ///
-    /// Preferred levels are first treated as required, then dropped one by one, starting with the last. If the group can run without some
-    /// members, placing more members is more important than a preferred level.
+    /// Preferred levels are first treated as required, then dropped one by one, starting with the last. If the group
+    /// can run without some members, placing more members is more important than a preferred level.
     func place(_ group: Int, in allowed: NodeBitset, _ state: inout SolverState) -> Bool {
         var search = self
         let wishes = state.groups.groups[group].topology.count { !$0.isRequired }
@@ -136,12 +138,14 @@ extension GangSearch {
 extension SolverState {
     /// Places the pending members of a top-level group and assumes them. Changes nothing if that is impossible.
     ///
-    /// If all members fit somewhere, all are placed. Otherwise the domain that holds the most members is used, if that is enough for the
-    /// group. The narrowest axis on which they fit wins: node, NVLink domain, then the levels from narrow to wide, then no common domain.
+    /// If all members fit somewhere, all are placed. Otherwise the domain that holds the most members is used, if that
+    /// is enough for the group. The narrowest axis on which they fit wins: node, NVLink domain, then the levels from
+    /// narrow to wide, then no common domain.
     ///
-    /// Among several domains on one axis, interchangeable members use the one in which they need the fewest smaller domains (`DomainTree`),
-    /// then the one with the least unused capacity, then the first in domain order. This choice is exact. Other members use the domain with
-    /// the least capacity and are placed greedily, largest first, then exhaustively within `query.stepLimit`.
+    /// Among several domains on one axis, interchangeable members use the one in which they need the fewest smaller
+    /// domains (`DomainTree`), then the one with the least unused capacity, then the first in domain order. This choice
+    /// is exact. Other members use the domain with the least capacity and are placed greedily, largest first, then
+    /// exhaustively within `query.stepLimit`.
     ///
     /// - Complexity: O(*a* · *n*) for interchangeable members, *a* axes and *n* nodes.
     public mutating func placeGroup(_ top: Int, _ query: GangQuery = GangQuery()) -> GangOutcome {

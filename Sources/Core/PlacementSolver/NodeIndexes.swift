@@ -10,8 +10,8 @@ struct NodeIndexes: Sendable {
     private(set) var units: [FreeUnitIndex]
     /// One per pool row. Nil if no fractions are requested.
     private(set) var parts: [PartIndex?]
-    /// Nodes by the free units of all their devices: pods without devices go first to nodes without devices, then to those with the fewest
-    /// free units.
+    /// Nodes by the free units of all their devices: pods without devices go first to nodes without devices, then to
+    /// those with the fewest free units.
     private(set) var bystanders: FreeUnitIndex
     /// Nodes by free claimable devices. Empty if the cluster has none.
     private(set) var claimable: FreeUnitIndex

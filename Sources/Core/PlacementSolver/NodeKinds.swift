@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Groups nodes with equal taints and devices, which is what most pods depend on. A cluster with many nodes but few kinds is then checked
-/// once per kind.
+/// Groups nodes with equal taints and devices, which is what most pods depend on. A cluster with many nodes but few
+/// kinds is then checked once per kind.
 struct NodeKinds: Sendable {
     /// One per node, numbered from 0 in order of first appearance.
     private(set) var kindByNode: [Int32]
@@ -12,7 +12,8 @@ struct NodeKinds: Sendable {
     private struct Key: Hashable {
         let taints: [Taint]
         let pools: [DevicePool]
-        /// Equal inventories usually are the same object in memory. If not, their nodes form two kinds and are checked twice.
+        /// Equal inventories usually are the same object in memory. If not, their nodes form two kinds and are checked
+        /// twice.
         let inventory: ObjectIdentifier?
 
         init(_ node: NodeState) {

@@ -3,7 +3,8 @@ public import SchedulingModel
 /// Why a pod may not run on each node of a cluster. An answer is the list of rejection reasons for one node. A large
 /// cluster has few distinct answers, so nodes share them and callers evaluate each only once.
 public struct NodeRejections: Sendable {
-    /// In the order of the first node of each answer. Empty for nodes on which the pod may run. Equal answers may occur more than once.
+    /// In the order of the first node of each answer. Empty for nodes on which the pod may run. Equal answers may occur
+    /// more than once.
     public private(set) var answers: [[RejectionReason]] = []
     /// The number of nodes with each answer.
     public private(set) var nodeCounts: [Int] = []

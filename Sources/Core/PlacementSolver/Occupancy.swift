@@ -2,10 +2,11 @@ import SchedulingModel
 
 /// The resources that bound and assumed pods use on their nodes: amounts, devices, ports and volumes.
 ///
-/// Protocol of use: 1. `enter` books a pod on a node, and `hold` its devices; 2. `leave` undoes both; 3. `reindex` follows every change of a
-/// node, before the next search.
+/// Protocol of use: 1. `enter` books a pod on a node, and `hold` its devices; 2. `leave` undoes both; 3. `reindex`
+/// follows every change of a node, before the next search.
 struct Occupancy: Sendable {
-    /// The free amount in the resource's unit: `free[node * rowCount + row]`. Negative if bound pods overcommit the node.
+    /// The free amount in the resource's unit: `free[node * rowCount + row]`. Negative if bound pods overcommit the
+    /// node.
     private(set) var free: [Int64]
     private(set) var devices: DeviceTable
     private(set) var places: PodPlaces
@@ -125,7 +126,8 @@ struct Occupancy: Sendable {
         self.places.setHeld(held, by: pod, in: pods)
     }
 
-    /// Notes that this assignment is only a reservation: its pod waits for others to leave the devices. `sign` -1 undoes that.
+    /// Notes that this assignment is only a reservation: its pod waits for others to leave the devices. `sign` -1
+    /// undoes that.
     mutating func expect(_ device: DeviceAssignment, on node: Int, sign: Int32) {
         self.devices.expect(device, on: node, sign: sign)
     }

@@ -1,7 +1,7 @@
 /// An index of nodes by the free share of their devices in use. It finds the fullest device on which a part fits.
 ///
-/// A node is in one bucket for each distinct free share of its devices in the row. Idle and full devices are left out. Buckets are 16
-/// thousandths wide.
+/// A node is in one bucket for each distinct free share of its devices in the row. Idle and full devices are left out.
+/// Buckets are 16 thousandths wide.
 struct PartIndex: Sendable {
     private static let width: Int32 = 16
     static let bucketCount = 64
@@ -44,8 +44,8 @@ struct PartIndex: Sendable {
         self.bucketsByNode[node] = bits
     }
 
-    /// The first node for which `fits` holds, among `allowed` nodes with a device in use that has about `size` or more left. The fullest
-    /// bucket comes first, then the lowest index. A node may be tried more than once.
+    /// The first node for which `fits` holds, among `allowed` nodes with a device in use that has about `size` or more
+    /// left. The fullest bucket comes first, then the lowest index. A node may be tried more than once.
     @inline(__always)
     func firstFit(size: Int32, allowed: NodeBitset, fits: (Int) -> Bool) -> Int? {
         var open = self.occupied & (~0 << UInt64(max(0, min(size, 999)) / Self.width))

@@ -15,7 +15,8 @@ struct PodBooking: Sendable {
     var creationSeconds: Int64 = 0
     var devices = DeviceSet()
 
-    /// The value of `pool` if the devices are stored as assignments: those that the API reports, or those in `PodPlaces`.
+    /// The value of `pool` if the devices are stored as assignments: those that the API reports, or those in
+    /// `PodPlaces`.
     static let inWords: Int32 = -2
 
     /// Removes the list links and devices, but keeps the kind.

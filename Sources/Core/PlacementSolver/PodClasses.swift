@@ -3,7 +3,8 @@ import SchedulingModel
 /// Groups pods that the solver treats as interchangeable into classes. Each class is a `PodShape` with its `ShapeRule`,
 /// numbered in order of appearance.
 ///
-/// Protocol of use: 1. `known` or `find` gives the class of a pod; 2. if there is none, `add` makes one; 3. `assign` remembers it.
+/// Protocol of use: 1. `known` or `find` gives the class of a pod; 2. if there is none, `add` makes one; 3. `assign`
+/// remembers it.
 struct PodClasses: Sendable {
     private(set) var shapes: [PodShape] = []
     /// One per shape.

@@ -90,8 +90,8 @@ extension PodCounters {
             if counter.countByDomain[Int(domain)] == 0 { unsatisfiedKey = unsatisfiedKey ?? key }
         }
         guard let unsatisfiedKey else { return nil }
-        // The first pod of a workload with affinity to itself may start anywhere: no other pod matches yet, but the pod matches its own
-        // terms.
+        // The first pod of a workload with affinity to itself may start anywhere: no other pod matches yet, but the pod
+        // matches its own terms.
         let isFirstOfItsKind =
             counters.allSatisfy { self.counters[$0].total == 0 }
             && shapes[shape].constraints.requiredPodAffinity.allSatisfy {

@@ -2,8 +2,8 @@ import SchedulingModel
 
 /// Counts the pods in each domain of a node label, for pod affinity, anti-affinity and topology spread.
 ///
-/// Counters are made when a pod class first needs them, and then follow every pod that gets or loses a node. `PodCounters+Rejections` reads
-/// them.
+/// Counters are made when a pod class first needs them, and then follow every pod that gets or loses a node.
+/// `PodCounters+Rejections` reads them.
 struct PodCounters: Sendable {
     private(set) var counters: [PodCounter] = []
     private(set) var labelDomains: [LabelDomains] = []
@@ -85,7 +85,8 @@ struct PodCounters: Sendable {
             eligible: eligible, nodeByPod, in: snapshot)
     }
 
-    /// Collects the required anti-affinity terms of all pods. Each excludes matching pods from the domain of the pod that has it.
+    /// Collects the required anti-affinity terms of all pods. Each excludes matching pods from the domain of the pod
+    /// that has it.
     mutating func compileHeldTerms(_ nodeByPod: [Int32], in snapshot: ClusterSnapshot) {
         var terms: [PodAffinityTerm] = []
         var holders: [PodAffinityTerm: Set<Int32>] = [:]

@@ -2,8 +2,8 @@ import SchedulingModel
 
 /// The requests and constraints of a pod without its name. The solver treats pods of one shape as interchangeable.
 ///
-/// Each distinct shape is stored once and identified by its position in `PodClasses.shapes`. Its `ShapeRule` contains what the hot path
-/// needs.
+/// Each distinct shape is stored once and identified by its position in `PodClasses.shapes`. Its `ShapeRule` contains
+/// what the hot path needs.
 struct PodShape {
     /// One requested resource, identified by its row in the matrix of free amounts.
     struct Request {
@@ -17,7 +17,8 @@ struct PodShape {
     let poolRow: Int?
     let constraints: SchedulingConstraints
     let namespace: String
-    /// Nodes whose taints, labels, name, volumes and kinds of devices allow the shape, regardless of free capacity. Never changes.
+    /// Nodes whose taints, labels, name, volumes and kinds of devices allow the shape, regardless of free capacity.
+    /// Never changes.
     let allowedNodes: NodeBitset
     /// The allowed nodes on which a slot or fraction can use devices that are configured for sharing.
     let sharedNodes: NodeBitset

@@ -3,9 +3,9 @@ import SchedulingModel
 /// Places the members of one leaf group along their ring. Used if the members have different shapes and do not depend
 /// on each other.
 ///
-/// The ring is divided into pieces, one per domain. Each piece is the longest that any remaining domain can hold, and is divided in turn
-/// among the domains below. The search tries several starting points, both directions, and every domain that could hold the whole gang. The
-/// result with the fewest hops wins.
+/// The ring is divided into pieces, one per domain. Each piece is the longest that any remaining domain can hold, and
+/// is divided in turn among the domains below. The search tries several starting points, both directions, and every
+/// domain that could hold the whole gang. The result with the fewest hops wins.
 struct RingSearch {
     /// Pending members in ring order.
     let ring: [Int]
@@ -16,7 +16,8 @@ struct RingSearch {
     /// The number of remaining trial placements.
     var fitsLeft: Int
 
-    /// Randomizes some choices after the first attempts. The seed depends only on the gang, so the result is reproducible.
+    /// Randomizes some choices after the first attempts. The seed depends only on the gang, so the result is
+    /// reproducible.
     var generator: SeededGenerator
     var isChancy = false
 
@@ -71,7 +72,8 @@ extension GangSearch {
 }
 
 extension RingSearch {
-    /// Places all members with the fewest hops between domains, over all cells and passes. Returns false if no arrangement was found.
+    /// Places all members with the fewest hops between domains, over all cells and passes. Returns false if no
+    /// arrangement was found.
     func place(in cells: TopologyCells, _ order: [Int], _ state: inout SolverState) -> Bool {
         var search = self
         let firstWalks = search.firstWalks(search.ring.map { state.shape(of: $0) })
@@ -150,8 +152,8 @@ extension RingSearch {
         return walk.count - left.count
     }
 
-    /// The domain that can hold the longest piece. If several can hold the whole rest, the one with the least capacity, otherwise the
-    /// first.
+    /// The domain that can hold the longest piece. If several can hold the whole rest, the one with the least capacity,
+    /// otherwise the first.
     private mutating func longestPiece(
         _ walk: ArraySlice<Int>, _ domains: [ArraySlice<Int>], besides last: Int?, depth: Int,
         _ state: inout SolverState
@@ -182,7 +184,8 @@ extension RingSearch {
         return count
     }
 
-    /// Places members by best fit in the order of `walk`. If a larger member finds no node after smaller ones, the piece is repacked.
+    /// Places members by best fit in the order of `walk`. If a larger member finds no node after smaller ones, the
+    /// piece is repacked.
     private mutating func pack(_ walk: ArraySlice<Int>, on nodes: ArraySlice<Int>, _ state: inout SolverState) -> Int {
         let start = state.checkpoint
         var smallest = Int.max

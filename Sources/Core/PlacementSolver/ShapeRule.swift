@@ -8,7 +8,8 @@ struct ShapeRule: Sendable {
     let device: DeviceDemandRule
     /// The row of free units for the first device request; -1 if there is none.
     let poolRow: Int32
-    /// The free units that a node must have for the first device request. 0 for fractions, which can share a device in use.
+    /// The free units that a node must have for the first device request. 0 for fractions, which can share a device in
+    /// use.
     let unitsNeeded: Int32
     /// The minimum level of free CPU on a node; see `FreeUnitIndex.level`.
     let level: Int32

@@ -61,7 +61,8 @@ extension SolverState {
         }.sorted(by: Self.hasMoreRoom)
     }
 
-    /// The accelerators that a pod requests by resource name and through claims. A claim that replaces a request is not counted twice.
+    /// The accelerators that a pod requests by resource name and through claims. A claim that replaces a request is not
+    /// counted twice.
     func acceleratorCount<Count: AdditiveArithmetic & Comparable>(of pod: Int, named: Count, claimed: Count) -> Count {
         self.snapshot.pods[pod].replacedResources.isEmpty ? named + claimed : max(named, claimed)
     }
@@ -80,7 +81,8 @@ extension SolverState {
         return nodes
     }
 
-    /// How many of these pods fit on the nodes in their current state. The pods must be equal and not depend on other pods.
+    /// How many of these pods fit on the nodes in their current state. The pods must be equal and not depend on other
+    /// pods.
     public mutating func fittingCount(ofAlike pods: [Int], in nodes: NodeBitset) -> Int {
         guard let first = pods.first else { return 0 }
         let capacity = self.capacity(for: CountableLeaf(pods: pods, shape: self.shape(of: first)), in: nodes)
@@ -100,7 +102,8 @@ extension SolverState {
         return NodeBitset(capacity: self.nodeCount) { domainByNode[$0] == Int32(number) }
     }
 
-    /// The domains of an axis in order, and the position of each node's domain. A nil axis stands for the whole cluster.
+    /// The domains of an axis in order, and the position of each node's domain. A nil axis stands for the whole
+    /// cluster.
     private mutating func numberedDomains(_ axis: TopologyAxis?) -> (domains: [TopologyDomain], byNode: [Int32]) {
         guard let axis else {
             let cluster = TopologyDomain(axis: .host, path: ["(cluster)"])

@@ -2,8 +2,9 @@ import SchedulingModel
 
 /// Booking of the pods that have nodes in the snapshot.
 extension SolverState {
-    /// Books the amounts and devices of bound pods. Known devices come first, so that no assumption claims a device that another pod is
-    /// known to hold. The other pods follow in order of creation, with the devices that the rules of their nodes would have chosen.
+    /// Books the amounts and devices of bound pods. Known devices come first, so that no assumption claims a device
+    /// that another pod is known to hold. The other pods follow in order of creation, with the devices that the rules
+    /// of their nodes would have chosen.
     mutating func bookFacts() {
         var unknown: [Int] = []
         for pod in self.snapshot.pods.indices {

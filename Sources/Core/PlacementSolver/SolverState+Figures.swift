@@ -76,7 +76,8 @@ extension SolverState {
     /// A number that is equal for pods that the solver treats as interchangeable.
     public mutating func shapeIdentity(of pod: Int) -> Int { self.shape(of: pod) }
 
-    /// A number shared by pods that get the same answer on every node. Nil if the answer depends on the pod's labels and on other pods.
+    /// A number shared by pods that get the same answer on every node. Nil if the answer depends on the pod's labels
+    /// and on other pods.
     ///
     /// - Precondition: The pod is in no group.
     public mutating func independentShape(of pod: Int) -> Int? {
@@ -128,11 +129,12 @@ extension SolverState {
 
     // MARK: Fragmentation
 
-    /// Free devices that the snapshot's demand could not use where they are, after Weng et al. (ATC 2023). For each node this is the number
-    /// of idle devices times the fraction of device pods whose shape currently does not fit there.
+    /// Free devices that the snapshot's demand could not use where they are, after Weng et al. (ATC 2023). For each
+    /// node this is the number of idle devices times the fraction of device pods whose shape currently does not fit
+    /// there.
     ///
-    /// The demand consists of bound and pending pods. If there are more than 64 shapes, only the most frequent ones count. Constraints on
-    /// other pods (affinity, spread) are ignored.
+    /// The demand consists of bound and pending pods. If there are more than 64 shapes, only the most frequent ones
+    /// count. Constraints on other pods (affinity, spread) are ignored.
     public mutating func fragmentedDevices() -> Double {
         let countByShape = self.devicePodsByShape()
         let frequent = countByShape.indices.filter { countByShape[$0] > 0 }
@@ -150,7 +152,8 @@ extension SolverState {
         return fragmented
     }
 
-    /// The number of pods with devices per shape. Bound pods are counted by kind, so that they need not be examined one by one.
+    /// The number of pods with devices per shape. Bound pods are counted by kind, so that they need not be examined one
+    /// by one.
     private mutating func devicePodsByShape() -> [Int] {
         var countByKind = [Int](repeating: 0, count: self.occupancy.places.kinds.kinds.count)
         var countByShape: [Int] = []

@@ -2,8 +2,8 @@ public import SchedulingModel
 
 /// Why a pod may not run on a node.
 extension SolverState {
-    /// All reasons why the pod may currently not run on the node, not only the first. They are in kube-scheduler's order of checks: taints,
-    /// selector and affinity, ports, amounts and devices, volumes, spread, pod affinity.
+    /// All reasons why the pod may currently not run on the node, not only the first. They are in kube-scheduler's
+    /// order of checks: taints, selector and affinity, ports, amounts and devices, volumes, spread, pod affinity.
     public mutating func rejections(_ pod: Int, on node: Int) -> [RejectionReason] {
         let shape = self.shape(of: pod)
         return self.classes.shapes[shape].allowedNodes.contains(node)
@@ -171,8 +171,8 @@ extension SolverState {
             resource: resource, requested: Int64(asked / 10), free: Int64(free / 10), allocatable: 100)
     }
 
-    /// Returns a reason if the device is always too small, or if enough devices are usable but none has enough free memory. The reported
-    /// free memory is the largest of any device, or the smallest if a plugin may pick any of them.
+    /// Returns a reason if the device is always too small, or if enough devices are usable but none has enough free
+    /// memory. The reported free memory is the largest of any device, or the smallest if a plugin may pick any of them.
     private static func memoryRejection(
         _ request: DeviceRequest, _ ledger: DeviceLedger, _ usable: [Int]
     ) -> RejectionReason? {

@@ -39,8 +39,8 @@ extension SolverState {
 
     /// The properties of a node for one pod, except its free amounts and devices.
     private struct FilterState: Hashable {
-        /// The same number for nodes with the same taints, kinds of devices, selector result and volumes for the shape. -1 if all of these
-        /// allow the shape.
+        /// The same number for nodes with the same taints, kinds of devices, selector result and volumes for the shape.
+        /// -1 if all of these allow the shape.
         var filterResult: Int32 = -1
         /// The same number for nodes on which the pod's own gang holds the same devices. 0 if it holds none.
         var siblings: Int32 = 0
@@ -111,10 +111,11 @@ extension SolverState {
 
     /// A hash of the node's free amounts and device loads. It is recomputed only after the node has changed.
     ///
-    /// Different nodes can have the same hash by chance. In a cluster with a hundred thousand different nodes this happens once in some
-    /// billions of clusters; one of the two nodes then gets the other's rejection reason.
+    /// Different nodes can have the same hash by chance. In a cluster with a hundred thousand different nodes this
+    /// happens once in some billions of clusters; one of the two nodes then gets the other's rejection reason.
     mutating func fingerprint(of node: Int) -> UInt64 {
-        // A device that several nodes reach may be taken without a change to the other nodes, so the cached value cannot be used.
+        // A device that several nodes reach may be taken without a change to the other nodes, so the cached value
+        // cannot be used.
         if self.claims.hasRemoteDevices { return self.computedFingerprint(of: node) }
         let known = self.occupancy.indexes.fingerprintByNode[node]
         if known != 0 { return known }

@@ -45,8 +45,9 @@ extension SolverState {
         }
     }
 
-    /// Assigns placements if other members of the leaf group already have nodes. The ring is followed from one of these members. Each rank
-    /// gets a placement on its predecessor's node, else in that node's narrowest domain, else the next one in tree order.
+    /// Assigns placements if other members of the leaf group already have nodes. The ring is followed from one of these
+    /// members. Each rank gets a placement on its predecessor's node, else in that node's narrowest domain, else the
+    /// next one in tree order.
     ///
     /// - Parameters:
     ///   - run: Interchangeable members of one leaf group, in ring order.
@@ -81,7 +82,8 @@ extension SolverState {
 
     private func ringOrder(_ pod: Int) -> (Int, Int) { (self.snapshot.pods[pod].rank ?? .max, pod) }
 
-    /// The number of ring neighbours whose nodes are in different domains of an axis. The last and first member are neighbours.
+    /// The number of ring neighbours whose nodes are in different domains of an axis. The last and first member are
+    /// neighbours.
     public mutating func crossDomainHops(ring: [Int], on axis: TopologyAxis) -> Int {
         let nodes = ring.compactMap { self.node(of: $0) }
         guard nodes.count > 1 else { return 0 }

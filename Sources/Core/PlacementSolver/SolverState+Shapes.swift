@@ -13,10 +13,11 @@ extension SolverState {
         for pod in self.demand() { _ = self.shape(of: pod) }
     }
 
-    /// Replaces a pending pod by a hypothetical one, so that questions about it can be answered without compiling the cluster again.
+    /// Replaces a pending pod by a hypothetical one, so that questions about it can be answered without compiling the
+    /// cluster again.
     ///
-    /// - Returns: False, without any change, if the pod requests a resource that no pod in the snapshot requests, or is a member of a
-    ///   group. Such a pod needs its own state.
+    /// - Returns: False, without any change, if the pod requests a resource that no pod in the snapshot requests, or is
+    ///   a member of a group. Such a pod needs its own state.
     public mutating func replacePod(at index: Int, with guest: PodState) -> Bool {
         precondition(self.node(of: index) == nil && self.groups.leafByPod[index] < 0, "the place is taken")
         let isKnown = guest.requests.entries.allSatisfy { self.cluster.rowByResource[$0.name] != nil }
@@ -83,7 +84,8 @@ extension SolverState {
 
     // MARK: Topology
 
-    /// Computes the hashes that distinguish nodes, and the domains for gangs, so that later copies of the state need not do it again.
+    /// Computes the hashes that distinguish nodes, and the domains for gangs, so that later copies of the state need
+    /// not do it again.
     public mutating func compileForCopies() {
         for node in 0..<self.nodeCount { _ = self.fingerprint(of: node) }
         guard !self.groups.groups.isEmpty else { return }

@@ -3,12 +3,12 @@ import SchedulingModel
 extension SolverState {
     /// The best node for one pod, or nil if it currently fits on none.
     ///
-    /// Without preferences the pod goes to the node that is left with the fewest free devices (best fit), lowest index among equals. A slot
-    /// or fraction uses devices configured for sharing before a whole one. A pod without devices uses nodes without devices first, then
-    /// those with the fewest free ones.
+    /// Without preferences the pod goes to the node that is left with the fewest free devices (best fit), lowest index
+    /// among equals. A slot or fraction uses devices configured for sharing before a whole one. A pod without devices
+    /// uses nodes without devices first, then those with the fewest free ones.
     ///
-    /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) the highest score wins, with the same order among equals.
-    /// A pod with a nominated node goes there if it fits.
+    /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) the highest score wins, with the same
+    /// order among equals. A pod with a nominated node goes there if it fits.
     ///
     /// - Parameter allowed: The nodes to consider; nil for all.
     /// - Complexity: Nearly constant for the first fitting node of the fullest bucket. O(*n*) with preferences.
@@ -108,8 +108,8 @@ extension SolverState {
         return orders.indices.min { orders[$0] < orders[$1] }.map { fitting[$0] }
     }
 
-    /// One score per node: the sum of four preferences. Each is scaled to 0 … 100 over these nodes as in kube-scheduler, with its default
-    /// weights (soft taints 3, node affinity 2, spread 2, pod affinity 2).
+    /// One score per node: the sum of four preferences. Each is scaled to 0 … 100 over these nodes as in
+    /// kube-scheduler, with its default weights (soft taints 3, node affinity 2, spread 2, pod affinity 2).
     private mutating func preferenceScores(_ pod: Int, nodes: [Int]) -> [Int] {
         let constraints = self.snapshot.pods[pod].constraints
         let taints = nodes.map { self.softTaintCount(constraints, $0) }
@@ -137,7 +137,8 @@ extension SolverState {
         }
     }
 
-    /// The shape's preference for a node, regardless of other pods: the weights of preferred affinity, minus 100 per soft taint.
+    /// The shape's preference for a node, regardless of other pods: the weights of preferred affinity, minus 100 per
+    /// soft taint.
     func nodePreference(_ shape: Int, _ node: Int) -> Int {
         let constraints = self.classes.shapes[shape].constraints
         return self.preferredAffinityWeight(constraints, node) - 100 * self.softTaintCount(constraints, node)

@@ -35,7 +35,8 @@ extension SolverState {
         }
     }
 
-    /// Frees the resources of a bound or assumed pod as if it were gone. Its place in the fill plan becomes available again.
+    /// Frees the resources of a bound or assumed pod as if it were gone. Its place in the fill plan becomes available
+    /// again.
     public mutating func release(_ pod: Int) {
         guard let node = self.node(of: pod) else { return }
         let held = self.held(by: pod)
@@ -44,8 +45,9 @@ extension SolverState {
         self.log.append(.released(pod: pod, node: node, held: held, place: place))
     }
 
-    /// Marks booked pods as waiting for other pods to leave, or removes the mark. While a device plugin's pool has such clients, none of
-    /// its devices is given to other pods: which device the plugin picks next depends on all present clients.
+    /// Marks booked pods as waiting for other pods to leave, or removes the mark. While a device plugin's pool has such
+    /// clients, none of its devices is given to other pods: which device the plugin picks next depends on all present
+    /// clients.
     ///
     /// - Precondition: None of the pods is released before the mark is removed.
     public mutating func expectLater(_ pods: [Int], _ isLater: Bool) {

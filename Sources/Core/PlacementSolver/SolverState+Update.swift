@@ -11,16 +11,17 @@ extension SolverState {
 
     /// Updates a state without decisions to a newer snapshot. It then gives the same answers as `SolverState(newer)`.
     ///
-    /// The bookings of a node are recomputed if the node changed, or if pods were added to it or removed. Shapes and counters are compiled
-    /// again when first needed. The whole state is compiled again in these cases: nodes were added or removed, a node's devices or topology
-    /// domain changed, or the set of requested resources changed.
+    /// The bookings of a node are recomputed if the node changed, or if pods were added to it or removed. Shapes and
+    /// counters are compiled again when first needed. The whole state is compiled again in these cases: nodes were
+    /// added or removed, a node's devices or topology domain changed, or the set of requested resources changed.
     ///
-    /// The update happens in the storage of this value. If an older copy still exists, the changed parts are copied first and the older
-    /// value stays unchanged. A caller that needs an older state while the next one is computed should keep two and update them in turn.
+    /// The update happens in the storage of this value. If an older copy still exists, the changed parts are copied
+    /// first and the older value stays unchanged. A caller that needs an older state while the next one is computed
+    /// should keep two and update them in turn.
     ///
     /// - Precondition: No pod is assumed.
-    /// - Complexity: O(*c* log *n*), *c* changed objects and pods on their nodes. One pass over all pods if any pod was added or removed,
-    ///   belongs to a changed group, or has required anti-affinity.
+    /// - Complexity: O(*c* log *n*), *c* changed objects and pods on their nodes. One pass over all pods if any pod was
+    ///   added or removed, belongs to a changed group, or has required anti-affinity.
     @discardableResult
     public mutating func update(_ changes: SnapshotChanges) -> UpdateResult { self.update(changes, to: nil) }
 

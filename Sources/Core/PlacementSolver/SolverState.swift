@@ -2,8 +2,8 @@ public import SchedulingModel
 
 /// A snapshot compiled into flat arrays, on which all decisions so far are booked.
 ///
-/// Protocol of use: 1. `bestNode`, `fit` and `placeGroup` search for a placement; 2. `assume` books it; 3. `checkpoint` and `rollback` undo
-/// all later decisions, newest first.
+/// Protocol of use: 1. `bestNode`, `fit` and `placeGroup` search for a placement; 2. `assume` books it; 3. `checkpoint`
+/// and `rollback` undo all later decisions, newest first.
 ///
 /// Each part keeps its own state. A decision changes several of them, so the log that undoes decisions is here.
 ///

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Finds the few affinity terms that may match a pod. Most terms require a certain value of one label, and a large cluster has at least one
-/// term per application.
+/// Finds the few affinity terms that may match a pod. Most terms require a certain value of one label, and a large
+/// cluster has at least one term per application.
 struct TermIndex: Sendable {
     private var byLabel: [String: [String: [Int]]] = [:]
     /// Terms that require no particular label value.

@@ -2,8 +2,8 @@ import SchedulingModel
 
 /// The volumes in use that can conflict with those of other pods.
 ///
-/// Protocol of use: 1. `rejection` says why a pod's volumes exclude it from a node; 2. `mount` books them; 3. `unmount` undoes exactly
-/// that.
+/// Protocol of use: 1. `rejection` says why a pod's volumes exclude it from a node; 2. `mount` books them; 3. `unmount`
+/// undoes exactly that.
 struct VolumeLedger: Sendable, Equatable {
     private struct Mount: Hashable, Sendable {
         let use: VolumeUse

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Finds the devices of bound pods with code of its own, so that a mistake in the planner's assumptions does not pass unnoticed.
+/// Finds the devices of bound pods with code of its own, so that a mistake in the planner's assumptions does not pass
+/// unnoticed.
 struct HeldDevices {
     /// By pod index.
     private(set) var byPod: [Int: [DeviceAssignment]] = [:]

@@ -2,11 +2,12 @@ public import SchedulingModel
 
 /// Checks a plan independently of the planner, from the model alone and with the simplest possible code.
 ///
-/// It shares only the model's rules with the planner. It checks whether the plan is valid, not whether a better one exists, and ignores
-/// priority order.
+/// It shares only the model's rules with the planner. It checks whether the plan is valid, not whether a better one
+/// exists, and ignores priority order.
 ///
-/// Assignments are replayed in the plan's order. Each is checked against the cluster and the assignments before it; rules about a group are
-/// checked after the group's last assignment. The existing cluster may violate any rule, but a decision must not make it worse.
+/// Assignments are replayed in the plan's order. Each is checked against the cluster and the assignments before it;
+/// rules about a group are checked after the group's last assignment. The existing cluster may violate any rule, but a
+/// decision must not make it worse.
 public struct PlacementVerifier: Sendable {
     let snapshot: ClusterSnapshot
     let forest: GroupForest
@@ -16,9 +17,11 @@ public struct PlacementVerifier: Sendable {
         self.forest = GroupForest(snapshot)
     }
 
-    /// Every rule that the plan breaks: first those about placements, then those about reported groups, pending pods and totals.
+    /// Every rule that the plan breaks: first those about placements, then those about reported groups, pending pods
+    /// and totals.
     ///
-    /// - Complexity: O(*p* + *n*) for *p* pods and *n* nodes, and the same again for each assignment with affinity or spread.
+    /// - Complexity: O(*p* + *n*) for *p* pods and *n* nodes, and the same again for each assignment with affinity or
+    ///   spread.
     public func violations(in plan: Plan) -> [Violation] {
         let (replay, violations) = self.replayed(plan.assignments)
         return violations + replay.reportViolations(in: plan) + replay.pendingViolations(in: plan)

@@ -40,7 +40,8 @@ extension PlanReplay {
         return kinds
     }
 
-    /// Finds devices that the pod would get twice, although only one claim at a time can hold them. Claims with admin access do not count.
+    /// Finds devices that the pod would get twice, although only one claim at a time can hold them. Claims with admin
+    /// access do not count.
     private func repetitions(_ devices: [ClaimedDevice], on node: Int) -> [Violation.Kind] {
         guard let inventory = self.snapshot.nodes[node].claimableDevices else { return [] }
         return devices.indices.compactMap { position in

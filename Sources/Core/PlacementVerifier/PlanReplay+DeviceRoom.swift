@@ -66,8 +66,8 @@ extension PlanReplay {
         return kinds
     }
 
-    /// If a plugin picks the device, the plan must name the lowest one that the plugin's rule allows. The client must fit on every allowed
-    /// device, so that the plan holds whichever the plugin picks.
+    /// If a plugin picks the device, the plan must name the lowest one that the plugin's rule allows. The client must
+    /// fit on every allowed device, so that the plan holds whichever the plugin picks.
     func pluginViolations(
         _ request: DeviceRequest, _ device: DeviceAssignment, for pod: Int, on node: Int, pool position: Int
     ) -> [Violation.Kind] {
@@ -96,7 +96,8 @@ extension DevicePool {
     /// Whether the request would share a device with other clients.
     func sharesDevice(with request: DeviceRequest) -> Bool { self.kind != .exclusive || request.kind == .fraction }
 
-    /// Whether two containers of one pod may get the same device. This happens only if a plugin allocates slots on shared devices.
+    /// Whether two containers of one pod may get the same device. This happens only if a plugin allocates slots on
+    /// shared devices.
     func mayGiveTwice(_ request: DeviceRequest) -> Bool {
         self.kind != .exclusive && self.chooser != .planner && request.kind != .fraction && request.count == 1
     }

@@ -2,7 +2,8 @@ package import SchedulingModel
 
 /// Checks which pod gets which devices, and whether these have enough capacity.
 extension PlanReplay {
-    /// Books a device that a pod holds. An index that the pool does not have is ignored, because it affects no other pod.
+    /// Books a device that a pod holds. An index that the pool does not have is ignored, because it affects no other
+    /// pod.
     mutating func book(_ device: DeviceAssignment, for pod: Int, on node: Int) {
         guard let pool = self.snapshot.nodes[node].devicePools.firstIndex(where: { $0.resource == device.resource }),
             self.deviceLoads[node][pool].indices.contains(device.index)
@@ -66,8 +67,8 @@ extension PlanReplay {
         return kinds
     }
 
-    /// Removes the devices for this request from the list. The device that the plugin picks next comes first, then devices whose entry
-    /// matches the request, then any of the resource.
+    /// Removes the devices for this request from the list. The device that the plugin picks next comes first, then
+    /// devices whose entry matches the request, then any of the resource.
     private static func takeOut(
         _ request: DeviceRequest, of pool: DevicePool, from left: inout [DeviceAssignment], startingWith next: Int?
     ) -> [DeviceAssignment] {

@@ -18,8 +18,8 @@ extension PlanReplay {
         self.satisfactionViolations(under: root) + self.domainViolations(under: root)
     }
 
-    /// Each group with a new member must be satisfied, and so must all its ancestors. No group of the tree may have an invalid declaration,
-    /// because its minimum is then unknown.
+    /// Each group with a new member must be satisfied, and so must all its ancestors. No group of the tree may have an
+    /// invalid declaration, because its minimum is then unknown.
     private func satisfactionViolations(under root: PodGroupKey) -> [Violation] {
         let leaves = self.forest.members(under: root).filter { self.isAssumed[$0] }
             .compactMap { self.snapshot.pods[$0].group }
@@ -56,8 +56,9 @@ extension PlanReplay {
         self.nodeOfPod[pod].map { self.snapshot.nodes[$0].domain(on: axis) }
     }
 
-    /// New members must share one domain of each required or exclusive axis, and their nodes must have its label. If members are already
-    /// bound, it must be one of their domains. Bound members may be spread over several domains; each new member then joins one of these.
+    /// New members must share one domain of each required or exclusive axis, and their nodes must have its label. If
+    /// members are already bound, it must be one of their domains. Bound members may be spread over several domains;
+    /// each new member then joins one of these.
     private func requiredTopologyViolations(of key: PodGroupKey) -> [Violation] {
         guard let group = self.forest[key] else { return [] }
         let members = self.forest.members(under: key)
@@ -74,8 +75,8 @@ extension PlanReplay {
         }
     }
 
-    /// A domain with a new member of an exclusive group must not contain members of another group that is exclusive on the same axis. A
-    /// group and its subgroups do not exclude each other.
+    /// A domain with a new member of an exclusive group must not contain members of another group that is exclusive on
+    /// the same axis. A group and its subgroups do not exclude each other.
     private func exclusiveDomainViolations(of key: PodGroupKey) -> [Violation] {
         guard let axis = self.forest[key]?.exclusiveAxis else { return [] }
         let mine = Set(

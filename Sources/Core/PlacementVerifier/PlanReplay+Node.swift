@@ -55,7 +55,8 @@ extension PlanReplay {
         }
     }
 
-    /// The requested amounts must be free. If existing pods already exceed a resource, only pods that request none of it may be added.
+    /// The requested amounts must be free. If existing pods already exceed a resource, only pods that request none of
+    /// it may be added.
     func amountViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         var asked = self.snapshot.pods[pod].requests
         let allocatable = self.snapshot.nodes[node].allocatable

@@ -10,8 +10,9 @@ extension PlanReplay {
         term.matches(namespace: self.snapshot.pods[pod].key.namespace, labels: self.snapshot.pods[pod].labels)
     }
 
-    /// The node must have the label of every term, and each of those domains must contain a pod that matches all terms. One exception
-    /// allows the first pod of a workload with affinity to itself: no matching pod is in any domain, and the pod matches its own terms.
+    /// The node must have the label of every term, and each of those domains must contain a pod that matches all terms.
+    /// One exception allows the first pod of a workload with affinity to itself: no matching pod is in any domain, and
+    /// the pod matches its own terms.
     ///
     /// - Parameter absent: Placed pods to ignore.
     func affinityViolations(of pod: Int, on node: Int, without absent: Set<Int> = []) -> [Violation.Kind] {

@@ -82,7 +82,8 @@ extension PlanReplay {
     }
 }
 
-/// Assigns volumes to claims, and changes earlier assignments if one more claim can then be served (bipartite matching).
+/// Assigns volumes to claims, and changes earlier assignments if one more claim can then be served (bipartite
+/// matching).
 private struct VolumeDeal {
     private var claims: [[String]] = []
     private var claimByVolume: [String: Int] = [:]

@@ -2,7 +2,8 @@ package import SchedulingModel
 
 /// The cluster with its existing pods, to which assignments are added one by one.
 ///
-/// Protocol of use: 1. create a replay; 2. call `assume` for each assignment in the plan's order, which returns the rules that it breaks;
+/// Protocol of use: 1. create a replay; 2. call `assume` for each assignment in the plan's order, which returns the
+/// rules that it breaks;
 /// 3. call `lateAffinityViolations` and `groupViolations` for the assumed groups. Copies are independent.
 package struct PlanReplay {
     package let snapshot: ClusterSnapshot
@@ -60,8 +61,8 @@ package struct PlanReplay {
 
     /// Adds the assignment, valid or not, and returns the rules that it breaks.
     ///
-    /// - Returns: Violations of rules about the pod, its node, its devices and the pods already placed. Unsatisfied required affinity of a
-    ///   group member is left out; `lateAffinityViolations` checks it.
+    /// - Returns: Violations of rules about the pod, its node, its devices and the pods already placed. Unsatisfied
+    ///   required affinity of a group member is left out; `lateAffinityViolations` checks it.
     package mutating func assume(_ assignment: Assignment) -> [Violation] {
         let (key, name) = (assignment.pod, assignment.node)
         guard let pod = self.snapshot.podIndex(of: key) else { return [Violation(.unknownPod, pod: key, node: name)] }
@@ -92,8 +93,8 @@ package struct PlanReplay {
         return kinds.map { Violation($0, pod: key, node: name, group: self.snapshot.pods[pod].group) }
     }
 
-    /// Group members whose required affinity is not satisfied in any order of placement, even with all their siblings placed. A member
-    /// passes only if its affinity is satisfied by pods that did not themselves depend on it.
+    /// Group members whose required affinity is not satisfied in any order of placement, even with all their siblings
+    /// placed. A member passes only if its affinity is satisfied by pods that did not themselves depend on it.
     package func lateAffinityViolations(under root: PodGroupKey) -> [Violation] {
         var waiting = self.waitingMembers(under: root)
         var hasLetIn = true

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Predicts the time of one ring all-reduce from the nodes of its members, with a lower bound that no placement can beat.
+/// Predicts the time of one ring all-reduce from the nodes of its members, with a lower bound that no placement can
+/// beat.
 ///
 /// The data for the bound is collected once, in O(*n*) for *n* nodes.
 struct AllReducePredictor {
@@ -56,7 +57,8 @@ struct AllReducePredictor {
         return domains.count == 1 && domains != [nil]
     }
 
-    /// All members on a node send through their network ports at the same time, so the node with the least total bandwidth limits the ring.
+    /// All members on a node send through their network ports at the same time, so the node with the least total
+    /// bandwidth limits the ring.
     private func networkRate(_ ring: [Place]) -> Double {
         var rateByNode: [Int: Double] = [:]
         for place in ring {
@@ -65,8 +67,8 @@ struct AllReducePredictor {
         return rateByNode.values.map { $0 > 0 ? $0 : self.model.tcpBytesPerSecondPerNode }.min() ?? 0
     }
 
-    /// If an empty NVLink domain could hold all members, the bound uses the fastest NVLink. Otherwise it uses the network, with as many
-    /// members per node as fit on the largest node.
+    /// If an empty NVLink domain could hold all members, the bound uses the fastest NVLink. Otherwise it uses the
+    /// network, with as many members per node as fit on the largest node.
     private func boundSeconds(_ ring: [Place], gpus: Int) -> Double {
         if self.largestDomain >= gpus {
             return self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: self.bestLinkBytesPerSecond)

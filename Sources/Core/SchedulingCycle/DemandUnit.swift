@@ -18,11 +18,12 @@ struct DemandUnit {
     var isNominated: Bool { self.order.isNominated }
     private let order: Order
 
-    /// Highest priority first. Within a priority: gangs that have partly started, then nominated pods, then larger before smaller units
-    /// (best-fit decreasing), then older ones, then by name.
+    /// Highest priority first. Within a priority: gangs that have partly started, then nominated pods, then larger
+    /// before smaller units (best-fit decreasing), then older ones, then by name.
     private struct Order {
         var priority = Int.min
-        /// A gang that runs with fewer members than its minimum. It comes first, so that no other pod takes the capacity it needs.
+        /// A gang that runs with fewer members than its minimum. It comes first, so that no other pod takes the
+        /// capacity it needs.
         var isBegun = false
         var isNominated = false
         var unitThousandths = 0

@@ -51,8 +51,9 @@ struct Diagnosis {
         return explanation
     }
 
-    /// Finds the dominant reason: the first check that excludes all remaining nodes. The order of the checks is: volumes, selector and
-    /// affinity, devices of the right kind, amounts that no node could ever offer, taints, amounts, devices, ports, spread, pod affinity.
+    /// Finds the dominant reason: the first check that excludes all remaining nodes. The order of the checks is:
+    /// volumes, selector and affinity, devices of the right kind, amounts that no node could ever offer, taints,
+    /// amounts, devices, ports, spread, pod affinity.
     ///
     /// - Parameter others: Identical pods that were placed on each node before it was checked.
     private mutating func reason(
@@ -157,8 +158,9 @@ struct Diagnosis {
         return explanation
     }
 
-    /// Explains a member of an unsatisfied leaf group in a gang that runs without that leaf. The reason is too few members, or the first
-    /// member that finds no node after the others are placed. Nil if the pod does not even fit alone.
+    /// Explains a member of an unsatisfied leaf group in a gang that runs without that leaf. The reason is too few
+    /// members, or the first member that finds no node after the others are placed. Nil if the pod does not even fit
+    /// alone.
     private mutating func explainUnsatisfiedLeaf(of pod: Int, below top: Int) -> Explanation? {
         let groups = self.search.state.groups
         let leaf = groups.leafByPod[pod]
@@ -293,8 +295,8 @@ struct Diagnosis {
         }
     }
 
-    /// The axis whose domains the evidence shows: a required axis for which no node has a label, else the narrowest required axis, else a
-    /// required axis of a subgroup.
+    /// The axis whose domains the evidence shows: a required axis for which no node has a label, else the narrowest
+    /// required axis, else a required axis of a subgroup.
     private func requiredAxis(_ top: Int) -> TopologyAxis? {
         let groups = self.search.state.groups
         if let own = self.ownRequiredAxis(top) { return own }
@@ -316,7 +318,8 @@ struct Diagnosis {
         return axes.first ?? group.exclusiveAxis
     }
 
-    /// Places the members one by one, without regard to the gang. The first member that fits on no node determines the reason.
+    /// Places the members one by one, without regard to the gang. The first member that fits on no node determines the
+    /// reason.
     private mutating func firstUnplaceable(_ pods: [Int]) -> Explanation {
         if self.search.state.areInterchangeable(pods) {
             // Equal pods fill the nodes one after another, so counting is enough and none has to be placed.
@@ -334,7 +337,8 @@ struct Diagnosis {
             }
             self.search.state.assume(pod, candidate)
         }
-        // Each member finds a node, but the gang does not fit as a whole. The cause is a required domain or the search limit.
+        // Each member finds a node, but the gang does not fit as a whole. The cause is a required domain or the search
+        // limit.
         let top = pods.first.map { self.search.state.groups.topGroupByPod[$0] }
         let isBoundToDomain = top.flatMap { self.requiredAxis($0) } != nil
         return Explanation(reason: isBoundToDomain ? .topologyDomainTooSmall : .searchLimitReached)

@@ -3,9 +3,9 @@ import SchedulingModel
 
 /// Collects the reason why each pod is pending.
 ///
-/// If a pod does not fit into the cluster as it is, it is explained on the state before the plan. That answer does not depend on the plan
-/// and can be compared with kube-scheduler's. If the pod would fit, but the plan gave the capacity to pods earlier in the order, it is
-/// explained on the state at the time of its refusal.
+/// If a pod does not fit into the cluster as it is, it is explained on the state before the plan. That answer does not
+/// depend on the plan and can be compared with kube-scheduler's. If the pod would fit, but the plan gave the capacity
+/// to pods earlier in the order, it is explained on the state at the time of its refusal.
 struct Explainer {
     /// Diagnoses pending pods against the cluster as it was before this cycle's decisions.
     private var onFacts: Diagnosis
@@ -30,7 +30,8 @@ struct Explainer {
         let namespace: String
     }
 
-    /// Gangs of equal pending members that differ only in their names. They have the same explanation on the cluster before any decision.
+    /// Gangs of equal pending members that differ only in their names. They have the same explanation on the cluster
+    /// before any decision.
     private struct GangForm: Hashable {
         /// The group with its name removed.
         let group: PodGroup
@@ -49,10 +50,11 @@ struct Explainer {
 
     // MARK: Single pods
 
-    /// Reuses the explanation of an equal pod that was refused earlier, without a new search. This is correct because nodes only fill up
-    /// within a cycle.
+    /// Reuses the explanation of an equal pod that was refused earlier, without a new search. This is correct because
+    /// nodes only fill up within a cycle.
     ///
-    /// Returns false if pods placed since then may have made a node suitable (pod affinity), or if the pod has a nominated node.
+    /// Returns false if pods placed since then may have made a node suitable (pod affinity), or if the pod has a
+    /// nominated node.
     mutating func reuseRefusal(of pod: Int, by state: inout SolverState) -> Bool {
         guard !state.looksAtOtherPods, self.snapshot.pods[pod].nominatedNode == nil,
             let known = self.knownRefusals[self.refusalKey(pod, &state)]
@@ -136,8 +138,8 @@ struct Explainer {
         return explanation
     }
 
-    /// Nil if the explanation could depend on more than a `GangForm` holds: members that differ, already run or are held by other gates, a nominated node,
-    /// constraints on other pods, or exclusive domains.
+    /// Nil if the explanation could depend on more than a `GangForm` holds: members that differ, already run or are
+    /// held by other gates, a nominated node, constraints on other pods, or exclusive domains.
     private mutating func form(of top: Int, _ pods: [Int]) -> GangForm? {
         let groups = self.onFacts.search.state.groups
         guard let first = pods.first, groups.parentByGroup[top] < 0, groups.childrenByGroup[top].isEmpty,
@@ -179,8 +181,8 @@ struct Explainer {
         for (pods, explanation) in answers { self.note(pods, explanation) }
     }
 
-    /// Explains members without which the gang already runs. They may have been refused because of the gang's own domain or devices, so
-    /// their answers are not reused for other pods.
+    /// Explains members without which the gang already runs. They may have been refused because of the gang's own
+    /// domain or devices, so their answers are not reused for other pods.
     private mutating func explainLeftOver(_ pods: [Int], of group: Int, refusedBy state: SolverState) {
         var state = state
         var known: [Int: [RefusalKey: Int]] = [:]
@@ -199,7 +201,8 @@ struct Explainer {
         }
     }
 
-    /// Explains a member that fits on no node. The explanation is that of a single pod, but a fix must also let the member join its gang.
+    /// Explains a member that fits on no node. The explanation is that of a single pod, but a fix must also let the
+    /// member join its gang.
     private mutating func explanation(
         ofMember pod: Int, of group: Int, _ state: SolverState
     ) -> Diagnosis.Explanation {

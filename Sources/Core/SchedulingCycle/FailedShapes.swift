@@ -16,8 +16,8 @@ struct FailedShapes {
 }
 
 extension SolverState {
-    /// Whether all pods of the same shape and gang get the same answer as this pod. False if answers depend on other pods, and so on
-    /// labels, or if the pod has a nominated node.
+    /// Whether all pods of the same shape and gang get the same answer as this pod. False if answers depend on other
+    /// pods, and so on labels, or if the pod has a nominated node.
     fileprivate func isLikeItsShape(_ pod: Int) -> Bool {
         !self.looksAtOtherPods && self.snapshot.pods[pod].nominatedNode == nil
     }

@@ -52,7 +52,8 @@ extension FixSearch {
         return self.lowerDeviceCount(of: member) { $0.fitsWithGang(member, after: $1) }
     }
 
-    /// Whether a fix found for one member lets it join the running members. The gang may have to stay within their domain.
+    /// Whether a fix found for one member lets it join the running members. The gang may have to stay within their
+    /// domain.
     mutating func letsJoin(_ fix: Fix, _ pod: Int, _ top: Int) -> Bool {
         guard fix.changesTheWork else { return self.makesRoom(fix, forGroup: top) }
         var trial = FixSearch(state: SolverState(self.snapshot(changing: [pod]) { $0.change(as: fix) }))
@@ -67,7 +68,8 @@ extension FixSearch {
 
     // MARK: Single pods
 
-    /// The fewest taints that the pod would have to tolerate. If tolerated nodes also count for its topology spread, each choice is tried.
+    /// The fewest taints that the pod would have to tolerate. If tolerated nodes also count for its topology spread,
+    /// each choice is tried.
     mutating func toleration(_ pod: Int) -> Fix? {
         let choices = self.tolerations(pod)
         let spread = self.snapshot.pods[pod].constraints.topologySpread
@@ -80,8 +82,8 @@ extension FixSearch {
         }
     }
 
-    /// Removes the pod's affinity or anti-affinity to other pods, and counts the nodes on which it then fits. This needs a trial, because
-    /// another pod's anti-affinity may also exclude it.
+    /// Removes the pod's affinity or anti-affinity to other pods, and counts the nodes on which it then fits. This
+    /// needs a trial, because another pod's anti-affinity may also exclude it.
     mutating func withoutAffinity(_ pod: Int, _ code: ReasonCode) -> Fix? {
         let state = self.snapshot.pods[pod]
         // All pending pods of the workload are changed together. Running pods stay unchanged.

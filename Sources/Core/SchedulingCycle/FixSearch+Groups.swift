@@ -4,11 +4,13 @@ import SchedulingModel
 extension FixSearch {
     /// The maximum number of bound pods that are released in the search for capacity for a gang.
     private static let victimLimit = 64
-    /// The maximum number of new nodes that are tried. Larger counts are computed from how many members fit on one such node.
+    /// The maximum number of new nodes that are tried. Larger counts are computed from how many members fit on one such
+    /// node.
     private static let newNodeLimit = 256
 
-    /// Tries, in this order, for a gang that does not fit: removing the one constraint that excludes the nodes, waiting for terminating
-    /// pods, a wider topology level, moving pods, evicting pods of lower priority, more nodes, fewer members, smaller requests.
+    /// Tries, in this order, for a gang that does not fit: removing the one constraint that excludes the nodes, waiting
+    /// for terminating pods, a wider topology level, moving pods, evicting pods of lower priority, more nodes, fewer
+    /// members, smaller requests.
     mutating func fix(forGroup top: Int, _ explanation: Diagnosis.Explanation) -> Fix? {
         switch explanation.reason {
         case .untoleratedTaint:
@@ -50,7 +52,8 @@ extension FixSearch {
         return .waitForTermination(pods: self.keys(needed), nodes: self.nodes(of: needed))
     }
 
-    /// Releases all candidates so that the gang fits, then puts back each one that need not be released, most valuable first.
+    /// Releases all candidates so that the gang fits, then puts back each one that need not be released, most valuable
+    /// first.
     private mutating func smallestRelease(_ candidates: [Int], lettingIn top: Int) -> [Int]? {
         guard candidates.count <= Self.victimLimit else { return nil }
         let start = self.state.checkpoint
@@ -139,7 +142,8 @@ extension FixSearch {
         return self.moves(needed)
     }
 
-    /// Selects the fewest eligible pods to release so that the gang fits. They are on the nodes that lack the least for one member.
+    /// Selects the fewest eligible pods to release so that the gang fits. They are on the nodes that lack the least for
+    /// one member.
     private mutating func releaseOnNearNodes(_ top: Int, where isEligible: (PodState) -> Bool) -> [Int]? {
         guard let member = self.pending(top).first else { return nil }
         var candidates: [Int] = []
@@ -168,7 +172,8 @@ extension FixSearch {
 
     // MARK: More nodes, fewer members
 
-    /// Adds empty nodes like the one that fits the most members, enough for the members that do not fit in the best domain.
+    /// Adds empty nodes like the one that fits the most members, enough for the members that do not fit in the best
+    /// domain.
     private mutating func moreNodes(_ top: Int, _ evidence: Evidence) -> Fix? {
         let members = self.neededMembers(top)
         let best = evidence.domains.first

@@ -4,8 +4,8 @@ import SchedulingModel
 extension FixSearch {
     /// The cluster in this search's current state, with empty nodes like `pattern` added.
     ///
-    /// Pods that the plan placed keep their nodes and devices. A new node has the pattern's labels, except for the hostname, so it joins
-    /// the same domains. Groups keep their indexes.
+    /// Pods that the plan placed keep their nodes and devices. A new node has the pattern's labels, except for the
+    /// hostname, so it joins the same domains. Groups keep their indexes.
     func snapshot(adding count: Int, like pattern: Int) -> ClusterSnapshot {
         let known = Set(self.snapshot.nodes.map(\.name))
         var added: [NodeState] = []

@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// Searches for the smallest change that lets pending pods fit, by trying small changes first.
 ///
-/// It has its own copy of the state and rolls back every change. It tries only a limited number of nodes and victims, so a fix may exist
-/// even if it finds none.
+/// It has its own copy of the state and rolls back every change. It tries only a limited number of nodes and victims,
+/// so a fix may exist even if it finds none.
 struct FixSearch {
     var state: SolverState
     /// Why the most recently examined pod may not run on each node, in the state before any trial.
@@ -16,8 +16,8 @@ struct FixSearch {
     static let nodeLimit = 32
     /// The maximum number of pods to move.
     static let moveLimit = 3
-    /// The maximum number of node types that are tried for a pod whose constraints depend on other pods. Each trial compiles the whole
-    /// cluster again.
+    /// The maximum number of node types that are tried for a pod whose constraints depend on other pods. Each trial
+    /// compiles the whole cluster again.
     private static let newNodeTrials = 2
     /// The step limit of the exhaustive search each time a gang is tried on a changed state.
     static let gangStepLimit = 2_000
@@ -198,7 +198,8 @@ struct FixSearch {
         }
     }
 
-    /// Whether the pod is its gang's only member and the gang has no topology constraint. It can then be evicted like a single pod.
+    /// Whether the pod is its gang's only member and the gang has no topology constraint. It can then be evicted like a
+    /// single pod.
     private func goesAlone(_ pod: Int) -> Bool {
         guard self.snapshot.pods[pod].group != nil else { return true }
         let groups = self.state.groups
@@ -211,7 +212,8 @@ struct FixSearch {
         self.snapshot.pods[pod].deviceCount
     }
 
-    /// Releases all candidates, then puts back each one that need not be released, most valuable first. Nil if releasing all is not enough.
+    /// Releases all candidates, then puts back each one that need not be released, most valuable first. Nil if
+    /// releasing all is not enough.
     private mutating func smallestRelease(_ candidates: [Int], lettingIn pod: Int, on node: Int) -> [Int]? {
         guard !candidates.isEmpty else { return nil }
         let start = self.state.checkpoint
@@ -337,7 +339,8 @@ struct FixSearch {
         }?.resource
     }
 
-    /// The amounts of the resource that nodes have free for this pod, largest first, among nodes with no other obstacle.
+    /// The amounts of the resource that nodes have free for this pod, largest first, among nodes with no other
+    /// obstacle.
     mutating func smallerAmounts(of resource: ResourceName, for pod: Int) -> [Int64] {
         let nodes = self.rejections(pod).nodes { reasons in
             reasons.allSatisfy { reason in

@@ -3,8 +3,9 @@ import SchedulingModel
 
 /// The positions of gang members in their rings.
 ///
-/// A member with a rank keeps it. A new member without one gets its position in ring order, after the members with ranks. A bound member
-/// without one gets its position in key order, leaf by leaf, because the plan does not list its rank.
+/// A member with a rank keeps it. A new member without one gets its position in ring order, after the members with
+/// ranks. A bound member without one gets its position in key order, leaf by leaf, because the plan does not list its
+/// rank.
 ///
 /// - Complexity: O(*m* log *m*) per gang with *m* members, at the first query for that gang.
 struct MemberRanks {
@@ -45,7 +46,8 @@ struct MemberRanks {
 }
 
 extension PodState {
-    /// Whether the pod counts as a member of its group. Pods behind another component's gate, or with another scheduler, do not.
+    /// Whether the pod counts as a member of its group. Pods behind another component's gate, or with another
+    /// scheduler, do not.
     var isMember: Bool {
         switch self.schedulingPhase {
         case .bound, .pending, .invalid: true

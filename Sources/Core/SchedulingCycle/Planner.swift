@@ -12,16 +12,18 @@ public struct Planner: Sendable {
 
     /// Places the pods that fit, explains the others, and checks the result with the verifier.
     ///
-    /// Pods are placed by priority, then size, then age (`DemandUnit`). Pods that depend on other pods (pod affinity) are tried again until
-    /// nothing changes.
+    /// Pods are placed by priority, then size, then age (`DemandUnit`). Pods that depend on other pods (pod affinity)
+    /// are tried again until nothing changes.
     ///
-    /// - Throws: `RefusedPlan` if the verifier rejects the result. That is a bug in Berth; the error contains the evidence.
+    /// - Throws: `RefusedPlan` if the verifier rejects the result. That is a bug in Berth; the error contains the
+    ///   evidence.
     public func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> Plan {
         var compiled = CompiledCluster()
         return try self.plan(snapshot, on: &compiled)
     }
 
-    /// The same plan for callers that plan repeatedly: updates the compiled cluster of the previous cycle instead of building a new one.
+    /// The same plan for callers that plan repeatedly: updates the compiled cluster of the previous cycle instead of
+    /// building a new one.
     ///
     /// - Parameter changes: The difference from the previously planned snapshot; nil if unknown.
     public func plan(

@@ -5,18 +5,19 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var allReduce = AllReduceModel()
     /// The step limit of the exhaustive search for one gang; see `Plan.summary.searchLimitReached`.
     public var gangStepLimit = 20_000
-    /// The maximum number of refill steps if single pods found no node. Each step removes this plan's pods from some nodes and fills these
-    /// again. Fewer steps beyond 1,600 nodes, none beyond 40,000.
+    /// The maximum number of refill steps if single pods found no node. Each step removes this plan's pods from some
+    /// nodes and fills these again. Fewer steps beyond 1,600 nodes, none beyond 40,000.
     public var refillLimit = 24
-    /// Whether to search for the smallest change that would let pending pods fit. The search is limited per pod and gang.
+    /// Whether to search for the smallest change that would let pending pods fit. The search is limited per pod and
+    /// gang.
     public var searchesFixes = true
-    /// Whether a plan with pending pods includes a proven upper bound on the devices that any placement could have served. If not, the
-    /// bound is the whole demand.
+    /// Whether a plan with pending pods includes a proven upper bound on the devices that any placement could have
+    /// served. If not, the bound is the whole demand.
     public var provesBound = true
     /// Whether pods may preempt pods of lower priority, with the freed capacity reserved for them.
     public var preempts = false
-    /// The step limit of all searches for victims in one plan. A step is one trial placement; a gang counts as twenty. One search may use at
-    /// most an eighth of the remaining steps. See `Plan.summary.searchLimitReached`.
+    /// The step limit of all searches for victims in one plan. A step is one trial placement; a gang counts as twenty.
+    /// One search may use at most an eighth of the remaining steps. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000
 
     public init() {}

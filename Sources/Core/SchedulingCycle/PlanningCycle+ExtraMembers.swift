@@ -10,8 +10,9 @@ struct ExtraMembers {
 }
 
 extension PlanningCycle {
-    /// Places a gang that did not fit, by removing members of other gangs with the same priority that exceed their minimum. These gangs then
-    /// get the remaining capacity again, in their order. Changes nothing if the gang does not get its minimum.
+    /// Places a gang that did not fit, by removing members of other gangs with the same priority that exceed their
+    /// minimum. These gangs then get the remaining capacity again, in their order. Changes nothing if the gang does not
+    /// get its minimum.
     mutating func placeInsteadOfExtraMembers(_ group: Int, _ pods: [Int]) {
         guard self.mayMoveExtraMembers(for: pods) else { return }
         self.extraMembers.trialsLeft -= 1

@@ -2,10 +2,12 @@ import PlacementSolver
 import SchedulingModel
 
 extension PlanningCycle {
-    /// The maximum number of bound pods from which the future demand is estimated. If there are more, an even sample is used.
+    /// The maximum number of bound pods from which the future demand is estimated. If there are more, an even sample is
+    /// used.
     private static let evidenceLimit = 16_384
 
-    /// Plans the packing of single pods for the pending pods and for the future demand estimated from the pods in the cluster.
+    /// Plans the packing of single pods for the pending pods and for the future demand estimated from the pods in the
+    /// cluster.
     ///
     /// If too few pods request devices for an estimate, pods are packed by free capacity alone.
     mutating func planFill() {
@@ -27,7 +29,8 @@ extension PlanningCycle {
         self.state.planFill(pending: pending, expecting: mix)
     }
 
-    /// Whether the pod is bound and competes for nodes with devices. Other pods say nothing about the future demand there.
+    /// Whether the pod is bound and competes for nodes with devices. Other pods say nothing about the future demand
+    /// there.
     private func isEvidence(_ pod: Int) -> Bool {
         let state = self.snapshot.pods[pod]
         guard !state.isDaemonOrStaticPod, let node = self.state.node(of: pod) else { return false }

@@ -4,7 +4,8 @@ import SchedulingModel
 /// The evictions that one plan has decided so far.
 struct PreemptionRecord {
     var preemptions: [Preemption] = []
-    /// Pods for which capacity is reserved. They are booked on their future nodes, in addition to the victims still there.
+    /// Pods for which capacity is reserved. They are booked on their future nodes, in addition to the victims still
+    /// there.
     var reserved: [Int] = []
     var victims: Set<Int> = []
     /// Top-level groups that lose members. They get no new members in the same plan.
@@ -18,7 +19,8 @@ struct PreemptionRecord {
     let lowestPriority: Int32?
     /// Pods that are already terminating, in snapshot order.
     let leaving: [Int]
-    /// Units that fit once the terminating pods are gone. Less important pods must not take that capacity in the meantime.
+    /// Units that fit once the terminating pods are gone. Less important pods must not take that capacity in the
+    /// meantime.
     var patient: [DemandUnit] = []
     /// How many more units may be tried as `patient`.
     var patientTrialsLeft = 64
@@ -77,7 +79,8 @@ extension PlanningCycle {
         }
         guard !self.isAlreadySatisfied(unit) else { return false }
 
-        // The search works on the expected future state: terminating pods are gone, and pods with reservations are on their nodes.
+        // The search works on the expected future state: terminating pods are gone, and pods with reservations are on
+        // their nodes.
         self.state.expectLater(self.preemption.reserved, false)
         defer { self.state.expectLater(self.preemption.reserved, true) }
         let leaving = Set(self.preemption.leaving).union(self.preemption.victims).sorted()
@@ -104,8 +107,8 @@ extension PlanningCycle {
         return true
     }
 
-    /// The evictions that would be enough if no disruption budget forbade them. The pending pod then names the budget instead of
-    /// recommending new nodes.
+    /// The evictions that would be enough if no disruption budget forbade them. The pending pod then names the budget
+    /// instead of recommending new nodes.
     private mutating func forbiddenEvictions(_ search: PreemptionSearch) -> Fix? {
         guard self.configuration.searchesFixes, !self.preemption.budgets.isEmpty, self.preemption.stepsLeft > 0 else {
             return nil
@@ -124,8 +127,8 @@ extension PlanningCycle {
         return self.preemption.patientTrialsLeft >= 0
     }
 
-    /// Reserves the capacity that terminating pods will free for the units that wait for it, so that less important pods do not take it.
-    /// The plan does not publish these reservations, because the next plan makes the same ones.
+    /// Reserves the capacity that terminating pods will free for the units that wait for it, so that less important
+    /// pods do not take it. The plan does not publish these reservations, because the next plan makes the same ones.
     mutating func keepPatientRoom() {
         for unit in self.preemption.patient {
             let search = PreemptionSearch(
@@ -138,9 +141,9 @@ extension PlanningCycle {
         self.preemption.patient = []
     }
 
-    /// Reserves the capacity of pods that another scheduler has nominated to a node, so that less important pods do not take it. That
-    /// scheduler has evicted pods for it and would evict again. kube-scheduler keeps the nomination even if the pod no longer fits there
-    /// (`NominatedNodeNameForExpectation`, on since 1.35).
+    /// Reserves the capacity of pods that another scheduler has nominated to a node, so that less important pods do not
+    /// take it. That scheduler has evicted pods for it and would evict again. kube-scheduler keeps the nomination even
+    /// if the pod no longer fits there (`NominatedNodeNameForExpectation`, on since 1.35).
     mutating func keepForeignRoom(from priority: Int) {
         while let pod = self.preemption.foreignNominees.last, Int(self.snapshot.pods[pod].priority) >= priority {
             self.preemption.foreignNominees.removeLast()
@@ -155,7 +158,8 @@ extension PlanningCycle {
         }
     }
 
-    /// Books pods on the expected future state, then puts the terminating pods back. Later pods must fit both now and then.
+    /// Books pods on the expected future state, then puts the terminating pods back. Later pods must fit both now and
+    /// then.
     private mutating func bookLater(besides leaving: [Int], _ place: (inout SolverState) -> [Int]) {
         self.state.expectLater(self.preemption.reserved, false)
         defer { self.state.expectLater(self.preemption.reserved, true) }

@@ -9,9 +9,9 @@ extension PlanningCycle {
     /// The limit on steps times nodes. Each step examines every node once, so larger clusters get fewer steps.
     private static let nodesLookedAt = 40_000
 
-    /// Improves the packing if single pods of one priority found no node. Each step removes such pods of this plan from some nodes, then
-    /// fills these nodes again with them and the waiting pods. The result is kept if it serves more devices (large neighbourhood search,
-    /// Shaw 1998).
+    /// Improves the packing if single pods of one priority found no node. Each step removes such pods of this plan from
+    /// some nodes, then fills these nodes again with them and the waiting pods. The result is kept if it serves more
+    /// devices (large neighbourhood search, Shaw 1998).
     ///
     /// - Parameters:
     ///   - units: All units of the priority.

@@ -55,8 +55,8 @@ struct PlanningCycle {
 
     /// Tries each unit once. Returns those that found no node.
     ///
-    /// Within a priority, a first pass places nominated pods, gangs, and pods for which the fill plan reserves a place. A second pass
-    /// places the other pods where they do the least harm to the fill plan.
+    /// Within a priority, a first pass places nominated pods, gangs, and pods for which the fill plan reserves a place.
+    /// A second pass places the other pods where they do the least harm to the fill plan.
     private mutating func placed(_ units: [DemandUnit]) -> [DemandUnit] {
         var left: [DemandUnit] = []
         var start = units.startIndex
@@ -75,7 +75,8 @@ struct PlanningCycle {
         return left
     }
 
-    /// In debug builds each placement is followed by a check of all incrementally updated figures against a fresh count.
+    /// In debug builds each placement is followed by a check of all incrementally updated figures against a fresh
+    /// count.
     mutating func placeChecked(_ unit: DemandUnit, keptPlacesOnly: Bool) -> Bool {
         #if DEBUG
         let before = self.placedPods.count

@@ -3,14 +3,15 @@ import SchedulingModel
 
 /// Searches for the cheapest victims (`DisruptionCost`) whose eviction lets one pod or gang fit.
 ///
-/// The search works region by region: each node for a pod; each domain of each level and then the whole cluster for a gang.
+/// The search works region by region: each node for a pod; each domain of each level and then the whole cluster for a
+/// gang.
 ///
 /// 1. It releases all victims of the lowest priorities in the region until the subject fits.
 /// 2. It puts back as many as possible, most expensive first.
 /// 3. It tries smaller sets exhaustively while steps are left.
 ///
-/// The result is optimal among sets within one region, unless the step limit is reached. Nodes are searched in the order of their cheapest
-/// victim, until that victim alone costs as much as the best set.
+/// The result is optimal among sets within one region, unless the step limit is reached. Nodes are searched in the
+/// order of their cheapest victim, until that victim alone costs as much as the best set.
 struct PreemptionSearch {
     struct Result {
         /// Nil if no allowed evictions are enough. Empty if the subject fits without evictions.
@@ -205,8 +206,8 @@ struct PreemptionSearch {
             if self.best.map({ cost < $0.cost }) ?? true { self.best = (set, cost) }
         }
 
-        /// Puts back units that need not be evicted, most expensive first: half of them at once as long as that works, then fewer at a
-        /// time.
+        /// Puts back units that need not be evicted, most expensive first: half of them at once as long as that works,
+        /// then fewer at a time.
         ///
         /// - Returns: The number of units that must be evicted.
         private mutating func thinOut(_ all: [VictimUnit], _ region: Region, _ state: inout SolverState) -> Int {
@@ -243,7 +244,8 @@ struct PreemptionSearch {
             guard let next = open.first, !self.limitReached else { return }
             let with = chosen + [next]
             let set = self.completed(with)
-            // Adding units only raises the cost. If a set is not cheaper than the best, neither is any larger set that contains it.
+            // Adding units only raises the cost. If a set is not cheaper than the best, neither is any larger set that
+            // contains it.
             let isCheaper = self.best.map { self.cost(set, state.snapshot) < $0.cost } ?? true
             if isCheaper, self.search.budgets.allows(set.flatMap(\.pods)) {
                 if self.isEnough(with, region, &state) {

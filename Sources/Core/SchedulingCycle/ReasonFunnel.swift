@@ -54,8 +54,8 @@ struct ReasonFunnel {
         case (.devicesUnavailable(let shortage), .claimedDevices): shortage.cause.isUpToOthers
         // Taints and missing slices may be temporary, and hide devices that could serve the request.
         case (.devicesUnavailable, .devicePools): true
-        // Devices are checked only on nodes that have enough of them. A node with free slots, but too little memory on each card, is closer
-        // to a fit than one without free slots.
+        // Devices are checked only on nodes that have enough of them. A node with free slots, but too little memory on
+        // each card, is closer to a fit than one without free slots.
         case (.insufficient, .amounts), (.unsuitableDevices, .devices), (.insufficientDeviceMemory, .devices): true
         case (.insufficient, .unsuitableDevices), (.unsuitableDevices, .unsuitableDevices),
             (.insufficientDeviceMemory, .unsuitableDevices):
@@ -85,8 +85,9 @@ struct ReasonFunnel {
         return ReasonCode.allCases.first { counts[$0] == most } ?? .searchLimitReached
     }
 
-    /// The candidate with the fewest reasons that evictions cannot resolve. Ties go to the fewest reasons, then the fewest unserved requests of
-    /// claims, then the smallest shortage of devices, then of memory on one device, then the lowest node index.
+    /// The candidate with the fewest reasons that evictions cannot resolve. Ties go to the fewest reasons, then the
+    /// fewest unserved requests of claims, then the smallest shortage of devices, then of memory on one device, then
+    /// the lowest node index.
     ///
     /// - Parameter reason: The main reason. If it is about claimed devices, only candidates with that reason are
     ///   compared. If it is a taint, only candidates with the most frequent taint are compared.

@@ -6,24 +6,27 @@ struct VictimUnit {
     let kind: Disruption.Kind
     /// The top-level group, or -1 for a pod without a gang.
     let group: Int
-    /// For a gang the members that it needs. Those above its minimum are separate units of kind `shrink`, which are evicted with the gang.
+    /// For a gang the members that it needs. Those above its minimum are separate units of kind `shrink`, which are
+    /// evicted with the gang.
     let pods: [Int]
     let priority: Int32
     let cost: DisruptionCost
 }
 
 extension VictimUnit {
-    /// Whether all pods of the unit have a lower priority. A gang is evicted as a whole, so one member of a higher priority protects it.
+    /// Whether all pods of the unit have a lower priority. A gang is evicted as a whole, so one member of a higher
+    /// priority protects it.
     func isBelow(_ priority: Int32, in victims: VictimUnits) -> Bool {
         self.priority < priority
             && (self.kind != .gang || victims.highestPriorityByGroup[self.group, default: .min] < priority)
     }
 }
 
-/// All pods that may be evicted for pods of a higher priority: single pods, whole gangs, and members of gangs above their minimum, the last
-/// in ring order first.
+/// All pods that may be evicted for pods of a higher priority: single pods, whole gangs, and members of gangs above
+/// their minimum, the last in ring order first.
 ///
-/// A gang is left out if one of its members may not be evicted, gets its node only in this plan, or is on a node that no longer exists.
+/// A gang is left out if one of its members may not be evicted, gets its node only in this plan, or is on a node that
+/// no longer exists.
 struct VictimUnits {
     /// Cheapest first. Ties are ordered by the lowest pod index.
     private(set) var units: [VictimUnit] = []
@@ -119,8 +122,8 @@ struct VictimUnits {
 }
 
 extension JobLosses {
-    /// Members above a gang's minimum that can be evicted without failing their Job. A Job fails after too many lost pods, whatever the
-    /// gang's minimum is.
+    /// Members above a gang's minimum that can be evicted without failing their Job. A Job fails after too many lost
+    /// pods, whatever the gang's minimum is.
     fileprivate func spared(_ pods: [Int], in snapshot: ClusterSnapshot) -> [Int] {
         if self.isEmpty { return pods }
         return zip(pods, self.spared(pods.map { snapshot.pods[$0] })).filter(\.1).map(\.0)

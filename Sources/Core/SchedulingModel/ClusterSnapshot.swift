@@ -1,7 +1,7 @@
 /// The frozen view that one scheduling cycle decides from.
 ///
-/// Nodes are sorted by name, pods and groups by key, so equal clusters give equal snapshots, in whatever order they were read. `NodeIndex`
-/// and `PodIndex` are positions in these arrays and are valid only for their snapshot.
+/// Nodes are sorted by name, pods and groups by key, so equal clusters give equal snapshots, in whatever order they
+/// were read. `NodeIndex` and `PodIndex` are positions in these arrays and are valid only for their snapshot.
 public struct ClusterSnapshot: Hashable, Sendable {
     public internal(set) var nodes: [NodeState]
     public internal(set) var pods: [PodState]
@@ -69,7 +69,8 @@ public struct ClusterSnapshot: Hashable, Sendable {
 
     /// For each search the first position for which `isBefore` is false, or `count` if there is none.
     ///
-    /// The searches run in lockstep: while one waits for memory, the next continues. In a large cluster most reads miss the cache.
+    /// The searches run in lockstep: while one waits for memory, the next continues. In a large cluster most reads miss
+    /// the cache.
     private static func positions(
         of searchCount: Int, in count: Int, isBefore: (_ search: Int, _ position: Int) -> Bool
     ) -> [Int] {
@@ -85,8 +86,8 @@ public struct ClusterSnapshot: Hashable, Sendable {
         return positions
     }
 
-    /// Devices held by bound pods, per pod index. Devices that the API does not report are assumed by the node's allocation rule, for pods
-    /// in order of creation time, then key.
+    /// Devices held by bound pods, per pod index. Devices that the API does not report are assumed by the node's
+    /// allocation rule, for pods in order of creation time, then key.
     ///
     /// - Parameter nodes: The nodes whose pods are considered; nil for all.
     /// - Complexity: O(*p* log *p* + *p* · *d*), *p* bound pods with devices, *d* devices on a node.

@@ -1,10 +1,12 @@
 /// The load on one device. A client is a pod that uses the device.
 public struct DeviceLoad: Hashable, Sendable {
-    /// Declared or assumed memory of all clients. Running pods may exceed the device's memory; the planner's decisions never do.
+    /// Declared or assumed memory of all clients. Running pods may exceed the device's memory; the planner's decisions
+    /// never do.
     public var memoryMiB: Int64 = 0
     public var thousandths: Int32 = 0
     public var clientCount: Int32 = 0
-    /// Clients that hold the whole device. More than one only while capacity is reserved for a pod that waits for others to leave.
+    /// Clients that hold the whole device. More than one only while capacity is reserved for a pod that waits for
+    /// others to leave.
     public var wholeCount: Int32 = 0
     /// The number of clients that have capacity reserved on the device and wait for other pods to terminate.
     public var comingCount: Int32 = 0
@@ -51,14 +53,15 @@ public struct DeviceDemandRule: Hashable, Sendable {
 
 /// How the devices of one pool are allocated, reduced to numbers.
 ///
-/// All functions are arithmetic on loads that the caller keeps, so that a ledger and a table of a hundred thousand nodes follow the same
-/// rules.
+/// All functions are arithmetic on loads that the caller keeps, so that a ledger and a table of a hundred thousand
+/// nodes follow the same rules.
 public struct DeviceRule: Hashable, Sendable {
     /// Each device serves one client, or several that declare fractions.
     public let isExclusive: Bool
     public let isMIG: Bool
-    /// Whether a device plugin, not the planner, decides which device a client of this pool gets. A request then has to fit on every device
-    /// that the plugin may choose. False for exclusive pools: all whole devices are equal, whichever the plugin chooses.
+    /// Whether a device plugin, not the planner, decides which device a client of this pool gets. A request then has to
+    /// fit on every device that the plugin may choose. False for exclusive pools: all whole devices are equal,
+    /// whichever the plugin chooses.
     public let isPickedByPlugin: Bool
     /// Whether the plugin chooses the device with the most clients, not the fewest.
     public let isPacked: Bool
@@ -126,11 +129,12 @@ public struct DeviceRule: Hashable, Sendable {
 
     // MARK: Choosing
 
-    /// The devices that `request` would get, or nil if it does not fit. The caller checks whether the pool serves such requests at all.
+    /// The devices that `request` would get, or nil if it does not fit. The caller checks whether the pool serves such
+    /// requests at all.
     ///
-    /// If a plugin picks the device, the request must fit on every device that the plugin's rule allows; the result names the lowest of
-    /// them. If the planner picks, it takes the fullest device on which the request fits, idle devices last, and the lowest index among
-    /// equals.
+    /// If a plugin picks the device, the request must fit on every device that the plugin's rule allows; the result
+    /// names the lowest of them. If the planner picks, it takes the fullest device on which the request fits, idle
+    /// devices last, and the lowest index among equals.
     ///
     /// - Parameters:
     ///   - range: The positions of the pool's devices in `loads`.
@@ -176,8 +180,8 @@ public struct DeviceRule: Hashable, Sendable {
         return open.first
     }
 
-    /// The devices that `request` may get next, without regard to memory and fractions: those that the plugin's rule allows, or every
-    /// device with a free slot if the planner picks.
+    /// The devices that `request` may get next, without regard to memory and fractions: those that the plugin's rule
+    /// allows, or every device with a free slot if the planner picks.
     public func candidates(for request: DeviceDemandRule, in loads: [DeviceLoad], _ range: Range<Int>) -> DeviceSet {
         let isFractionOfCard = request.kind == .fraction && self.isExclusive
         var open = DeviceSet()
@@ -214,8 +218,9 @@ public struct DeviceRule: Hashable, Sendable {
         return best
     }
 
-    /// The devices that a running pod is assumed to hold, by the rule of the plugin or planner that picked them. Memory is ignored, because
-    /// a plugin does not know it. Returns fewer than `request.count` devices if the known loads leave too few.
+    /// The devices that a running pod is assumed to hold, by the rule of the plugin or planner that picked them. Memory
+    /// is ignored, because a plugin does not know it. Returns fewer than `request.count` devices if the known loads
+    /// leave too few.
     public func assumeHeld(_ request: DeviceDemandRule, on loads: [DeviceLoad], _ range: Range<Int>) -> DeviceSet {
         var chosen = DeviceSet()
         if self.isExclusive, request.kind != .fraction {
@@ -297,7 +302,8 @@ public struct DeviceRule: Hashable, Sendable {
     @inline(__always)
     public func book(memoryMiB: Int64, thousandths: Int32, isFraction: Bool, on load: inout DeviceLoad, sign: Int) {
         load.clientCount += Int32(sign)
-        // A pod's declarations are untrusted. The clamps keep one client from overflowing a sum, and make removing it exact.
+        // A pod's declarations are untrusted. The clamps keep one client from overflowing a sum, and make removing it
+        // exact.
         load.memoryMiB += Int64(sign) * min(max(memoryMiB, 0), 1 << 40)
         load.thousandths += Int32(sign) * min(max(thousandths, 0), 1 << 15)
         if self.isExclusive, !isFraction { load.wholeCount += Int32(sign) }

@@ -1,6 +1,7 @@
 /// Devices of one kind on one node that are requested by one resource name.
 ///
-/// Device indices run from 0 to `deviceCount - 1`. They only distinguish devices: the API seldom reports which physical device an index is.
+/// Device indices run from 0 to `deviceCount - 1`. They only distinguish devices: the API seldom reports which physical
+/// device an index is.
 public struct DevicePool: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         /// One pod per device, or several pods that declare fractions of it.
@@ -20,7 +21,8 @@ public struct DevicePool: Hashable, Sendable {
 
     /// The component that picks the device for a pod, and its rule.
     public enum Chooser: Hashable, Sendable {
-        /// The plugin picks the device with the fewest clients, lowest index first. This is its default for shared devices.
+        /// The plugin picks the device with the fewest clients, lowest index first. This is its default for shared
+        /// devices.
         case pluginDistributed
         /// The plugin picks the device with the most clients that has a free slot, lowest index first.
         case pluginPacked
@@ -129,10 +131,11 @@ public struct DeviceRequest: Hashable, Sendable {
 
     /// Whether devices of `pool` can serve this request at all, regardless of their current load.
     ///
-    /// A whole-device request is never served by a shared device or a slice. A slot request is served by any kind. A fraction is served by
-    /// an unshared device, which it then shares only with other fractions, or by a device whose agent enforces fractions. A request for
-    /// several slots is refused if a plugin picks the devices, because it may allocate one device twice. An agent that enforces fractions
-    /// gives a client the whole card unless it declares less, so a slot request without a declaration is refused there.
+    /// A whole-device request is never served by a shared device or a slice. A slot request is served by any kind. A
+    /// fraction is served by an unshared device, which it then shares only with other fractions, or by a device whose
+    /// agent enforces fractions. A request for several slots is refused if a plugin picks the devices, because it may
+    /// allocate one device twice. An agent that enforces fractions gives a client the whole card unless it declares
+    /// less, so a slot request without a declaration is refused there.
     public func isServed(by pool: DevicePool) -> Bool {
         guard self.resource == pool.resource else { return false }
         switch (self.kind, pool.kind) {

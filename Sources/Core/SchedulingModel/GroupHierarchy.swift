@@ -1,7 +1,7 @@
 /// The tree that pod groups form through their parents. A gang is a top-level group with everything below it.
 ///
-/// Invalid declarations are reported elsewhere and do no harm here: a parent that does not exist is ignored, and in a cycle of parents the
-/// group with the last key becomes the top-level one.
+/// Invalid declarations are reported elsewhere and do no harm here: a parent that does not exist is ignored, and in a
+/// cycle of parents the group with the last key becomes the top-level one.
 public struct GroupHierarchy: Sendable {
     public let groups: [PodGroup]
     /// The position in `groups` of each group's parent; -1 for a top-level group.

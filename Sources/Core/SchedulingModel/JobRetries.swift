@@ -1,8 +1,8 @@
-/// How a Job reacts when it loses pods. Each lost pod counts as a failure: after too many the Job fails permanently, and each one lengthens
-/// the Job's delay before it creates new pods.
+/// How a Job reacts when it loses pods. Each lost pod counts as a failure: after too many the Job fails permanently,
+/// and each one lengthens the Job's delay before it creates new pods.
 ///
-/// Pods whose failures are counted together share one value: all pods of a Job, or those of one index if each index has its own limit. Pods
-/// of other controllers have none, because these replace pods at once and without a limit.
+/// Pods whose failures are counted together share one value: all pods of a Job, or those of one index if each index has
+/// its own limit. Pods of other controllers have none, because these replace pods at once and without a limit.
 public final class JobRetries: Hashable, Sendable {
     /// The Job, in the namespace of its pods.
     public let job: String
@@ -20,7 +20,8 @@ public final class JobRetries: Hashable, Sendable {
         self.lossCount = lossCount
     }
 
-    /// How long the Job waits before it replaces lost pods: 10 s after the first loss, doubled with each further one, at most 10 minutes.
+    /// How long the Job waits before it replaces lost pods: 10 s after the first loss, doubled with each further one,
+    /// at most 10 minutes.
     public func waitSeconds(afterLosing count: Int) -> Int {
         guard count > 0 else { return 0 }
         let doublings = min(16, max(0, self.lossCount) + count - 1)
@@ -91,7 +92,8 @@ public struct JobLosses: Sendable {
         }.max() ?? 0
     }
 
-    /// For each pod whether it can be evicted together with the others without failing its Job. Earlier pods take precedence.
+    /// For each pod whether it can be evicted together with the others without failing its Job. Earlier pods take
+    /// precedence.
     public func spared<Pods: Collection<PodState>>(_ pods: Pods) -> [Bool] {
         var taken: [Account: Int] = [:]
         return pods.map { pod in
@@ -104,8 +106,8 @@ public struct JobLosses: Sendable {
         }
     }
 
-    /// Sets of running pods whose failures are counted together, each with the number that can be evicted without failing the Job. Pods
-    /// without such a limit are left out.
+    /// Sets of running pods whose failures are counted together, each with the number that can be evicted without
+    /// failing the Job. Pods without such a limit are left out.
     public func accounts(_ pods: some Sequence<PodState>) -> [(pods: Set<PodKey>, evictionsLeft: Int)] {
         if self.isEmpty { return [] }
         var accounts: [Account: (pods: Set<PodKey>, evictionsLeft: Int)] = [:]

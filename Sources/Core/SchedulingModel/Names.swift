@@ -9,7 +9,8 @@ public struct NodeName: Hashable, Comparable, Sendable, CustomStringConvertible 
     public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// The identity of an object among those of its kind: a namespace and a name. Ordered by namespace, then name, both by Unicode scalar.
+/// The identity of an object among those of its kind: a namespace and a name. Ordered by namespace, then name, both by
+/// Unicode scalar.
 ///
 /// The type parameter `Object` only keeps keys of different kinds apart.
 public struct NamespacedName<Object>: Hashable, Comparable, Sendable, CustomStringConvertible {

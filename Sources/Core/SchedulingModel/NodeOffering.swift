@@ -9,7 +9,8 @@ public enum CapacityType: String, Hashable, Comparable, CaseIterable, Sendable {
     public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// One machine type in one zone with one capacity type. Clouds run out of capacity per offering, so back-off is also kept per offering.
+/// One machine type in one zone with one capacity type. Clouds run out of capacity per offering, so back-off is also
+/// kept per offering.
 public struct OfferingKey: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let instanceType: String
     public let zone: String
@@ -75,15 +76,19 @@ public struct NodePool: Hashable, Sendable {
     public var launchLevel: Int?
     /// Whether all nodes of one launch are guaranteed to share one NVLink domain.
     public var launchSharesNVLink: Bool
-    /// If several pools could run the same workload, nodes are bought from the one with the highest priority, whatever it costs.
+    /// If several pools could run the same workload, nodes are bought from the one with the highest priority, whatever
+    /// it costs.
     public var priority = 0
     /// Empty nodes that the pool keeps ready for future pods, in addition to nodes in use.
     public var warmNodes = 0
-    /// Whether pods may be moved off under-used nodes so that these can be scaled down. Empty nodes are scaled down in any case.
+    /// Whether pods may be moved off under-used nodes so that these can be scaled down. Empty nodes are scaled down in
+    /// any case.
     public var movesPods = true
-    /// Minimums for certain times, in any order. The largest of `minNodes` and the minimums that apply at a time counts.
+    /// Minimums for certain times, in any order. The largest of `minNodes` and the minimums that apply at a time
+    /// counts.
     public var schedules: [ScheduledMinimum] = []
-    /// The time from a machine's launch to a usable node. Nodes for a schedule are bought this long before its window opens.
+    /// The time from a machine's launch to a usable node. Nodes for a schedule are bought this long before its window
+    /// opens.
     public var bootSeconds: Int64 = 0
     /// How long the provider may wait for capacity before it abandons a launch; 0 if it knows at once.
     public var launchWaitSeconds: Int64 = 0
@@ -93,8 +98,8 @@ public struct NodePool: Hashable, Sendable {
     public var disruptionBudgets: [NodeDisruptionBudget] = []
     /// Whether the machines belong to a group that automatically replaces each lost machine.
     public var replacesLostMachines = false
-    /// Whether a launch can fail after its machines were named, as NodeClaims can. The provider's lists show that at once, and the other
-    /// machines of a gang are then deleted.
+    /// Whether a launch can fail after its machines were named, as NodeClaims can. The provider's lists show that at
+    /// once, and the other machines of a gang are then deleted.
     public var launchesFailLate = false
     /// The most that the pool's machines may have together, by resource.
     public var limits: [ResourceName: Int64] = [:]
@@ -102,9 +107,11 @@ public struct NodePool: Hashable, Sendable {
     public var limitGroup: String?
     /// The total capacity of the current machines of this pool and of the other pools in its `limitGroup`.
     public var used = ResourceAmounts()
-    /// Pods that DaemonSets create on new nodes, each on the nodes that it selects and tolerates. The templates do not include them.
+    /// Pods that DaemonSets create on new nodes, each on the nodes that it selects and tolerates. The templates do not
+    /// include them.
     public var daemons: [PodState] = []
-    /// The operator's declarations for every node of the pool. The templates include them; they are not derived from a catalogue.
+    /// The operator's declarations for every node of the pool. The templates include them; they are not derived from a
+    /// catalogue.
     public var declaredLabels: [String: String] = [:]
     public var declaredAllocatable = ResourceAmounts()
 
@@ -124,14 +131,16 @@ public struct NodePool: Hashable, Sendable {
     /// How many more nodes may be bought.
     public var headroom: Int { max(0, self.maxNodes - self.nodeCount) }
 
-    /// The minimum number of nodes at a time, in seconds since 1970. Includes nodes that must be ready when a window opens.
+    /// The minimum number of nodes at a time, in seconds since 1970. Includes nodes that must be ready when a window
+    /// opens.
     public func minNodes(atSeconds seconds: Int64) -> Int {
         let open = self.schedules.filter { $0.window.contains(atSeconds: seconds, leadSeconds: self.bootSeconds) }
             .map(\.minNodes)
         return min(self.maxNodes, max(self.minNodes, open.max() ?? 0))
     }
 
-    /// How many of the pool's nodes may be disrupted simultaneously at this time, in seconds since 1970. Nil: any number.
+    /// How many of the pool's nodes may be disrupted simultaneously at this time, in seconds since 1970. Nil: any
+    /// number.
     public func disruptionLimit(atSeconds seconds: Int64) -> Int? {
         self.disruptionBudgets.filter { $0.window?.contains(atSeconds: seconds) ?? true }
             .map { $0.allowed(of: self.nodeCount) }.min()

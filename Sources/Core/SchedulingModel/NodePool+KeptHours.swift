@@ -1,7 +1,8 @@
 extension NodePool {
     /// Average hours per week for which the pool keeps newly bought nodes without any workload.
     ///
-    /// A warm node stays all week, as does a node of the pool's minimum. A node of a schedule stays while its window is open.
+    /// A warm node stays all week, as does a node of the pool's minimum. A node of a schedule stays while its window is
+    /// open.
     ///
     /// - Parameters:
     ///   - count: The number of nodes that are bought, from 1. They bring the pool to its current minimum.

@@ -4,7 +4,8 @@ public struct NodeState: Hashable, Sendable {
     public var labels: [String: String]
     /// Includes `Taint.unschedulable` for a cordoned node and `Taint.notReady` for one that is not ready.
     public var taints: [Taint]
-    /// Every resource that the node offers to pods, including `pods`. Never `capacity`, which also counts unhealthy devices.
+    /// Every resource that the node offers to pods, including `pods`. Never `capacity`, which also counts unhealthy
+    /// devices.
     public var allocatable: ResourceAmounts
     /// At most one pool per resource name.
     public var devicePools: [DevicePool]
@@ -54,8 +55,8 @@ public struct NodeState: Hashable, Sendable {
     /// Whether it is cordoned or not ready, so that it takes no new pods.
     public var isClosed: Bool { self.taints.contains(.notReady) || self.taints.contains(.unschedulable) }
 
-    /// Whether the node's labels give its domain on the axis. If not, the domain is unknown and the node cannot meet a requirement on it;
-    /// other schedulers treat such a node as outside every domain.
+    /// Whether the node's labels give its domain on the axis. If not, the domain is unknown and the node cannot meet a
+    /// requirement on it; other schedulers treat such a node as outside every domain.
     public func isLabeled(for axis: TopologyAxis) -> Bool {
         switch axis {
         case .level(let index): self.topologyPath.indices.contains(index) && self.topologyPath[index] != nil

@@ -8,7 +8,8 @@ public struct Plan: Hashable, Sendable {
     public var groups: [GroupPlacement]
     /// Every pending pod that got no node, sorted by key.
     public var pending: [PendingPod]
-    /// Evictions that free capacity for pending pods, and the capacity reserved for these pods, in the order of the decisions.
+    /// Evictions that free capacity for pending pods, and the capacity reserved for these pods, in the order of the
+    /// decisions.
     public var preemptions: [Preemption]
     /// Nodes with accelerators that are cordoned or not ready, sorted by name.
     public var closedNodes: [ClosedNode] = []
@@ -35,10 +36,11 @@ public struct Assignment: Hashable, Sendable {
     public var node: NodeName
     /// Sorted by resource, then index.
     public var devices: [DeviceAssignment]
-    /// Devices for the pod's claims, by claim, request and device. The driver's allocator may choose equal ones instead.
+    /// Devices for the pod's claims, by claim, request and device. The driver's allocator may choose equal ones
+    /// instead.
     public var claimedDevices: [ClaimedDevice] = []
-    /// The devices of `claimedDevices` by name, as they are written to the claims. Empty in a plan; the control loop fills it in when it
-    /// decides.
+    /// The devices of `claimedDevices` by name, as they are written to the claims. Empty in a plan; the control loop
+    /// fills it in when it decides.
     public var allocatedDevices: [AllocatedDevice] = []
     /// The pod's position in its gang's communication ring. If the pod already has a rank, the plan keeps it.
     public var rank: Int?
@@ -83,8 +85,8 @@ public struct GroupPlacement: Hashable, Sendable {
     public var axis: TopologyAxis?
     /// The one domain on `axis`, or the domains of the widest level over which the members are spread.
     public var domains: [TopologyDomain]
-    /// The number of ring neighbours in different domains of the narrowest level. The ring is ordered by leaf group, then rank; the last
-    /// member is a neighbour of the first.
+    /// The number of ring neighbours in different domains of the narrowest level. The ring is ordered by leaf group,
+    /// then rank; the last member is a neighbour of the first.
     public var crossDomainHops: Int
     public var allReduce: AllReducePrediction?
     /// Hints about a placed gang, such as an RDMA network that it should request but does not.
@@ -238,8 +240,8 @@ public struct Evidence: Hashable, Sendable {
     }
 }
 
-/// The smallest change found that makes the workload fit. Each was tried on the snapshot and worked. The one exception is `addNodes` with
-/// more than 256 nodes, whose count is computed.
+/// The smallest change found that makes the workload fit. Each was tried on the snapshot and worked. The one exception
+/// is `addNodes` with more than 256 nodes, whose count is computed.
 public enum Fix: Hashable, Sendable {
     /// These pods are terminating. The workload fits when they are gone.
     case waitForTermination(pods: [PodKey], nodes: [NodeName])
@@ -267,7 +269,8 @@ public enum Fix: Hashable, Sendable {
     case shareDevices(nodeCount: Int)
     /// Without this condition, this many nodes would fit.
     case relaxConstraint(ReasonCode, nodeCount: Int)
-    /// Setting `nodeTaintsPolicy: Honor` in the required topology spread constraints, so that domains behind taints no longer count.
+    /// Setting `nodeTaintsPolicy: Honor` in the required topology spread constraints, so that domains behind taints no
+    /// longer count.
     case honorNodeTaints
     /// The declaration itself must change. The evidence says how.
     case correctObject
@@ -313,8 +316,8 @@ public struct PlanSummary: Hashable, Sendable {
     public init() {}
 }
 
-/// How much of a demand for devices is met, with a proven upper bound. In devices: a fraction counts by its size, a slot by its share of
-/// the card.
+/// How much of a demand for devices is met, with a proven upper bound. In devices: a fraction counts by its size, a
+/// slot by its share of the card.
 public struct ServedDevices: Hashable, Sendable {
     public var asked: Double
     public var served: Double

@@ -1,8 +1,8 @@
 /// Pods that start together or not at all, or a group of such groups.
 ///
-/// Groups form a tree. The members of a leaf group are pods, those of an inner group are groups. A leaf is satisfied when at least
-/// `minMember` of its pods have nodes, an inner group when at least `minMember` of its children are satisfied. No pod is placed while its
-/// group or an ancestor is unsatisfied.
+/// Groups form a tree. The members of a leaf group are pods, those of an inner group are groups. A leaf is satisfied
+/// when at least `minMember` of its pods have nodes, an inner group when at least `minMember` of its children are
+/// satisfied. No pod is placed while its group or an ancestor is unsatisfied.
 public struct PodGroup: Hashable, Sendable {
     /// How the membership was declared. Only for messages; decisions never depend on it.
     public enum Source: String, Hashable, Sendable {
@@ -15,8 +15,8 @@ public struct PodGroup: Hashable, Sendable {
     public var source: Source
     /// The minimum number of members: pods of a leaf group, satisfied children of an inner group.
     public var minMember: Int
-    /// The minimum total number of pods with nodes in all groups below. The minimums of those groups apply as well. 0 for a leaf group, or
-    /// if those minimums are enough.
+    /// The minimum total number of pods with nodes in all groups below. The minimums of those groups apply as well. 0
+    /// for a leaf group, or if those minimums are enough.
     public var minPods = 0
     /// Whether the minimum was declared. If not, it is the number of members seen so far, and more may follow.
     public var isMinimumDeclared = true
@@ -24,8 +24,8 @@ public struct PodGroup: Hashable, Sendable {
     public var desiredMembers: Int?
     /// Required constraints must all hold. Preferred ones are tried in order.
     public var topology: [TopologyConstraint]
-    /// The group stays within one domain of this axis. No other group that is exclusive on the same axis may use that domain. This is the
-    /// exclusive placement of JobSet and LeaderWorkerSet.
+    /// The group stays within one domain of this axis. No other group that is exclusive on the same axis may use that
+    /// domain. This is the exclusive placement of JobSet and LeaderWorkerSet.
     public var exclusiveAxis: TopologyAxis?
     /// What is wrong with the group's declaration, or that it is missing. The group stays pending for this reason.
     public var problem: String?

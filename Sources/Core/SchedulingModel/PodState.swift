@@ -27,10 +27,11 @@ public struct PodState: Hashable, Sendable {
     public var requests: ResourceAmounts
     /// How to serve the device resources in `requests`, and device requests made by annotation.
     public var deviceRequests: [DeviceRequest]
-    /// Devices that the API reports for the pod, or that are reserved for it on the node that it is pinned to. Empty if the API does not
-    /// report them; then they are assumed. Nothing is booked for a pod without a node.
+    /// Devices that the API reports for the pod, or that are reserved for it on the node that it is pinned to. Empty if
+    /// the API does not report them; then they are assumed. Nothing is booked for a pod without a node.
     public var knownDevices: [DeviceAssignment]
-    /// Devices that the pod holds through its claims, by position in its node's inventory. Empty if the pod has no node.
+    /// Devices that the pod holds through its claims, by position in its node's inventory. Empty if the pod has no
+    /// node.
     public var claimedDevices: [ClaimedDevice] = []
     public var constraints: SchedulingConstraints {
         get { self.boxedConstraints?.value ?? SchedulingConstraints() }
@@ -43,7 +44,8 @@ public struct PodState: Hashable, Sendable {
     public var holdsPortsOrVolumes: Bool { self.boxedConstraints?.value.holdsPortsOrVolumes ?? false }
     /// Whether the pod claims devices, as opposed to requesting them by a resource name.
     public var claimsDevices: Bool { self.boxedConstraints.map { !$0.value.deviceClaims.isEmpty } ?? false }
-    /// The minimum number of devices that the pod claims. Claims that replace a request by resource name are not counted.
+    /// The minimum number of devices that the pod claims. Claims that replace a request by resource name are not
+    /// counted.
     public var claimedDeviceCount: Int {
         guard let claims = self.boxedConstraints?.value.deviceClaims, !claims.isEmpty else { return 0 }
         return claims.filter { $0.replacedResource == nil }.flatMap(\.requests).reduce(0) { sum, request in
@@ -66,9 +68,11 @@ public struct PodState: Hashable, Sendable {
     }
     /// Whether a constraint depends on other pods: topology spread or affinity between pods, required or preferred.
     public var looksAtOtherPods: Bool { self.boxedConstraints?.value.looksAtOtherPods ?? false }
-    /// Whether the allowed nodes may depend on pods that must be placed first: required pod affinity or topology spread.
+    /// Whether the allowed nodes may depend on pods that must be placed first: required pod affinity or topology
+    /// spread.
     public var followsOtherPods: Bool { self.boxedConstraints?.value.followsOtherPods ?? false }
-    /// Whether both pods have no constraints, or the same object in memory. False does not mean that the constraints differ.
+    /// Whether both pods have no constraints, or the same object in memory. False does not mean that the constraints
+    /// differ.
     public func sharesConstraints(with other: PodState) -> Bool { self.boxedConstraints === other.boxedConstraints }
 
     /// Uses the constraints object of another pod.
@@ -91,7 +95,8 @@ public struct PodState: Hashable, Sendable {
     public var isDaemonOrStaticPod: Bool
     /// Never a victim: the pod is part of the cluster's own components, or another action for it is in progress.
     public var isProtected = false
-    /// Whether the pod must not be moved to save cost: `karpenter.sh/do-not-disrupt` and similar annotations. Preemption ignores this.
+    /// Whether the pod must not be moved to save cost: `karpenter.sh/do-not-disrupt` and similar annotations.
+    /// Preemption ignores this.
     public var refusesDisruption = false
     /// When the pod's work must be finished, and how long it takes.
     public var deadline: WorkDeadline?
@@ -198,7 +203,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     public var topologySpread: [TopologySpreadConstraint] = []
     public var hostPorts: [HostPort] = []
     public var volumes: VolumeConstraint = .none
-    /// Uses of volumes that can conflict with other pods. Claims that take a free volume are ordered by size, smallest first.
+    /// Uses of volumes that can conflict with other pods. Claims that take a free volume are ordered by size, smallest
+    /// first.
     public var volumeUses: [VolumeUse] = []
     /// Devices that the pod claims, in the order of its spec.
     public var deviceClaims: [DeviceClaim] = []
@@ -261,8 +267,8 @@ public struct PodAffinityTerm: Hashable, Sendable {
 
     private static let claimPrefix = "berth.dev/claim."
 
-    /// An internal label on pods that share a claim whose volume does not exist yet. These pods must follow the first of them, because the
-    /// volume is created where that pod runs.
+    /// An internal label on pods that share a claim whose volume does not exist yet. These pods must follow the first
+    /// of them, because the volume is created where that pod runs.
     public static func claimLabel(_ claim: String) -> String { self.claimPrefix + claim }
 
     /// The claim shared by the pods. Nil for an affinity that the user declared.

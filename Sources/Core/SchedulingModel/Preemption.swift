@@ -21,7 +21,8 @@ public struct DisruptionBudget: Hashable, Sendable {
 
 /// Capacity that is freed for one pod or gang by evicting other pods, and then reserved for it.
 ///
-/// Its pods stay pending. They are released when a later plan places them, which happens only after the victims are gone.
+/// Its pods stay pending. They are released when a later plan places them, which happens only after the victims are
+/// gone.
 public struct Preemption: Hashable, Sendable {
     /// The top-level group that preempts as a whole. Nil for a single pod.
     public var group: PodGroupKey?
@@ -67,7 +68,8 @@ public struct Disruption: Hashable, Sendable {
     }
 }
 
-/// The order among possible sets of victims: the smallest cost is chosen. The fields are compared in the order of declaration.
+/// The order among possible sets of victims: the smallest cost is chosen. The fields are compared in the order of
+/// declaration.
 public struct DisruptionCost: Hashable, Comparable, Sendable {
     /// The highest priority among evicted pods. `Int.min` if the only victims are members above their gang's minimum.
     public var highestPriority = Int.min

@@ -1,15 +1,16 @@
 /// The nodes to buy so that pending pods start, and their cost.
 ///
-/// Equal input gives an equal value. The planner found a place on the purchased nodes for every pod of a purchase, and the verifier
-/// accepted it.
+/// Equal input gives an equal value. The planner found a place on the purchased nodes for every pod of a purchase, and
+/// the verifier accepted it.
 public struct PurchasePlan: Hashable, Sendable {
-    /// Gangs first, in the order of their demand; then single pods, by offering; then nodes that pools keep without any workload.
+    /// Gangs first, in the order of their demand; then single pods, by offering; then nodes that pools keep without any
+    /// workload.
     public var purchases: [Purchase]
     /// Pending pods that no purchase would help, sorted by key.
     public var unserved: [UnservedPod]
-    /// A lower bound on the expected cost of nodes from these pools that run the served pods, in millionths of a dollar per hour. For
-    /// single pods it covers any set of nodes, for a gang any launch of one offering. A gang that is partly placed on other nodes counts as
-    /// 0.
+    /// A lower bound on the expected cost of nodes from these pools that run the served pods, in millionths of a dollar
+    /// per hour. For single pods it covers any set of nodes, for a gang any launch of one offering. A gang that is
+    /// partly placed on other nodes counts as 0.
     public var lowerBoundPerHourMicroUSD: Int64
 
     public init(purchases: [Purchase] = [], unserved: [UnservedPod] = [], lowerBoundPerHourMicroUSD: Int64 = 0) {
@@ -18,7 +19,8 @@ public struct PurchasePlan: Hashable, Sendable {
         self.lowerBoundPerHourMicroUSD = lowerBoundPerHourMicroUSD
     }
 
-    /// Adds nodes that pools keep without any workload. The lower bound covers only pending pods, so it does not change.
+    /// Adds nodes that pools keep without any workload. The lower bound covers only pending pods, so it does not
+    /// change.
     public func adding(_ kept: [Purchase]) -> PurchasePlan {
         var plan = self
         plan.purchases += kept
@@ -29,7 +31,8 @@ public struct PurchasePlan: Hashable, Sendable {
     public var expectedCostPerHourMicroUSD: Int64 { self.purchases.reduce(0) { $0 + $1.expectedCostPerHourMicroUSD } }
 }
 
-/// Nodes of one offering that are bought in one launch. A gang needs all of them or none; single pods accept any number.
+/// Nodes of one offering that are bought in one launch. A gang needs all of them or none; single pods accept any
+/// number.
 public struct Purchase: Hashable, Sendable {
     public var pool: String
     public var offering: OfferingKey
@@ -42,9 +45,11 @@ public struct Purchase: Hashable, Sendable {
     public var onDemandPricePerHourMicroUSD: Int64?
     /// The gang that needs them; nil for single pods.
     public var group: PodGroupKey?
-    /// Pods that run there, sorted. Empty if the pool keeps the nodes without a workload: for its minimum, its schedules or as warm nodes.
+    /// Pods that run there, sorted. Empty if the pool keeps the nodes without a workload: for its minimum, its
+    /// schedules or as warm nodes.
     public var pods: [PodKey]
-    /// The average number of hours per week for which the pool keeps the nodes without a workload. Nil if it keeps them for their pods only.
+    /// The average number of hours per week for which the pool keeps the nodes without a workload. Nil if it keeps them
+    /// for their pods only.
     public var keptHoursPerWeek: Double?
     /// The number of accelerators in each node.
     public var deviceCount = 0
@@ -68,7 +73,8 @@ public struct Purchase: Hashable, Sendable {
 /// A pending pod for which nothing is bought, and the reason.
 public struct UnservedPod: Hashable, Sendable {
     public enum Reason: String, Hashable, Sendable {
-        /// The pod waits for something that new nodes do not provide: a declaration, a claim, missing members, other pods.
+        /// The pod waits for something that new nodes do not provide: a declaration, a claim, missing members, other
+        /// pods.
         case notForLackOfNodes = "NotForLackOfNodes"
         /// No offering of any pool could run it.
         case noOfferingFits = "NoOfferingFits"

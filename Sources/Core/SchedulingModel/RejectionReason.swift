@@ -63,7 +63,8 @@ public enum RejectionReason: Hashable, Sendable {
     case hostPortConflict(HostPort)
     /// Amounts in the resource's unit: millicores, bytes, devices.
     case insufficient(resource: ResourceName, requested: Int64, free: Int64, allocatable: Int64)
-    /// The node has the resource, but its devices cannot serve the request: they are shared, sliced, or too few at once.
+    /// The node has the resource, but its devices cannot serve the request: they are shared, sliced, or too few at
+    /// once.
     case unsuitableDevices(resource: ResourceName, requested: Int, suitable: Int)
     /// Enough slots are free, but no device has enough memory. `bestFreeMiB` is nil if the device's memory is unknown.
     case insufficientDeviceMemory(resource: ResourceName, requestedMiB: Int64, bestFreeMiB: Int64?, deviceMiB: Int64?)
@@ -134,8 +135,8 @@ public enum RejectionReason: Hashable, Sendable {
 }
 
 extension ResourceName {
-    /// Whether units of this resource are accelerators (devices, slots or slices). Known vendors are recognized by the names of their
-    /// device plugins' resources, others by the last part of the name.
+    /// Whether units of this resource are accelerators (devices, slots or slices). Known vendors are recognized by the
+    /// names of their device plugins' resources, others by the last part of the name.
     public var isAccelerator: Bool {
         guard let slash = self.rawValue.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
         let domain = self.rawValue[..<slash]

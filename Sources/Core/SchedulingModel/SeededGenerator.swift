@@ -1,7 +1,7 @@
 /// Random numbers from a seed: the same on every machine and toolchain.
 ///
-/// SplitMix64 (Steele, Lea, Flood 2014). The functions below replace those of the standard library, whose mapping of bits to ranges may
-/// change between releases.
+/// SplitMix64 (Steele, Lea, Flood 2014). The functions below replace those of the standard library, whose mapping of
+/// bits to ranges may change between releases.
 public struct SeededGenerator: RandomNumberGenerator, Sendable {
     private var state: UInt64
 
@@ -23,7 +23,8 @@ public struct SeededGenerator: RandomNumberGenerator, Sendable {
     /// A number from 0 up to but not including 1, with 53 random bits.
     public mutating func unit() -> Double { Double(self.next() >> 11) * 0x1p-53 }
 
-    /// An exponentially distributed number with mean 1. Exact, and computed without a logarithm, so it is the same on every machine.
+    /// An exponentially distributed number with mean 1. Exact, and computed without a logarithm, so it is the same on
+    /// every machine.
     public mutating func exponential() -> Double {
         // Von Neumann (1951): the length of the first descending run of uniform numbers says whether to accept.
         var whole = 0.0

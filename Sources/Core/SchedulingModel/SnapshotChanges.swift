@@ -36,7 +36,8 @@ extension ClusterSnapshot {
     /// Applies the changes, in place if the storage has no other reference.
     ///
     /// - Returns: For each pod its previous position, or -1 for a new pod. Nil if no pod was added or removed.
-    /// - Complexity: O(*k* log *n*), *k* changed objects; one pass over all nodes or pods if any of them were added or removed.
+    /// - Complexity: O(*k* log *n*), *k* changed objects; one pass over all nodes or pods if any of them were added or
+    ///   removed.
     @discardableResult
     public mutating func apply(_ changes: SnapshotChanges) -> [Int32]? {
         _ = Self.merge(changes.nodes, removing: changes.removedNodes, into: &self.nodes) { $0.name }

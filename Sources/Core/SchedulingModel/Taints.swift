@@ -23,12 +23,14 @@ public struct Taint: Hashable, Sendable {
     /// On a node that the control plane has not heard from for a while.
     public static let unreachableKey = "node.kubernetes.io/unreachable"
 
-    /// Whether the taint describes the node's condition and does not reserve the node. Adding a toleration is then no useful fix.
+    /// Whether the taint describes the node's condition and does not reserve the node. Adding a toleration is then no
+    /// useful fix.
     public var isCondition: Bool {
         Self.conditionPrefixes.contains { self.key.hasPrefix($0) }
     }
 
-    /// Taints of Kubernetes and of the import, and those that cluster-autoscaler and Karpenter set on nodes that they remove.
+    /// Taints of Kubernetes and of the import, and those that cluster-autoscaler and Karpenter set on nodes that they
+    /// remove.
     private static let conditionPrefixes = [
         "node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "berth.dev/", "ToBeDeletedByClusterAutoscaler",
         "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupted", "karpenter.sh/disruption",

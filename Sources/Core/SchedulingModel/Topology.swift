@@ -12,11 +12,13 @@ public struct TopologyLevel: Hashable, Sendable {
 
 /// How a cluster's nodes are connected, according to their labels.
 ///
-/// Levels run from widest to narrowest. The node itself is always the narrowest level and is not listed. The NVLink domain is a separate
-/// axis: a rack-wide clique may span leaf switches, and the names of two cliques do not say how close they are.
+/// Levels run from widest to narrowest. The node itself is always the narrowest level and is not listed. The NVLink
+/// domain is a separate axis: a rack-wide clique may span leaf switches, and the names of two cliques do not say how
+/// close they are.
 public struct Topology: Hashable, Sendable {
     public var levels: [TopologyLevel]
-    /// Label keys for multi-node NVLink domains, most specific first. Nodes are connected only if the full values are equal.
+    /// Label keys for multi-node NVLink domains, most specific first. Nodes are connected only if the full values are
+    /// equal.
     public var nvlinkLabelKeys: [String]
 
     public init(levels: [TopologyLevel] = [], nvlinkLabelKeys: [String] = ["nvidia.com/gpu.clique"]) {
@@ -69,8 +71,8 @@ public enum TopologyAxis: Hashable, Sendable {
 /// A node without the label is alone in its own domain on that axis and on every narrower level.
 public struct TopologyDomain: Hashable, Comparable, Sendable {
     public let axis: TopologyAxis
-    /// The values from the widest level down to this one, or a single value on other axes. A missing value is replaced by the node's name
-    /// in parentheses.
+    /// The values from the widest level down to this one, or a single value on other axes. A missing value is replaced
+    /// by the node's name in parentheses.
     public let path: [String]
 
     public init(axis: TopologyAxis, path: [String]) {
@@ -84,7 +86,8 @@ public struct TopologyDomain: Hashable, Comparable, Sendable {
 /// A gang's requirement or preference that its members share a domain.
 public struct TopologyConstraint: Hashable, Sendable {
     public var axis: TopologyAxis
-    /// Required: all members are in one domain of the axis, or none is placed. Preferred: they share a domain if possible.
+    /// Required: all members are in one domain of the axis, or none is placed. Preferred: they share a domain if
+    /// possible.
     public var isRequired: Bool
 
     public init(axis: TopologyAxis, isRequired: Bool) {

@@ -64,7 +64,8 @@ struct ServingTrial {
 
     func isQuick(_ option: ServingOption) -> Bool { option.meetsLatency(of: self.workload) }
 
-    /// The option with the smallest count that meets the latency target, to within 3 %. If none does, that with the largest count.
+    /// The option with the smallest count that meets the latency target, to within 3 %. If none does, that with the
+    /// largest count.
     func smallestQuick(above slow: Int, upTo most: Int, _ option: (Int) -> ServingOption) -> ServingOption {
         var (slow, quick) = (slow, max(most, slow + 1))
         var best = option(quick)

@@ -1,4 +1,5 @@
-/// Runs calculations that do not depend on each other. The advisor has no threads of its own, so its caller provides them.
+/// Runs calculations that do not depend on each other. The advisor has no threads of its own, so its caller provides
+/// them.
 public protocol TrialRunner {
     /// - Returns: The results in the order of the trials.
     func results<Result: Sendable>(of trials: [@Sendable () -> Result]) -> [Result]

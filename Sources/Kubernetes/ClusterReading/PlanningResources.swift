@@ -9,8 +9,8 @@ extension APIStatus {
 extension ResourcePath {
     /// Whether planning may continue without this collection after listing it failed with `status`.
     ///
-    /// Kinds of other projects can fail alone, for example if their conversion webhook is down. If a kind of Kubernetes itself fails, the
-    /// whole server has a problem.
+    /// Kinds of other projects can fail alone, for example if their conversion webhook is down. If a kind of Kubernetes
+    /// itself fails, the whole server has a problem.
     package func isDispensable(after status: APIStatus?) -> Bool {
         guard let status, self != .pods, self != .nodes else { return false }
         let group = self.apiVersion.split(separator: "/").dropLast().first ?? ""

@@ -7,7 +7,8 @@ public struct PoolSources: Sendable {
 
     public init(_ client: KubernetesClient) { self.client = client }
 
-    /// Kinds that the cluster does not serve or that may not be listed are left out, and so are those that cannot be read now.
+    /// Kinds that the cluster does not serve or that may not be listed are left out, and so are those that cannot be
+    /// read now.
     public func objects() async -> [ManifestObject] { await self.read().objects }
 
     /// - Returns: The objects, and whether they are complete. They are incomplete if a request failed that may succeed

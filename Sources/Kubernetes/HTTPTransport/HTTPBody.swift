@@ -1,13 +1,15 @@
 /// The body of a response, in chunks as they arrive. Only one task can read it, and only once.
 ///
-/// The server must wait while the body is not read. The exchange ends if the body is released unread or its reader is cancelled.
+/// The server must wait while the body is not read. The exchange ends if the body is released unread or its reader is
+/// cancelled.
 public struct HTTPBody: AsyncSequence, Sendable {
     public typealias Element = [UInt8]
     public typealias Failure = HTTPTransportError
 
     private let nextChunk: @Sendable () async throws(HTTPTransportError) -> [UInt8]?
 
-    /// - Parameter nextChunk: Returns the next chunk, which is never empty. At the end, and on every later call, it returns nil.
+    /// - Parameter nextChunk: Returns the next chunk, which is never empty. At the end, and on every later call, it
+    ///   returns nil.
     public init(nextChunk: @escaping @Sendable () async throws(HTTPTransportError) -> [UInt8]?) {
         self.nextChunk = nextChunk
     }
@@ -48,10 +50,11 @@ public struct HTTPBody: AsyncSequence, Sendable {
 /// The reason why an exchange failed. Errors are equal if their codes are.
 public struct HTTPTransportError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Code: String, Sendable {
-        /// There was no connection: it was refused, the host was unreachable, or its name is unknown. The server received nothing.
+        /// There was no connection: it was refused, the host was unreachable, or its name is unknown. The server
+        /// received nothing.
         case connectFailed
-        /// The TLS handshake failed because of a certificate or host name, or the server rejected the client certificate. The server
-        /// received no request.
+        /// The TLS handshake failed because of a certificate or host name, or the server rejected the client
+        /// certificate. The server received no request.
         case tlsFailed
         /// One of the request's time limits was exceeded.
         case timedOut

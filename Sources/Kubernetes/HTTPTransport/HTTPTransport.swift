@@ -1,12 +1,14 @@
-/// Performs HTTP exchanges with one server. The product uses libcurl; tests without a socket call the fake API server directly.
+/// Performs HTTP exchanges with one server. The product uses libcurl; tests without a socket call the fake API server
+/// directly.
 ///
-/// A transport contains the server's address and how to reach it (TLS, proxy). Its caller is responsible for the request's content, the
-/// credentials and the handling of refusals.
+/// A transport contains the server's address and how to reach it (TLS, proxy). Its caller is responsible for the
+/// request's content, the credentials and the handling of refusals.
 public protocol HTTPTransport: Sendable {
     /// Sends a request and returns when the head of the response has arrived. The body follows as it is read.
     ///
-    /// Every status is a response, not an error. Cancelling the task that waits here or reads the body also ends the exchange with the
-    /// server. If this throws, the request may still have taken effect: only the caller knows whether it may be repeated.
+    /// Every status is a response, not an error. Cancelling the task that waits here or reads the body also ends the
+    /// exchange with the server. If this throws, the request may still have taken effect: only the caller knows whether
+    /// it may be repeated.
     func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse
 }
 

@@ -2,7 +2,8 @@ import KubernetesAPI
 
 /// Collects the objects from the initial events of a watch.
 ///
-/// Nearly every initial event adds a new object, so objects are looked up by key only after the first event about a known one.
+/// Nearly every initial event adds a new object, so objects are looked up by key only after the first event about a
+/// known one.
 struct InitialObjects {
     /// In order of arrival. Nil for removed objects.
     private var shown: [ManifestObject?] = []

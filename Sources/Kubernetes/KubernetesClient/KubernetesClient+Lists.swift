@@ -36,7 +36,8 @@ extension KubernetesClient {
     /// reading the page.
     private static let keptPageLength = 32 << 20
 
-    /// All objects at one version, read page by page. If the version expires during the list (410), the list starts again.
+    /// All objects at one version, read page by page. If the version expires during the list (410), the list starts
+    /// again.
     ///
     /// - Parameter progress: Called after each page with the number of objects so far.
     public func list(

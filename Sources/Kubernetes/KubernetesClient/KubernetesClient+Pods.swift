@@ -19,7 +19,8 @@ extension KubernetesClient {
 
     /// Requests the eviction of a pod. Disruption budgets apply.
     ///
-    /// - Throws: `refused` with 429 and the cause `DisruptionBudget` if a budget currently forbids it. This call does not wait and retry.
+    /// - Throws: `refused` with 429 and the cause `DisruptionBudget` if a budget currently forbids it. This call does
+    ///   not wait and retry.
     public func evict(
         _ namespace: String, _ name: String, uid: String, graceSeconds: Int64? = nil
     ) async throws(KubernetesError) {

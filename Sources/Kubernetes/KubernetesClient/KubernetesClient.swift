@@ -10,11 +10,11 @@ public struct KubernetesClientOptions: Sendable {
     public var pageSize = 500
     /// The maximum size of a response in bytes. Longer responses are refused.
     public var answerLimit = 256 << 20
-    /// The maximum size of a watch event in bytes. Longer events are skipped, and their objects are read separately. By default etcd
-    /// accepts objects of up to 1.5 MiB.
+    /// The maximum size of a watch event in bytes. Longer events are skipped, and their objects are read separately. By
+    /// default etcd accepts objects of up to 1.5 MiB.
     public var eventLimit = 16 << 20
-    /// The maximum number of retries of one call after 429 and 5xx responses with Retry-After. The client does not retry if it would have
-    /// to wait longer than `longestRetryAfter`.
+    /// The maximum number of retries of one call after 429 and 5xx responses with Retry-After. The client does not
+    /// retry if it would have to wait longer than `longestRetryAfter`.
     public var retryLimit = 5
     public var longestRetryAfter: Duration = .seconds(32)
     /// The maximum duration of one call, except watches. When it is exceeded, the connection is closed too.
@@ -27,9 +27,9 @@ public struct KubernetesClientOptions: Sendable {
 
 /// A client for the Kubernetes API. Objects are passed as JSON; callers interpret them.
 ///
-/// Every call is one request. It is retried only if the server asked for that: after 429 or 5xx with a Retry-After header, or after 403 if
-/// the server may have just started (`ServerStart`). A request without a response is never retried, because only the caller knows whether
-/// that is safe.
+/// Every call is one request. It is retried only if the server asked for that: after 429 or 5xx with a Retry-After
+/// header, or after 403 if the server may have just started (`ServerStart`). A request without a response is never
+/// retried, because only the caller knows whether that is safe.
 public struct KubernetesClient: Sendable {
     public private(set) var options: KubernetesClientOptions
     let transport: any HTTPTransport
@@ -52,11 +52,12 @@ public struct KubernetesClient: Sendable {
         self.pause = pause
     }
 
-    /// A client that may write only while the fence is open. The fence is checked immediately before each attempt of each write, including
-    /// retries. An attempt is abandoned if its connection is not established before the fence closes. Requests already sent may still take
-    /// effect.
+    /// A client that may write only while the fence is open. The fence is checked immediately before each attempt of
+    /// each write, including retries. An attempt is abandoned if its connection is not established before the fence
+    /// closes. Requests already sent may still take effect.
     ///
-    /// A write that was never attempted fails with `fenced`. A write that may not be retried fails with the server's last response.
+    /// A write that was never attempted fails with `fenced`. A write that may not be retried fails with the server's
+    /// last response.
     public func fenced(by fence: LeadershipFence) -> KubernetesClient {
         var client = self
         client.fence = fence
@@ -151,8 +152,8 @@ public struct KubernetesClient: Sendable {
 
     /// Checks the fence. The connection must then be established before the fence closes.
     ///
-    /// - Parameter refusal: The last response if this is a retry. It is thrown instead of `fenced`, because after a 5xx response the call
-    ///   may have taken effect, and the caller must know that.
+    /// - Parameter refusal: The last response if this is a retry. It is thrown instead of `fenced`, because after a 5xx
+    ///   response the call may have taken effect, and the caller must know that.
     private func admitted(_ request: HTTPRequest, after refusal: APIStatus?) throws(KubernetesError) -> HTTPRequest {
         guard let fence = self.fence, request.method != "GET" else { return request }
         guard let left = fence.remaining else { throw refusal.map(KubernetesError.refused) ?? .fenced }

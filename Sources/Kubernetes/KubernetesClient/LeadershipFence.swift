@@ -1,9 +1,10 @@
 import Synchronization
 
-/// Whether this process may currently act as the leader. A client created by `fenced(by:)` checks it before every attempt of a write.
+/// Whether this process may currently act as the leader. A client created by `fenced(by:)` checks it before every
+/// attempt of a write.
 ///
-/// The fence stays open until a time on the monotonic clock, which each renewal of the lease extends. If a renewal hangs, the fence
-/// therefore closes without any further action.
+/// The fence stays open until a time on the monotonic clock, which each renewal of the lease extends. If a renewal
+/// hangs, the fence therefore closes without any further action.
 public final class LeadershipFence: Sendable {
     private let closing = Mutex<ContinuousClock.Instant?>(nil)
 

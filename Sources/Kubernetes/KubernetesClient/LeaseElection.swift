@@ -2,8 +2,9 @@ import KubernetesAPI
 
 /// Elects the leader among several replicas: the one that holds a Lease and renews it.
 ///
-/// Only this process's monotonic clock counts, and the times written in the lease are ignored. A lease is considered valid for its duration
-/// after this process last saw it change. A leader that loses contact therefore stops before another replica can take over.
+/// Only this process's monotonic clock counts, and the times written in the lease are ignored. A lease is considered
+/// valid for its duration after this process last saw it change. A leader that loses contact therefore stops before
+/// another replica can take over.
 public struct LeaseElection: Sendable {
     public struct Configuration: Sendable {
         public var namespace: String
@@ -11,7 +12,8 @@ public struct LeaseElection: Sendable {
         /// Must be different for every process.
         public var identity: String
         public var leaseDuration = Duration.seconds(15)
-        /// Without a successful renewal for this long, the replica stops being the leader. Must be shorter than the lease duration.
+        /// Without a successful renewal for this long, the replica stops being the leader. Must be shorter than the
+        /// lease duration.
         public var renewDeadline = Duration.seconds(10)
         public var retryPeriod = Duration.seconds(2)
         public var handover: Handover?
@@ -84,7 +86,8 @@ public struct LeaseElection: Sendable {
             name: self.configuration.name)
     }
 
-    /// Runs until the task is cancelled, then releases the lease if this replica holds it. `.lost` is not reported in that case.
+    /// Runs until the task is cancelled, then releases the lease if this replica holds it. `.lost` is not reported in
+    /// that case.
     ///
     /// - Parameters:
     ///   - handle: Receives the changes. Renewals wait for it, so it must be fast.
@@ -211,8 +214,8 @@ public struct LeaseElection: Sendable {
         }
     }
 
-    /// Writes the lease with the version that was read. If another replica has written since, the server answers 409 and this attempt
-    /// fails.
+    /// Writes the lease with the version that was read. If another replica has written since, the server answers 409
+    /// and this attempt fails.
     private func write(over lease: JSONTree, _ seen: Observed) async throws(KubernetesError) -> Look {
         var lease = lease
         let stamp = JSONTree.string(self.timestamp())
@@ -243,8 +246,8 @@ public struct LeaseElection: Sendable {
     /// The lease duration in whole seconds, at least one, because the API refuses less.
     private var seconds: JSONTree { .integer(max(1, self.configuration.leaseDuration.components.seconds)) }
 
-    /// Performs a write. If it is refused because of its version, the lease is read again to find the current holder. If that is still this
-    /// replica, the next attempt renews the lease.
+    /// Performs a write. If it is refused because of its version, the lease is read again to find the current holder.
+    /// If that is still this replica, the next attempt renews the lease.
     private func written(
         _ write: () async throws(KubernetesError) -> JSONDocument
     ) async throws(KubernetesError) -> Look {
@@ -258,8 +261,8 @@ public struct LeaseElection: Sendable {
         }
     }
 
-    /// Releases the lease, so that other replicas need not wait until it expires. Runs in a separate task, because the current one is
-    /// cancelled, and at most until the lease expires.
+    /// Releases the lease, so that other replicas need not wait until it expires. Runs in a separate task, because the
+    /// current one is cancelled, and at most until the lease expires.
     private func releaseLease(before deadline: ContinuousClock.Instant) async {
         let call = Task.detached {
             guard let document = try? await self.client.get(self.path) else { return }

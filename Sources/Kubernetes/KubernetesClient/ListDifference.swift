@@ -42,7 +42,8 @@ extension ResourceList {
     }
 }
 
-/// Compares resource versions. Within one collection they are decimal numbers of any length, and the larger one is newer.
+/// Compares resource versions. Within one collection they are decimal numbers of any length, and the larger one is
+/// newer.
 public enum ResourceVersion {
     /// An empty version is older than any other. Servers write no leading zeros, so the longer number is larger.
     public static func isNewer(_ version: String, than other: String) -> Bool {

@@ -104,7 +104,8 @@ struct MemberScanner {
         self.expectsKey = false
     }
 
-    /// The member for a string value. Nil for a key, for a string outside an object, and for one that is nested too deeply.
+    /// The member for a string value. Nil for a key, for a string outside an object, and for one that is nested too
+    /// deeply.
     private mutating func take(_ text: Range<Int>) -> Member? {
         guard let isObject = self.isObject.last, isObject, self.keys.count <= Self.depthLimit else {
             self.expectsKey = false

@@ -4,8 +4,8 @@ public import KubernetesAPI
 public enum ReflectorChange: Sendable {
     /// The whole collection from a list. Objects that are not in it no longer exist.
     case replaced(ResourceList)
-    /// The whole collection, read again at the version of the last reported change. The cached collection should be equal;
-    /// `ResourceList.differences(from:)` returns any differences.
+    /// The whole collection, read again at the version of the last reported change. The cached collection should be
+    /// equal; `ResourceList.differences(from:)` returns any differences.
     case checked(ResourceList)
     /// An added or updated object.
     case upserted(ManifestObject)
@@ -17,16 +17,18 @@ public enum ReflectorChange: Sendable {
     case unreadable(String)
 }
 
-/// Reports all changes of a collection. It starts with a list, continues with watches from that version, and lists again when the server no
-/// longer has the last version.
+/// Reports all changes of a collection. It starts with a list, continues with watches from that version, and lists
+/// again when the server no longer has the last version.
 ///
-/// It first tries a streaming list. If the server refuses that, it lists page by page. After a failure it waits, with jitter, for
-/// increasing times up to 30 seconds. Between two watches the collection is sometimes read again as a check (`.checked`).
+/// It first tries a streaming list. If the server refuses that, it lists page by page. After a failure it waits, with
+/// jitter, for increasing times up to 30 seconds. Between two watches the collection is sometimes read again as a check
+/// (`.checked`).
 public struct Reflector: Sendable {
     public let client: KubernetesClient
     public let path: ResourcePath
     public let selection: ListSelection
-    /// If the last list is older than this, the collection is checked after the current watch, which lasts up to ten minutes.
+    /// If the last list is older than this, the collection is checked after the current watch, which lasts up to ten
+    /// minutes.
     public let checkInterval: Duration
 
     public init(
@@ -77,7 +79,8 @@ public struct Reflector: Sendable {
     ) async {
         if Task.isCancelled { return }
         await handle(.failed(error))
-        // When a server responds again, the backoff is reset: its first refusals may only mean that it has just started.
+        // When a server responds again, the backoff is reset: its first refusals may only mean that it has just
+        // started.
         let isUnreachable = if case .transport = error { true } else { false }
         if position.isUnreachable, !isUnreachable { position.backoff.reset() }
         position.isUnreachable = isUnreachable
@@ -98,7 +101,8 @@ public struct Reflector: Sendable {
             } catch {
                 switch error.status?.code {
                 case 400, 422: position.streamsLists = false
-                // An API server responds with 500 if its etcd cannot report the progress of watches (before 3.4.25 and 3.5.8).
+                // An API server responds with 500 if its etcd cannot report the progress of watches (before 3.4.25 and
+                // 3.5.8).
                 case 500: break
                 default: throw error
                 }
@@ -167,14 +171,16 @@ public struct Reflector: Sendable {
 
     // MARK: Watches
 
-    /// The duration of a watch: 5 to 10 minutes at random, so that the watches of many clients do not end at the same time.
+    /// The duration of a watch: 5 to 10 minutes at random, so that the watches of many clients do not end at the same
+    /// time.
     private func watchSeconds() -> Int { 300 + Int(300 * self.client.pause.random()) }
 
     private func open(_ position: Position) async throws(KubernetesError) -> ResourceWatch {
         try await self.client.watch(self.path, self.selection, from: position.version, seconds: self.watchSeconds())
     }
 
-    /// Opens a watch from the current version. If the server is unreachable or overloaded, it tries again and keeps the version.
+    /// Opens a watch from the current version. If the server is unreachable or overloaded, it tries again and keeps the
+    /// version.
     private func reopen(
         _ position: inout Position, _ handle: @Sendable (ReflectorChange) async -> Void
     ) async throws(KubernetesError) -> ResourceWatch {

@@ -7,7 +7,8 @@ public enum WatchEvent: Sendable {
     case modified(ManifestObject)
     /// Contains the object's last state.
     case deleted(ManifestObject)
-    /// There were no other events up to this version. `endsInitialEvents`: the events so far contain the whole collection.
+    /// There were no other events up to this version. `endsInitialEvents`: the events so far contain the whole
+    /// collection.
     case bookmark(resourceVersion: String, endsInitialEvents: Bool)
     /// The server ends the watch for this reason.
     case error(APIStatus)
@@ -17,7 +18,8 @@ public enum WatchEvent: Sendable {
     case unreadable(String)
 }
 
-/// An open watch, read event by event until the server ends it. It also ends when it is released or its reader is cancelled.
+/// An open watch, read event by event until the server ends it. It also ends when it is released or its reader is
+/// cancelled.
 public struct ResourceWatch {
     private var body: HTTPBody.AsyncIterator
     private var framing: WatchFraming
@@ -28,7 +30,8 @@ public struct ResourceWatch {
         self.framing = WatchFraming(lineLimit: lineLimit, sharing: shared)
     }
 
-    /// The next event, or nil at the end. An incomplete event at the end is dropped, because the next watch sends it again.
+    /// The next event, or nil at the end. An incomplete event at the end is dropped, because the next watch sends it
+    /// again.
     public mutating func next() async throws(KubernetesError) -> WatchEvent? {
         while true {
             if let event = self.pending.popFirst() { return event }

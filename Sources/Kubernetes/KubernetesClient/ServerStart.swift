@@ -1,7 +1,7 @@
 import Synchronization
 
-/// Distinguishes permanent 403 responses from temporary ones. For some seconds after its start, an API server has not loaded its RBAC rules
-/// and answers every request with 403.
+/// Distinguishes permanent 403 responses from temporary ones. For some seconds after its start, an API server has not
+/// loaded its RBAC rules and answers every request with 403.
 ///
 /// A server that was unreachable shortly before may have just started.
 final class ServerStart: Sendable {

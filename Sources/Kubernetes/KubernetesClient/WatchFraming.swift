@@ -10,8 +10,8 @@ import Darwin
 
 /// Divides the body of a watch into events: JSON objects, one per line.
 ///
-/// The body arrives in chunks that may end anywhere. For a line above the size limit only the beginning is kept, because it identifies the
-/// object.
+/// The body arrives in chunks that may end anywhere. For a line above the size limit only the beginning is kept,
+/// because it identifies the object.
 struct WatchFraming {
     let lineLimit: Int
     private let shared: SharedValues
@@ -64,7 +64,8 @@ struct WatchFraming {
         }
     }
 
-    /// - Parameter end: The rest of the line that has not been appended yet. A line that arrives in one chunk is not copied.
+    /// - Parameter end: The rest of the line that has not been appended yet. A line that arrives in one chunk is not
+    ///   copied.
     private mutating func finishLine(_ end: Slice<UnsafeRawBufferPointer>) -> WatchEvent? {
         if self.isEmpty, end.count <= self.lineLimit { return self.event(UnsafeRawBufferPointer(rebasing: end)) }
         self.append(end)

@@ -1,7 +1,8 @@
 import COpenSSL
 import FakeKubernetesAPI
 
-/// A certificate authority that exists only in this process. It signs the server's certificate and those of its clients.
+/// A certificate authority that exists only in this process. It signs the server's certificate and those of its
+/// clients.
 ///
 /// Keys use the curve P-256. Certificates are valid from an hour ago, for one year.
 final class CertificateAuthority {

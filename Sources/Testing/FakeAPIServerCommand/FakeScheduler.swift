@@ -2,8 +2,8 @@ import FakeKubernetesAPI
 import HTTPTransport
 import KubernetesAPI
 
-/// A simple kube-scheduler. It binds the pods of `default-scheduler` one by one, highest priority first. A pod with node affinity for a
-/// single node goes there. For other pods it asks the extender.
+/// A simple kube-scheduler. It binds the pods of `default-scheduler` one by one, highest priority first. A pod with
+/// node affinity for a single node goes there. For other pods it asks the extender.
 struct FakeScheduler: Sendable {
     let transport: InProcessTransport
     /// Nil: each pod goes to its nominated node if it fits there, else to the first node on which it fits.

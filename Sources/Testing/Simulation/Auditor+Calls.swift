@@ -24,8 +24,8 @@ extension Auditor {
         }
     }
 
-    /// Running pods must stay, even if the labels or devices of their node change. Only a pod that cannot be bound or a gang below its
-    /// minimum may be evicted to start again.
+    /// Running pods must stay, even if the labels or devices of their node change. Only a pod that cannot be bound or a
+    /// gang below its minimum may be evicted to start again.
     mutating func checkHolds(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         for action in actions {
             guard case .evict(let target, let reason) = action.kind, let pod = replica.pod(target.key) else { continue }

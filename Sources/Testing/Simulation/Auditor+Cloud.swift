@@ -51,7 +51,8 @@ extension Auditor {
             guard claim != nil else { return "machine \(machine.id) of \(machine.token) is in no claim" }
             let name = NodeName(machine.id.rawValue)
             guard let node = world.store.nodes[name] else { return "machine \(machine.id) never became a node" }
-            // A decision to delete a machine is final: pods that were bound before its node was tainted may finish there.
+            // A decision to delete a machine is final: pods that were bound before its node was tainted may finish
+            // there.
             let isLeaving = claim?.machines.contains { $0.id == machine.id && $0.phase == .leaving } ?? false
             if let taint = node.taints.first(where: { !isLeaving || $0 != .scaleDown }) {
                 return "\(name) keeps \(taint.key)"

@@ -2,7 +2,8 @@ import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
-/// Checks pods that are moved to save money: gangs move as a whole, annotations and budgets are respected, and every pod fits elsewhere.
+/// Checks pods that are moved to save money: gangs move as a whole, annotations and budgets are respected, and every
+/// pod fits elsewhere.
 extension Auditor {
     mutating func checkMoves(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         var moved: [NodeName: [ObservedPod]] = [:]

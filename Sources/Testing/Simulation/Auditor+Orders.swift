@@ -4,8 +4,8 @@ import SchedulingModel
 
 /// Checks the objects that Berth creates for Karpenter and cluster-autoscaler.
 extension Auditor {
-    /// The provider's own limit for a launch, plus two minutes. Failed calls are retried later each time, and an abandoned launch is
-    /// checked again only when no late call can still arrive.
+    /// The provider's own limit for a launch, plus two minutes. Failed calls are retried later each time, and an
+    /// abandoned launch is checked again only when no late call can still arrive.
     private static let claimMillis = NodeClaimOrder.patienceSeconds * 1000 + 120_000
 
     /// No NodeClaim may stay without a machine for longer than `claimMillis` while a leader exists and its calls are
@@ -38,8 +38,8 @@ extension Auditor {
 }
 
 extension ChaosWorld {
-    /// Whether an autoscaler added the machine without a launch of Berth. Its node is an ordinary one, which the autoscaler removes when it
-    /// is empty.
+    /// Whether an autoscaler added the machine without a launch of Berth. Its node is an ordinary one, which the
+    /// autoscaler removes when it is empty.
     func isOrdinary(_ machine: SimulatedCloud.Instance) -> Bool {
         self.cloud.seller == .autoscaler && machine.token.isEmpty
     }

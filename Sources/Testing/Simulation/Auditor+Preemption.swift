@@ -5,7 +5,8 @@ import SchedulingModel
 extension Auditor {
     mutating func checkPreemptions(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         var victims: [ObservedPod] = []
-        // A repeated request after a lost reply is the same eviction: the budgets have already counted it, and the server decides.
+        // A repeated request after a lost reply is the same eviction: the budgets have already counted it, and the
+        // server decides.
         var again: [ObservedPod] = []
         for action in actions {
             guard case .evict(let target, .preempted(let key)) = action.kind else { continue }
@@ -38,8 +39,8 @@ extension Auditor {
         }
     }
 
-    /// The verifier has already checked the victims of a plan. A repeated eviction must not take a gang below its minimum if the gang has
-    /// lost other members meanwhile.
+    /// The verifier has already checked the victims of a plan. A repeated eviction must not take a gang below its
+    /// minimum if the gang has lost other members meanwhile.
     private mutating func checkGangs(
         _ again: [ObservedPod], besides victims: [ObservedPod], _ replica: SimulatedReplica, _ now: Int64
     ) {

@@ -5,8 +5,8 @@ import SchedulingModel
 
 /// Checks with independent, simple code that nothing is bought twice.
 extension Auditor {
-    /// No node may be bought for pods that fit on nodes which are already bought and have not joined yet, as far as the replica has seen
-    /// them.
+    /// No node may be bought for pods that fit on nodes which are already bought and have not joined yet, as far as the
+    /// replica has seen them.
     mutating func checkPurchases(_ actions: [PoolAction], of replica: SimulatedReplica, _ world: ChaosWorld) {
         guard world.now > self.forgiveUntilMillis, replica.isBuying(actions),
             let published = replica.loop.published, let purchases = published.purchases?.purchases, !purchases.isEmpty
@@ -84,8 +84,8 @@ extension Auditor {
         }
     }
 
-    /// The nodes that exist and stay, and those that are expected. A node that is being scaled down can be kept until its machine is
-    /// deleted.
+    /// The nodes that exist and stay, and those that are expected. A node that is being scaled down can be kept until
+    /// its machine is deleted.
     private static func expectedNodes(
         _ replica: SimulatedReplica, _ published: PublishedPlan, _ taken: Set<NodeName>, _ world: ChaosWorld,
         _ assumptions: Assumptions
@@ -135,8 +135,9 @@ extension Auditor {
         return nodes.values.map { world.completed($0, beside: pods, byTemplates: assumptions.trustsSettings) }
     }
 
-    /// The pods after the plan: assigned pods are on their nodes, preempting pods on the nodes reserved for them, and victims and
-    /// terminating pods are gone. Pods on interrupted nodes are pending again, and so are the whole gangs that move because of that.
+    /// The pods after the plan: assigned pods are on their nodes, preempting pods on the nodes reserved for them, and
+    /// victims and terminating pods are gone. Pods on interrupted nodes are pending again, and so are the whole gangs
+    /// that move because of that.
     private static func futurePods(
         _ published: PublishedPlan, _ taken: Set<NodeName>, moving: Set<PodGroupKey>
     ) -> [PodState] {

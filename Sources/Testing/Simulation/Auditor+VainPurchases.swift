@@ -6,7 +6,8 @@ extension Auditor {
     /// - Parameters:
     ///   - snapshot: The snapshot on which the purchase was based.
     ///   - time: Nodes whose machines were created after this time may still lack labels.
-    /// - Returns: The problem, if an existing node of the same kind already shows that none of the pods fits on such nodes.
+    /// - Returns: The problem, if an existing node of the same kind already shows that none of the pods fits on such
+    ///   nodes.
     static func vainPurchase(
         _ purchase: Purchase, by snapshot: ClusterSnapshot, _ cloud: SimulatedCloud, settledBefore time: Int64
     ) -> String? {
@@ -38,8 +39,8 @@ extension Auditor {
 }
 
 extension NodePool {
-    /// The pool as described in a configuration that does not match the nodes: with more CPU than system pods leave, and with a label that
-    /// the nodes do not have.
+    /// The pool as described in a configuration that does not match the nodes: with more CPU than system pods leave,
+    /// and with a label that the nodes do not have.
     var promisingMore: NodePool {
         var pool = self
         for index in pool.offerings.indices {

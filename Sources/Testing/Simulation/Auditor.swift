@@ -5,7 +5,8 @@ import SchedulingModel
 /// Checks invariants after every step of a simulation, and the final state at its end.
 struct Auditor {
     private(set) var finding: String?
-    /// Two leaders at the same time may assign the same capacity twice. Until this time only the final state is checked.
+    /// Two leaders at the same time may assign the same capacity twice. Until this time only the final state is
+    /// checked.
     var forgiveUntilMillis: Int64 = -1
     /// Evictions for pods of higher priority.
     var evictionCount = 0
@@ -65,8 +66,9 @@ struct Auditor {
         self.allocatable[node.name, default: []].append((now, node.allocatable))
     }
 
-    /// The pods that Berth placed on a node must fit the node as it was at some time in the last minute. Only resources that the new pod
-    /// requests are checked: others may be short because of pods pinned to an earlier node with this name.
+    /// The pods that Berth placed on a node must fit the node as it was at some time in the last minute. Only resources
+    /// that the new pod requests are checked: others may be short because of pods pinned to an earlier node with this
+    /// name.
     mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
         let name = newcomer.node
@@ -156,8 +158,8 @@ struct Auditor {
         return configuration
     }
 
-    /// All pods. Pods that stay pinned to a full node, because deleting them would make their Job fail, are marked as invalid: they can go
-    /// nowhere else.
+    /// All pods. Pods that stay pinned to a full node, because deleting them would make their Job fail, are marked as
+    /// invalid: they can go nowhere else.
     func demand(in cluster: ObservedCluster) -> [PodState] {
         cluster.pods.map { pod in
             var state = pod.state

@@ -1,7 +1,8 @@
 import ControlLoop
 import SchedulingModel
 
-/// Simulates Dynamic Resource Allocation: the drivers that publish devices, the controller of ResourceClaims, and the allocators.
+/// Simulates Dynamic Resource Allocation: the drivers that publish devices, the controller of ResourceClaims, and the
+/// allocators.
 extension ChaosWorld {
     // MARK: The ResourceClaim controller
 
@@ -29,8 +30,8 @@ extension ChaosWorld {
 
     // MARK: Allocation
 
-    /// What Berth does before it binds a pod that claims devices: it allocates the planned devices to the claim and reserves the claim for
-    /// the pod.
+    /// What Berth does before it binds a pod that claims devices: it allocates the planned devices to the claim and
+    /// reserves the claim for the pod.
     ///
     /// - Returns: Nil if the pod may be bound.
     mutating func allocate(for assignment: Assignment, _ pod: ObservedPod, by index: Int) -> ActionResult? {
@@ -110,7 +111,8 @@ extension ChaosWorld {
 
     // MARK: Drivers
 
-    /// A driver publishes its devices again. For a while slices are missing; then the devices come in another order, and one may be lost.
+    /// A driver publishes its devices again. For a while slices are missing; then the devices come in another order,
+    /// and one may be lost.
     mutating func republishDevices() {
         let nodes = self.store.nodes.values.filter { $0.claimableDevices?.devices.isEmpty == false }.map(\.name)
             .sorted()

@@ -76,8 +76,8 @@ extension ChaosWorld {
         self.after(0...300, .reconcile(self.workloads.count - 1))
     }
 
-    /// Adds ordinary pods, which a kube-scheduler places at once. They request most of a node's CPU, so they compete with gangs for whole
-    /// nodes.
+    /// Adds ordinary pods, which a kube-scheduler places at once. They request most of a node's CPU, so they compete
+    /// with gangs for whole nodes.
     private mutating func addRivals() {
         guard self.workloads.count(where: { !$0.isDeleted }) < 6 else { return }
         self.count("ordinary pods beside a gang")
@@ -128,7 +128,8 @@ extension ChaosWorld {
         self.relist(index)
     }
 
-    /// Simulates an overloaded API server and a cloud that throttles. Clients must increase their waits, or they make it worse.
+    /// Simulates an overloaded API server and a cloud that throttles. Clients must increase their waits, or they make
+    /// it worse.
     private mutating func turnCallsAway() {
         self.count("every call turned away for a while")
         self.turnedAwayUntilMillis = self.now + Int64(self.generator.int(in: 5000...60_000))
@@ -148,7 +149,8 @@ extension ChaosWorld {
         for key in waiting { self.store.update(key) { _ in } }
     }
 
-    /// The process's clock jumps back, or ahead as after a suspension. In the second case all calls in progress have arrived meanwhile.
+    /// The process's clock jumps back, or ahead as after a suspension. In the second case all calls in progress have
+    /// arrived meanwhile.
     private mutating func jumpClock() {
         let index = self.generator.int(in: 0...self.replicas.count - 1)
         guard self.replicas[index].isAlive else { return }

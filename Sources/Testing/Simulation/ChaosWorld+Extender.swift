@@ -34,8 +34,8 @@ struct SimulatedExtender {
     }
 }
 
-/// A kube-scheduler that uses Berth's extender. It may offer only a sample of the nodes, ask questions without acting on them, and propose
-/// victims.
+/// A kube-scheduler that uses Berth's extender. It may offer only a sample of the nodes, ask questions without acting
+/// on them, and propose victims.
 extension ChaosWorld {
     /// Whether the extender is asked about the pod. Other schedulers do not ask it.
     func asksExtender(_ pod: ObservedPod) -> Bool {
@@ -44,8 +44,8 @@ extension ChaosWorld {
         return true
     }
 
-    /// Publishes a new plan. kube-scheduler does not learn of plans, so the extender updates each pod that it refused and that now has a
-    /// node. The update may fail.
+    /// Publishes a new plan. kube-scheduler does not learn of plans, so the extender updates each pod that it refused
+    /// and that now has a node. The update may fail.
     mutating func publishToExtender(of index: Int) {
         let replica = self.replicas[index]
         guard self.hasExtender, let published = replica.loop.published, published.cycle != replica.extender.cycle else {
@@ -63,7 +63,8 @@ extension ChaosWorld {
         if self.store.pod(key, uid: uid) != nil { self.store.update(key) { _ in } }
     }
 
-    /// The nodes that the extender accepts, best first, or all nodes if it is not asked about the pod. Nil if no replica answers.
+    /// The nodes that the extender accepts, best first, or all nodes if it is not asked about the pod. Nil if no
+    /// replica answers.
     mutating func filtered(_ pod: ObservedPod, _ fitting: [NodeName]) -> [NodeName]? {
         guard self.asksExtender(pod), !fitting.isEmpty else { return fitting }
         var offered = fitting
@@ -131,8 +132,8 @@ extension ChaosWorld {
             ? "\(pod.state.key) passes the extender with \(placedCount) of at least \(group.minMember) members" : nil
     }
 
-    /// The victims that the extender accepts. If its plan has chosen victims on one of the proposed nodes, these are returned; otherwise
-    /// the proposed ones that it agrees to.
+    /// The victims that the extender accepts. If its plan has chosen victims on one of the proposed nodes, these are
+    /// returned; otherwise the proposed ones that it agrees to.
     mutating func allowedVictims(
         of proposed: [NodeName: [ObservedPod]], for pod: ObservedPod
     ) -> [NodeName: [ObservedPod]] {

@@ -76,7 +76,8 @@ extension Auditor {
         }
     }
 
-    /// Berth may make a Job fail only for pods of higher priority, for an interrupted node, or if the pod's gang can never be complete.
+    /// Berth may make a Job fail only for pods of higher priority, for an interrupted node, or if the pod's gang can
+    /// never be complete.
     mutating func checkJobs(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         for action in actions {
             guard case .evict(let target, let reason) = action.kind, let victim = replica.pod(target.key),

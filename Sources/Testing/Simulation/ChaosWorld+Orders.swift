@@ -12,7 +12,8 @@ struct OrderMemory {
     var refusal: LaunchRefusal?
 }
 
-/// Launches through Karpenter and cluster-autoscaler. Each call of Berth checks the current state once and may write several objects.
+/// Launches through Karpenter and cluster-autoscaler. Each call of Berth checks the current state once and may write
+/// several objects.
 extension ChaosWorld {
     mutating func order(_ launch: LaunchClaim, by call: PoolCall) -> PoolResult {
         let replica = self.replicas[call.replica]

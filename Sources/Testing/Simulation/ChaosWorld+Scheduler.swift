@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// A kube-scheduler with its own cache, which may be outdated.
 ///
-/// It copies two behaviours of the real one. A pod that fits nowhere is put aside until the pod itself, a node or a placed pod changes. If
-/// no node has capacity, pods of lower priority are deleted, even against their budgets.
+/// It copies two behaviours of the real one. A pod that fits nowhere is put aside until the pod itself, a node or a
+/// placed pod changes. If no node has capacity, pods of lower priority are deleted, even against their budgets.
 struct SimulatedScheduler {
     private(set) var view = SimulatedReplica.View()
     /// The node that the scheduler has chosen for each pod, until its watch shows the binding.
@@ -67,7 +67,8 @@ struct SimulatedScheduler {
         }.map(\.name)
     }
 
-    /// The pods that would have to be evicted for this pod, by node: as few as possible, and those of the lowest priority.
+    /// The pods that would have to be evicted for this pod, by node: as few as possible, and those of the lowest
+    /// priority.
     func victims(for pod: ObservedPod) -> [NodeName: [ObservedPod]] {
         var victims: [NodeName: [ObservedPod]] = [:]
         // Claimed devices count as occupied, even if their pods leave.
@@ -101,8 +102,8 @@ struct SimulatedScheduler {
     private func holders(of node: NodeName, besides pod: ObservedPod) -> [PodState] {
         self.view.pods.values.map(\.state).filter { other in
             if let place = other.node ?? self.assumed[other.key]?.node { return place == node }
-            // The scheduler knows its own nominations before they are written. A nomination that was written late, when its pod already had
-            // a node, holds nothing.
+            // The scheduler knows its own nominations before they are written. A nomination that was written late, when
+            // its pod already had a node, holds nothing.
             let uid = self.view.pods[other.key]?.uid ?? ""
             if self.unknownNominees.contains(uid) { return false }
             let nominated = self.nominated[uid] ?? other.nominatedNode

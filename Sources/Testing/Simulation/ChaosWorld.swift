@@ -1,8 +1,8 @@
 import ControlLoop
 import SchedulingModel
 
-/// A small simulated cluster, determined by one seed: the API server, kubelets, a kube-scheduler, workload controllers, one or two replicas
-/// of Berth, and faults. It uses one thread, one queue, and a virtual clock in milliseconds.
+/// A small simulated cluster, determined by one seed: the API server, kubelets, a kube-scheduler, workload controllers,
+/// one or two replicas of Berth, and faults. It uses one thread, one queue, and a virtual clock in milliseconds.
 struct ChaosWorld {
     enum Step {
         /// A watch delivers a change to a replica.

@@ -5,9 +5,11 @@ import SchedulingModel
 /// cluster-autoscaler with a node group for each offering, and the ProvisioningRequests that it serves.
 ///
 /// It copies these behaviours of the real one:
-/// - `Provisioned` is only a promise. If the stock runs out during the scale-up, the nodes that were created remain without a request.
+/// - `Provisioned` is only a promise. If the stock runs out during the scale-up, the nodes that were created remain
+///   without a request.
 /// - A refused request is tried again later.
-/// - Empty nodes are removed after a while, unless they are booked or protected. No client can order it to remove a node.
+/// - Empty nodes are removed after a while, unless they are booked or protected. No client can order it to remove a
+///   node.
 struct SimulatedAutoscaler {
     struct Request {
         var pool: String
@@ -126,7 +128,8 @@ extension ChaosWorld {
         return nodes.isEmpty ? .succeeded : .underWay
     }
 
-    /// Lists a pool as the provider does: the labelled nodes, and placeholders for missing nodes, by which the request can be cancelled.
+    /// Lists a pool as the provider does: the labelled nodes, and placeholders for missing nodes, by which the request
+    /// can be cancelled.
     func listNodes(of pool: String) -> PoolResult {
         let nodes = self.registered(pool).filter { !$0.token.isEmpty && $0.drainedSinceMillis == nil }
         var found = nodes.map { ListedMachine(id: $0.id, offering: $0.offering, token: $0.token) }

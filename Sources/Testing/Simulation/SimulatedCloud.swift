@@ -2,10 +2,11 @@ import CapacityPlanner
 import ControlLoop
 import SchedulingModel
 
-/// A cloud with little capacity: launches are refused or fulfilled in part, machines boot slowly or never, and some are reclaimed.
+/// A cloud with little capacity: launches are refused or fulfilled in part, machines boot slowly or never, and some are
+/// reclaimed.
 ///
-/// It copies these behaviours of real clouds: a client token buys only once, however often it is sent, and a deleted machine disappears
-/// from lists at once and its node a little later.
+/// It copies these behaviours of real clouds: a client token buys only once, however often it is sent, and a deleted
+/// machine disappears from lists at once and its node a little later.
 struct SimulatedCloud {
     struct Instance {
         var id: MachineID

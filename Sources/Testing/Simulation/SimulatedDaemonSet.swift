@@ -116,7 +116,8 @@ extension ChaosWorld {
         }
     }
 
-    /// Creates the missing DaemonSet pods of a node. If they do not fit, kube-scheduler evicts pods of lower priority for them.
+    /// Creates the missing DaemonSet pods of a node. If they do not fit, kube-scheduler evicts pods of lower priority
+    /// for them.
     mutating func runDaemons(on name: NodeName) {
         guard let node = self.store.nodes[name] else { return }
         for set in self.daemonSets where set.template.constraints.selects(node) {

@@ -1,8 +1,8 @@
 import ControlLoop
 import SchedulingModel
 
-/// The component that allocates claimed devices. There is only one, because Kubernetes does not prevent two allocators from allocating the
-/// same device.
+/// The component that allocates claimed devices. There is only one, because Kubernetes does not prevent two allocators
+/// from allocating the same device.
 enum DeviceAllocator: CaseIterable {
     /// Berth, for pods that name it as their scheduler. No other pods claim devices.
     case berth
@@ -90,7 +90,8 @@ struct DeviceImport {
         return cluster
     }
 
-    /// The events for the loop after `change` has turned `before` into this state. They may be about other objects than the change.
+    /// The events for the loop after `change` has turned `before` into this state. They may be about other objects than
+    /// the change.
     func events(since before: DeviceImport, _ change: SimulatedStore.Change) -> [Event] {
         var events: [Event] = []
         if case .pod = change {} else if case .node = change {} else if let event = change.event { events = [event] }

@@ -5,8 +5,9 @@ import SchedulingModel
 
 /// The NodeClaims of the cluster, and how Karpenter handles them.
 ///
-/// It copies these behaviours of Karpenter 1.12: each claim is independent, and gangs are unknown. A claim without capacity is deleted, and
-/// so is one whose machine never registers. The node of a deleted claim is first tainted and drained.
+/// It copies these behaviours of Karpenter 1.12: each claim is independent, and gangs are unknown. A claim without
+/// capacity is deleted, and so is one whose machine never registers. The node of a deleted claim is first tainted and
+/// drained.
 struct SimulatedKarpenter {
     struct Claim {
         /// The client token of the launch, from its label.
@@ -109,7 +110,8 @@ extension ChaosWorld {
             claim.machine.map { !machines.contains($0) } ?? false && !claim.isTerminating
                 && machines.contains(MachineID(name))
         }
-        // A launch that is cancelled before it is complete may already have pods on its machines. Karpenter drains these machines.
+        // A launch that is cancelled before it is complete may already have pods on its machines. Karpenter drains
+        // these machines.
         for machine in names.values.filter({ !$0.isTerminating }).compactMap(\.machine).sorted() {
             self.auditor.checkDeletion(machine, self, atMillis: self.now)
         }
@@ -182,7 +184,8 @@ extension ChaosWorld {
         self.karpenter.claims[name] = nil
     }
 
-    /// Evicts the pods of the node within their budgets. Deletes the machine when the node is empty or the grace period is over.
+    /// Evicts the pods of the node within their budgets. Deletes the machine when the node is empty or the grace period
+    /// is over.
     mutating func drain(_ machine: MachineID) {
         guard self.cloud.instances[machine]?.isGone == false else { return }
         let pods = self.store.workPods(on: NodeName(machine.rawValue))

@@ -47,7 +47,8 @@ extension SimulatedReplica {
             if claim.version == 0, !self.launchedTokens.contains(claim.token) { self.endedTokens.insert(claim.token) }
         }
 
-        /// If a claim is removed before its launch was requested, it no longer counts, and the purchase may be decided again.
+        /// If a claim is removed before its launch was requested, it no longer counts, and the purchase may be decided
+        /// again.
         mutating func noteRemoved(_ token: String) {
             if !self.launchedTokens.contains(token) { self.endedTokens.insert(token) }
         }

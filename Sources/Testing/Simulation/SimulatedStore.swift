@@ -3,9 +3,9 @@ import SchedulingModel
 
 /// The simulated API server: all objects, and the preconditions of writes.
 ///
-/// It copies these behaviours of the real one: a version that grows with every write, UID and version as preconditions, one binding per
-/// pod, pins that cannot be changed, evictions within budgets, a grace period for terminating pods, and the removal of pods together with
-/// their node.
+/// It copies these behaviours of the real one: a version that grows with every write, UID and version as preconditions,
+/// one binding per pod, pins that cannot be changed, evictions within budgets, a grace period for terminating pods, and
+/// the removal of pods together with their node.
 struct SimulatedStore {
     struct Pod {
         var observed: ObservedPod

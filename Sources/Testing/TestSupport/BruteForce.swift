@@ -3,7 +3,8 @@ public import SchedulingModel
 
 /// Finds answers by exhaustive search, for clusters with a handful of nodes and pods.
 ///
-/// It uses the verifier's replay to check whether each step is valid. It has no heuristics and shares no code with the solver.
+/// It uses the verifier's replay to check whether each step is valid. It has no heuristics and shares no code with the
+/// solver.
 public struct BruteForce {
     private let snapshot: ClusterSnapshot
     let replay: PlanReplay

@@ -4,7 +4,8 @@ extension NodeState {
     /// A node with exclusive `nvidia.com/gpu` devices and ample other resources: 96 cores, 1 TiB, 110 pods.
     ///
     /// - Parameters:
-    ///   - path: One value per topology level. It sets only the topology path, so labels for selectors must be given separately.
+    ///   - path: One value per topology level. It sets only the topology path, so labels for selectors must be given
+    ///     separately.
     public static func gpu(
         _ name: String, count: Int, path: [String?] = [], labels: [String: String] = [:], taints: [Taint] = [],
         memoryMiBPerDevice: Int64? = nil, product: String? = nil

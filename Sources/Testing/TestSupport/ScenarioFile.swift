@@ -13,7 +13,8 @@ public struct Scenario: Sendable {
     let expectedRange: Range<Int>
 }
 
-/// A text of scenarios separated by blank lines. Each consists of a comment, a cluster, a command, `----` and the expected output.
+/// A text of scenarios separated by blank lines. Each consists of a comment, a cluster, a command, `----` and the
+/// expected output.
 ///
 /// Based on the `datadriven` tests of etcd's raft, but with a fixed order of the parts.
 public struct ScenarioFile: Sendable {
@@ -77,8 +78,8 @@ public struct ScenarioFile: Sendable {
 }
 
 extension Scenario {
-    /// A readable difference: the scenario's title, then every line. `-` marks lines that are only expected, `+` lines that were only
-    /// found.
+    /// A readable difference: the scenario's title, then every line. `-` marks lines that are only expected, `+` lines
+    /// that were only found.
     ///
     /// - Returns: Nil if the output is as expected.
     public func difference(from output: [String]) -> String? {

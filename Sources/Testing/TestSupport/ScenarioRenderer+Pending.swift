@@ -37,7 +37,8 @@ extension ScenarioRenderer {
 
     // MARK: Evidence
 
-    /// The detail, shortfalls, domains, further reasons of the best node, the number of nodes per reason if they differ, and the fix.
+    /// The detail, shortfalls, domains, further reasons of the best node, the number of nodes per reason if they
+    /// differ, and the fix.
     private func why(_ pod: PendingPod) -> String {
         let evidence = pod.evidence
         var parts: [String] = []

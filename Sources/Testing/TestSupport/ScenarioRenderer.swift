@@ -1,7 +1,7 @@
 public import SchedulingModel
 
-/// Formats a plan as the expected lines of a scenario: placements in the order of the decisions, then groups, then pending pods, then
-/// whatever else the command requests.
+/// Formats a plan as the expected lines of a scenario: placements in the order of the decisions, then groups, then
+/// pending pods, then whatever else the command requests.
 ///
 /// Only for tests. The product has its own text, so that neither can hide an error of the other.
 public struct ScenarioRenderer: Sendable {

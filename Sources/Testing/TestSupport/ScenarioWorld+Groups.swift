@@ -1,7 +1,8 @@
 import SchedulingModel
 
 extension ScenarioWorld {
-    /// `group ns/name min=n [minPods=n] [desired=n] [parent=ns/name] [required=axis] [preferred=axis] [exclusive=axis] [problem=]`
+    /// `group ns/name min=n [minPods=n] [desired=n] [parent=ns/name] [required=axis] [preferred=axis] [exclusive=axis]
+    /// [problem=]`
     mutating func addGroup(_ line: inout ScenarioLine) throws(ScenarioError) {
         let (namespace, name) = try line.namespacedName()
         guard let minMember = try line.integer("min") else { throw line.error("expected min=") }
@@ -9,10 +10,11 @@ extension ScenarioWorld {
             self.group(&line, key: PodGroupKey(namespace: namespace, name: name), minMember: minMember), line)
     }
 
-    /// `gang ns/name members=n [min=n]` with the words of `group` and `pod`. Creates the group and its pods name-0, name-1 and so on.
+    /// `gang ns/name members=n [min=n]` with the words of `group` and `pod`. Creates the group and its pods name-0,
+    /// name-1 and so on.
     ///
-    /// A member's rank is its number, counted from `firstRank=`, unless `unranked` is set. `bound=0@node,2@node` lists the members that
-    /// run. `gated=1,3` lists those behind another component's scheduling gate.
+    /// A member's rank is its number, counted from `firstRank=`, unless `unranked` is set. `bound=0@node,2@node` lists
+    /// the members that run. `gated=1,3` lists those behind another component's scheduling gate.
     mutating func addGang(_ line: inout ScenarioLine) throws(ScenarioError) {
         let (namespace, name) = try line.namespacedName()
         guard let count = try line.integer("members") else { throw line.error("expected members=") }

@@ -3,7 +3,8 @@ import SchedulingModel
 extension ScenarioWorld {
     /// `node name [level=value…] [devices] [amounts] [labels=] [taint=…] [cordoned] [notReady] [nvlink=]`
     ///
-    /// `count=n` creates n equal nodes name-0, name-1, …. Resources that are not given are ample: 96 cores, 1 TiB, 110 pods.
+    /// `count=n` creates n equal nodes name-0, name-1, …. Resources that are not given are ample: 96 cores, 1 TiB, 110
+    /// pods.
     mutating func addNodes(_ line: inout ScenarioLine) throws(ScenarioError) {
         let name = try line.name()
         let count = try line.integer("count")
@@ -48,8 +49,8 @@ extension ScenarioWorld {
         }
     }
 
-    /// `gpus=8 [shared=time-slicing:4] [chooser=packed] [slice=1g.5gb] [memoryMiB=] [product=] [resource=]` creates one pool.
-    /// `mig=1g.5gb:7,2g.10gb:3` creates one pool per profile.
+    /// `gpus=8 [shared=time-slicing:4] [chooser=packed] [slice=1g.5gb] [memoryMiB=] [product=]
+    /// [resource=]` creates one pool. `mig=1g.5gb:7,2g.10gb:3` creates one pool per profile.
     private func addDevices(to node: inout NodeState, _ line: inout ScenarioLine) throws(ScenarioError) {
         let product = try line.value("product")
         node.labels["nvidia.com/gpu.product"] = product

@@ -46,8 +46,8 @@ extension ScenarioWorld {
         return pod
     }
 
-    /// One device request: `gpus=` for whole devices, `slots=`, `mig=profile:count` or `fractions=`, with `gpuMemoryMiB=` and
-    /// `thousandths=` per device. With `byAnnotation` it is not part of the pod's resources.
+    /// One device request: `gpus=` for whole devices, `slots=`, `mig=profile:count` or `fractions=`, with
+    /// `gpuMemoryMiB=` and `thousandths=` per device. With `byAnnotation` it is not part of the pod's resources.
     private func addRequests(to pod: inout PodState, _ line: inout ScenarioLine) throws(ScenarioError) {
         pod.requests[.cpu] = try line.parsed("cpu", ScenarioExpression.cpuMillis) ?? 0
         pod.requests[.memory] = try line.parsed("memory", ScenarioExpression.bytes) ?? 0

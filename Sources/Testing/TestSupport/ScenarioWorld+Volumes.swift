@@ -9,8 +9,9 @@ extension ScenarioWorld {
         node.declaredFeatures = Set(try line.value("declares")?.split(separator: ",").map(String.init) ?? [])
     }
 
-    /// Volumes and features that a pod uses: `volumes=driver:count` for its own volumes, `sharesVolume=driver:name`, `onePodClaim=name`,
-    /// `disk=name` or `diskReadOnly=name`, `localDisks=count:node,…` for claims that take one local disk each, and `needs=feature`.
+    /// Volumes and features that a pod uses: `volumes=driver:count` for its own volumes, `sharesVolume=driver:name`,
+    /// `onePodClaim=name`, `disk=name` or `diskReadOnly=name`, `localDisks=count:node,…` for claims that take one local
+    /// disk each, and `needs=feature`.
     func addVolumeUses(to pod: inout PodState, _ line: inout ScenarioLine) throws(ScenarioError) {
         var uses: [VolumeUse] = []
         for own in try line.parsed("volumes", ScenarioExpression.amounts) ?? [] {

@@ -30,7 +30,8 @@ struct ScenarioWorld {
     var groups: [PodGroup] = []
     var topology: Topology
 
-    /// Without a `topology` line the levels are zone, block and rack, as far as any node uses them. Their label keys equal their names.
+    /// Without a `topology` line the levels are zone, block and rack, as far as any node uses them. Their label keys
+    /// equal their names.
     init(lines: [ScenarioLine]) {
         let levels = ["zone", "block", "rack"].filter { name in
             lines.contains { line in

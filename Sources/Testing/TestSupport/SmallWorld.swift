@@ -2,8 +2,8 @@ public import SchedulingModel
 
 /// A random cluster with at most five nodes and seven pods, created from a seed.
 ///
-/// Numbers are small, so that capacity is often scarce: a node holds a few pods, a device two or three clients. Bound pods are added
-/// without a check whether they fit, because real clusters are overcommitted too.
+/// Numbers are small, so that capacity is often scarce: a node holds a few pods, a device two or three clients. Bound
+/// pods are added without a check whether they fit, because real clusters are overcommitted too.
 public struct SmallWorld: Sendable {
     /// The pending pods of the cluster.
     public enum Demand: Sendable, CaseIterable {

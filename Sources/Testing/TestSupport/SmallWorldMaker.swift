@@ -9,9 +9,11 @@ struct SmallWorldMaker {
     /// A few shapes per cluster, so that pods compete for the same resources.
     private var shapes: [SmallWorldPodShape] = []
     private var hasNVLinkDomains = false
-    /// Whether to create more, larger and more similar nodes, and fewer constraints. Otherwise hardly any gang would fit.
+    /// Whether to create more, larger and more similar nodes, and fewer constraints. Otherwise hardly any gang would
+    /// fit.
     private let isRoomy: Bool
-    /// A separate generator for volumes, features and pod limits, so that these do not change the rest of a seed's cluster.
+    /// A separate generator for volumes, features and pod limits, so that these do not change the rest of a seed's
+    /// cluster.
     private var storageGenerator: SeededGenerator
     /// A separate generator for `addCardRules`, so that it does not change the rest of a seed's cluster.
     private var cardGenerator: SeededGenerator

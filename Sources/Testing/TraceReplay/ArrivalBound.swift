@@ -16,8 +16,8 @@ public struct ArrivalBound {
         self.state = SolverState(OpenbSnapshot(trace, sequence).snapshot)
     }
 
-    /// The minimum unallocated share of the cluster's GPUs, in percent, after this share of demand has arrived. Nil if no arrival's share
-    /// rounds to `percent`.
+    /// The minimum unallocated share of the cluster's GPUs, in percent, after this share of demand has arrived. Nil if
+    /// no arrival's share rounds to `percent`.
     public mutating func leastUnallocatedPercent(atArrived percent: Int) -> Double? {
         let window = self.arrivals(at: percent)
         guard !window.isEmpty else { return nil }

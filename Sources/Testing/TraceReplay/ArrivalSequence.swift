@@ -15,8 +15,9 @@ public struct ArrivalSequence: Sendable, Hashable {
     /// Arrivals stop when the demand reaches this percentage of the cluster's GPUs.
     static let lastPercent = 130
 
-    /// Creates a sequence by the benchmark's protocol. The pod list is sorted by name and shuffled. If it requests more than 130 % of the
-    /// cluster's GPUs, random pods are removed. Otherwise pods drawn with replacement are appended until the next one would exceed 130 %.
+    /// Creates a sequence by the benchmark's protocol. The pod list is sorted by name and shuffled. If it requests more
+    /// than 130 % of the cluster's GPUs, random pods are removed. Otherwise pods drawn with replacement are appended
+    /// until the next one would exceed 130 %.
     public init(drawnFor trace: OpenbTrace, seed: UInt64) {
         self.pods = Self.drawPods(trace, seed: seed)
         self.nodeRanks = Self.drawRanks(trace.nodes.count, seed: seed)

@@ -8,8 +8,8 @@ import Darwin
 
 /// Fragmentation gradient descent: chooses the node whose fragmentation grows the least.
 ///
-/// Fragmentation is the free GPU capacity that the typical pods cannot use, weighted by their frequency. Scores are whole numbers from 0 to
-/// 100, as in the scheduler that the authors extended. Ties are broken by rank.
+/// Fragmentation is the free GPU capacity that the typical pods cannot use, weighted by their frequency. Scores are
+/// whole numbers from 0 to 100, as in the scheduler that the authors extended. Ties are broken by rank.
 ///
 /// - SeeAlso: Weng et al., USENIX ATC 2023.
 public struct FragmentationGradientPolicy: ReplayPolicy {
@@ -18,8 +18,8 @@ public struct FragmentationGradientPolicy: ReplayPolicy {
     private let typical: [TypicalPod]
     /// The current fragmentation of each node, in thousandths of a GPU. Nil if the node has changed.
     private var fragmentation: [Double?]
-    /// For each pod the row of `scores` for its request. `scores` contains the current score on every node, or `unknown` if the node has
-    /// changed.
+    /// For each pod the row of `scores` for its request. `scores` contains the current score on every node, or
+    /// `unknown` if the node has changed.
     private let scoreRowByPod: [Int]
     private var scores: [[Int]]
 

@@ -2,7 +2,8 @@ import SchedulingModel
 
 /// The benchmark's cluster and arrivals as a snapshot for the solver.
 ///
-/// Nodes are named by rank, because the solver breaks ties by name and the benchmark by rank. Pod *i* of the snapshot is arrival *i*.
+/// Nodes are named by rank, because the solver breaks ties by name and the benchmark by rank. Pod *i* of the snapshot
+/// is arrival *i*.
 struct OpenbSnapshot {
     let snapshot: ClusterSnapshot
     /// The position in the trace's node list for each node of the snapshot.

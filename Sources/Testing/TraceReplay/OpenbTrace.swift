@@ -1,7 +1,7 @@
 /// The openb benchmark: a cluster and a list of pods.
 ///
-/// - SeeAlso: Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation Gradient Descent",
-///   USENIX ATC 2023; alibaba/clusterdata, cluster-trace-gpu-v2023.
+/// - SeeAlso: Weng et al., "Beware of Fragmentation: Scheduling GPU-Sharing Workloads with Fragmentation Gradient
+///   Descent", USENIX ATC 2023; alibaba/clusterdata, cluster-trace-gpu-v2023.
 public struct OpenbTrace: Sendable {
     public struct Node: Sendable, Hashable {
         public var name: String

@@ -28,7 +28,8 @@ public struct ReplayFigures: Sendable {
     public private(set) var nanoseconds: [Int64] = []
     /// The total time for learning and planning between placements.
     public private(set) var preparationNanoseconds: Int64 = 0
-    /// For each whole percent of arrived demand the sum of the allocated shares, in percent, and the number of arrivals.
+    /// For each whole percent of arrived demand the sum of the allocated shares, in percent, and the number of
+    /// arrivals.
     private var sums: [(allocated: Double, count: Int)] = []
 
     init(clusterGPUMillis: Int) {

@@ -19,7 +19,8 @@ public struct CapacityOptions: Sendable {
     public var consolidationDelay = Duration.seconds(600)
     /// How long a node must stay empty after the watch shows its taint, before the node is deleted.
     public var settleDelay = Duration.seconds(10)
-    /// Open while this controller may act. A provider that writes to the cluster must use a client that is fenced by it.
+    /// Open while this controller may act. A provider that writes to the cluster must use a client that is fenced by
+    /// it.
     public let fence: LeadershipFence
     /// When the controller starts, in milliseconds since 1970; nil to use the clock.
     var epochMillis: Int64?

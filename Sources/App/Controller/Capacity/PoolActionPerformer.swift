@@ -129,8 +129,8 @@ struct PoolActionPerformer: Sendable {
         let what =
             mark.comesBack
             ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
-        // The event is written first, because a pod that is evicted at the same time may be gone before it has its annotation. A lost event
-        // does no harm.
+        // The event is written first, because a pod that is evicted at the same time may be gone before it has its
+        // annotation. A lost event does no harm.
         let event = ClusterEvent(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
             reason: "NodeInterrupted", note: "node \(mark.node) \(what); checkpoint by \(time)",

@@ -4,8 +4,8 @@ import SchedulingModel
 /// Adds up the cost of bought machines: price multiplied by time, from the provider's answer to the launch until the
 /// machines are known to be gone.
 ///
-/// This is an estimate. It uses the prices on which purchases were based, and ignores discounts and minimum charges. It covers only the
-/// time in which this process was the leader.
+/// This is an estimate. It uses the prices on which purchases were based, and ignores discounts and minimum charges. It
+/// covers only the time in which this process was the leader.
 struct SpendMeter {
     private var held: [HeldMachines] = []
     private var sinceMillis: Int64 = 0

@@ -5,9 +5,9 @@ import SchedulingModel
 
 /// Allocates a pod's resource claims and reserves them for it, as a scheduler must do before it binds the pod.
 ///
-/// Each claim is written at most twice: first the finalizer that keeps it while its devices are in use, then the allocation and the
-/// reservation together. Every write names the version that was read, so only one of two concurrent writers succeeds. A process that
-/// repeats the call after a crash continues from what was already written.
+/// Each claim is written at most twice: first the finalizer that keeps it while its devices are in use, then the
+/// allocation and the reservation together. Every write names the version that was read, so only one of two concurrent
+/// writers succeeds. A process that repeats the call after a crash continues from what was already written.
 struct ClaimAllocator: Sendable {
     let client: KubernetesClient
     let cache: ClusterCache

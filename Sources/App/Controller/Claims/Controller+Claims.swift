@@ -46,8 +46,8 @@ extension Controller {
         }
     }
 
-    /// Removes the gate from pods with a selector that Berth cannot evaluate, and from the other members of their gangs, so that
-    /// kube-scheduler places them.
+    /// Removes the gate from pods with a selector that Berth cannot evaluate, and from the other members of their
+    /// gangs, so that kube-scheduler places them.
     func ungateUndecidedPods(retryAfter wait: Duration = .seconds(1)) {
         guard self.isLeader, !self.isStopping, self.ungating == nil, let pending = self.accepted?.plan.plan.pending
         else { return }

@@ -55,8 +55,8 @@ extension Controller {
         }
     }
 
-    /// Writes an update, unless the pod has been given a node meanwhile: the reason would be wrong, and the write could delay the pod's
-    /// release.
+    /// Writes an update, unless the pod has been given a node meanwhile: the reason would be wrong, and the write could
+    /// delay the pod's release.
     private func writeInTurn(_ update: StatusUpdate, _ writer: StatusWriter) async {
         guard let pod = update.pod else { return await self.write(update, writer) }
         await self.beginTurn(pod)

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Decides when the reason is written on a pending object, so that people learn it soon and the API server is not flooded.
+/// Decides when the reason is written on a pending object, so that people learn it soon and the API server is not
+/// flooded.
 ///
 /// The first report comes after two seconds, which avoids reports for a gang whose pods are still being created, or for
 /// a pod whose capacity is about to become free. Later reports back off: each waits as long as the object had been
@@ -29,7 +30,8 @@ struct StatusPace {
     /// When the next delayed report is due; nil if no report is waiting.
     private(set) var nextMillis: Int64?
 
-    /// Begins a pass over the pending objects of a plan. Objects that are not passed to `isDue` before `end` are no longer pending.
+    /// Begins a pass over the pending objects of a plan. Objects that are not passed to `isDue` before `end` are no
+    /// longer pending.
     mutating func begin() {
         self.seen = []
         self.nextMillis = nil

@@ -5,8 +5,8 @@ import SchedulingModel
 
 /// The reports of a plan on pods and on the objects that declare gangs.
 ///
-/// A pending object gets the reason (`StatusPace` decides when), and later a report that it is no longer pending. An object that was never
-/// reported as pending gets no report.
+/// A pending object gets the reason (`StatusPace` decides when), and later a report that it is no longer pending. An
+/// object that was never reported as pending gets no report.
 struct StatusUpdates {
     private var pace = StatusPace()
     /// UIDs of objects that were reported as placed, until the watch shows that, too.
@@ -75,7 +75,8 @@ struct StatusUpdates {
         updates.append(update)
     }
 
-    /// - Parameter stillSaying: Collects the objects whose condition still says that they are pending although they are placed.
+    /// - Parameter stillSaying: Collects the objects whose condition still says that they are pending although they are
+    ///   placed.
     private func reportPlaced(
         _ subject: StatusSubject, _ text: String, _ updates: inout [StatusUpdate], _ stillSaying: inout Set<String>
     ) {

@@ -4,9 +4,9 @@ import KubernetesClient
 
 /// Writes reports to the object itself: an event, and a condition if the kind supports one from Berth.
 ///
-/// Pods and Kubernetes' own pod groups keep conditions by type, so Berth's condition can stand beside others. The groups of
-/// scheduler-plugins have no conditions. Those of Volcano and KAI are lists that their own controllers overwrite. On these objects Berth
-/// writes only the event.
+/// Pods and Kubernetes' own pod groups keep conditions by type, so Berth's condition can stand beside others. The
+/// groups of scheduler-plugins have no conditions. Those of Volcano and KAI are lists that their own controllers
+/// overwrite. On these objects Berth writes only the event.
 struct StatusWriter: Sendable {
     static let kubernetes = "scheduling.k8s.io"
 

@@ -12,8 +12,8 @@ public struct AWSAccount: Sendable {
         self.environment = environment
     }
 
-    /// Reads the account from the environment. The region comes from `AWS_REGION`, `AWS_DEFAULT_REGION`, the profile, or the EC2 instance
-    /// that this process runs on. The credentials are found by `AWSCredentialChain`.
+    /// Reads the account from the environment. The region comes from `AWS_REGION`, `AWS_DEFAULT_REGION`, the profile,
+    /// or the EC2 instance that this process runs on. The credentials are found by `AWSCredentialChain`.
     public static func find(in environment: AWSEnvironment = .process) async throws(AWSError) -> AWSAccount {
         let profiles = AWSProfiles(environment)
         let metadata = InstanceMetadata(environment)

@@ -43,8 +43,8 @@ public enum AWSError: Error, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The meaning of codes from "Error codes for the Amazon EC2 API" and from the common errors of the other services. For an unknown code
-    /// the HTTP status decides.
+    /// The meaning of codes from "Error codes for the Amazon EC2 API" and from the common errors of the other services.
+    /// For an unknown code the HTTP status decides.
     static func meaning(ofCode code: String, status: Int) -> NodePoolError.Code {
         switch code {
         case "InsufficientInstanceCapacity", "InsufficientHostCapacity", "InsufficientReservedInstanceCapacity",
@@ -71,7 +71,8 @@ public enum AWSError: Error, Sendable, CustomStringConvertible {
             // The first call with this client token is still in progress.
             "IdempotentParameterInProgress", "ScalingActivityInProgress", "ResourceContention":
             .transient
-        // For example AuthFailure.ServiceLinkedRoleCreationNotPermitted, the answer to a fleet that may not buy spot capacity.
+        // For example AuthFailure.ServiceLinkedRoleCreationNotPermitted, the answer to a fleet that may not buy spot
+        // capacity.
         case _ where code.hasPrefix("AuthFailure."): .denied
         default:
             switch status {

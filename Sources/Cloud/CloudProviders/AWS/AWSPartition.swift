@@ -1,7 +1,7 @@
 /// The partitions of AWS, whose services have different domains.
 ///
-/// Contains all partitions of botocore 1.45.6 (`botocore/data/partitions.json`, read on 2026-12-22), from `regionRegex` and
-/// `outputs.dnsSuffix`.
+/// Contains all partitions of botocore 1.45.6 (`botocore/data/partitions.json`, read on 2026-12-22), from `regionRegex`
+/// and `outputs.dnsSuffix`.
 enum AWSPartition {
     private static let suffixes: [(regionPrefix: String, suffix: String)] = [
         ("cn-", "amazonaws.com.cn"), ("eusc-", "amazonaws.eu"), ("us-iso-", "c2s.ic.gov"),

@@ -23,7 +23,8 @@ enum AWSTime {
         return String(repeating: "0", count: max(0, width - text.count)) + text
     }
 
-    /// Converts to the proleptic Gregorian calendar. Years are counted from March, so that the leap day is the last day of a year.
+    /// Converts to the proleptic Gregorian calendar. Years are counted from March, so that the leap day is the last day
+    /// of a year.
     private static func date(_ daysSince1970: Int64) -> (year: Int64, month: Int64, day: Int64) {
         let days = daysSince1970 + 719_468
         let era = days.dividedFloor(by: 146_097)

@@ -89,7 +89,8 @@ struct AutoscalerObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
-    /// Deletes the request and its template. That cancels pending nodes and the booking of existing ones, but deletes no node.
+    /// Deletes the request and its template. That cancels pending nodes and the booking of existing ones, but deletes
+    /// no node.
     func delete(_ name: String) async throws(NodePoolError) {
         do throws(KubernetesError) {
             for path in [try await self.requests(name), self.templates(name)] {
@@ -122,8 +123,8 @@ struct AutoscalerObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
-    /// Labels the node with its launch and protects it from cluster-autoscaler. Both happen in one write, so that no node of Berth is
-    /// unprotected.
+    /// Labels the node with its launch and protects it from cluster-autoscaler. Both happen in one write, so that no
+    /// node of Berth is unprotected.
     func take(_ node: AutoscaledNode, for request: LaunchRequest) async throws(NodePoolError) {
         let labels = JSONTree.object([
             .init(LaunchLabels.launch, .string(request.clientToken)), .init(LaunchLabels.pool, .string(request.pool)),

@@ -69,7 +69,8 @@ extension ProviderSetting.ProvisioningRequests {
         if machine.deviceCount > 0, machine.deviceDriver == nil {
             amounts[machine.deviceResource.rawValue] = .string(String(machine.deviceCount))
         } else {
-            // More than half of the cores, so that each machine holds only one such pod. The rest is left for DaemonSets.
+            // More than half of the cores, so that each machine holds only one such pod. The rest is left for
+            // DaemonSets.
             amounts["cpu"] = .string("\(machine.cpuCount * 600)m")
         }
         let labels = self.labels(of: request.offering).sorted { $0.key < $1.key }

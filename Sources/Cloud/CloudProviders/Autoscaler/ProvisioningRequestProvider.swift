@@ -6,14 +6,16 @@ public import SchedulingModel
 
 /// Nodes that cluster-autoscaler adds to one of its node groups for a ProvisioningRequest.
 ///
-/// A request is named after the client token, so it is never created twice, and a restarted process finds it. Its pods fit on no existing
-/// node, so all of its nodes are new. The autoscaler only promises capacity: a launch is complete when all its nodes have registered.
-/// `grow` checks the state once and returns; until the launch is complete it throws `inProgress`.
+/// A request is named after the client token, so it is never created twice, and a restarted process finds it. Its pods
+/// fit on no existing node, so all of its nodes are new. The autoscaler only promises capacity: a launch is complete
+/// when all its nodes have registered. `grow` checks the state once and returns; until the launch is complete it throws
+/// `inProgress`.
 ///
 /// cluster-autoscaler cannot be ordered to remove a node. `delete` only removes the nodes' scale-down protection. The
 /// autoscaler then removes the nodes.
 public struct ProvisioningRequestProvider: NodePoolProvider {
-    /// How long a request may have no condition at all. An autoscaler that serves its class sets one within ten seconds.
+    /// How long a request may have no condition at all. An autoscaler that serves its class sets one within ten
+    /// seconds.
     public static let acceptanceSeconds = ProvisioningOrder.acceptanceSeconds
 
     private let objects: AutoscalerObjects
@@ -175,7 +177,8 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         return nodes.map { self.machine($0, request) }
     }
 
-    /// Cancels the request. If fewer nodes than `minCount` have joined, they are still returned, so that the caller can delete them.
+    /// Cancels the request. If fewer nodes than `minCount` have joined, they are still returned, so that the caller can
+    /// delete them.
     private func end(
         _ request: LaunchRequest, _ nodes: [AutoscaledNode], because refusal: NodePoolError
     ) async throws(NodePoolError) -> [LaunchedMachine] {

@@ -2,8 +2,8 @@ import BerthSettings
 import KubernetesAPI
 import KubernetesClient
 
-/// The calls to the Cluster API management cluster. They use the version that the server prefers; the fields used here are the same in
-/// v1beta1 and v1beta2.
+/// The calls to the Cluster API management cluster. They use the version that the server prefers; the fields used here
+/// are the same in v1beta1 and v1beta2.
 struct ClusterAPIObjects: Sendable {
     private static let apiGroup = "cluster.x-k8s.io"
 

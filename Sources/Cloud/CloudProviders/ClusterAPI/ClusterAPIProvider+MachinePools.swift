@@ -4,8 +4,8 @@ import BerthSettings
 ///
 /// When the size of such a pool is reduced, the cloud chooses the machine, which may be one that runs a gang.
 extension ClusterAPIProvider {
-    /// Pools whose cloud group chooses the machine itself. cluster-api-provider-aws ignores `delete-machine` on its pools, and the managed
-    /// pools of other providers have no Machine objects.
+    /// Pools whose cloud group chooses the machine itself. cluster-api-provider-aws ignores `delete-machine` on its
+    /// pools, and the managed pools of other providers have no Machine objects.
     private static let choosingKinds = [
         "AWSMachinePool", "AWSManagedMachinePool", "ROSAMachinePool", "AzureManagedMachinePool",
         "AzureASOManagedMachinePool", "GCPManagedMachinePool",

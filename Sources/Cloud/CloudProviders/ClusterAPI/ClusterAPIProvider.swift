@@ -3,14 +3,16 @@ import KubernetesAPI
 public import KubernetesClient
 public import SchedulingModel
 
-/// Machines that Cluster API creates. A purchase raises the size of a MachineDeployment or MachinePool. A deletion marks its Machines and
-/// reduces the size.
+/// Machines that Cluster API creates. A purchase raises the size of a MachineDeployment or MachinePool. A deletion
+/// marks its Machines and reduces the size.
 ///
-/// The size and the client token are written in one patch, which fails if the object has changed meanwhile. `grow` checks the state once
-/// and returns. While machines are being created it throws `inProgress`, and the caller repeats the call with the same token.
+/// The size and the client token are written in one patch, which fails if the object has changed meanwhile. `grow`
+/// checks the state once and returns. While machines are being created it throws `inProgress`, and the caller repeats
+/// the call with the same token.
 ///
-/// A group handles one launch at a time; deleting one of the launch's machines ends it. If a machine is refused, or some are missing after
-/// `growthPatienceSeconds`, the size is reduced by the missing ones. If fewer than `minCount` remain, they are deleted, too.
+/// A group handles one launch at a time; deleting one of the launch's machines ends it. If a machine is refused, or
+/// some are missing after `growthPatienceSeconds`, the size is reduced by the missing ones. If fewer than `minCount`
+/// remain, they are deleted, too.
 public struct ClusterAPIProvider: NodePoolProvider {
     /// How long the machines of a launch may take before the launch ends.
     public static let growthPatienceSeconds: Int64 = 900
@@ -62,8 +64,8 @@ public struct ClusterAPIProvider: NodePoolProvider {
                 !machines.contains($0.id) && machines.contains(MachineID($0.name)) && !$0.isTerminating
             }.map(\.name)
         }
-        // Until a Machine has infrastructure, its ID is its own name. A caller that still uses that name does not know the Machine's node
-        // or the pods on it, so the Machine is not deleted.
+        // Until a Machine has infrastructure, its ID is its own name. A caller that still uses that name does not know
+        // the Machine's node or the pods on it, so the Machine is not deleted.
         guard provided.isEmpty else {
             throw NodePoolError(.transient, "\(provided.joined(separator: ", ")) got infrastructure meanwhile")
         }
@@ -233,7 +235,8 @@ public struct ClusterAPIProvider: NodePoolProvider {
         guard !rest.isEmpty else { return }
         var lost = rest.count
         if let launch = record.launch, rest.contains(where: { !launch.before.contains($0.name) }) {
-            // The launch ends with the machines that exist, because pods may run on them. Missing machines are no longer requested.
+            // The launch ends with the machines that exist, because pods may run on them. Missing machines are no
+            // longer requested.
             let staying = present.filter { machine in
                 !launch.before.contains(machine.name) && !record.removing.contains(machine.name)
                     && !rest.contains { $0.name == machine.name }

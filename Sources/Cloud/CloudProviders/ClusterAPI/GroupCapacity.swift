@@ -2,8 +2,8 @@ public import BerthSettings
 import KubernetesAPI
 import SchedulingModel
 
-/// The machine shape, labels, taints and limits of a group, from the annotations that cluster-autoscaler uses, too. They are available even
-/// if the group has no machines.
+/// The machine shape, labels, taints and limits of a group, from the annotations that cluster-autoscaler uses, too.
+/// They are available even if the group has no machines.
 struct GroupCapacity {
     private static let prefix = "capacity.cluster-autoscaler.kubernetes.io/"
     private static let minSize = "cluster.x-k8s.io/cluster-api-autoscaler-node-group-min-size"
@@ -98,7 +98,8 @@ extension ScalableGroup {
 }
 
 extension ClusterAPIProvider {
-    /// Machine shapes and limits from the groups' annotations, with the labels that all groups share and the taints that any group has.
+    /// Machine shapes and limits from the groups' annotations, with the labels that all groups share and the taints
+    /// that any group has.
     public func supply(of pool: PoolSettings) async throws(NodePoolError) -> PoolSupply {
         var supply = PoolSupply()
         var capacities: [GroupCapacity] = []

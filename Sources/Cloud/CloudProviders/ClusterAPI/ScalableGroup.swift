@@ -93,8 +93,9 @@ struct ClusterMachine {
         self.failure = Self.failure(object["status"])
     }
 
-    /// v1beta1 has the failure reason in the status, v1beta2 below `deprecated`. In v1beta1 a condition with severity `Error` also means
-    /// that the infrastructure was refused. The conditions of v1beta2 do not distinguish errors from work in progress.
+    /// v1beta1 has the failure reason in the status, v1beta2 below `deprecated`. In v1beta1 a condition with severity
+    /// `Error` also means that the infrastructure was refused. The conditions of v1beta2 do not distinguish errors from
+    /// work in progress.
     private static func failure(_ status: JSONValue?) -> String? {
         guard let status else { return nil }
         for part in [status, status["deprecated"]?["v1beta1"]] {

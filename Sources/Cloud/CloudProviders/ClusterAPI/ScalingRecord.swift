@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// What Berth has requested from a scalable group. It is written on the group in the same patch as the size, so that a crash between two
-/// calls cannot change the size twice.
+/// What Berth has requested from a scalable group. It is written on the group in the same patch as the size, so that a
+/// crash between two calls cannot change the size twice.
 struct ScalingRecord: Equatable {
     static let annotation = "berth.dev/scaling"
     /// How many finished launches are kept. A token older than these counts as a new one.

@@ -35,7 +35,8 @@ struct KarpenterObjects: Sendable {
 
     /// Why the node class cannot launch machines; nil if no problem is known.
     ///
-    /// Without this check, a claim with a class of a provider that is not installed would wait forever without any message.
+    /// Without this check, a claim with a class of a provider that is not installed would wait forever without any
+    /// message.
     func refusal(of nodeClass: ProviderSetting.NodeClaims.NodeClass) async throws(NodePoolError) -> String? {
         let title = "\(nodeClass.kind) \(nodeClass.name) of \(nodeClass.group)"
         do throws(KubernetesError) {

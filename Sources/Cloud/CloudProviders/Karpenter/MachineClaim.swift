@@ -41,8 +41,8 @@ struct MachineClaim {
         self.offering = Self.offering(metadata["labels"], object["spec"]?["requirements"])
     }
 
-    /// After a failure Karpenter leaves the condition `Launched` at Unknown and sets a reason. Before its first attempt the reason is
-    /// `AwaitingReconciliation`.
+    /// After a failure Karpenter leaves the condition `Launched` at Unknown and sets a reason. Before its first attempt
+    /// the reason is `AwaitingReconciliation`.
     private static func failure(_ status: JSONValue?) -> String? {
         let conditions = status?["conditions"].map { Array($0.elements) } ?? []
         guard let launched = conditions.first(where: { $0["type"]?.string == "Launched" }),

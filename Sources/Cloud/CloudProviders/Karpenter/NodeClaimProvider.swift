@@ -68,8 +68,8 @@ public struct NodeClaimProvider: NodePoolProvider {
         let machines = Set(machines)
         let claims = try await self.objects.claims(LaunchLabels.pool, pool).filter { !$0.isTerminating }
         for claim in claims where machines.contains(claim.id) { try await self.objects.delete(claim) }
-        // Until a claim has a machine, its ID is its own name. A caller that still uses that name does not know the machine's node or the
-        // pods on it, so the claim is not deleted.
+        // Until a claim has a machine, its ID is its own name. A caller that still uses that name does not know the
+        // machine's node or the pods on it, so the claim is not deleted.
         let launched = claims.filter { !machines.contains($0.id) && machines.contains(MachineID($0.name)) }
         guard launched.isEmpty else {
             throw NodePoolError(.transient, "\(launched.map(\.name).joined(separator: ", ")) got a machine meanwhile")

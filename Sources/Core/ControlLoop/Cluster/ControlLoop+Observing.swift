@@ -25,7 +25,8 @@ extension ControlLoop {
         return isNews
     }
 
-    /// - Returns: Whether a plan could differ from the last one. A newer version with the same content is stored but changes no plan.
+    /// - Returns: Whether a plan could differ from the last one. A newer version with the same content is stored but
+    ///   changes no plan.
     @discardableResult
     mutating func see(_ pod: ObservedPod, _ now: Int64) -> Bool {
         let key = pod.state.key

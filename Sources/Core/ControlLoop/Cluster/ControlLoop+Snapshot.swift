@@ -153,8 +153,8 @@ extension ControlLoop {
         return state
     }
 
-    /// The positions of the chosen devices in what the node publishes now, because drivers may change the order. Devices that are gone are
-    /// left out.
+    /// The positions of the chosen devices in what the node publishes now, because drivers may change the order.
+    /// Devices that are gone are left out.
     func claimedDevices(of assignment: Assignment) -> [ClaimedDevice] {
         let (claimed, names) = (assignment.claimedDevices, assignment.allocatedDevices)
         // Without names kube-scheduler allocates the devices, and Berth only assumes which ones.

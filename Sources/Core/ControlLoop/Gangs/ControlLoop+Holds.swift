@@ -1,7 +1,8 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Finds pods that hold capacity without using it: pods pinned to nodes that cannot take them, and gangs below their minimum.
+/// Finds pods that hold capacity without using it: pods pinned to nodes that cannot take them, and gangs below their
+/// minimum.
 extension ControlLoop {
     /// Evicts pods that hold capacity without using it, if a controller replaces them or their gang can never be
     /// complete.
@@ -39,8 +40,8 @@ extension ControlLoop {
 
     // MARK: Pins
 
-    /// Pins that cannot be honoured. A pin can never be changed, so if its node is gone or full, only a new pod helps. Pods that no
-    /// controller replaces stay pending and report the reason (`addingStuckPods`).
+    /// Pins that cannot be honoured. A pin can never be changed, so if its node is gone or full, only a new pod helps.
+    /// Pods that no controller replaces stay pending and report the reason (`addingStuckPods`).
     private mutating func uselessPins(isNews: Bool, _ now: Int64) -> [(PodKey, EvictionReason)] {
         if isNews { self.pinned.lookAtStuck(now) }
         let useless = self.uselessPinsOfAll(now)
@@ -84,8 +85,8 @@ extension ControlLoop {
         return useless
     }
 
-    /// The pods that no scheduler could bind to their nodes now, ignoring other pins. Capacity that is nominated to pods of equal or higher
-    /// priority is not available.
+    /// The pods that no scheduler could bind to their nodes now, ignoring other pins. Capacity that is nominated to
+    /// pods of equal or higher priority is not available.
     private func stuckPins(_ pinned: [ObservedPod], countingTerminating: Bool) -> Set<PodKey> {
         guard !pinned.isEmpty else { return [] }
         let keys = Set(pinned.map(\.state.key))

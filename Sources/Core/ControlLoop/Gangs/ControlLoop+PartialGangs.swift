@@ -78,7 +78,8 @@ extension ControlLoop {
 
     // MARK: Gangs whose members are created one by one
 
-    /// Leaf groups without a declared minimum that may still get members: one was created recently, and none has a node yet.
+    /// Leaf groups without a declared minimum that may still get members: one was created recently, and none has a node
+    /// yet.
     mutating func gatheringGroups(_ now: Int64) -> Set<PodGroupKey> {
         let open = self.gathering.open(among: self.groups, now)
         guard !open.isEmpty else { return [] }

@@ -2,8 +2,9 @@ import SchedulingModel
 
 /// Pods that were released to a node and cannot be bound there, and that no controller replaces.
 ///
-/// A pod cannot change the node that it was released to. If its controller creates another pod, the stuck one is evicted. Otherwise it
-/// stays pending and reports the reason and a fix. As long as its gang can still become complete, the other members keep their nodes.
+/// A pod cannot change the node that it was released to. If its controller creates another pod, the stuck one is
+/// evicted. Otherwise it stays pending and reports the reason and a fix. As long as its gang can still become complete,
+/// the other members keep their nodes.
 extension ControlLoop {
     /// Pods that a decision has given a node, and that are not bound yet.
     var unboundPods: Set<PodKey> {

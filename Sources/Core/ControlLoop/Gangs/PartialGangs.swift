@@ -42,8 +42,8 @@ struct PartialGangs: Sendable {
 
     /// Leaves the gang as it is until a time, or until something changes.
     ///
-    /// - Parameter isFutile: Whether evicting its members would help no other pod. Then any change of the cluster causes a new check;
-    ///   otherwise only a changed budget does.
+    /// - Parameter isFutile: Whether evicting its members would help no other pod. Then any change of the cluster
+    ///   causes a new check; otherwise only a changed budget does.
     mutating func leave(_ gang: PodGroupKey, untilMillis time: Int64 = .max, isFutile: Bool) {
         self.holds[gang]?.lookMillis = time
         if isFutile { self.holds[gang]?.isFutile = true }
@@ -63,7 +63,8 @@ struct PartialGangs: Sendable {
 
     mutating func noteNoneOnTheirWay() { self.onTheirWay = [] }
 
-    /// Whether the missing members are expected soon, and the gang has not waited longer than a machine may take to join.
+    /// Whether the missing members are expected soon, and the gang has not waited longer than a machine may take to
+    /// join.
     func isOnItsWay(_ gang: PodGroupKey, within joinMillis: Int64, _ now: Int64) -> Bool {
         self.onTheirWay.contains(gang) && self.holds[gang].map { now - $0.sinceMillis < joinMillis } ?? false
     }

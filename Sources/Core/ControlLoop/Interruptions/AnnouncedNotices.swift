@@ -1,15 +1,16 @@
 import SchedulingModel
 
-/// Interruption notices that Berth does not act on yet: the time is far away, the machine only stops for a while, or its node has not
-/// joined.
+/// Interruption notices that Berth does not act on yet: the time is far away, the machine only stops for a while, or
+/// its node has not joined.
 ///
-/// A notice about a node is written on the node as a taint, where the next leader reads it. A notice about a machine without a node stays
-/// in the cloud's queue.
+/// A notice about a node is written on the node as a taint, where the next leader reads it. A notice about a machine
+/// without a node stays in the cloud's queue.
 struct AnnouncedNotices: Hashable, Sendable {
     struct Announcement: Hashable {
         /// When the cloud reclaims or stops the machine.
         var atMillis: Int64
-        /// Whether the machine comes back: a reboot, or maintenance. Its pods are notified in time, and nothing else is done.
+        /// Whether the machine comes back: a reboot, or maintenance. Its pods are notified in time, and nothing else is
+        /// done.
         var comesBack: Bool
         /// The origin of the notice: the cloud, or the key of a signal on the node.
         var source: String
@@ -57,7 +58,8 @@ struct AnnouncedNotices: Hashable, Sendable {
 extension Taint {
     private static let pausePrefix = "maintenance-"
 
-    /// Marks a node that its cloud will reclaim or stop at a time that is still far away. New pods avoid the node if they can.
+    /// Marks a node that its cloud will reclaim or stop at a time that is still far away. New pods avoid the node if
+    /// they can.
     ///
     /// - Parameter seconds: Since 1970.
     static func announcement(atSeconds seconds: Int64, comesBack: Bool) -> Taint {
@@ -66,7 +68,8 @@ extension Taint {
             effect: .preferNoSchedule)
     }
 
-    /// When the node is reclaimed or stopped, read from Berth's taint. Nil for other taints, and for values that Berth does not write.
+    /// When the node is reclaimed or stopped, read from Berth's taint. Nil for other taints, and for values that Berth
+    /// does not write.
     var interruption: (atSeconds: Int64, comesBack: Bool)? {
         guard self.key == Self.interruptionKey else { return nil }
         let comesBack = self.value.hasPrefix(Self.pausePrefix)

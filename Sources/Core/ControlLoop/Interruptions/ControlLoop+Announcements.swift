@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Interruption notices that are not acted on at once: Berth keeps them, writes them on their node, and acts when the time is near.
+/// Interruption notices that are not acted on at once: Berth keeps them, writes them on their node, and acts when the
+/// time is near.
 extension ControlLoop {
     /// How long before an announced interruption Berth starts to replace the node: the time for a new node to join,
     /// plus the time for the pods to terminate.
@@ -80,7 +81,8 @@ extension ControlLoop {
 
     // MARK: Machines without a node
 
-    /// Whether the machine may still become a node of this cluster. The cloud's queue carries notices about all machines of an account.
+    /// Whether the machine may still become a node of this cluster. The cloud's queue carries notices about all
+    /// machines of an account.
     private func mayJoin(_ notice: InterruptionNotice, _ now: Int64) -> Bool {
         if let time = notice.atMillis, time - self.configuration.epochMillis <= now - Self.liftMillis { return false }
         if self.launches.tombstones.isGone(notice.machine) { return false }
@@ -88,10 +90,11 @@ extension ControlLoop {
         return isRecent || self.launches.isExpected(notice.machine)
     }
 
-    /// Whether the cloud's queue may delete a notice: Berth acted on it, wrote it on its node, or found that it concerns no node of this
-    /// cluster.
+    /// Whether the cloud's queue may delete a notice: Berth acted on it, wrote it on its node, or found that it
+    /// concerns no node of this cluster.
     ///
-    /// Call it after the notice was applied. Leave a notice in the queue if it is not settled: this process may end before it can act.
+    /// Call it after the notice was applied. Leave a notice in the queue if it is not settled: this process may end
+    /// before it can act.
     public func isSettled(_ notice: InterruptionNotice) -> Bool {
         guard self.isLeader else { return false }
         guard let name = self.cluster.nodeByMachine[notice.machine], let node = self.nodes[name] else {

@@ -61,9 +61,9 @@ extension ControlLoop {
         }
     }
 
-    /// If the members that a gang loses cannot be replaced, plans purchases for moving the whole gang instead. Replacement is impossible if
-    /// the gang's topology domain has no capacity and no launch is sure to be in that domain. The result is used only if it serves the
-    /// whole gang and leaves fewer pods unserved.
+    /// If the members that a gang loses cannot be replaced, plans purchases for moving the whole gang instead.
+    /// Replacement is impossible if the gang's topology domain has no capacity and no launch is sure to be in that
+    /// domain. The result is used only if it serves the whole gang and leaves fewer pods unserved.
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     mutating func moveInstead(
@@ -95,7 +95,8 @@ extension ControlLoop {
     /// Gangs that leave all of their nodes because the cloud reclaims one.
     package var movingGangs: Set<PodGroupKey> { Set(self.interruptions.answers.filter { $0.value == .move }.keys) }
 
-    /// Notes which gangs below their minimum will be complete once the bought nodes have joined and terminating pods are gone.
+    /// Notes which gangs below their minimum will be complete once the bought nodes have joined and terminating pods
+    /// are gone.
     mutating func noteGangsOnTheirWay(_ future: ClusterSnapshot, _ ahead: Plan) {
         guard !self.partialGangs.isEmpty else { return self.partialGangs.noteNoneOnTheirWay() }
         self.partialGangs.noteOnTheirWay(besides: Set(GangStatus(future, ahead).incompleteTopGroups))

@@ -1,7 +1,8 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// Nodes that their cloud reclaims: Berth taints them, notifies their pods, buys replacements, and evicts the pods in time.
+/// Nodes that their cloud reclaims: Berth taints them, notifies their pods, buys replacements, and evicts the pods in
+/// time.
 extension ControlLoop {
     /// Acts on the interruption signals in the node's own taints. If a signal gives only a duration, that counts from
     /// when the signal is first seen.
@@ -103,8 +104,8 @@ extension ControlLoop {
         self.outbox.requestCycle()
     }
 
-    /// Clouds that are short of spot capacity give at most two minutes' notice. A longer notice means that the machine is retired or
-    /// maintained, which says nothing about the capacity of its offering.
+    /// Clouds that are short of spot capacity give at most two minutes' notice. A longer notice means that the machine
+    /// is retired or maintained, which says nothing about the capacity of its offering.
     private static let longestSpotNoticeMillis: Int64 = 180_000
 
     mutating func record(
@@ -150,7 +151,8 @@ extension ControlLoop {
 
     /// Notifies all pods on nodes that are or may be interrupted, and all members of their gangs on any node.
     ///
-    /// Runs in each cycle and before evictions: a pod that was being bound when the notice came appears on the node later.
+    /// Runs in each cycle and before evictions: a pod that was being bound when the notice came appears on the node
+    /// later.
     mutating func markInterruptedPods() {
         let pausing = self.pausingNodes(self.lastMillis)
         let names = self.interruptions.recommended.union(self.interruptions.notices.keys).union(pausing.keys)

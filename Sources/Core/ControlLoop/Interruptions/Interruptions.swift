@@ -6,7 +6,8 @@ struct Interruptions: Sendable {
     private(set) var notices: [NodeName: Notice] = [:]
     /// Notices that Berth acts on later, or only reports to the pods.
     private(set) var announced = AnnouncedNotices()
-    /// Nodes with a higher risk of being reclaimed. That does not justify paying for a replacement, so only their pods are notified.
+    /// Nodes with a higher risk of being reclaimed. That does not justify paying for a replacement, so only their pods
+    /// are notified.
     private(set) var recommended: Set<NodeName> = []
     /// Nodes whose notice is over and whose interruption taint may still have to be removed.
     private(set) var lifted: Set<NodeName> = []
@@ -24,8 +25,8 @@ struct Interruptions: Sendable {
         var sources: Set<String> = []
         var isEvicting = false
 
-        /// The most time that pods get to terminate before the node is reclaimed. If the notice is short, half of it is left for
-        /// checkpointing and half for termination.
+        /// The most time that pods get to terminate before the node is reclaimed. If the notice is short, half of it is
+        /// left for checkpointing and half for termination.
         static let longestLeadMillis: Int64 = 30_000
 
         /// When the remaining pods are evicted. Until then a trainer may write its checkpoint.

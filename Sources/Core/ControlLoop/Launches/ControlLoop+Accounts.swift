@@ -3,8 +3,8 @@ import SchedulingModel
 /// The machines that Berth pays for, for cost accounting.
 extension ControlLoop {
 
-    /// Machines in claims, from the provider's answer until they are known to be gone, by pool and capacity type. Empty on a replica that
-    /// does not lead.
+    /// Machines in claims, from the provider's answer until they are known to be gone, by pool and capacity type. Empty
+    /// on a replica that does not lead.
     public var heldMachines: [HeldMachines] {
         struct Key: Hashable {
             var pool: String

@@ -1,6 +1,7 @@
 package import SchedulingModel
 
-/// A node that registered after its order had failed. It belongs to the autoscaler, which removes it if it stays unneeded.
+/// A node that registered after its order had failed. It belongs to the autoscaler, which removes it if it stays
+/// unneeded.
 package struct LeftOverNode: Hashable, Sendable {
     package var node: NodeName
     package var launch: String

@@ -35,7 +35,8 @@ struct Launch: Hashable {
     var retiring: Set<MachineID> = []
     /// Machines that were certainly still running when Berth deleted them. Their node group does not replace them.
     var closedFirst: Set<MachineID> = []
-    /// Machines that Berth did not buy, from the newest list that had all machines of this launch; nil before there was such a list.
+    /// Machines that Berth did not buy, from the newest list that had all machines of this launch; nil before there was
+    /// such a list.
     var unrelatedMachines: Set<MachineID>?
 
     init(_ claim: LaunchClaim, _ now: Int64) {
@@ -44,7 +45,8 @@ struct Launch: Hashable {
         for machine in claim.machines { self.machineSeen[machine.id] = now }
     }
 
-    /// Berth abandons the launch without a final answer from the provider. A new list shows which machines of the order exist.
+    /// Berth abandons the launch without a final answer from the provider. A new list shows which machines of the order
+    /// exist.
     mutating func doubtOrder(_ now: Int64) {
         if self.isOrdered { self.uncertainUntil = max(self.uncertainUntil, now) }
     }

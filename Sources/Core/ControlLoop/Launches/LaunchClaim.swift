@@ -3,7 +3,8 @@ public import SchedulingModel
 /// The stored record of one launch, that is, one purchase of machines. It exists on the API server from before the
 /// purchase until the last machine is deleted.
 ///
-/// Every machine that Berth owns is in exactly one claim. A restarted process needs only the claims and the provider's lists.
+/// Every machine that Berth owns is in exactly one claim. A restarted process needs only the claims and the provider's
+/// lists.
 public struct LaunchClaim: Hashable, Sendable {
     public enum Phase: String, Hashable, Comparable, CaseIterable, Sendable {
         /// The machines are not known yet. The provider may already have been called; every call uses this claim's
@@ -47,7 +48,8 @@ public struct LaunchClaim: Hashable, Sendable {
     public var pool: String
     public var offering: OfferingKey
     public var count: Int
-    /// With fewer machines the launch is useless and is undone. A gang needs the machines for its minimum; single pods can use even one.
+    /// With fewer machines the launch is useless and is undone. A gang needs the machines for its minimum; single pods
+    /// can use even one.
     public var minCount: Int
     /// The gang that the nodes are for; nil for single pods.
     public var group: PodGroupKey?
@@ -64,7 +66,8 @@ public struct LaunchClaim: Hashable, Sendable {
     public var lost: Set<MachineID> = []
     /// The lost machine that this claim's machine replaces, if a group created it as a successor.
     public var succeeds: MachineID?
-    /// Machines of the pool that existed before and that Berth did not buy, so none of them is a successor. Nil if unknown.
+    /// Machines of the pool that existed before and that Berth did not buy, so none of them is a successor. Nil if
+    /// unknown.
     public var unrelatedMachines: Set<MachineID>?
     /// A digest of the pool's node template at the launch; empty in claims written by releases without this field.
     public var template = ""

@@ -20,7 +20,8 @@ extension NodeLaunches {
 
     // MARK: Pools
 
-    /// The pools with their current node counts, including nodes that Berth did not buy, and the minimum that applies now.
+    /// The pools with their current node counts, including nodes that Berth did not buy, and the minimum that applies
+    /// now.
     func countedPools(_ view: PoolView) -> [NodePool] {
         let seconds = (self.configuration.epochMillis + view.now) / 1000
         var pools = view.templates.pools
@@ -71,7 +72,8 @@ extension NodeLaunches {
 
     // MARK: Time
 
-    /// When the machines were launched, by this process's clock. The clock of an earlier process that wrote the claim may be ahead.
+    /// When the machines were launched, by this process's clock. The clock of an earlier process that wrote the claim
+    /// may be ahead.
     func since(_ launch: Launch) -> Int64 {
         min(launch.claim.sinceMillis - self.configuration.epochMillis, launch.seenMillis)
     }

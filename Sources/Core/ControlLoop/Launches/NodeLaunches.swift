@@ -1,8 +1,8 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// Launches, from the decision to buy until the last machine is deleted. Each has one action in progress at a time, and its claim
-/// determines the next one.
+/// Launches, from the decision to buy until the last machine is deleted. Each has one action in progress at a time, and
+/// its claim determines the next one.
 ///
 /// Only the leader has launches. A new leader restores them from the claims and the provider's lists.
 struct NodeLaunches: Sendable {
@@ -140,7 +140,8 @@ struct NodeLaunches: Sendable {
         self.observed[token] = nil
         guard var launch = self.byToken[token] else { return }
         self.lists.request(launch.claim.pool, atMillis: now + self.configuration.doubtMillis)
-        // Something else removed the claim. Its machines still need one, and a launch may be in progress, perhaps by an earlier process.
+        // Something else removed the claim. Its machines still need one, and a launch may be in progress, perhaps by an
+        // earlier process.
         let wasNeverLaunched = launch.tries == 0 && launch.uncertainUntil <= now
         let isNothing = launch.isOver || wasNeverLaunched && launch.claim.machines.isEmpty && !launch.awaitsSuccessors
         guard !isNothing else { return self.drop(token, now) }
@@ -328,8 +329,8 @@ struct NodeLaunches: Sendable {
             self.byToken[claim.token] = launch
             return self.endCall(claim.token, failed: false, &outbox, now)
         case .rejected where claim.version == 0 && launch.tries == 0 && launch.claim.phase == .launching:
-            // Without a written claim nothing is bought. Once machines are bought, Berth keeps the launch even if the claim cannot be
-            // written.
+            // Without a written claim nothing is bought. Once machines are bought, Berth keeps the launch even if the
+            // claim cannot be written.
             self.drop(claim.token, now)
             self.backoff[claim.pool].launchFailed(claim.offering, atSeconds: now / 1000)
             return outbox.requestCycle()
@@ -394,8 +395,8 @@ struct NodeLaunches: Sendable {
         outbox.requestCycle()
     }
 
-    /// Asks the provider again soon. The provider itself cancels an order that takes too long; Berth abandons the launch some time after
-    /// that.
+    /// Asks the provider again soon. The provider itself cancels an order that takes too long; Berth abandons the
+    /// launch some time after that.
     private mutating func waitForLaunch(_ launch: Launch, _ view: PoolView, _ outbox: inout Outbox) {
         let now = view.now
         var launch = launch

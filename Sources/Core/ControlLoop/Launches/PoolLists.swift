@@ -15,7 +15,8 @@ struct PoolLists: Sendable {
     /// does not exist.
     private static let attempts = 3
 
-    /// Whether the provider has listed the pool since this process became leader. Until then nothing is bought for the pool.
+    /// Whether the provider has listed the pool since this process became leader. Until then nothing is bought for the
+    /// pool.
     func has(_ pool: String) -> Bool { self.answered.contains(pool) }
 
     /// Whether every pool has been listed, or cannot be.

@@ -2,8 +2,9 @@ import SchedulingModel
 
 /// How long, and how often, Berth looks for the successors of lost machines.
 ///
-/// Auto Scaling groups and Cluster API keep their size: they replace a lost machine by themselves. Berth did not buy this successor, but it
-/// costs the same. So it gets a claim of its own, and then serves pending pods or is scaled down like any other machine.
+/// Auto Scaling groups and Cluster API keep their size: they replace a lost machine by themselves. Berth did not buy
+/// this successor, but it costs the same. So it gets a claim of its own, and then serves pending pods or is scaled down
+/// like any other machine.
 struct SuccessorSearch: Hashable {
     var sinceMillis: Int64
     /// Machines that were deleted, and may have been lost before that.
@@ -19,8 +20,9 @@ struct SuccessorSearch: Hashable {
         self.nextMillis = sinceMillis + 10_000
     }
 
-    /// For a claim without machines that an earlier leader left behind. Its machines may have been lost before they were written down, or
-    /// while they were deleted. Their names are unknown, so placeholders are made from the claim's token.
+    /// For a claim without machines that an earlier leader left behind. Its machines may have been lost before they
+    /// were written down, or while they were deleted. Their names are unknown, so placeholders are made from the
+    /// claim's token.
     init(ofUnknownMachinesOf claim: LaunchClaim, sinceMillis: Int64) {
         self.init(sinceMillis: sinceMillis)
         self.perhapsLost = Set((0..<claim.count).map { MachineID("\(claim.token)/\($0)") })

@@ -28,8 +28,8 @@ struct UnclaimedMachines: Sendable {
     /// For each pool, the machines in the newest list that Berth did not buy.
     private(set) var unrelated: [String: Set<MachineID>] = [:]
 
-    /// Finds one unclaimed machine for each lost one, preferring empty machines. A machine that existed before the loss is not a
-    /// successor.
+    /// Finds one unclaimed machine for each lost one, preferring empty machines. A machine that existed before the loss
+    /// is not a successor.
     ///
     /// - Parameter used: Machines with pods.
     mutating func takeSuccessors(

@@ -3,9 +3,9 @@ package import SchedulingModel
 
 /// Evicts pods for pods of higher priority.
 ///
-/// A victim is evicted once and holds its capacity until it is gone. That capacity is kept for the preemptor by a nomination: in memory
-/// from the moment of the decision, and in `status.nominatedNodeName`, where a restarted process finds it. A later plan places the
-/// preemptor as soon as it fits.
+/// A victim is evicted once and holds its capacity until it is gone. That capacity is kept for the preemptor by a
+/// nomination: in memory from the moment of the decision, and in `status.nominatedNodeName`, where a restarted process
+/// finds it. A later plan places the preemptor as soon as it fits.
 extension ControlLoop {
     /// Carries out the plan's preemptions: writes changed nominations, and evicts victims that are not leaving yet.
     mutating func preempt(_ plan: Plan, _ now: Int64) {
@@ -43,7 +43,8 @@ extension ControlLoop {
         return preemption.victims.contains { self.pods[$0]?.state.node != reservation.node }
     }
 
-    /// Single pods without a gate that kube-scheduler places. It tries the nominated node first, and no other node if the pod fits there.
+    /// Single pods without a gate that kube-scheduler places. It tries the nominated node first, and no other node if
+    /// the pod fits there.
     private func plannedForOthers(_ plan: Plan) -> [Assignment] {
         guard self.configuration.nominatesPlannedPods else { return [] }
         return plan.assignments.filter {
@@ -77,9 +78,10 @@ extension ControlLoop {
     ///
     /// - Pods that Berth places: always.
     /// - Pods pinned to a node: only to correct a nomination to another node, which would block capacity there.
-    /// - Gangs placed by a kube-scheduler that asks the extender: if Berth preempts. Without a nomination pods of lower priority would take
-    ///   the capacity.
-    /// - Single pods placed by kube-scheduler: only if `nominations: planned` is configured, and only nominations that Berth wrote.
+    /// - Gangs placed by a kube-scheduler that asks the extender: if Berth preempts. Without a nomination pods of lower
+    ///   priority would take the capacity.
+    /// - Single pods placed by kube-scheduler: only if `nominations: planned` is configured, and only nominations that
+    ///   Berth wrote.
     ///
     /// - Parameter before: The node that Berth had nominated for the pod.
     private func mayChangeNomination(_ pod: ObservedPod, before: NodeName?) -> Bool {

@@ -1,9 +1,10 @@
 import SchedulingModel
 
-/// The capacity that is being freed for pods of higher priority, and the preemptors that must wait before they choose more victims.
+/// The capacity that is being freed for pods of higher priority, and the preemptors that must wait before they choose
+/// more victims.
 ///
-/// The capacity is kept by nominations: here from the moment of the decision, and in `status.nominatedNodeName`, where a restarted process
-/// finds them.
+/// The capacity is kept by nominations: here from the moment of the decision, and in `status.nominatedNodeName`, where
+/// a restarted process finds them.
 struct Preemptions: Sendable {
     /// The time for which a preemptor must not choose more victims. The pause ends because another pod may have taken
     /// the freed capacity.

@@ -7,10 +7,12 @@ extension ControlLoop {
     /// Whether any pool is configured to buy nodes from.
     package var hasPools: Bool { !self.templates.pools.isEmpty }
 
-    /// The pools with their current node counts, including nodes that Berth did not buy, and the minimums that apply now.
+    /// The pools with their current node counts, including nodes that Berth did not buy, and the minimums that apply
+    /// now.
     var countedPools: [NodePool] { self.launches.countedPools(self.poolView) }
 
-    /// The pools without the nodes that are already being scaled down or reclaimed: the remaining nodes must not fall below the minimum.
+    /// The pools without the nodes that are already being scaled down or reclaimed: the remaining nodes must not fall
+    /// below the minimum.
     var poolsWithoutLeaving: [NodePool] {
         let leaving = self.leavingCounts
         return self.countedPools.map { pool in
@@ -32,8 +34,8 @@ extension ControlLoop {
         return counts
     }
 
-    /// Nodes per pool that will be empty when all bought nodes have joined and all pending pods are placed. Empty if no pool keeps warm
-    /// nodes.
+    /// Nodes per pool that will be empty when all bought nodes have joined and all pending pods are placed. Empty if no
+    /// pool keeps warm nodes.
     ///
     /// - Parameter used: Nodes that pending pods will run on.
     func emptyCounts(_ future: FutureCluster, _ used: Set<NodeName>) -> [String: Int] {
@@ -60,7 +62,8 @@ extension ControlLoop {
         return pools
     }
 
-    /// Pools at or below their minimum or their number of warm nodes. Their launches are wanted even if no pod waits for them.
+    /// Pools at or below their minimum or their number of warm nodes. Their launches are wanted even if no pod waits
+    /// for them.
     func poolsInNeed(_ empty: [String: Int]) -> Set<String> {
         let inNeed = self.poolsWithoutLeaving.filter { pool in
             pool.nodeCount <= pool.minNodes || pool.warmNodes > 0 && empty[pool.name, default: 0] <= pool.warmNodes
@@ -68,10 +71,11 @@ extension ControlLoop {
         return Set(inNeed.map(\.name))
     }
 
-    /// Brings pools to their minimum and to their number of warm nodes. It first keeps nodes that were about to be scaled down, then buys
-    /// the cheapest offering that is not in back-off.
+    /// Brings pools to their minimum and to their number of warm nodes. It first keeps nodes that were about to be
+    /// scaled down, then buys the cheapest offering that is not in back-off.
     ///
-    /// - Parameter empty: Empty nodes per pool; nil while pending pods may need the remaining capacity below the pool's limit.
+    /// - Parameter empty: Empty nodes per pool; nil while pending pods may need the remaining capacity below the pool's
+    ///   limit.
     /// - Returns: What is bought.
     mutating func fillUp(_ empty: [String: Int]?, _ now: Int64) -> [Purchase] {
         guard self.launches.areListed(self.templates.pools) else { return [] }
@@ -115,7 +119,8 @@ extension ControlLoop {
         return purchase
     }
 
-    /// Nodes that are bought for pods count towards their pool's minimum, so the pool may keep them after the pods have ended.
+    /// Nodes that are bought for pods count towards their pool's minimum, so the pool may keep them after the pods have
+    /// ended.
     func addKeptHours(to plan: inout PurchasePlan) {
         var counts = Dictionary(self.countedPools.map { ($0.name, $0.nodeCount) }) { $1 }
         for (index, purchase) in plan.purchases.enumerated() {
@@ -140,7 +145,8 @@ extension ControlLoop {
         return kept.count
     }
 
-    /// What scaling down must respect: the number of warm nodes, and the pools' disruption budgets minus the disruptions in progress.
+    /// What scaling down must respect: the number of warm nodes, and the pools' disruption budgets minus the
+    /// disruptions in progress.
     var scaleDownLimits: ConsolidationPlanner.Limits {
         var limits = ConsolidationPlanner.Limits()
         let disrupted = self.disruptedCounts

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Launches that are useful even in part: single pods can use any number of machines, and a gang needs enough for its minimum.
+/// Launches that are useful even in part: single pods can use any number of machines, and a gang needs enough for its
+/// minimum.
 extension ControlLoop {
     /// The minimum number of nodes that makes the purchase useful.
     ///

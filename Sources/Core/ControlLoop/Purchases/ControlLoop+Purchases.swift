@@ -13,7 +13,8 @@ struct CapacityDecision {
     var startingNodes: [PodKey: NodeName] = [:]
 }
 
-/// Decides once per cycle what to buy, for the pods that would still be pending after everything already bought has joined.
+/// Decides once per cycle what to buy, for the pods that would still be pending after everything already bought has
+/// joined.
 extension ControlLoop {
     /// Decides which nodes to buy and which to scale down.
     ///
@@ -108,7 +109,8 @@ extension ControlLoop {
         return better.pending.count < ahead.pending.count ? (open, better) : (future, ahead)
     }
 
-    /// Buys nodes for the pods that stay pending in `ahead`. Nil if there are none, or if they have not waited for long enough.
+    /// Buys nodes for the pods that stay pending in `ahead`. Nil if there are none, or if they have not waited for long
+    /// enough.
     ///
     /// - Parameter present: The cluster as it is, and the plan for it.
     private mutating func purchases(
@@ -152,7 +154,8 @@ extension ControlLoop {
         }
     }
 
-    /// The planner's configuration for finding the pods that would still be pending: no preemption, and no extra searches.
+    /// The planner's configuration for finding the pods that would still be pending: no preemption, and no extra
+    /// searches.
     public var lookingAhead: PlannerConfiguration {
         var configuration = self.configuration.planner
         configuration.preempts = false

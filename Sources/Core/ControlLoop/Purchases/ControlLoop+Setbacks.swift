@@ -4,7 +4,8 @@ import SchedulingModel
 
 /// Purchases after machines were lost or did not start: other offerings are preferred.
 extension ControlLoop {
-    /// Buys nodes for the pending pods. Offerings whose last machine did not start are used only if that serves more pods.
+    /// Buys nodes for the pending pods. Offerings whose last machine did not start are used only if that serves more
+    /// pods.
     ///
     /// While a gang needs replacement nodes, one reclaimed machine does not put its offering in back-off, so that the
     /// replacement can be in the same zone.

@@ -4,7 +4,8 @@ import SchedulingModel
 
 /// Finds purchases that would not help, and plans without them.
 extension ControlLoop {
-    /// Plans purchases for the pods that stay pending in the future cluster, without repeating purchases that did not help.
+    /// Plans purchases for the pods that stay pending in the future cluster, without repeating purchases that did not
+    /// help.
     ///
     /// - Parameter blocked: Offerings that must not be bought now.
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.

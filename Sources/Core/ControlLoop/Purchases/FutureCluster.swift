@@ -111,10 +111,11 @@ struct FutureCluster {
         }
     }
 
-    /// The pods after the plan: assigned pods are on their nodes, and preempting pods on the nodes reserved for them. Pods on interrupted
-    /// nodes are pending again.
+    /// The pods after the plan: assigned pods are on their nodes, and preempting pods on the nodes reserved for them.
+    /// Pods on interrupted nodes are pending again.
     ///
-    /// - Parameter occupied: Nodes whose reservations are ignored, because the capacity there may not become free in time.
+    /// - Parameter occupied: Nodes whose reservations are ignored, because the capacity there may not become free in
+    ///   time.
     static func pods(
         _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, occupied: Set<NodeName> = []
     ) -> [PodState] {

@@ -37,8 +37,8 @@ struct AwaitedReturn: Hashable {
             self.labels = pod.group == nil ? pod.labels.filter { !Self.copiedFromNode.contains($0.key) } : [:]
         }
 
-        /// From Kubernetes 1.35 the API server copies these labels from the node when it binds a pod. A successor elsewhere has other
-        /// values.
+        /// From Kubernetes 1.35 the API server copies these labels from the node when it binds a pod. A successor
+        /// elsewhere has other values.
         private static let copiedFromNode: Set<String> = [
             "topology.kubernetes.io/region", "topology.kubernetes.io/zone",
         ]
@@ -132,7 +132,8 @@ struct ConsolidationState: Sendable {
 
     mutating func succeeded() { self.failures = 0 }
 
-    /// Delays the next attempt, longer after each failure. Pods that were evicted for nothing are not moved again until `time`.
+    /// Delays the next attempt, longer after each failure. Pods that were evicted for nothing are not moved again until
+    /// `time`.
     mutating func failed(
         _ moved: [AwaitedReturn], futileUntilMillis time: Int64, waitMillis wait: Int64, _ now: Int64
     ) {

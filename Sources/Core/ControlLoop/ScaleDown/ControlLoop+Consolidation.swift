@@ -9,7 +9,8 @@ import SchedulingModel
 /// node is kept until their replacements run elsewhere, and only then scaled down. If the replacements fit nowhere
 /// else, the node is used again.
 extension ControlLoop {
-    /// Chooses a node to empty, or empties the chosen one. Only in a cluster where no launch and no eviction is in progress.
+    /// Chooses a node to empty, or empties the chosen one. Only in a cluster where no launch and no eviction is in
+    /// progress.
     ///
     /// - Parameters:
     ///   - reserved: Nodes that pods of interrupted nodes will need. They are not emptied, and no pod is moved there.
@@ -50,7 +51,8 @@ extension ControlLoop {
         self.launches.all.filter { $0.claim.phase == .launching || !$0.claim.machines(.expected).isEmpty }
     }
 
-    /// When launches in progress stop delaying consolidation. A launch that waits in a cloud's queue may do so for days.
+    /// When launches in progress stop delaying consolidation. A launch that waits in a cloud's queue may do so for
+    /// days.
     var launchPatienceDeadlines: [Int64] { self.launchesUnderWay.map(self.launches.joinDeadline) }
 
     private mutating func noteOccupancy(_ now: Int64) {
@@ -126,7 +128,8 @@ extension ControlLoop {
         return times.filter { $0 > now }.min()
     }
 
-    /// Bought nodes with pods, in pools that allow consolidation: most expensive first, then those with the fewest pods, then by name.
+    /// Bought nodes with pods, in pools that allow consolidation: most expensive first, then those with the fewest
+    /// pods, then by name.
     private mutating func candidates(_ now: Int64) -> [ConsolidationPlanner.OwnedNode] {
         let resting = self.nodesWithRestingPods(now)
         let pools = Set(self.templates.pools.filter(\.movesPods).map(\.name))
@@ -165,8 +168,8 @@ extension ControlLoop {
         return Set(self.pods.values.filter { resting[AwaitedReturn.Kind($0.state)] != nil }.compactMap(\.state.node))
     }
 
-    /// The times from which the pods of each node may be moved: when the node has had the same pods for long enough. If a replacement
-    /// was bought for the node and is ready, they may be moved now, because both nodes are paid for.
+    /// The times from which the pods of each node may be moved: when the node has had the same pods for long enough. If
+    /// a replacement was bought for the node and is ready, they may be moved now, because both nodes are paid for.
     private func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ now: Int64) -> [Int64] {
         let ready = self.launches.all.filter { !$0.claim.machines(.joined).isEmpty }
         let replaced = Set(ready.filter { self.awaitsMove($0, now) }.compactMap(\.claim.replaces))

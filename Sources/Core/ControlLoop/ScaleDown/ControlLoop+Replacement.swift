@@ -2,7 +2,8 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Replaces nodes by cheaper ones: Berth buys the cheaper node and, once it has joined, moves the pods there as in any consolidation.
+/// Replaces nodes by cheaper ones: Berth buys the cheaper node and, once it has joined, moves the pods there as in any
+/// consolidation.
 ///
 /// The purchase is a normal launch whose claim names the node to replace, so a restarted process can continue the move.
 extension ControlLoop {
@@ -42,7 +43,8 @@ extension ControlLoop {
         }
     }
 
-    /// Whether the launch still waits for the pods of the node that it replaces. It waits no longer than a machine may take to join.
+    /// Whether the launch still waits for the pods of the node that it replaces. It waits no longer than a machine may
+    /// take to join.
     func awaitsMove(_ launch: Launch, _ now: Int64) -> Bool {
         guard let node = launch.claim.replaces, self.nodes[node] != nil, self.interruptions.notices[node] == nil else {
             return false

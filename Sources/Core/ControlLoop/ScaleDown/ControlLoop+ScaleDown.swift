@@ -4,8 +4,8 @@ import SchedulingModel
 
 /// Scales down empty bought nodes: each is chosen, tainted, and deleted if no pod is bound to it meanwhile.
 extension ControlLoop {
-    /// Continues each scale-down. The node is tainted first; its machine is deleted if no pod uses the node for a while after the taint was
-    /// seen.
+    /// Continues each scale-down. The node is tainted first; its machine is deleted if no pod uses the node for a while
+    /// after the taint was seen.
     mutating func settleScaleDowns(_ now: Int64) {
         guard !self.scaleDowns.steps.isEmpty else { return }
         let users = self.nodesInUse()

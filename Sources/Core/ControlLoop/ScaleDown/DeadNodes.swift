@@ -26,10 +26,11 @@ struct DeadNodes: Hashable, Sendable {
     }
 }
 
-/// Nodes whose kubelet no longer answers: Kubernetes deletes their pods, which stay terminating for as long as the node object is there.
+/// Nodes whose kubelet no longer answers: Kubernetes deletes their pods, which stay terminating for as long as the node
+/// object is there.
 extension ControlLoop {
-    /// Whether a bought node has been unreachable or not ready for so long that it is scaled down, even with terminating pods on it. A pod
-    /// that tolerates this state and is not terminating keeps the node.
+    /// Whether a bought node has been unreachable or not ready for so long that it is scaled down, even with
+    /// terminating pods on it. A pod that tolerates this state and is not terminating keeps the node.
     mutating func isGivenUp(_ node: NodeState, _ now: Int64) -> Bool {
         guard
             let since = self.deadNodes.note(node, atMillis: now, epochMillis: self.configuration.epochMillis),

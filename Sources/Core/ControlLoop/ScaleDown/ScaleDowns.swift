@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// Bought nodes that are being scaled down: tainted first, and deleted if no pod uses them for a while after the taint was seen.
+/// Bought nodes that are being scaled down: tainted first, and deleted if no pod uses them for a while after the taint
+/// was seen.
 struct ScaleDowns: Sendable {
     enum Step: Hashable {
         /// The node is tainted or about to be. The value is when the watch first showed the taint.

@@ -74,7 +74,8 @@ extension ControlLoop {
 
     // MARK: Learning
 
-    /// The labels that the pods on each node select. The node had them when the pods were bound, even if they were removed since.
+    /// The labels that the pods on each node select. The node had them when the pods were bound, even if they were
+    /// removed since.
     private static func selectedLabels(
         on nodes: Set<NodeName>, _ snapshot: ClusterSnapshot
     ) -> [NodeName: [String: String]] {

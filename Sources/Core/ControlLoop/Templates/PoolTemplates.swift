@@ -1,11 +1,11 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// Predicts the next node of each offering. It starts from the node that the settings and the catalogue describe, corrects it by existing
-/// and earlier nodes of the pool, and subtracts what DaemonSets request.
+/// Predicts the next node of each offering. It starts from the node that the settings and the catalogue describe,
+/// corrects it by existing and earlier nodes of the pool, and subtracts what DaemonSets request.
 ///
-/// Deleted nodes are remembered until the pool's settings or DaemonSets change: what did not fit on them would not fit on the next one
-/// either.
+/// Deleted nodes are remembered until the pool's settings or DaemonSets change: what did not fit on them would not fit
+/// on the next one either.
 struct PoolTemplates: Sendable {
     /// The pools as the settings and the catalogue describe them.
     private(set) var declared: [NodePool] = []
@@ -158,7 +158,8 @@ struct PoolTemplates: Sendable {
         // While the newest node starts, it may lack pods that nodes in other zones have.
         for node in likes where like?.isSettled == false || node == like { owned.formMaximum(node.owned) }
         if likes.isEmpty {
-            // Ports that no DaemonSet declares were added by a webhook or belong to static pods, whatever the machine type.
+            // Ports that no DaemonSet declares were added by a webhook or belong to static pods, whatever the machine
+            // type.
             owned.ports.formUnion(
                 Set(peers.flatMap(\.owned.ports)).subtracting(pool.daemons.flatMap(\.constraints.hostPorts)))
         }
@@ -190,8 +191,8 @@ extension ResourceAmounts {
 }
 
 extension NodeState {
-    /// - Parameter isCurrent: Whether the pool had the same settings when the node was launched. If not, the operator's settings take
-    ///   precedence over the node.
+    /// - Parameter isCurrent: Whether the pool had the same settings when the node was launched. If not, the operator's
+    ///   settings take precedence over the node.
     fileprivate mutating func takeAmounts(of seen: SeenNode, _ pool: NodePool, isCurrent: Bool) {
         let real = seen.node
         guard !real.allocatable.isEmpty else { return }
@@ -233,9 +234,10 @@ extension NodeState {
         }
     }
 
-    /// Drops expected labels that the node did not get. On a node of another machine type only labels from the pool's settings count.
-    /// - Parameter peers: Nodes of the pool. If one of them has the label, the pool's nodes do get it, and it was removed from the node
-    ///   that lacks it.
+    /// Drops expected labels that the node did not get. On a node of another machine type only labels from the pool's
+    /// settings count.
+    /// - Parameter peers: Nodes of the pool. If one of them has the label, the pool's nodes do get it, and it was
+    ///   removed from the node that lacks it.
     fileprivate mutating func dropLabels(
         missingOn seen: SeenNode, _ pool: NodePool, isCurrent: Bool, isSameType: Bool, presentOn peers: [SeenNode]
     ) {

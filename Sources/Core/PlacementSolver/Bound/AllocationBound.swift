@@ -1,12 +1,13 @@
 import SchedulingModel
 
-/// A proven upper bound on the devices that a demand can get from the free capacity, however its pods are placed. It does not produce a
-/// plan.
+/// A proven upper bound on the devices that a demand can get from the free capacity, however its pods are placed. It
+/// does not produce a plan.
 ///
-/// The bound comes from the dual of a relaxed problem. The relaxation merges nodes of equal hardware, so that amounts are limited only in
-/// total; devices stay separate, each with the parts that really fit on it. For any prices of demand and capacity, *demand at its prices +
-/// capacity at its prices + the largest gain on each device* is at least the value of any placement. Column generation only searches for
-/// good prices; the reported bound is computed from them directly.
+/// The bound comes from the dual of a relaxed problem. The relaxation merges nodes of equal hardware, so that amounts
+/// are limited only in total; devices stay separate, each with the parts that really fit on it. For any prices of
+/// demand and capacity, *demand at its prices + capacity at its prices + the largest gain on each device* is at least
+/// the value of any placement. Column generation only searches for good prices; the reported bound is computed from
+/// them directly.
 ///
 /// - SeeAlso: Gilmore and Gomory (1961) for patterns by pricing; Farley (1990) for bounds from any prices.
 struct AllocationBound {
@@ -29,8 +30,8 @@ struct AllocationBound {
     private static let tolerance: Float = 1e-5
     /// The number of additional fillings per device group, with randomly changed gains. They save rounds.
     private static let blurredFillings = 6
-    /// The search ends when the bound is within this fraction of the linear program's value, or has not improved for `idleRoundLimit`
-    /// rounds.
+    /// The search ends when the bound is within this fraction of the linear program's value, or has not improved for
+    /// `idleRoundLimit` rounds.
     private static let gap = 2e-4
     private static let idleRoundLimit = 8
 
@@ -108,7 +109,8 @@ struct AllocationBound {
         return sum
     }
 
-    /// For each shape its value minus the price of its pod and amounts in the pool. Negative if the shape is not allowed there.
+    /// For each shape its value minus the price of its pod and amounts in the pool. Negative if the shape is not
+    /// allowed there.
     private func gains(pool: Int, prices: [Double]) -> [Double] {
         let first = self.firstRowByPool[pool]
         let isAllowed = self.problem.classes[self.pools[pool].nodeClass].isAllowed

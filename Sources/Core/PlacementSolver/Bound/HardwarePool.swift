@@ -1,4 +1,5 @@
-/// Nodes merged into one large node with their total free capacity. Any pods that fit on the separate nodes also fit on it.
+/// Nodes merged into one large node with their total free capacity. Any pods that fit on the separate nodes also fit on
+/// it.
 struct HardwarePool {
     /// Devices with the same free share.
     struct PartGroup {
@@ -16,7 +17,8 @@ struct HardwarePool {
     /// Largest free share first.
     var parts: [PartGroup]
 
-    /// The maximum number of residual capacities that stay separate. If there are more, nodes of equal hardware are merged.
+    /// The maximum number of residual capacities that stay separate. If there are more, nodes of equal hardware are
+    /// merged.
     private static let residualLimit = 96
 
     /// One pool per `ResidualCapacity`, or per kind of hardware if there are too many.

@@ -1,8 +1,8 @@
 public import SchedulingModel
 
 extension SolverState {
-    /// How many devices a demand requests, how many it got, and a proven upper bound on what it could have got from the free capacity of
-    /// this state.
+    /// How many devices a demand requests, how many it got, and a proven upper bound on what it could have got from the
+    /// free capacity of this state.
     ///
     /// Pods count by their requests: a part of a device by its size, a slot by its share of the card. The bound ignores
     /// affinity between pods, ports, and how amounts divide among equal nodes. Ignoring these makes the bound larger,
@@ -47,8 +47,8 @@ extension SolverState {
         return result
     }
 
-    /// A proven upper bound on the devices that weighted pods can get from the free capacity in any placement. A pod with weight 0.5 counts
-    /// as half a pod.
+    /// A proven upper bound on the devices that weighted pods can get from the free capacity in any placement. A pod
+    /// with weight 0.5 counts as half a pod.
     public mutating func mostServableDevices(_ demand: [(pod: Int, weight: Double)]) -> Double {
         var pending = DemandMix()
         for (pod, weight) in demand { self.observe(pod, weight: weight, in: &pending) }

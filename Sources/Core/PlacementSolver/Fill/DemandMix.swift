@@ -1,6 +1,7 @@
 /// The number of pods per shape.
 ///
-/// As an estimate of future demand it counts all pods that have arrived, placed or not. It uses no knowledge of the future.
+/// As an estimate of future demand it counts all pods that have arrived, placed or not. It uses no knowledge of the
+/// future.
 public struct DemandMix: Sendable {
     /// The number of pods seen, by position in `PodClasses.shapes`.
     private(set) var countByShape: [Double] = []

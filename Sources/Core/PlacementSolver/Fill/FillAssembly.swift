@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Builds one fill plan. First it places pods without devices, then it keeps the patterns that nodes have from the previous plan, and then
-/// the planner fills the rest.
+/// Builds one fill plan. First it places pods without devices, then it keeps the patterns that nodes have from the
+/// previous plan, and then the planner fills the rest.
 struct FillAssembly {
     private let builder: FillProblemBuilder
     private let state: SolverState
@@ -149,7 +149,8 @@ struct FillAssembly {
             let parts = self.problem.residuals[residual].parts.reduce(0) { $0 + Int($1) }
             let units = self.problem.residuals[residual].units.reduce(0) { $0 + Int($1) }
             let weight = Double(parts) / 1000 + Double(units)
-            // Weighted random sampling: the keys are exponential variables with these rates, and the smallest are chosen.
+            // Weighted random sampling: the keys are exponential variables with these rates, and the smallest are
+            // chosen.
             return self.generator.exponential() / max(weight, 1e-3)
         }
         let order = keys.indices.sorted { (keys[$0], $0) < (keys[$1], $1) }

@@ -1,6 +1,7 @@
 /// The search limits of the fill planner. None depends on a particular workload.
 struct FillConfiguration: Sendable {
-    /// Whether the sizes of parts are rounded down and free shares rounded up, so that anything that fits is counted as fitting.
+    /// Whether the sizes of parts are rounded down and free shares rounded up, so that anything that fits is counted as
+    /// fitting.
     var roundsPartsDown = false
     /// The maximum number of residual capacities replanned in one plan. The others keep their patterns.
     var residualLimit = 150
@@ -8,7 +9,8 @@ struct FillConfiguration: Sendable {
     var shapeLimit = 512
     /// The number of pods offered to a node in one random fill.
     var offerCount = 60
-    /// Random fills per `ResidualCapacity` at the start: at least `firstFills`, one per two nodes, at most `firstFillLimit`.
+    /// Random fills per `ResidualCapacity` at the start: at least `firstFills`, one per two nodes, at most
+    /// `firstFillLimit`.
     var firstFills = 30
     var firstFillLimit = 200
     /// Replaces `firstFills` for a `ResidualCapacity` with only one node if there are many residual capacities
@@ -16,12 +18,14 @@ struct FillConfiguration: Sendable {
     var firstFillsOfSingleResidual = 2
     /// The threshold for using `firstFillsOfSingleResidual`, as a number of residual capacities.
     var manyResiduals = 60
-    /// Fills per `ResidualCapacity` and round once prices are known: with randomly drawn pods, and with shapes ordered by value.
+    /// Fills per `ResidualCapacity` and round once prices are known: with randomly drawn pods, and with shapes ordered
+    /// by value.
     var pricedDraws = 8
     var pricedOrders = 12
     /// The number of the best fills that become columns.
     var columnsPerRound = 8
-    /// The minimum and maximum number of pricing rounds. In between it is `residualRounds` divided by the number of residual capacities.
+    /// The minimum and maximum number of pricing rounds. In between it is `residualRounds` divided by the number of
+    /// residual capacities.
     var fewestRounds = 6
     var mostRounds = 40
     var residualRounds = 4_000

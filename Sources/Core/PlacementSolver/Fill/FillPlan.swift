@@ -25,7 +25,8 @@ struct FillPlan: Sendable {
     private let number: Int32
 
     let problem: FillProblem
-    /// The position in `problem.shapes` for each solver shape; -1 for a shape unknown to the plan. Newer shapes are beyond the end.
+    /// The position in `problem.shapes` for each solver shape; -1 for a shape unknown to the plan. Newer shapes are
+    /// beyond the end.
     private let positionByShape: [Int32]
     /// The position in `problem.resourceRows` for each solver row; -1 for a row that the plan ignores.
     private let planRowBySolverRow: [Int32]
@@ -42,7 +43,8 @@ struct FillPlan: Sendable {
     private var takenPrefix: [Int]
     /// The place that each pod uses.
     private var placeByPod: [PlaceReference?]
-    /// The free amount on the node that is not reserved by a place: `slack[node * resourceRows.count + row]`. May be negative.
+    /// The free amount on the node that is not reserved by a place: `slack[node * resourceRows.count + row]`. May be
+    /// negative.
     private(set) var slack: [Int64]
     /// The free whole devices of each node that are not reserved by a place. May be negative.
     private(set) var unitSlack: [Int32]
@@ -176,8 +178,8 @@ struct FillPlan: Sendable {
         if row >= 0 { self.slack[node * self.problem.resourceRows.count + row] += amount }
     }
 
-    /// The slack of a node in one resource, plus the amount that a place of `shape` reserves there. Unlimited for a resource that the plan
-    /// ignores.
+    /// The slack of a node in one resource, plus the amount that a place of `shape` reserves there. Unlimited for a
+    /// resource that the plan ignores.
     @inline(__always)
     func slack(node: Int, solverRow: Int, withPlaceOf shape: Int) -> Int64 {
         let row = Int(self.planRowBySolverRow[solverRow])
@@ -221,8 +223,8 @@ struct FillPlan: Sendable {
         shape < self.substitutes.count && self.substitutes[shape] != nil
     }
 
-    /// Other shapes whose places a solver shape can use if the node has the additional capacity, most similar first. Empty until
-    /// `rememberSubstitutes` is called.
+    /// Other shapes whose places a solver shape can use if the node has the additional capacity, most similar first.
+    /// Empty until `rememberSubstitutes` is called.
     func substitutes(ofShape shape: Int) -> [Int] {
         shape < self.substitutes.count ? self.substitutes[shape] ?? [] : []
     }

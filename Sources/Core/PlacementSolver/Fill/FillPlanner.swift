@@ -1,11 +1,12 @@
 import SchedulingModel
 
-/// Finds patterns for nodes that together fill the most devices with the demand. It solves a configuration linear program by column
-/// generation, then rounds the solution.
+/// Finds patterns for nodes that together fill the most devices with the demand. It solves a configuration linear
+/// program by column generation, then rounds the solution.
 ///
-/// Columns are patterns. Rows are the demand for each shape and the number of nodes of each `ResidualCapacity`. The first columns result from pods
-/// in random order. Then the prices show which shapes are scarce, and new patterns are built from pods worth more than their price. Equal
-/// input gives equal plans, because the random numbers have a fixed seed.
+/// Columns are patterns. Rows are the demand for each shape and the number of nodes of each `ResidualCapacity`. The
+/// first columns result from pods in random order. Then the prices show which shapes are scarce, and new patterns are
+/// built from pods worth more than their price. Equal input gives equal plans, because the random numbers have a fixed
+/// seed.
 ///
 /// - SeeAlso: Gilmore and Gomory (1961) for columns by pricing; Weng et al. (ATC 2023) for measuring fragmentation
 ///   against the workload.
@@ -168,8 +169,8 @@ struct FillPlanner {
         }
     }
 
-    /// Several orders of the useful shapes for each class, by value per device. Each uses a different price for the other resources, and
-    /// some random noise.
+    /// Several orders of the useful shapes for each class, by value per device. Each uses a different price for the
+    /// other resources, and some random noise.
     private mutating func pricedOrders(_ gains: [Double]) -> [[[Int16]]] {
         let sizes = self.problem.dominantShares
         return self.problem.classes.indices.map { nodeClass in

@@ -87,7 +87,8 @@ struct FillProblemBuilder {
         return 0.1 * min(1, shares.max() ?? 0)
     }
 
-    /// The requested devices of a pod of the shape. The size of parts is measured on the first node that allows the shape.
+    /// The requested devices of a pod of the shape. The size of parts is measured on the first node that allows the
+    /// shape.
     ///
     /// - Parameter unitValues: One per pool row.
     static func deviceValue(of shape: Int, in state: SolverState, unitValues: [Double], roundsDown: Bool) -> Double {
@@ -238,8 +239,8 @@ struct FillProblemBuilder {
         }
     }
 
-    /// Whether two nodes have the same free capacity. With the same class they then share a `ResidualCapacity`. False if parts of devices would
-    /// have to be compared.
+    /// Whether two nodes have the same free capacity. With the same class they then share a `ResidualCapacity`. False
+    /// if parts of devices would have to be compared.
     private func hasSameResidual(_ node: Int, _ other: Int) -> Bool {
         guard self.partRow == nil else { return false }
         let (start, otherStart) = (node * self.state.cluster.rowCount, other * self.state.cluster.rowCount)
@@ -282,8 +283,8 @@ struct FillProblemBuilder {
         return left.indices.sorted { left[$0] != left[$1] ? left[$0] > left[$1] : $0 < $1 }.map { Int32($0) }
     }
 
-    /// Groups nodes by the shapes that they allow. A class is identified by a sum of random numbers, one per allowed shape. If two classes
-    /// collide by chance, some planned places cannot be used.
+    /// Groups nodes by the shapes that they allow. A class is identified by a sum of random numbers, one per allowed
+    /// shape. If two classes collide by chance, some planned places cannot be used.
     private func classes() -> (classes: [NodeClass], classByNode: [Int32]) {
         var generator = SeededGenerator(seed: 1)
         let tokens = self.shapes.map { _ in generator.next() }
@@ -334,7 +335,8 @@ struct FillProblemBuilder {
 }
 
 extension SolverState {
-    /// The thousandths that are free for parts on each device of a row on a node. Empty if the node has no such devices.
+    /// The thousandths that are free for parts on each device of a row on a node. Empty if the node has no such
+    /// devices.
     func partsLeft(on node: Int, row: Int?) -> [Int32] {
         guard let row, let pool = self.occupancy.devices.pool(on: node, row: row) else { return [] }
         return (0..<self.occupancy.devices.devices(of: pool).count).map {

@@ -39,8 +39,8 @@ struct ResidualCapacity: Hashable {
     let amounts: [Int64]
     /// Free units, one per `FillProblem.unitRows`.
     let units: [Int32]
-    /// The free thousandths of each device of the part row, largest first. 1000 is an idle device; only idle devices serve whole-device
-    /// requests.
+    /// The free thousandths of each device of the part row, largest first. 1000 is an idle device; only idle devices
+    /// serve whole-device requests.
     let parts: [Int32]
 }
 

@@ -1,8 +1,8 @@
-/// Maximizes *v·x* subject to *Ax ≤ b*, *x ≥ 0*, with *A ≥ 0*. Columns may be added between solves; each solve starts from the previous
-/// solution.
+/// Maximizes *v·x* subject to *Ax ≤ b*, *x ≥ 0*, with *A ≥ 0*. Columns may be added between solves; each solve starts
+/// from the previous solution.
 ///
-/// Protocol of use: 1. `addRow` for each limit; 2. `addColumn` for each choice; 3. `solve`; 4. read `x` and `prices`, add columns that are
-/// profitable at these prices, and continue with step 3.
+/// Protocol of use: 1. `addRow` for each limit; 2. `addColumn` for each choice; 3. `solve`; 4. read `x` and `prices`,
+/// add columns that are profitable at these prices, and continue with step 3.
 struct LinearProgram {
     /// The right-hand sides, one per row; never negative.
     private(set) var limits: [Double] = []
@@ -43,11 +43,11 @@ struct LinearProgram {
 
     /// Moves *x* and the prices towards the optimum.
     ///
-    /// Uses the primal-dual hybrid gradient method with diagonal preconditioning, averaging and restarts. It needs only sums and square
-    /// roots, so every machine computes the same bits.
+    /// Uses the primal-dual hybrid gradient method with diagonal preconditioning, averaging and restarts. It needs only
+    /// sums and square roots, so every machine computes the same bits.
     ///
-    /// - Parameter tolerance: The solver stops early when the combined infeasibilities and gap, each relative to the size of the data, are
-    ///   below this value.
+    /// - Parameter tolerance: The solver stops early when the combined infeasibilities and gap, each relative to the
+    ///   size of the data, are below this value.
     /// - Complexity: O(`iterationLimit` · entries).
     /// - SeeAlso: Pock and Chambolle (2011) for the step sizes; Applegate et al. (2021), PDLP, for restarts and weight.
     mutating func solve(iterationLimit: Int, tolerance: Float) {

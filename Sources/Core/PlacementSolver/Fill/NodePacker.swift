@@ -1,7 +1,7 @@
 /// Fills nodes with pods, one after another, using plain arithmetic on scratch arrays.
 ///
-/// Protocol of use: 1. `open` a node's free capacity; 2. `add` pods until it returns false, or `fill` with a sequence; 3. read `items`. The
-/// arrays are reused, so after the first calls no allocation is needed.
+/// Protocol of use: 1. `open` a node's free capacity; 2. `add` pods until it returns false, or `fill` with a
+/// sequence; 3. read `items`. The arrays are reused, so after the first calls no allocation is needed.
 struct NodePacker {
     private let problem: FillProblem
     private let rowCount: Int
@@ -130,8 +130,8 @@ struct NodePacker {
 
     // MARK: Filling
 
-    /// Offers pods in the order of `draws`, starting at `start` and wrapping around. Ends when the devices are full or `count` pods have
-    /// been offered.
+    /// Offers pods in the order of `draws`, starting at `start` and wrapping around. Ends when the devices are full or
+    /// `count` pods have been offered.
     mutating func fill(draws: [Int16], from start: Int, count: Int, isWanted: [Bool], limits: [Int32]) {
         var position = start
         for _ in 0..<count {

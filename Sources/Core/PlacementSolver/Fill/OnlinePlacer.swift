@@ -4,8 +4,8 @@ import SchedulingModel
 ///
 /// Protocol of use, for each pod: 1. `planIfDue`; 2. `place`.
 ///
-/// A new plan is made when the number of arrivals has grown by two fifths, because the estimate of the demand has then changed, or when a
-/// twentieth of the expected pods has arrived. At least 20 arrivals lie between two plans.
+/// A new plan is made when the number of arrivals has grown by two fifths, because the estimate of the demand has then
+/// changed, or when a twentieth of the expected pods has arrived. At least 20 arrivals lie between two plans.
 public struct OnlinePlacer: Sendable {
     public private(set) var state: SolverState
     public private(set) var mix = DemandMix()
@@ -22,7 +22,8 @@ public struct OnlinePlacer: Sendable {
     /// Whether enough pods have arrived since the last plan for a new one.
     public var isPlanDue: Bool { self.arrivals >= min(self.nextByGrowth, self.nextByShare) }
 
-    /// Counts an arriving pod and makes a new plan if one is due. This happens between placements, so that no placement waits for it.
+    /// Counts an arriving pod and makes a new plan if one is due. This happens between placements, so that no placement
+    /// waits for it.
     public mutating func planIfDue(for pod: Int) {
         let isDue = self.isPlanDue
         self.state.observe(pod, in: &self.mix)

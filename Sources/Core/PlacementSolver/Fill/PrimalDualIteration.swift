@@ -100,7 +100,8 @@ struct PrimalDualIteration {
         self.errorAtRestart = error
     }
 
-    /// The infeasibility of *x*, the infeasibility of the prices and the gap between the two objectives, combined into one length.
+    /// The infeasibility of *x*, the infeasibility of the prices and the gap between the two objectives, combined into
+    /// one length.
     private func error(_ x: [Float], _ y: [Float], scale: Float) -> Float {
         let program = self.program
         let (starts, rows, entries) = (program.starts.span, program.rows.span, program.entries.span)

@@ -1,7 +1,8 @@
 import SchedulingModel
 
 extension SolverState {
-    /// Plans places for pending pods, and for enough further pods in the proportions of `mix` to fill the remaining free capacity.
+    /// Plans places for pending pods, and for enough further pods in the proportions of `mix` to fill the remaining
+    /// free capacity.
     ///
     /// From then on `bestNode` tries these places first. There is no plan if no devices are requested or free.
     ///
@@ -39,8 +40,8 @@ extension SolverState {
     private static let ownPlaceLimit = 64
     private static let substitutePlaceLimit = 8
 
-    /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place fits, or if the pod has preferences or
-    /// a nominated node.
+    /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place fits, or if the pod
+    /// has preferences or a nominated node.
     public mutating func keptNode(for pod: Int) -> Candidate? {
         let shape = self.shape(of: pod)
         guard !self.classes.rules[shape].hasPreferences, self.snapshot.pods[pod].nominatedNode == nil else {
@@ -117,8 +118,8 @@ extension SolverState {
         return true
     }
 
-    /// The devices that the pod would get at a place: the planned device if there is one, else the choice of the pool's rule. Nil if the
-    /// pod no longer fits.
+    /// The devices that the pod would get at a place: the planned device if there is one, else the choice of the pool's
+    /// rule. Nil if the pod no longer fits.
     private func devices(for pod: Int, _ shape: Int, at place: FillPlan.Place) -> HeldDevices? {
         let node = Int(place.node)
         guard self.amountsFit(shape, on: node), self.portsAndVolumesFit(shape, on: node),

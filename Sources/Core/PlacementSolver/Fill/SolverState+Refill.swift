@@ -19,7 +19,8 @@ extension SolverState {
         among nodes: [Int], count: Int, using generator: inout SeededGenerator
     ) -> [Int] {
         let keys = nodes.map { node in
-            // Weighted random sampling: the keys are exponential variables with these rates, and the smallest are chosen.
+            // Weighted random sampling: the keys are exponential variables with these rates, and the smallest are
+            // chosen.
             generator.exponential() / (Self.leastRefillWeight + self.devicesLeft(on: node))
         }
         let order = keys.indices.sorted { (keys[$0], $0) < (keys[$1], $1) }
@@ -37,8 +38,8 @@ extension SolverState {
         }
     }
 
-    /// Removes pods from their nodes, then plans them together with the waiting pods. The change is rolled back unless it serves more
-    /// devices.
+    /// Removes pods from their nodes, then plans them together with the waiting pods. The change is rolled back unless
+    /// it serves more devices.
     ///
     /// - Parameters:
     ///   - pods: Pods with nodes, all refillable.

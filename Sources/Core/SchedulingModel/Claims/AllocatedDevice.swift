@@ -1,5 +1,5 @@
-/// A device allocated to a claim, named as the `ResourceClaim` status names it. Positions in an inventory change with the inventory; these
-/// names do not.
+/// A device allocated to a claim, named as the `ResourceClaim` status names it. Positions in an inventory change with
+/// the inventory; these names do not.
 public struct AllocatedDevice: Hashable, Sendable {
     /// The claim's name in the pod's spec.
     public var claim: String
@@ -8,7 +8,8 @@ public struct AllocatedDevice: Hashable, Sendable {
     public var driver: String
     public var pool: String
     public var device: String
-    /// The amount consumed of each capacity, in thousandths, by its name. Nil for a device that only one claim can hold.
+    /// The amount consumed of each capacity, in thousandths, by its name. Nil for a device that only one claim can
+    /// hold.
     public var amounts: [String: Int64]?
     public var hasAdminAccess: Bool
     /// Whether other nodes can use the device, too.

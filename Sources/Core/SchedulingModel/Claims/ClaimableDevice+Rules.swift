@@ -1,7 +1,7 @@
 /// The rules that every allocator of devices must respect.
 extension ClaimableDevice {
-    /// The amount that a request consumes of each capacity, in the order of `capacities`. Nil if the device lacks a capacity or has too
-    /// little of it.
+    /// The amount that a request consumes of each capacity, in the order of `capacities`. Nil if the device lacks a
+    /// capacity or has too little of it.
     ///
     /// - Parameter requested: In thousandths. Each name must match the driver's spelling exactly: with a domain only if
     ///   the driver writes one.

@@ -7,7 +7,8 @@ public struct DeviceClaim: Hashable, Sendable {
         public var selection: DeviceSelection
         /// Nil: all matching devices, at least one.
         public var count: Int?
-        /// Whether the pod only observes the devices (`adminAccess`): other claims may hold them, and none are allocated.
+        /// Whether the pod only observes the devices (`adminAccess`): other claims may hold them, and none are
+        /// allocated.
         public var hasAdminAccess = false
         public var tolerations: [Toleration] = []
         /// In thousandths, by the name that the claim uses.
@@ -78,17 +79,17 @@ public struct DeviceClaim: Hashable, Sendable {
 
     /// The claim's name in the pod's spec.
     public var name: String
-    /// `namespace/name` of a claim that other pods may use too, or that already has its devices. Nil for a claim that belongs to this pod
-    /// alone. All pods that use one claim share its devices.
+    /// `namespace/name` of a claim that other pods may use too, or that already has its devices. Nil for a claim that
+    /// belongs to this pod alone. All pods that use one claim share its devices.
     public var sharedName: String?
     public var requests: [Request]
     public var constraints: [Constraint]
     public var problem: Problem?
-    /// A resource that the pod requests by name, such as `nvidia.com/gpu`. The claim replaces that request on nodes that do not offer the
-    /// resource, and is ignored on other nodes.
+    /// A resource that the pod requests by name, such as `nvidia.com/gpu`. The claim replaces that request on nodes
+    /// that do not offer the resource, and is ignored on other nodes.
     public var replacedResource: ResourceName?
-    /// Whether Berth allocates the devices that the planner chose. Otherwise kube-scheduler allocates the first devices of the inventory
-    /// that fit, and the planner does the same.
+    /// Whether Berth allocates the devices that the planner chose. Otherwise kube-scheduler allocates the first devices
+    /// of the inventory that fit, and the planner does the same.
     public var isAllocatedByPlanner = false
 
     public init(
@@ -119,7 +120,8 @@ public struct ClaimedDevice: Hashable, Sendable {
     public var alternative: Int
     /// The device's position in the inventory of the pod's node.
     public var device: Int
-    /// The amount consumed of each of the device's capacities, in thousandths. Empty for a device that only one claim can hold.
+    /// The amount consumed of each of the device's capacities, in thousandths. Empty for a device that only one claim
+    /// can hold.
     public var amounts: [Int64]
     /// Whether the pod only observes the device (`adminAccess`), so that others may hold it.
     public var hasAdminAccess: Bool
@@ -142,8 +144,8 @@ public struct HeldClaim: Hashable, Sendable {
     public var name: String
     /// The claim's devices. Their `claim` index is always 0.
     public var devices: [ClaimedDevice]
-    /// Whether the claim is reserved only for pods without a node. If such a pod fits nowhere with these devices, kube-scheduler
-    /// deallocates them.
+    /// Whether the claim is reserved only for pods without a node. If such a pod fits nowhere with these devices,
+    /// kube-scheduler deallocates them.
     public var isAbandoned = false
 
     public init(name: String, devices: [ClaimedDevice]) {

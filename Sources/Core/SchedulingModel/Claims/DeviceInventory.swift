@@ -1,7 +1,7 @@
 /// The devices that drivers publish for the pods of one node to claim (`ResourceSlice`).
 ///
-/// Immutable and shared by all nodes with an equal inventory. To make that possible, names that contain the node's own name are left out,
-/// and attribute values are numbers: within one inventory, equal values have equal numbers.
+/// Immutable and shared by all nodes with an equal inventory. To make that possible, names that contain the node's own
+/// name are left out, and attribute values are numbers: within one inventory, equal values have equal numbers.
 public final class DeviceInventory: Hashable, Sendable {
     /// In kube-scheduler's order: by driver, pool, slice, then the position in the slice.
     public let devices: [ClaimableDevice]
@@ -38,7 +38,8 @@ public final class DeviceInventory: Hashable, Sendable {
 
 /// One device that pods can claim.
 public struct ClaimableDevice: Hashable, Sendable {
-    /// An amount that a shareable device divides among its claims. Any other device must have at least the amount that a claim requests.
+    /// An amount that a shareable device divides among its claims. Any other device must have at least the amount that
+    /// a claim requests.
     public struct Capacity: Hashable, Sendable {
         /// As the driver writes it: `memory`, or with a domain.
         public var name: String
@@ -79,7 +80,8 @@ public struct ClaimableDevice: Hashable, Sendable {
     public var capacities: [Capacity] = []
     /// Whether several claims may hold the device at once, within its capacities.
     public var servesSeveralClaims = false
-    /// False for a device that a claim holds although no complete pool lists it, as while its driver restarts. No other claim can get it.
+    /// False for a device that a claim holds although no complete pool lists it, as while its driver restarts. No other
+    /// claim can get it.
     public var isPublished = true
     public var draws: [Draw] = []
     /// The taints that keep claims away from the device.

@@ -36,7 +36,8 @@ public struct DeviceShortage: Hashable, Sendable {
             }
         }
 
-        /// Whether only a change to the claim or to the node's devices can help. Taints and missing slices may disappear on their own.
+        /// Whether only a change to the claim or to the node's devices can help. Taints and missing slices may
+        /// disappear on their own.
         public var isForGood: Bool {
             switch self {
             case .noMatch, .constraint, .selectorFailed, .undecided, .tooMany: true

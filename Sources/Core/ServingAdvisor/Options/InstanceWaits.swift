@@ -34,7 +34,8 @@ enum InstanceWaits {
         return LatencySample.merged(waiting + [(sample, 1 - replaced), (cold, replaced * sample.coldShare)])
     }
 
-    /// The shares of all requests that wait, in groups whose mean waits differ by less than a factor of two; shortest first.
+    /// The shares of all requests that wait, in groups whose mean waits differ by less than a factor of two; shortest
+    /// first.
     private static func waits(
         _ instances: InstanceTimes, _ rules: InstanceQueue.Rules, _ load: Load
     ) -> [(share: Double, meanSeconds: Double)] {

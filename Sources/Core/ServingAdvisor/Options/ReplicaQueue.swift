@@ -70,7 +70,8 @@ struct ReplicaQueue {
             stretches.map { ($0.late.count >= $0.early.count ? $0.late : $0.early, $0.requests) })
     }
 
-    /// For each step: 3 if waiting requests already miss the target, 2 if the replicas are overloaded, 1 if they nearly are, otherwise 0.
+    /// For each step: 3 if waiting requests already miss the target, 2 if the replicas are overloaded, 1 if they nearly
+    /// are, otherwise 0.
     private static func strata(_ timeline: ReplicaTimeline, _ load: Load, _ concurrency: Int, target: Double) -> [Int] {
         load.work.indices.map { step in
             let places = Double(timeline.ready[step] * concurrency)

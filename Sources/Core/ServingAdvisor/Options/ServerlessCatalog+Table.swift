@@ -6,7 +6,8 @@ extension ServerlessCatalog {
     /// List prices without discounts, at the given date. Sources: `infracost`: the expected results of infracost's
     /// tests, updated on 2024-07-01; `billing-api`: a third-party document that quotes Google's Cloud Billing API;
     /// `third-party`: several documents that agree; `comparison`: a third-party comparison, with free amounts confirmed
-    /// by the vendor's billing page; `price-list`: third-party documents that quote the vendor's price list, read on 2026-12-25.
+    /// by the vendor's billing page; `price-list`: third-party documents that quote the vendor's price list, read on
+    /// 2026-12-25.
     static let table = """
         aws lambda requests - requests 1000000 0.2 1000000 us-east-1 2024-07-01 infracost
         aws lambda duration-x86 6000000000 GB-second 1 0.0000166667 400000 us-east-1 2024-07-01 infracost

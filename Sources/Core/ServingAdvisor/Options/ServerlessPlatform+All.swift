@@ -7,8 +7,8 @@ extension ServerlessPlatform {
     /// minutes are assumed. Container Apps' consumption plan has 2 GiB for each core and up to 4 cores. Its ingress
     /// ends requests after 240 s, and Azure's load balancer ends those to functions after 230 s. A function app has at
     /// most 200 instances on the Consumption plan (100 on Linux) and 100 on Premium; a container app has at most 1,000
-    /// replicas. Quotas that a provider raises on request are not used as limits. SageMaker does not say how many cores go with its
-    /// memory; Lambda's ratio is assumed.
+    /// replicas. Quotas that a provider raises on request are not used as limits. SageMaker does not say how many cores
+    /// go with its memory; Lambda's ratio is assumed.
     static let all: [ServerlessPlatform] = {
         let free = Meter(steps: [])
         let meter = { (provider: String, service: String, name: String) in

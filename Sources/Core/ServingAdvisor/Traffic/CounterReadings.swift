@@ -1,4 +1,5 @@
-/// Computes the number of requests between two readings of a counter, in either order. A lower value means that the program was restarted.
+/// Computes the number of requests between two readings of a counter, in either order. A lower value means that the
+/// program was restarted.
 struct CounterReadings {
     private struct Key: Hashable {
         let series: UInt64

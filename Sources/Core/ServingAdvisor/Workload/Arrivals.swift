@@ -37,7 +37,8 @@ struct Arrivals {
         return answers.map { self.workload[.secondsPerRequest] + self.workload[.secondsPerToken] * $0 }
     }
 
-    /// Chooses periods from every stratum, so that rare overloads are neither missed nor overrated (stratified sampling).
+    /// Chooses periods from every stratum, so that rare overloads are neither missed nor overrated (stratified
+    /// sampling).
     ///
     /// - Parameters:
     ///   - strata: The stratum of each step, as a small number. Steps with similar latency have the same stratum.

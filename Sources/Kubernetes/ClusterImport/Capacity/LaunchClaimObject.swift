@@ -32,7 +32,8 @@ package enum LaunchClaimObject {
         return ["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data]
     }
 
-    /// Nil if the object is not a claim or is unreadable. The machines of an unreadable claim are then found in the provider's list.
+    /// Nil if the object is not a claim or is unreadable. The machines of an unreadable claim are then found in the
+    /// provider's list.
     package static func claim(_ object: ManifestObject) -> LaunchClaim? {
         guard object.kind == "ConfigMap", object.value["metadata"]?["labels"]?[Self.label]?.string == "true",
             let data = object.value["data"]

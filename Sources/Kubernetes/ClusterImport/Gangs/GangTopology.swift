@@ -23,7 +23,8 @@ struct TopologyWish: Hashable {
         }
     }
 
-    /// How a project names a level. Kueue knows only label keys; KAI also has aliases; Berth also has `host` and `nvlink`.
+    /// How a project names a level. Kueue knows only label keys; KAI also has aliases; Berth also has `host` and
+    /// `nvlink`.
     enum Naming { case berth, kueue, kai }
 
     var levels = Levels()

@@ -73,9 +73,9 @@ struct TopologyResolver {
 
     /// The levels that an object of the cluster declares; nil if none does, or if a preset's labels already cover them.
     ///
-    /// If there are several objects, the one whose narrowest level is on the most nodes is used. HyperNodes count only if no node
-    /// label describes a network fabric. The zone is added above, unless it is among the levels or nodes have no zone
-    /// label.
+    /// If there are several objects, the one whose narrowest level is on the most nodes is used. HyperNodes count only
+    /// if no node label describes a network fabric. The zone is added above, unless it is among the levels or nodes
+    /// have no zone label.
     private var declaredLevels: [TopologyLevel]? {
         let known = self.levels(of: .auto)
         let zone = known.first { $0.name == TopologyPreset.zone.name }

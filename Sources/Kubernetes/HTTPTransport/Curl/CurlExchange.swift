@@ -127,8 +127,8 @@ final class CurlExchange {
         }
     }
 
-    /// If a reused connection ends before the response, libcurl sends the request again. A write could then take effect twice, so only
-    /// reads may be repeated.
+    /// If a reused connection ends before the response, libcurl sends the request again. A write could then take effect
+    /// twice, so only reads may be repeated.
     private func maySend(over connection: Connection) -> Bool {
         defer { self.connection = connection }
         return self.connection == nil || ["GET", "HEAD"].contains(self.transfer.request.method)
@@ -174,7 +174,8 @@ final class CurlExchange {
         return taken ? count : ccurl_write_pause
     }
 
-    /// Receives one header line, including the status line and the empty line. Interim responses (1xx) and trailers are ignored.
+    /// Receives one header line, including the status line and the empty line. Interim responses (1xx) and trailers are
+    /// ignored.
     private func header(_ bytes: UnsafeMutablePointer<CChar>, _ count: Int) -> Int {
         self.noteByte()
         guard !self.hasHead else { return count }

@@ -11,9 +11,9 @@ import Darwin
 
 /// The thread that owns libcurl's multi handle, with its command queue.
 ///
-/// `@unchecked Sendable` is safe for these reasons: `multi` is set before the thread starts. The thread frees it at its end, while it holds
-/// the inbox's lock and sets `isClosed`. Other threads only call `curl_multi_wakeup` on it, which is thread-safe, under the same lock. Only
-/// the thread uses `exchanges` and `handles`.
+/// `@unchecked Sendable` is safe for these reasons: `multi` is set before the thread starts. The thread frees it at its
+/// end, while it holds the inbox's lock and sets `isClosed`. Other threads only call `curl_multi_wakeup` on it, which
+/// is thread-safe, under the same lock. Only the thread uses `exchanges` and `handles`.
 final class CurlLoop: @unchecked Sendable {
     enum Command {
         case start(CurlTransfer)

@@ -2,11 +2,11 @@ import Synchronization
 
 /// HTTP over libcurl. One thread runs all exchanges and uses HTTP/2 over TLS if the server supports it.
 ///
-/// Connections are kept and shared. Redirects are returned to the caller and not followed: no API server sends them, and credentials must
-/// not be sent elsewhere. Releasing the transport ends its exchanges with `closed`.
+/// Connections are kept and shared. Redirects are returned to the caller and not followed: no API server sends them,
+/// and credentials must not be sent elsewhere. Releasing the transport ends its exchanges with `closed`.
 ///
-/// If a request exceeds its idle or total limit, its connection is closed, and every other exchange on it ends with `connectionLost`. A
-/// connection that is silent for one request is probably dead, and later requests must not use it.
+/// If a request exceeds its idle or total limit, its connection is closed, and every other exchange on it ends with
+/// `connectionLost`. A connection that is silent for one request is probably dead, and later requests must not use it.
 public final class CurlTransport: HTTPTransport {
     private let loop: CurlLoop
     private let configuration: Mutex<CurlConfiguration>

@@ -1,6 +1,7 @@
 /// Finds fields in the wrong letter case in nodes and exported pods, which users edit to try a change.
 ///
-/// These objects may have fields of a newer Kubernetes, and there are many of them. So only the fields that decide a plan are looked at.
+/// These objects may have fields of a newer Kubernetes, and there are many of them. So only the fields that decide a
+/// plan are looked at.
 enum MiscasedFields {
     private static let names = [
         "metadata", "spec", "status", "labels", "annotations", "namespace", "nodeName", "nodeSelector", "affinity",

@@ -41,7 +41,8 @@ struct RenewingTransport: HTTPTransport {
 
 /// Certificate files that another program replaces before they expire. They are read again at least every minute.
 ///
-/// During a replacement the two files may not match. Both are therefore read twice, and used once they no longer change.
+/// During a replacement the two files may not match. Both are therefore read twice, and used once they no longer
+/// change.
 final class ClientCertificateFiles: ClientCertificateSource {
     private struct State {
         var known: ClientCertificate

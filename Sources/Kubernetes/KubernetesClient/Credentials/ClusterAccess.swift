@@ -59,8 +59,8 @@ public struct ClusterAccess: Sendable {
     public static let defaultServiceAccountFolder = Self.serviceAccount
     public static let inClusterTitle = "in-cluster"
 
-    /// Finds the access in this order: the given kubeconfig or context, the pod's service account, the default kubeconfig. An empty
-    /// kubeconfig is ignored if there is a service account.
+    /// Finds the access in this order: the given kubeconfig or context, the pod's service account, the default
+    /// kubeconfig. An empty kubeconfig is ignored if there is a service account.
     public static func find(
         kubeconfig: String?, context: String?
     ) throws(KubernetesError) -> ClusterAccess {

@@ -2,10 +2,11 @@ import Foundation
 import KubernetesAPI
 import Synchronization
 
-/// A command that prints credentials (`client.authentication.k8s.io/v1`). It runs when the previous credentials have expired or were
-/// rejected.
+/// A command that prints credentials (`client.authentication.k8s.io/v1`). It runs when the previous credentials have
+/// expired or were rejected.
 ///
-/// Callers that arrive while the command runs wait for its result. It has its own thread, so a slow command blocks no other task.
+/// Callers that arrive while the command runs wait for its result. It has its own thread, so a slow command blocks no
+/// other task.
 final class ExecPlugin: CredentialSource, ClientCertificateSource {
     private struct Cached: Sendable {
         var token: String?

@@ -1,8 +1,8 @@
 public import HTTPTransport
 import KubernetesAPI
 
-/// The user that the API server is asked to impersonate, as set by `as` and related fields of a kubeconfig. The client then has that user's
-/// permissions.
+/// The user that the API server is asked to impersonate, as set by `as` and related fields of a kubeconfig. The client
+/// then has that user's permissions.
 public struct Impersonation: Sendable, Equatable {
     public var user: String
     public var uid: String?
@@ -56,8 +56,8 @@ public struct Impersonation: Sendable, Equatable {
 
 extension Impersonation {
     /// - Returns: Nil if the kubeconfig's user impersonates no one.
-    /// - Throws: `credentials` if a group, UID or extra value is given without a user. Ignoring it would keep all permissions of the real
-    ///   user.
+    /// - Throws: `credentials` if a group, UID or extra value is given without a user. Ignoring it would keep all
+    ///   permissions of the real user.
     init?(_ user: KubeconfigEntry) throws(KubernetesError) {
         let groups = user.value["as-groups"]?.elements.compactMap(\.string) ?? []
         var extra: [(key: String, values: [String])] = []

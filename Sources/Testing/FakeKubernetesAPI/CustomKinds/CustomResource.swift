@@ -43,7 +43,8 @@ struct CustomResource: Sendable {
         }
     }
 
-    /// Higher for versions that clients prefer: stable versions before betas before alphas, newer ones before older ones.
+    /// Higher for versions that clients prefer: stable versions before betas before alphas, newer ones before older
+    /// ones.
     private static func rank(_ version: String) -> (Int, Int, Int) {
         guard let parts = version.wholeMatch(of: /v(\d+)(?:(alpha|beta)(\d+))?/) else { return (0, 0, 0) }
         let stage = parts.2.map { $0 == "beta" ? 2 : 1 } ?? 3

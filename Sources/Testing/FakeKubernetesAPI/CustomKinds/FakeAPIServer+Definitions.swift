@@ -45,8 +45,8 @@ extension FakeAPIServer {
         }
     }
 
-    /// Serves the kinds of a definition, unless another definition already uses their names. Records the result in the definition's
-    /// conditions.
+    /// Serves the kinds of a definition, unless another definition already uses their names. Records the result in the
+    /// definition's conditions.
     mutating func establish(_ definition: JSONTree, at key: ObjectStore.Key) {
         let (names, conflict) = self.acceptedNames(of: definition, at: key)
         if conflict == nil { self.serve(definition) }

@@ -64,7 +64,8 @@ struct ValueSchema: Sendable, Equatable {
         return dropped
     }
 
-    /// Sets the defaults of missing fields, and of nulls that are not allowed. Such nulls without a default are removed.
+    /// Sets the defaults of missing fields, and of nulls that are not allowed. Such nulls without a default are
+    /// removed.
     func fill(_ value: inout JSONTree) {
         switch value {
         case .object:

@@ -38,7 +38,8 @@ struct FieldOwnership: Sendable {
 
     // MARK: Changes
 
-    /// Records a write other than an apply. The manager becomes the only owner of added and modified fields. Removed fields have no owner.
+    /// Records a write other than an apply. The manager becomes the only owner of added and modified fields. Removed
+    /// fields have no owner.
     mutating func note(_ change: FieldComparison, by manager: Manager, at time: JSONTree) {
         let touched = change.added.union(change.modified)
         self.take(touched.union(change.removed), from: manager)
@@ -53,7 +54,8 @@ struct FieldOwnership: Sendable {
         }
     }
 
-    /// The fields that `manager` owned but no longer applies, and that no other manager owns. List elements come before their fields.
+    /// The fields that `manager` owned but no longer applies, and that no other manager owns. List elements come before
+    /// their fields.
     func given(up applied: Set<FieldPath>, by manager: Manager) -> [FieldPath] {
         let given = (self.fields[manager] ?? []).subtracting(applied)
         let others = self.fields.filter { $0.key != manager }.values.reduce(into: applied) { $0.formUnion($1) }

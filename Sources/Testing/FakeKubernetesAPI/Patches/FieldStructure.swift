@@ -218,8 +218,8 @@ extension JSONTree {
         }
     }
 
-    /// Merges an applied configuration into the object. Maps are merged, and so are lists that are owned element by element. Other values
-    /// are replaced.
+    /// Merges an applied configuration into the object. Maps are merged, and so are lists that are owned element by
+    /// element. Other values are replaced.
     mutating func lay(_ applied: JSONTree, _ structure: FieldStructure) {
         switch (self, applied) {
         case (.object, .object(let members)) where !structure.isAtomic:

@@ -1,7 +1,8 @@
 import KubernetesAPI
 
-/// Kubernetes' strategic merge patch. Unlike in a plain merge patch, lists are merged by a key that the type defines. Directives request
-/// other operations: `$patch` (`replace`, `delete`), `$retainKeys`, `$setElementOrder/LIST` and `$deleteFromPrimitiveList/LIST`.
+/// Kubernetes' strategic merge patch. Unlike in a plain merge patch, lists are merged by a key that the type defines.
+/// Directives request other operations: `$patch` (`replace`, `delete`), `$retainKeys`, `$setElementOrder/LIST` and
+/// `$deleteFromPrimitiveList/LIST`.
 enum StrategicMergePatch {
     private static let directive = "$patch"
     private static let order = "$setElementOrder/"
@@ -156,8 +157,8 @@ enum StrategicMergePatch {
         key.isEmpty ? left == right : left[key] == right[key]
     }
 
-    /// The patch's elements in their order, merged with the other elements in theirs. An element that was before one of the patch's stays
-    /// before it. Otherwise the patch's elements come first.
+    /// The patch's elements in their order, merged with the other elements in theirs. An element that was before one of
+    /// the patch's stays before it. Otherwise the patch's elements come first.
     private static func ordered(
         _ list: [JSONTree], patched: [JSONTree], before: [JSONTree], by key: String
     ) -> [JSONTree] {

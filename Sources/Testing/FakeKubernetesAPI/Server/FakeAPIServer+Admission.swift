@@ -125,8 +125,8 @@ extension FakeAPIServer {
 
     private static let tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount"
 
-    /// Sets the pod's service account, which must exist, and mounts its token into each container. The pod or the account can disable the
-    /// mount.
+    /// Sets the pod's service account, which must exist, and mounts its token into each container. The pod or the
+    /// account can disable the mount.
     private mutating func mountToken(_ pod: inout JSONTree, _ name: String) throws(APIFailure) {
         let namespace = pod["metadata"]?["namespace"]?.string ?? ""
         let accountName = pod[path: ["spec", "serviceAccountName"]]?.string ?? "default"

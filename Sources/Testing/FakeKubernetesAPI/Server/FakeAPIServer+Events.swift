@@ -1,7 +1,8 @@
 import HTTPTransport
 import KubernetesAPI
 
-/// Events in both APIs: `events.k8s.io/v1`, whose format is used in the store, and the core group with its older field names.
+/// Events in both APIs: `events.k8s.io/v1`, whose format is used in the store, and the core group with its older field
+/// names.
 extension FakeAPIServer {
     private static let newNames: [String: String] = [
         "involvedObject": "regarding", "message": "note", "source": "deprecatedSource",

@@ -4,8 +4,8 @@ import KubernetesAPI
 extension FakeAPIServer {
     static let bodies = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"]
 
-    /// Chooses the format of the response. Refuses formats that a real server does not support with 406 or 415, and formats that only this
-    /// server does not support with 501.
+    /// Chooses the format of the response. Refuses formats that a real server does not support with 406 or 415, and
+    /// formats that only this server does not support with 501.
     mutating func negotiate(_ request: HTTPRequest, _ kind: ResourceKind) throws(APIFailure) -> MediaNegotiation {
         let known = kind.isCustom ? Array(Self.bodies.dropLast()) : Self.bodies
         let choices = MediaNegotiation.choices(request.headers["Accept"])
@@ -13,7 +13,8 @@ extension FakeAPIServer {
             guard kind.isCustom || choices.isEmpty else {
                 throw .notCopied("\(kind.plural) in any of the forms that were asked for")
             }
-            // A known type with an unknown option is refused by a different part of the server, which returns no details.
+            // A known type with an unknown option is refused by a different part of the server, which returns no
+            // details.
             let types = MediaNegotiation.clauses(request.headers["Accept"] ?? "").map(\.type)
             throw .notAcceptable(
                 known.joined(separator: ", "), details: types.contains(where: Self.bodies.contains) ? nil : [:])

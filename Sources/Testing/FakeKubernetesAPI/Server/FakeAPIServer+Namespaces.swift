@@ -1,6 +1,7 @@
 import KubernetesAPI
 
-/// Namespaces are deleted in two steps. A deletion marks them. They are removed when their last finalizer is gone and they are empty.
+/// Namespaces are deleted in two steps. A deletion marks them. They are removed when their last finalizer is gone and
+/// they are empty.
 extension FakeAPIServer {
     mutating func terminate(_ target: RequestTarget, _ name: String) throws(APIFailure) -> JSONTree {
         let namespace = try self.existing(target, name)

@@ -15,7 +15,8 @@ extension FakeAPIServer {
         public let body: Body
     }
 
-    /// Responds to a request with the same headers as a real server: content type, entity tag, warnings, and the time for a retry.
+    /// Responds to a request with the same headers as a real server: content type, entity tag, warnings, and the time
+    /// for a retry.
     public mutating func respond(to request: HTTPRequest) -> Response {
         let (parts, _) = RequestTarget.split(request.target)
         let isDiscovery = request.method == "GET" && parts.count == 1 && ["api", "apis"].contains(parts[0])

@@ -11,8 +11,8 @@ extension FakeAPIServer {
     /// Adds objects. An object with a UID comes from another server and keeps its UID, age and status. Any other object
     /// is created by an administrator's request, and then gets the status that it contains.
     ///
-    /// The order does not matter. Missing namespaces are created. Missing definitions are created too, with a schema that allows
-    /// everything.
+    /// The order does not matter. Missing namespaces are created. Missing definitions are created too, with a schema
+    /// that allows everything.
     public mutating func restore(_ objects: [JSONTree]) throws(RestoreFailure) {
         let first = ["CustomResourceDefinition", "Namespace"]
         func isFirst(_ object: JSONTree) -> Bool { first.contains(object["kind"]?.string ?? "") }

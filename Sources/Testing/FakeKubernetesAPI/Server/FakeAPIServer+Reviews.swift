@@ -105,7 +105,8 @@ extension FakeAPIServer {
 
     // MARK: Tokens
 
-    /// A token can be bound to a pod of its account, a secret or a node. It becomes invalid when that object is deleted.
+    /// A token can be bound to a pod of its account, a secret or a node. It becomes invalid when that object is
+    /// deleted.
     private func checkBound(_ bound: JSONTree, _ namespace: String, _ account: String) throws(APIFailure) {
         let kind = self.kinds.first { kind in
             ["Pod", "Secret", "Node"].contains(kind.builtInKind) && kind.kind == bound["kind"]?.string

@@ -2,8 +2,8 @@ public import KubernetesAPI
 
 /// An open watch with its options and its current position.
 ///
-/// Protocol of use: 1. `handle` opens the watch. 2. Call `events(for:)` after every write and every change of the clock, until the watch
-/// has ended.
+/// Protocol of use: 1. `handle` opens the watch. 2. Call `events(for:)` after every write and every change of the
+/// clock, until the watch has ended.
 public struct WatchSubscription: Sendable {
     let target: RequestTarget
     let selector: ObjectSelector
@@ -106,9 +106,9 @@ extension FakeAPIServer {
 
     /// The new events of `watch` since the last call, oldest first. Advances the watch.
     ///
-    /// A watch whose version has expired gets one ERROR event with code 410 and ends. A watch that has reached its `timeoutSeconds` ends
-    /// after its last events. If bookmarks are allowed, one is sent every minute and one two seconds before the end, but only if the kind
-    /// has changed since the last version sent to the client.
+    /// A watch whose version has expired gets one ERROR event with code 410 and ends. A watch that has reached its
+    /// `timeoutSeconds` ends after its last events. If bookmarks are allowed, one is sent every minute and one two
+    /// seconds before the end, but only if the kind has changed since the last version sent to the client.
     public func events(for watch: inout WatchSubscription) -> [JSONTree] {
         guard !watch.isEnded else { return [] }
         var events = watch.initial

@@ -66,7 +66,8 @@ extension FakeAPIServer {
         return try self.create(target, read: read)
     }
 
-    /// Creates an object that a PUT or apply did not find. The user needs the permission to create, and the object must not contain a UID.
+    /// Creates an object that a PUT or apply did not find. The user needs the permission to create, and the object must
+    /// not contain a UID.
     mutating func createMissing(
         _ target: RequestTarget, _ name: String, _ read: JSONTree, _ request: HTTPRequest
     ) throws(APIFailure) -> JSONTree {

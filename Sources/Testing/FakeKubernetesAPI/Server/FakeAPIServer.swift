@@ -1,7 +1,8 @@
 public import HTTPTransport
 public import KubernetesAPI
 
-/// A Kubernetes API server as a value: it takes a request and returns a response or a watch. It has no thread, socket or clock of its own.
+/// A Kubernetes API server as a value: it takes a request and returns a response or a watch. It has no thread, socket
+/// or clock of its own.
 ///
 /// The same sequence of requests, with the same clock readings and seed, gives identical responses.
 /// `docs/fake-apiserver.md` lists what is supported. Everything else returns 501.
@@ -32,8 +33,8 @@ public struct FakeAPIServer: Sendable {
     var uidState: UInt64
     /// Whether requests without credentials are refused. Otherwise they count as the administrator's.
     public var requiresCredentials = false
-    /// Whether `X-Remote-User` and `X-Remote-Group` identify the user. Only for use behind a proxy that authenticates users and removes
-    /// these headers from their requests.
+    /// Whether `X-Remote-User` and `X-Remote-Group` identify the user. Only for use behind a proxy that authenticates
+    /// users and removes these headers from their requests.
     public var trustsRemoteUserHeaders = false
     var tokens: [String: IssuedToken] = [:]
     /// The permissions that users other than the administrator have used.
@@ -41,7 +42,8 @@ public struct FakeAPIServer: Sendable {
 
     /// - Parameters:
     ///   - seed: The seed of UIDs and generated names.
-    ///   - historyLimit: The minimum number of past changes from which a watch can start. At most twice as many are kept.
+    ///   - historyLimit: The minimum number of past changes from which a watch can start. At most twice as many are
+    ///     kept.
     ///   - now: Returns the seconds since 1970, for timestamps and timeouts.
     public init(seed: UInt64 = 1, historyLimit: Int = 100_000, now: @escaping @Sendable () -> Int64) {
         self.store = ObjectStore(historyLimit: historyLimit)

@@ -71,7 +71,8 @@ struct ObjectSelector: Sendable {
             }
     }
 
-    /// A missing field counts as empty. For `unschedulable` and `hostNetwork` it counts as false; the caller handles that.
+    /// A missing field counts as empty. For `unschedulable` and `hostNetwork` it counts as false; the caller handles
+    /// that.
     private static func text(_ value: JSONTree?) -> String {
         switch value {
         case .string(let string): string

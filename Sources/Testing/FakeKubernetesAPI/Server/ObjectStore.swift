@@ -2,8 +2,8 @@ import KubernetesAPI
 
 /// All objects with a common version counter, and a limited history of changes.
 ///
-/// Invariant: for every version *v* from `compactedVersion` on, undoing all history entries newer than *v*, newest first, gives the objects
-/// at *v*.
+/// Invariant: for every version *v* from `compactedVersion` on, undoing all history entries newer than *v*, newest
+/// first, gives the objects at *v*.
 struct ObjectStore: Sendable {
     struct Key: Hashable, Comparable, Sendable {
         let kind: ResourceKind

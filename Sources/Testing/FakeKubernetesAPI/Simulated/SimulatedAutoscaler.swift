@@ -2,9 +2,9 @@ public import KubernetesAPI
 
 /// Simulates cluster-autoscaler with provisioning requests and one node group.
 ///
-/// A request gets all its nodes or none. Each node gets the labels that the request's pod template requires. Empty nodes are removed after
-/// some time if they may be scaled down, but not while their request books them. Call `step` regularly.
-/// The result depends only on the server's objects and clock.
+/// A request gets all its nodes or none. Each node gets the labels that the request's pod template requires. Empty
+/// nodes are removed after some time if they may be scaled down, but not while their request books them. Call `step`
+/// regularly. The result depends only on the server's objects and clock.
 public struct SimulatedAutoscaler: Sendable {
     private static let mark = "fake-apiserver.berth.dev/autoscaled"
     private static let bookingSeconds: Int64 = 600

@@ -1,10 +1,11 @@
 import HTTPTransport
 import KubernetesAPI
 
-/// Simulates the garbage collector. It deletes objects whose owners no longer exist, and performs foreground and orphan deletion.
+/// Simulates the garbage collector. It deletes objects whose owners no longer exist, and performs foreground and orphan
+/// deletion.
 ///
-/// Call `step` regularly; each call makes one pass. Owners are identified only by their UID. As in a real cluster, this also deletes
-/// objects whose owners never existed in this server.
+/// Call `step` regularly; each call makes one pass. Owners are identified only by their UID. As in a real cluster, this
+/// also deletes objects whose owners never existed in this server.
 public struct SimulatedGarbageCollector: Sendable {
     /// The server's version at the last pass. If it is unchanged, there is nothing to do.
     private var seenVersion: Int64 = -1
@@ -13,8 +14,8 @@ public struct SimulatedGarbageCollector: Sendable {
 
     /// Makes one pass, in the order of kinds and names.
     ///
-    /// - Complexity: O(*n* + *d* · *n*) for *n* objects, of which *d* are in foreground or orphan deletion. O(1) if nothing was written
-    ///   since the last pass.
+    /// - Complexity: O(*n* + *d* · *n*) for *n* objects, of which *d* are in foreground or orphan deletion. O(1) if
+    ///   nothing was written since the last pass.
     public mutating func step(_ server: inout FakeAPIServer) {
         guard server.resourceVersion != self.seenVersion else { return }
         self.seenVersion = server.resourceVersion

@@ -2,12 +2,12 @@ import KubernetesAPI
 
 /// Simulates Karpenter and its cloud: creates a machine and a node for each NodeClaim.
 ///
-/// Annotations of an EC2NodeClass describe its machines. `fake-apiserver.berth.dev/allocatable` contains the resources of a node, such as
-/// `cpu=96,nvidia.com/gpu=8`. `fake-apiserver.berth.dev/capacity` contains the number of available machines per zone, such as
-/// `us-east-1a=2`.
+/// Annotations of an EC2NodeClass describe its machines. `fake-apiserver.berth.dev/allocatable` contains the resources
+/// of a node, such as `cpu=96,nvidia.com/gpu=8`. `fake-apiserver.berth.dev/capacity` contains the number of available
+/// machines per zone, such as `us-east-1a=2`.
 ///
-/// If there is no capacity for a claim, it gets a warning event and is deleted, as in the real Karpenter. Call `step` regularly. The result
-/// depends only on the server's objects and clock.
+/// If there is no capacity for a claim, it gets a warning event and is deleted, as in the real Karpenter. Call `step`
+/// regularly. The result depends only on the server's objects and clock.
 public struct SimulatedKarpenter: Sendable {
     public static let capacityAnnotation = "fake-apiserver.berth.dev/capacity"
     public static let allocatableAnnotation = "fake-apiserver.berth.dev/allocatable"

@@ -1,8 +1,8 @@
 import HTTPTransport
 public import KubernetesAPI
 
-/// Simulates all kubelets. They start bound pods after a delay, reject pods whose devices are in use, and remove pods at the end of their
-/// grace period.
+/// Simulates all kubelets. They start bound pods after a delay, reject pods whose devices are in use, and remove pods
+/// at the end of their grace period.
 ///
 /// Call `step` regularly. The result depends only on the server's objects and clock.
 public struct SimulatedKubelets: Sendable {

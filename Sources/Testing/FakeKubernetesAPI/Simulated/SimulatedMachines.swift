@@ -2,9 +2,10 @@ import KubernetesAPI
 
 /// Simulates Cluster API and its cloud: creates the Machines that each MachineDeployment requests, and a node for each.
 ///
-/// Annotations of a MachineDeployment describe its machines. Cluster API's own annotations contain CPU, memory, devices and labels.
-/// `fake-apiserver.berth.dev/capacity` contains the number of available machines. If there are no more, Machines fail as they do with real
-/// infrastructure providers. Call `step` regularly. The result depends only on the server's objects and clock.
+/// Annotations of a MachineDeployment describe its machines. Cluster API's own annotations contain CPU, memory, devices
+/// and labels. `fake-apiserver.berth.dev/capacity` contains the number of available machines. If there are no more,
+/// Machines fail as they do with real infrastructure providers. Call `step` regularly. The result depends only on the
+/// server's objects and clock.
 public struct SimulatedMachines: Sendable {
     public static let capacityAnnotation = "fake-apiserver.berth.dev/capacity"
     private static let api = "cluster.x-k8s.io"

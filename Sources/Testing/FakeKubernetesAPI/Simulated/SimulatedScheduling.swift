@@ -1,10 +1,10 @@
 public import KubernetesAPI
 
-/// A scheduler's view of the nodes at one moment. It chooses a node by node selector, taints, node affinity for a single node
-/// (`metadata.name`) and free capacity. Other affinity, topology spread and volumes are ignored.
+/// A scheduler's view of the nodes at one moment. It chooses a node by node selector, taints, node affinity for a
+/// single node (`metadata.name`) and free capacity. Other affinity, topology spread and volumes are ignored.
 ///
-/// As in kube-scheduler, capacity is reserved for a nominated pod against pods of the same or lower priority, even while the nominated pod
-/// is gated. The nominated pod itself goes to its nominated node if it fits there.
+/// As in kube-scheduler, capacity is reserved for a nominated pod against pods of the same or lower priority, even
+/// while the nominated pod is gated. The nominated pod itself goes to its nominated node if it fits there.
 public struct SimulatedScheduling: Sendable {
     private struct Node {
         let name: String

@@ -2,8 +2,8 @@ import KubernetesAPI
 
 /// Creates the cells of table rows from the recipes in `TableColumns`:
 ///
-/// - `.spec.replicas ? 0`: the value at this path. If it is missing, the text after the question mark, or the default for the column's
-///   type;
+/// - `.spec.replicas ? 0`: the value at this path. If it is missing, the text after the question mark, or the default
+///   for the column's type;
 /// - `{.kind}/{.name ? none}`: a text that contains such values;
 /// - `count .data`: a function name, followed by the paths of its arguments.
 struct TableCells {

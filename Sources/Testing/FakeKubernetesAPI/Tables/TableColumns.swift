@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// The columns of server-side tables, with the descriptions from kube-apiserver v1.36.2 (Kubernetes' API documentation, Apache License
-/// 2.0).
+/// The columns of server-side tables, with the descriptions from kube-apiserver v1.36.2 (Kubernetes' API documentation,
+/// Apache License 2.0).
 enum TableColumns {
     struct Column: Sendable {
         let name: String
@@ -57,8 +57,9 @@ enum TableColumns {
 
     // MARK: Reading
 
-    /// Each kind is at the start of a line. Its columns follow, indented by four spaces, as `Name :type /format + = recipe | description`.
-    /// `+` marks columns of wide tables. Continuation lines are indented by eight spaces. Name and age columns are added automatically.
+    /// Each kind is at the start of a line. Its columns follow, indented by four spaces, as `Name :type /format + =
+    /// recipe | description`. `+` marks columns of wide tables. Continuation lines are indented by eight spaces. Name
+    /// and age columns are added automatically.
     private static func read(_ text: String) -> [String: [Column]] {
         var lines: [String] = []
         for line in text.split(separator: "\n") {

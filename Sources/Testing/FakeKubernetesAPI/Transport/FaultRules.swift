@@ -4,8 +4,9 @@ public import KubernetesAPI
 ///
 ///     {"seed": 7, "rules": [{"method": "POST", "path": "/binding", "fault": "status", "code": 429, "percent": 50, "times": 3}]}
 ///
-/// `method` must be equal to the request's, and `path` must occur in its target. Without them a rule matches every request. The first
-/// matching rule that causes a fault is used. The same rules and the same sequence of requests give the same faults.
+/// `method` must be equal to the request's, and `path` must occur in its target. Without them a rule matches every
+/// request. The first matching rule that causes a fault is used. The same rules and the same sequence of requests give
+/// the same faults.
 public struct FaultRules: Sendable {
     /// An error in the rules, with the invalid rule.
     public struct Invalid: Error, Equatable, Sendable, CustomStringConvertible {
@@ -19,7 +20,8 @@ public struct FaultRules: Sendable {
         case reset
         /// The request takes effect, but the connection ends before the response.
         case lostReply
-        /// The response ends in the middle of a chunk, after this many complete ones. A watch sends one event per chunk.
+        /// The response ends in the middle of a chunk, after this many complete ones. A watch sends one event per
+        /// chunk.
         case cut(afterPieces: Int)
         /// The request is delayed by this time, and then processed as usual.
         case delay(milliseconds: Int)
@@ -50,8 +52,8 @@ public struct FaultRules: Sendable {
         for (index, rule) in rules.enumerated() { self.rules.append(try Self.rule(rule, "rules[\(index)]")) }
     }
 
-    /// The fault for this request, if any. Updates the rule's count, and draws a random number for each matching rule with a probability
-    /// below 100 %.
+    /// The fault for this request, if any. Updates the rule's count, and draws a random number for each matching rule
+    /// with a probability below 100 %.
     mutating func fault(method: String, target: String) -> Fault? {
         for index in self.rules.indices {
             let rule = self.rules[index]

@@ -1,7 +1,8 @@
 public import HTTPTransport
 import Synchronization
 
-/// The fake server with faults that a test requests individually. `RuledFaultTransport` creates them by rules and a seed instead.
+/// The fake server with faults that a test requests individually. `RuledFaultTransport` creates them by rules and a
+/// seed instead.
 public final class FaultyTransport: HTTPTransport {
     public enum Fault: Sendable {
         case answer(Int, headers: HTTPHeaders = [:], body: String = "{}")

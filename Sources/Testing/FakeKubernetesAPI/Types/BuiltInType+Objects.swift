@@ -27,8 +27,8 @@ extension BuiltInType {
         }.first
     }
 
-    /// The object as the server writes it. Fields are in the order of the type, without unknown or empty ones. Quantities and times are in
-    /// their canonical form.
+    /// The object as the server writes it. Fields are in the order of the type, without unknown or empty ones.
+    /// Quantities and times are in their canonical form.
     func written(_ object: JSONTree) -> JSONTree {
         var values = [JSONTree?](repeating: nil, count: self.fields.count)
         for member in object.members {

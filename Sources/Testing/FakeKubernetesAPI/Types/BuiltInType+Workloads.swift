@@ -1,5 +1,6 @@
 extension BuiltInType {
-    /// The types for workloads, disruption budgets, leases, events, devices and priorities, in the format of `BuiltInType`.
+    /// The types for workloads, disruption budgets, leases, events, devices and priorities, in the format of
+    /// `BuiltInType`.
     static let workloadsTable = """
         [apps/v1]
         ControllerRevision kind:s#0 apiVersion:s#0 metadata:ObjectMeta data:a revision:l!

@@ -1,13 +1,14 @@
 /// A type of the Kubernetes API, or a part of one, with the properties of the real server's Go type.
 ///
-/// The server reads each object into its type and writes it from there. This removes unknown fields, rejects values of the wrong type with
-/// a 400 response, and adds or removes empty fields. The types also determine how lists are merged, how fields are owned, the protobuf
-/// format and the OpenAPI documents.
+/// The server reads each object into its type and writes it from there. This removes unknown fields, rejects values of
+/// the wrong type with a 400 response, and adds or removes empty fields. The types also determine how lists are merged,
+/// how fields are owned, the protobuf format and the OpenAPI documents.
 ///
-/// The types are defined in tables. `[v1]` starts the types of an API version. Each further line contains a type and its fields, each with
-/// its own type: `s` is a string, `b` a boolean, `i` and `l` an integer of 32 and 64 bits, `q` a quantity, `t` and `m` a time with seconds
-/// and microseconds, `y` bytes, `x` an integer or a string, `a` any value, `[…]` a list, `{…}` a map. Other words are names of types. The
-/// prefix `*` marks a pointer, which distinguishes a missing value from zero. These suffixes are possible:
+/// The types are defined in tables. `[v1]` starts the types of an API version. Each further line contains a type and
+/// its fields, each with its own type: `s` is a string, `b` a boolean, `i` and `l` an integer of 32 and 64 bits, `q` a
+/// quantity, `t` and `m` a time with seconds and microseconds, `y` bytes, `x` an integer or a string, `a` any value,
+/// `[…]` a list, `{…}` a map. Other words are names of types. The prefix `*` marks a pointer, which distinguishes a
+/// missing value from zero. These suffixes are possible:
 ///
 /// - `/`: a list without a fixed order. Its elements are identified by the fields that follow, or by their value;
 /// - `+`: a list that a strategic merge patch merges, by the field that follows, or by the first one after `/`;
@@ -26,7 +27,8 @@ final class BuiltInType: Sendable {
 
     struct ListTraits: Sendable, Equatable {
         var kind = FieldStructure.ListKind.atomic
-        /// The field by which a strategic merge patch identifies elements. Empty if it uses their value, nil if it replaces the list.
+        /// The field by which a strategic merge patch identifies elements. Empty if it uses their value, nil if it
+        /// replaces the list.
         var mergeKey: String?
     }
 

@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// Formats quantities like the server: as whole numbers with the largest possible suffix of the same kind. The smallest unit is one
-/// thousandth.
+/// Formats quantities like the server: as whole numbers with the largest possible suffix of the same kind. The smallest
+/// unit is one thousandth.
 enum CanonicalQuantity {
     private static let binary = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"]
     private static let decimal: [Int: String] = [-3: "m", 0: "", 3: "k", 6: "M", 9: "G", 12: "T", 15: "P", 18: "E"]

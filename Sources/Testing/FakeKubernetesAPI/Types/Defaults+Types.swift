@@ -43,8 +43,8 @@ extension Defaults {
         }
     }
 
-    /// Keeps a field equal to the first element of the newer list that replaces it. If they differ, the field is used, because old clients
-    /// do not know the list.
+    /// Keeps a field equal to the first element of the newer list that replaces it. If they differ, the field is used,
+    /// because old clients do not know the list.
     ///
     /// - Parameter key: The field of the list's elements that contains the value. Nil if the elements are the values.
     private static func mirror(_ object: inout JSONTree, _ field: String, _ list: String, by key: String? = nil) {

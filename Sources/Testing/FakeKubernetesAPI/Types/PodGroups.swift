@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// PodGroups and Workloads of `scheduling.k8s.io/v1alpha2`. As in a real server they are disabled by default, and enabled there by the
-/// feature gates `GenericWorkload` and `GangScheduling`.
+/// PodGroups and Workloads of `scheduling.k8s.io/v1alpha2`. As in a real server they are disabled by default, and
+/// enabled there by the feature gates `GenericWorkload` and `GangScheduling`.
 extension ResourceKind {
     static let podGroups = ResourceKind(
         "scheduling.k8s.io", "v1alpha2", "podgroups", "PodGroup", namespaced: true, .status)

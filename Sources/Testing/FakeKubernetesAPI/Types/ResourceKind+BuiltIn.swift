@@ -59,8 +59,8 @@ extension ResourceKind {
         .init("storage.k8s.io", "v1", "volumeattachments", "VolumeAttachment", namespaced: false, .status),
     ]
 
-    /// Kinds that cannot be created here, because their effect on other objects is not supported. Like a new cluster, this server has no
-    /// objects of them.
+    /// Kinds that cannot be created here, because their effect on other objects is not supported. Like a new cluster,
+    /// this server has no objects of them.
     static let alwaysEmpty: [ResourceKind] = [
         .init("", "v1", "limitranges", "LimitRange", namespaced: true, .plain),
         .init("", "v1", "resourcequotas", "ResourceQuota", namespaced: true, .status),

@@ -16,7 +16,8 @@ struct ResourceKind: Sendable, Hashable {
     let isScalable: Bool
     /// Whether it comes from a CustomResourceDefinition, so that a schema validates its objects.
     let isCustom: Bool
-    /// For custom kinds the fields, besides the name, by which lists can be selected. For built-in kinds `ObjectSelector` contains them.
+    /// For custom kinds the fields, besides the name, by which lists can be selected. For built-in kinds
+    /// `ObjectSelector` contains them.
     var selectableFields: [String] = []
 
     /// All versions of a custom kind have the same objects.

@@ -1,6 +1,7 @@
 import KubernetesAPI
 
-/// Prepares an object before it is validated: resets fields that the client may not set, and sets those that follow from others.
+/// Prepares an object before it is validated: resets fields that the client may not set, and sets those that follow
+/// from others.
 enum ResourceStrategy {
     /// The paths of fields that need a feature gate, by kind.
     private static let gated: [String: [[String]]] = [

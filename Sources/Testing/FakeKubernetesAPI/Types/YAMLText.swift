@@ -18,7 +18,8 @@ struct YAMLText {
             ?? self.column + part.unicodeScalars.count
     }
 
-    /// Writes the value of a document, or of a list element after its dash. The first line starts at the current column.
+    /// Writes the value of a document, or of a list element after its dash. The first line starts at the current
+    /// column.
     private mutating func write(_ tree: JSONTree, indent: Int) {
         let space = String(repeating: " ", count: indent)
         switch tree {

@@ -2,12 +2,13 @@ import KubernetesAPI
 
 /// Validates single fields by their type, wherever that type occurs in an object.
 ///
-/// Each line of the table contains a type and the rules for its fields. `!` marks a required field, `*` a field that is validated even if
-/// it is empty. Then follow either `=` and the allowed values, or the name of a `NameRule`, or one of these words:
+/// Each line of the table contains a type and the rules for its fields. `!` marks a required field, `*` a field that is
+/// validated even if it is empty. Then follow either `=` and the allowed values, or the name of a `NameRule`, or one of
+/// these words:
 ///
 /// - `port`, `portOrName`, `mode` (of a file), `id` (of a user or group), `natural`, `positive`, `percent` (1 to 100);
-/// - `steps` (a path without `..`), `descending` (a relative path without `..`), `local` (a relative path that does not start with two
-///   dots), `absolute` (a path that is not relative);
+/// - `steps` (a path without `..`), `descending` (a relative path without `..`), `local` (a relative path that does not
+///   start with two dots), `absolute` (a path that is not relative);
 /// - `countOrPercent`, `countOrShare` (at most 100 %), `lifetime` (of a token, in seconds).
 ///
 /// Each value of a list is validated. `#` adds the position of the value to the path in errors.

@@ -8,7 +8,8 @@ enum PodResources {
         CanonicalQuantity.text(amount).flatMap { try? Quantity(parsing: $0) }?.thousandths(rounding: .up) ?? 0
     }
 
-    /// The total of all containers. Containers that run at the same time are added; for init containers only the largest one counts.
+    /// The total of all containers. Containers that run at the same time are added; for init containers only the
+    /// largest one counts.
     static func sum(of kind: String, _ resource: String, _ spec: JSONTree) -> JSONTree? {
         func amount(_ container: JSONTree) -> Int64? {
             container[path: ["resources", kind, resource]].map(self.thousandths)

@@ -29,8 +29,8 @@ extension Validation {
                 : .invalid("spec.podCIDRs[\(index)]", "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")
         }
         guard let old else { return taints + amounts + ranges }
-        // As in the real server, a node is first validated like a new one, unless only its status is written. Errors are therefore
-        // repeated.
+        // As in the real server, a node is first validated like a new one, unless only its status is written. Errors
+        // are therefore repeated.
         var causes = isStatus ? taints + amounts : taints + amounts + ranges + taints + amounts
         var addresses: [JSONTree] = []
         for (index, address) in (node[path: ["status", "addresses"]]?.elements ?? []).enumerated() {

@@ -2,8 +2,9 @@ import KubernetesAPI
 
 /// Validates changes to an existing pod.
 extension Validation {
-    /// Scheduling gates can only be removed. While a pod has a gate, its node selectors may become stricter, and its preferences for nodes
-    /// may change. Tolerations may be added, images may change, and a deadline may become earlier. Everything else is immutable.
+    /// Scheduling gates can only be removed. While a pod has a gate, its node selectors may become stricter, and its
+    /// preferences for nodes may change. Tolerations may be added, images may change, and a deadline may become
+    /// earlier. Everything else is immutable.
     static func podChange(_ pod: JSONTree, old: JSONTree) -> [Cause] {
         let (before, after) = (old["spec"] ?? [:], pod["spec"] ?? [:])
         for list in ["containers", "initContainers"]

@@ -49,7 +49,8 @@ enum Validation {
 
     // MARK: Metadata
 
-    /// - Parameter isNameJudged: Whether the name is validated by the kind's own rules. Otherwise only the rules common to all kinds apply.
+    /// - Parameter isNameJudged: Whether the name is validated by the kind's own rules. Otherwise only the rules common
+    ///   to all kinds apply.
     private static func metadata(_ kind: ResourceKind, _ object: JSONTree, isNameJudged: Bool = true) -> [Cause] {
         let metadata = object["metadata"] ?? [:]
         let (name, prefix) = (metadata["name"]?.string ?? "", metadata["generateName"]?.string ?? "")

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// All sets of devices that a pod's claims could get on a node, by count alone. The verifier decides which of them are valid.
+/// All sets of devices that a pod's claims could get on a node, by count alone. The verifier decides which of them are
+/// valid.
 enum ClaimChoices {
     static func all(for pod: Int, on node: Int, in snapshot: ClusterSnapshot) -> [[ClaimedDevice]] {
         let claims = snapshot.pods[pod].constraints.deviceClaims

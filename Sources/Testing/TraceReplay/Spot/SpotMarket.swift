@@ -63,8 +63,8 @@ public struct SpotTerms: Sendable {
 }
 
 extension SpotJob {
-    /// Random jobs that on average use half of the largest zone. Gangs have between one node and a whole zone, with 2 to 12 hours of work
-    /// and twice that time until the deadline. The last deadline is before the end of the trace.
+    /// Random jobs that on average use half of the largest zone. Gangs have between one node and a whole zone, with 2
+    /// to 12 hours of work and twice that time until the deadline. The last deadline is before the end of the trace.
     public static func drawn(for market: SpotMarket, seed: UInt64) -> [SpotJob] {
         var generator = SeededGenerator(seed: seed)
         let largest = market.largestCapacity

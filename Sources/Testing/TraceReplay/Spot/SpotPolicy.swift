@@ -32,8 +32,8 @@ public struct GreedySpotPolicy: SpotPolicy {
     public mutating func held(in zone: Int, seconds: Int64, interrupted: Bool) {}
 }
 
-/// Behaves like cluster-autoscaler, with one node group per zone. A group that provides no nodes within 15 minutes is abandoned and not
-/// tried for 5 minutes. This time doubles with each failure, up to 30 minutes.
+/// Behaves like cluster-autoscaler, with one node group per zone. A group that provides no nodes within 15 minutes is
+/// abandoned and not tried for 5 minutes. This time doubles with each failure, up to 30 minutes.
 public struct GroupBackoffSpotPolicy: SpotPolicy {
     public let launchesWhole = false
     public let checkpointsOnNotice = false
@@ -82,11 +82,11 @@ public struct OfferingCacheSpotPolicy: SpotPolicy {
     public mutating func held(in zone: Int, seconds: Int64, interrupted: Bool) {}
 }
 
-/// Berth's policy: launches whole gangs in one zone, prefers the zone with the fewest interruptions, and writes a checkpoint at each
-/// notice.
+/// Berth's policy: launches whole gangs in one zone, prefers the zone with the fewest interruptions, and writes a
+/// checkpoint at each notice.
 ///
-/// The interruption rate of a zone is estimated from the time for which nodes were held there. One interruption and `priorSeconds` are
-/// added, so that an unknown zone ranks between good and bad ones.
+/// The interruption rate of a zone is estimated from the time for which nodes were held there. One interruption and
+/// `priorSeconds` are added, so that an unknown zone ranks between good and bad ones.
 public struct BerthSpotPolicy: SpotPolicy {
     public let launchesWhole = true
     public let checkpointsOnNotice = true

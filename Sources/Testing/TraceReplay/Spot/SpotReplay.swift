@@ -1,7 +1,7 @@
 /// Runs jobs on a market tick by tick, and records the cost.
 ///
-/// The same rules apply to every policy. A gang uses one zone and runs only when it is complete. An interruption takes the newest nodes
-/// first. A job that would otherwise miss its deadline moves to on-demand nodes and stays there.
+/// The same rules apply to every policy. A gang uses one zone and runs only when it is complete. An interruption takes
+/// the newest nodes first. A job that would otherwise miss its deadline moves to on-demand nodes and stays there.
 public struct SpotReplay<Policy: SpotPolicy> {
     private let market: SpotMarket
     private let jobs: [SpotJob]
@@ -119,7 +119,8 @@ public struct SpotReplay<Policy: SpotPolicy> {
         if self.policy.weighsDeadlines { self.takeOver(index, tick) }
     }
 
-    /// How much more spare time another gang must have before its nodes are taken, as a multiple of the time that an interruption costs.
+    /// How much more spare time another gang must have before its nodes are taken, as a multiple of the time that an
+    /// interruption costs.
     private static var takeOverMargin: Int64 { 4 }
 
     /// Takes the nodes of gangs with much more spare time. Those gangs write a checkpoint and then wait.
@@ -183,7 +184,8 @@ public struct SpotReplay<Policy: SpotPolicy> {
         return self.gangs.indices.map { ($0, self.spareSeconds($0)) }.sorted { ($0.1, $0.0) < ($1.1, $1.0) }.map(\.0)
     }
 
-    /// The spare time if the remaining work ran on demand from the next tick. Unsaved work of a running gang counts as done.
+    /// The spare time if the remaining work ran on demand from the next tick. Unsaved work of a running gang counts as
+    /// done.
     private func spareSeconds(_ index: Int) -> Int64 {
         let gang = self.gangs[index]
         let done = gang.isWhole ? gang.doneSeconds : gang.savedSeconds

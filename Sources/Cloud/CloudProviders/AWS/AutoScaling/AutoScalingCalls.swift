@@ -80,7 +80,8 @@ struct AutoScalingCalls: Sendable {
             [("AutoScalingGroupName", group), ("ScalingProcesses.member.1", "Launch")])
     }
 
-    /// Terminates the machines and reduces the size of their groups. A machine that cannot be terminated does not affect the others.
+    /// Terminates the machines and reduces the size of their groups. A machine that cannot be terminated does not
+    /// affect the others.
     ///
     /// - Throws: The first error, after all machines were tried.
     func terminate(_ machines: [String]) async throws(NodePoolError) {

@@ -1,8 +1,8 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// The last launch that Berth requested from a group, stored in a tag of the group. It replaces client tokens, which Auto Scaling does not
-/// have.
+/// The last launch that Berth requested from a group, stored in a tag of the group. It replaces client tokens, which
+/// Auto Scaling does not have.
 struct AutoScalingLaunch: Equatable {
     enum State: String {
         /// More machines may still join.

@@ -2,14 +2,16 @@ public import BerthSettings
 import KubernetesAPI
 public import SchedulingModel
 
-/// Machines of Auto Scaling groups, including those of EKS managed node groups. Suited to pools whose machines need not all start together.
+/// Machines of Auto Scaling groups, including those of EKS managed node groups. Suited to pools whose machines need not
+/// all start together.
 ///
-/// A group launches what it can, at its own pace. `grow` raises the desired capacity once, checks the state once and returns. While
-/// machines are being launched it throws `inProgress`, and the caller repeats the call with the same token.
+/// A group launches what it can, at its own pace. `grow` raises the desired capacity once, checks the state once and
+/// returns. While machines are being launched it throws `inProgress`, and the caller repeats the call with the same
+/// token.
 ///
-/// A launch ends when an activity fails or after `growthPatienceSeconds`, with the machines that have joined. If these are fewer than
-/// `minCount`, it is undone. A group handles one launch at a time. Until that launch ends, none of the group's older machines can be
-/// deleted; deleting one of its own machines ends it.
+/// A launch ends when an activity fails or after `growthPatienceSeconds`, with the machines that have joined. If these
+/// are fewer than `minCount`, it is undone. A group handles one launch at a time. Until that launch ends, none of the
+/// group's older machines can be deleted; deleting one of its own machines ends it.
 public struct AutoScalingProvider: NodePoolProvider {
     public static let growthPatienceSeconds: Int64 = 900
     /// The launch tag of machines that existed before Berth's first launch.
@@ -164,9 +166,10 @@ public struct AutoScalingProvider: NodePoolProvider {
         _ = try await self.end(launch, of: resolved, minCount: .max)
     }
 
-    /// Ends a launch in three steps. First the group stops launching machines, so that the state that is read stays true. Then the desired
-    /// capacity is reduced by the machines that did not come. Then the machines that are not kept are terminated by ID, which reduces the
-    /// capacity further. Without the first step, a machine that joins meanwhile would make the group terminate one of its own choice.
+    /// Ends a launch in three steps. First the group stops launching machines, so that the state that is read stays
+    /// true. Then the desired capacity is reduced by the machines that did not come. Then the machines that are not
+    /// kept are terminated by ID, which reduces the capacity further. Without the first step, a machine that joins
+    /// meanwhile would make the group terminate one of its own choice.
     ///
     /// - Parameter minCount: With fewer machines in service, none is kept.
     /// - Returns: The machines that are kept.

@@ -41,7 +41,8 @@ public struct StaticAWSCredentials: AWSCredentialSource {
 
 /// Caches temporary credentials until five minutes before they expire.
 ///
-/// Callers that arrive during a refresh wait for its result. If a refresh fails, the old credentials are used until they expire.
+/// Callers that arrive during a refresh wait for its result. If a refresh fails, the old credentials are used until
+/// they expire.
 actor AWSCredentialCache: AWSCredentialSource {
     private static let refreshLeadSeconds: Int64 = 300
     /// The time between a failed refresh and the next one, while the old credentials are still valid.

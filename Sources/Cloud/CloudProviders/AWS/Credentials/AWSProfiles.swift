@@ -1,9 +1,9 @@
 /// The shared config and credentials files, and the selected profile.
 ///
-/// Supported settings are keys, `role_arn` with `source_profile`, `credential_source` or `web_identity_token_file`, `external_id`,
-/// `role_session_name`, `duration_seconds` and `region`. A profile that needs a person or a command (`mfa_serial`, `sso_…`,
-/// `credential_process`) is refused with an error that names the setting. If both files contain a key, the credentials file takes
-/// precedence.
+/// Supported settings are keys, `role_arn` with `source_profile`, `credential_source` or `web_identity_token_file`,
+/// `external_id`, `role_session_name`, `duration_seconds` and `region`. A profile that needs a person or a command
+/// (`mfa_serial`, `sso_…`, `credential_process`) is refused with an error that names the setting. If both files contain
+/// a key, the credentials file takes precedence.
 struct AWSProfiles: Sendable {
     let chosenName: String
     private let isNamed: Bool
@@ -29,8 +29,8 @@ struct AWSProfiles: Sendable {
 
     // MARK: Files
 
-    /// Merges one file into the profiles. Sections are `[profile NAME]` or `[default]` in the config file and `[NAME]` in the credentials
-    /// file. Indented lines belong to settings of other tools and are ignored.
+    /// Merges one file into the profiles. Sections are `[profile NAME]` or `[default]` in the config file and `[NAME]`
+    /// in the credentials file. Indented lines belong to settings of other tools and are ignored.
     private mutating func merge(_ bytes: [UInt8], isConfig: Bool) {
         var section: String?
         for line in String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isNewline) {
@@ -70,7 +70,8 @@ struct AWSProfiles: Sendable {
 
     // MARK: Sources
 
-    /// The credentials of the selected profile. Nil if none was selected and the default profile is missing or contains no credentials.
+    /// The credentials of the selected profile. Nil if none was selected and the default profile is missing or contains
+    /// no credentials.
     func source(region: String) throws(AWSError) -> (any AWSCredentialSource)? {
         guard self.profiles[self.chosenName] != nil else {
             if self.isNamed { throw .noCredentials("found no profile \(self.chosenName) in the shared files") }

@@ -9,8 +9,8 @@ struct ContainerCredentials: TemporaryCredentials {
 
     /// Nil if the environment names no endpoint.
     ///
-    /// - Throws: `noCredentials` for an endpoint that cannot be trusted. Plain HTTP is allowed only for this machine and for AWS's own
-    ///   link-local addresses.
+    /// - Throws: `noCredentials` for an endpoint that cannot be trusted. Plain HTTP is allowed only for this machine
+    ///   and for AWS's own link-local addresses.
     init?(_ environment: AWSEnvironment) throws(AWSError) {
         self.environment = environment
         if let path = environment.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI") {

@@ -1,6 +1,7 @@
 import HTTPTransport
 
-/// The credentials and region of the EC2 instance that this process runs on, by IMDSv2: it requests a session token first, then the data.
+/// The credentials and region of the EC2 instance that this process runs on, by IMDSv2: it requests a session token
+/// first, then the data.
 struct InstanceMetadata: TemporaryCredentials {
     private static let credentialsPath = "/latest/meta-data/iam/security-credentials/"
 

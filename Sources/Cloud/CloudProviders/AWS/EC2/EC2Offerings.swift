@@ -1,12 +1,13 @@
 import BerthSettings
 import SchedulingModel
 
-/// Machine types and spot prices from EC2. On-demand prices come from the catalogue or the user, because they would need another API.
+/// Machine types and spot prices from EC2. On-demand prices come from the catalogue or the user, because they would
+/// need another API.
 struct EC2Offerings: Sendable {
     let client: AWSServiceClient
 
-    /// The shapes of the pool's machine types, and the current spot prices in its zones. Missing data is reported as a problem, not as an
-    /// error.
+    /// The shapes of the pool's machine types, and the current spot prices in its zones. Missing data is reported as a
+    /// problem, not as an error.
     func supply(of pool: PoolSettings) async -> PoolSupply {
         var supply = PoolSupply()
         do throws(AWSError) { supply.machineTypes = try await self.machineTypes(pool.instanceTypes) } catch {

@@ -2,8 +2,8 @@ import SchedulingModel
 
 /// Terminates EC2 machines independently of each other.
 ///
-/// TerminateInstances terminates none of its machines if one is not found. One machine with termination protection blocks all machines in
-/// its zone. The call is then repeated for each half until only the blocked machines are left.
+/// TerminateInstances terminates none of its machines if one is not found. One machine with termination protection
+/// blocks all machines in its zone. The call is then repeated for each half until only the blocked machines are left.
 struct EC2Termination: Sendable {
     /// The most machines in one call. EC2 accepts up to 1000.
     private static let callLimit = 500
@@ -19,9 +19,10 @@ struct EC2Termination: Sendable {
         var protected: [MachineID] = []
     }
 
-    /// - Parameter areNew: Whether the machines were launched a moment ago. A new machine that EC2 does not find is assumed to exist.
-    /// - Throws: `transient` if a machine that was not found may still run, `denied` for machines with termination protection. All other
-    ///   machines have been terminated.
+    /// - Parameter areNew: Whether the machines were launched a moment ago. A new machine that EC2 does not find is
+    ///   assumed to exist.
+    /// - Throws: `transient` if a machine that was not found may still run, `denied` for machines with termination
+    ///   protection. All other machines have been terminated.
     /// - Complexity: One call; O(g log n) calls if g of n machines cannot be terminated.
     func terminate(_ machines: [MachineID], areNew: Bool) async throws(NodePoolError) {
         var rest = Rest()

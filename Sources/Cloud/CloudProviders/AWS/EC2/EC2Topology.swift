@@ -1,13 +1,15 @@
 import SchedulingModel
 
-/// The positions of machines in AWS's network, from DescribeInstanceTopology. AWS's cloud controller writes the same labels on nodes.
+/// The positions of machines in AWS's network, from DescribeInstanceTopology. AWS's cloud controller writes the same
+/// labels on nodes.
 struct EC2Topology: Sendable {
     /// The most machines in one call. EC2 accepts up to 100.
     private static let callLimit = 100
 
     let client: AWSServiceClient
 
-    /// The topology labels by machine. Instance types without topology data, and machines that do not run yet, are left out.
+    /// The topology labels by machine. Instance types without topology data, and machines that do not run yet, are left
+    /// out.
     func labels(of machines: [MachineID]) async throws(NodePoolError) -> [MachineID: [String: String]] {
         var labels: [MachineID: [String: String]] = [:]
         let sorted = machines.sorted()

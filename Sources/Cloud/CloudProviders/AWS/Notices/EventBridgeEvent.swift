@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// Reads EventBridge events of EC2 and AWS Health.
 ///
-/// - SeeAlso: "Spot Instance interruption notices", "Rebalance recommendations" and "Monitor state changes" in the EC2 User Guide;
-///   "Reference: AWS Health events Amazon EventBridge schema" in the AWS Health User Guide.
+/// - SeeAlso: "Spot Instance interruption notices", "Rebalance recommendations" and "Monitor state changes" in the EC2
+///   User Guide; "Reference: AWS Health events Amazon EventBridge schema" in the AWS Health User Guide.
 enum EventBridgeEvent {
     /// Why an event is unreadable: what was found and what was expected.
     struct Problem: Error, Equatable {
@@ -94,8 +94,8 @@ enum EventBridgeEvent {
 
     /// Whether a machine survives the change with this code, such as `AWS_EC2_INSTANCE_REBOOT_MAINTENANCE_SCHEDULED`.
     ///
-    /// EC2 schedules stops, retirements, reboots, and maintenance of network or power. Words for stops and retirements take precedence,
-    /// because their codes may also contain "maintenance".
+    /// EC2 schedules stops, retirements, reboots, and maintenance of network or power. Words for stops and retirements
+    /// take precedence, because their codes may also contain "maintenance".
     private static func comesBack(_ code: String) -> Bool {
         let words = code.split(separator: "_")
         let ends = words.contains { $0.hasPrefix("RETIRE") || $0.hasPrefix("STOP") || $0.hasPrefix("TERMINAT") }

@@ -2,16 +2,16 @@ import KubernetesAPI
 
 /// The SQS queue to which EventBridge writes EC2's warnings.
 ///
-/// How to use it: 1. Call `receive` repeatedly; it waits by itself. 2. Act on the notices. 3. `acknowledge` the batch, except for notices
-/// that could not be handled yet. Messages that are not acknowledged are delivered again after the queue's visibility timeout. So a crash
-/// between 1 and 3 loses nothing, and a notice may arrive twice.
+/// How to use it: 1. Call `receive` repeatedly; it waits by itself. 2. Act on the notices. 3. `acknowledge` the batch,
+/// except for notices that could not be handled yet. Messages that are not acknowledged are delivered again after the
+/// queue's visibility timeout. So a crash between 1 and 3 loses nothing, and a notice may arrive twice.
 public struct NoticeQueue: Sendable {
     /// The result of one call.
     public struct Batch: Sendable {
         /// In the order of the messages.
         public var notices: [CloudNotice] = []
-        /// For each unreadable message: its ID, what was found and what was expected. These messages are acknowledged with the others,
-        /// because they would otherwise be delivered again and again.
+        /// For each unreadable message: its ID, what was found and what was expected. These messages are acknowledged
+        /// with the others, because they would otherwise be delivered again and again.
         public var problems: [String] = []
         fileprivate var messages: [Message] = []
 

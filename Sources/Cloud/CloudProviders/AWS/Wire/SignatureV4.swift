@@ -16,8 +16,8 @@ public struct SignatureV4: Sendable {
     }
 
     /// - Parameters:
-    ///   - path: The path as it is sent, percent-encoded. For the signature its escapes are encoded again, as AWS requires for all services
-    ///     except S3.
+    ///   - path: The path as it is sent, percent-encoded. For the signature its escapes are encoded again, as AWS
+    ///     requires for all services except S3.
     ///   - headers: Must contain `host`. All headers are signed.
     ///   - timestamp: UTC, as `20150830T123600Z`.
     /// - Returns: The headers with `x-amz-date`, `authorization`, and the session token if there is one.

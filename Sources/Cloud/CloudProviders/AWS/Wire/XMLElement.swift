@@ -15,7 +15,8 @@ struct XMLElement: Equatable {
     /// The text of the first child with this name; nil if there is none or it is empty.
     func text(_ name: String) -> String? { self[name].flatMap { $0.text.isEmpty ? nil : $0.text } }
 
-    /// The children of the list with this name: `item` elements in EC2's answers, `member` elements in those of other query APIs.
+    /// The children of the list with this name: `item` elements in EC2's answers, `member` elements in those of other
+    /// query APIs.
     func list(_ name: String) -> [XMLElement] { self[name]?.children ?? [] }
 
     /// The first element with this name in document order, including this one.
@@ -49,8 +50,8 @@ extension XMLElement {
     fileprivate mutating func append(_ text: String) { self.text += text }
 }
 
-/// Reads the XML that AWS writes: elements, entities and CDATA. Document type declarations are refused, so that no custom entity can
-/// expand.
+/// Reads the XML that AWS writes: elements, entities and CDATA. Document type declarations are refused, so that no
+/// custom entity can expand.
 private struct XMLScanner {
     let bytes: [UInt8]
     var position = 0
