@@ -56,7 +56,7 @@ struct BestFitTests {
 
     @Test("for parts of devices: the largest whole, the rest where it fits tightest")
     func fewestParts() {
-        let chosen = SolverState.fewest(10, of: [2, 8, 3, 8])
+        let chosen = CountableLeaf.fewest(10, of: [2, 8, 3, 8])
         #expect(chosen.map(\.part) == [1, 0])
         #expect(chosen.map(\.count) == [8, 2])
     }

@@ -7,6 +7,9 @@ public import SchedulingModel
 ///
 /// Each part keeps its own state. A decision changes several of them, so the log that undoes decisions is here.
 ///
+/// The searches are types of their own, such as `NodeSearch`, `GangSearch` and `RejectionSearch`. They take the state
+/// as an argument; the public methods here only start them.
+///
 /// The state is a value type: copies are independent.
 public struct SolverState: Sendable {
     public internal(set) var snapshot: ClusterSnapshot

@@ -92,13 +92,13 @@ extension GangSearch {
 
     private func placeLeaf(_ group: Int, in nodes: NodeBitset, _ state: inout SolverState) -> Bool {
         var placed = state.boundCount(group)
-        for run in state.shapeRuns(group) {
-            if let leaf = state.countable(run) {
-                let capacity = state.capacity(for: leaf, in: nodes)
+        for run in MemberOrder.runs(of: group, &state) {
+            if let leaf = CountableLeaf(run: run, &state) {
+                let capacity = leaf.capacity(in: nodes, &state)
                 let total = capacity.reduce(0) { $0 + Int($1) }
                 if self.mode == .all, total < run.count { return false }
                 let cells = TopologyCells(everything: nodes, nodeCount: state.nodeCount)
-                guard state.fill(leaf, count: min(total, run.count), cell: 0, cells, capacity) else { return false }
+                guard leaf.fill(count: min(total, run.count), cell: 0, cells, capacity, &state) else { return false }
                 placed += min(total, run.count)
                 continue
             }

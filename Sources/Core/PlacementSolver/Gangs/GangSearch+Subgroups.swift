@@ -49,10 +49,10 @@ extension GangSearch {
     }
 
     /// Places all members that fit, subgroup by subgroup.
-    fileprivate func fill(_ group: Int, in nodes: NodeBitset, _ state: inout SolverState) {
+    func fill(_ group: Int, in nodes: NodeBitset, _ state: inout SolverState) {
         let children = state.groups.childrenByGroup[group]
         if children.isEmpty {
-            for pod in state.shapeRuns(group).joined() {
+            for pod in MemberOrder.runs(of: group, &state).joined() {
                 if let candidate = state.bestNode(for: pod, in: nodes) { state.assume(pod, candidate) }
             }
             return
@@ -81,30 +81,5 @@ extension SolverState {
         guard !self.groups.childrenByGroup[top].isEmpty else { return nil }
         self.stepsLeft = query.stepLimit
         return GangSearch(query: query, top: top).subgroupWithoutRoom(below: top, &self)
-    }
-
-    // MARK: Domains
-
-    /// Whether counting each shape of members separately overestimates how many fit. This is so if members differ, or
-    /// if subgroups have their own domains.
-    func dependOnEachOther(below top: Int, shapeCount: Int) -> Bool {
-        shapeCount > 1
-            || self.subtree(of: top).dropFirst().contains { group in
-                self.groups.groups[group].exclusiveAxis != nil
-                    || self.groups.groups[group].topology.contains(where: \.isRequired)
-            }
-    }
-
-    /// The number of pending members that fit on these nodes, placed subgroup by subgroup with the subgroups' own
-    /// constraints.
-    mutating func fittingMembers(of top: Int, in nodes: NodeBitset) -> Int {
-        let start = self.checkpoint
-        defer { self.rollback(to: start) }
-        let before = self.placedCount(below: top)
-        var query = GangQuery()
-        query.stepLimit = 0
-        self.stepsLeft = 0
-        GangSearch(query: query, top: top).fill(top, in: nodes, &self)
-        return self.placedCount(below: top) - before
     }
 }

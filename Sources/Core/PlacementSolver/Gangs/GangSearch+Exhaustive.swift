@@ -7,10 +7,10 @@ extension GangSearch {
     /// members. Interchangeable members of a leaf group go to nodes in ascending order, so that each combination is
     /// tried once. The search ends when `stepsLeft` is used up.
     func placeExhaustively(_ group: Int, in nodes: NodeBitset, _ state: inout SolverState) -> Bool {
-        let leaves = state.subtree(of: group).filter { state.groups.childrenByGroup[$0].isEmpty }
+        let leaves = state.groups.subtree(of: group).filter { state.groups.childrenByGroup[$0].isEmpty }
         var members: [ExhaustiveMember] = []
         for leaf in leaves {
-            for run in state.shapeRuns(leaf) {
+            for run in MemberOrder.runs(of: leaf, &state) {
                 for (position, pod) in run.enumerated() {
                     members.append(
                         ExhaustiveMember(pod: pod, leaf: leaf, previousOfRun: position > 0 ? run[position - 1] : nil))
@@ -63,8 +63,7 @@ extension GangSearch {
         while group >= 0 {
             if self.nodesOutsideDomains(group, &state).contains(where: { $0.contains(node) }) { return false }
             for axis in self.requiredAxes(group, state) {
-                let domains =
-                    axis == .host ? (0..<state.nodeCount).map(Int32.init) : state.axisDomains(axis).domainByNode
+                let domains = state.domainNumbers(axis)
                 let placed = state.groups.pods(below: group).compactMap { state.node(of: $0) }
                 if !placed.isEmpty, !placed.contains(where: { domains[$0] == domains[node] }) { return false }
                 let owner = state.exclusiveOwners[ExclusiveDomain(axis: axis, domain: domains[node])]
@@ -82,7 +81,7 @@ extension GangSearch {
     /// Whether the group and every subgroup with newly placed members are satisfied, and siblings share no exclusive
     /// domain.
     private func isConsistent(_ group: Int, _ state: inout SolverState) -> Bool {
-        for below in state.subtree(of: group).dropFirst() {
+        for below in state.groups.subtree(of: group).dropFirst() {
             let hasNew = state.groups.pods(below: below).contains { pod in
                 state.occupancy.places.nodeByPod[pod] >= 0 && state.snapshot.pods[pod].schedulingPhase == .pending
             }
@@ -105,9 +104,9 @@ extension GangSearch {
 
     private func exclusiveDomainsAreDisjoint(_ group: Int, _ state: inout SolverState) -> Bool {
         var owners: [ExclusiveDomain: Int] = [:]
-        for below in state.subtree(of: group) {
+        for below in state.groups.subtree(of: group) {
             guard let axis = state.groups.groups[below].exclusiveAxis else { continue }
-            let domains = axis == .host ? (0..<state.nodeCount).map(Int32.init) : state.axisDomains(axis).domainByNode
+            let domains = state.domainNumbers(axis)
             for node in state.groups.pods(below: below).compactMap({ state.node(of: $0) }) {
                 let domain = ExclusiveDomain(axis: axis, domain: domains[node])
                 if let owner = owners[domain], owner != below { return false }

@@ -74,4 +74,7 @@ public struct GroupTree: Sendable {
         let missing = max(0, declared.minMember - children.count)
         return max(declared.minPods, Int(least.reduce(Int64(missing)) { $0.addingSaturated(Int64($1)) }))
     }
+
+    /// The group and all groups below it, parents before their children.
+    func subtree(of group: Int) -> [Int] { [group] + self.childrenByGroup[group].flatMap { self.subtree(of: $0) } }
 }

@@ -1,26 +1,26 @@
 import SchedulingModel
 
 /// Explains why a node cannot serve a pod's claims.
-extension SolverState {
-    func claimRejection(_ shape: Int, on node: Int) -> RejectionReason? {
-        let claims = self.classes.shapes[shape].claims
+extension RejectionSearch {
+    func claimRejection(on node: Int, _ state: SolverState) -> RejectionReason? {
+        let claims = state.classes.shapes[self.shape].claims
         if claims.isEmpty { return nil }
         if let found = claims.problem { return .claimUnavailable(claim: found.claim, problem: found.problem) }
-        if let failure = self.claimFailures[shape]?.first { return .devicesUnavailable(failure) }
-        guard let settled = self.settledClaims(claims.claims, on: node) else {
-            return .claimAllocatedElsewhere(claim: self.claimElsewhere(claims.claims, on: node))
+        if let failure = state.claimFailures[self.shape]?.first { return .devicesUnavailable(failure) }
+        guard let settled = state.settledClaims(claims.claims, on: node) else {
+            return .claimAllocatedElsewhere(claim: self.claimElsewhere(claims.claims, on: node, state))
         }
-        let layout = self.claims.layoutIndex(of: node)
+        let layout = state.claims.layoutIndex(of: node)
         var explainer = ShortageExplainer(
-            claims: claims.claims, demand: claims.demands[layout], layout: self.claims.layouts[layout],
-            remaining: self.claims.remaining(of: node), settled: settled.positions)
+            claims: claims.claims, demand: claims.demands[layout], layout: state.claims.layouts[layout],
+            remaining: state.claims.remaining(of: node), settled: settled.positions)
         return explainer.shortage().map { .devicesUnavailable($0) }
     }
 
-    private func claimElsewhere(_ claims: [DeviceClaim], on node: Int) -> String {
+    private func claimElsewhere(_ claims: [DeviceClaim], on node: Int, _ state: SolverState) -> String {
         claims.first { claim in
-            guard let name = claim.sharedName, let shared = self.claims.sharedClaims[name] else { return false }
-            return self.claims.devices(of: shared, on: node) == nil
+            guard let name = claim.sharedName, let shared = state.claims.sharedClaims[name] else { return false }
+            return state.claims.devices(of: shared, on: node) == nil
         }?.name ?? ""
     }
 }

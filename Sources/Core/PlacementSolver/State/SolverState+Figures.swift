@@ -51,7 +51,7 @@ extension SolverState {
 
     /// The nodes on which the pod currently fits, ignoring the constraints of its gang.
     public mutating func fittingNodes(of pod: Int) -> NodeBitset {
-        let capacity = self.capacity(for: CountableLeaf(pods: [pod], shape: self.shape(of: pod)), in: self.everyNode)
+        let capacity = CountableLeaf(pods: [pod], shape: self.shape(of: pod)).capacity(in: self.everyNode, &self)
         return NodeBitset(capacity: self.nodeCount) { capacity[$0] > 0 }
     }
 
@@ -127,76 +127,17 @@ extension SolverState {
         return nil
     }
 
-    // MARK: Fragmentation
-
-    /// Free devices that the snapshot's demand could not use where they are, after Weng et al. (ATC 2023). For each
-    /// node this is the number of idle devices times the fraction of device pods whose shape currently does not fit
-    /// there.
-    ///
-    /// The demand consists of bound and pending pods. If there are more than 64 shapes, only the most frequent ones
-    /// count. Constraints on other pods (affinity, spread) are ignored.
-    public mutating func fragmentedDevices() -> Double {
-        let countByShape = self.devicePodsByShape()
-        let frequent = countByShape.indices.filter { countByShape[$0] > 0 }
-            .sorted { (countByShape[$0], $1) > (countByShape[$1], $0) }.prefix(64)
-        let total = frequent.reduce(0) { $0 + countByShape[$1] }
-        guard total > 0 else { return 0 }
-        var fragmented = 0.0
-        for node in 0..<self.nodeCount {
-            let idle = self.idleDevices(on: node)
-            guard idle > 0 else { continue }
-            var unusable = 0
-            for shape in frequent where !self.fitsAlone(shape, on: node) { unusable += countByShape[shape] }
-            fragmented += Double(idle) * Double(unusable) / Double(total)
-        }
-        return fragmented
+    /// The accelerators that a pod requests by resource name and through claims. A claim that replaces a request is not
+    /// counted twice.
+    func acceleratorCount<Count: AdditiveArithmetic & Comparable>(of pod: Int, named: Count, claimed: Count) -> Count {
+        self.snapshot.pods[pod].replacedResources.isEmpty ? named + claimed : max(named, claimed)
     }
 
-    /// The number of pods with devices per shape. Bound pods are counted by kind, so that they need not be examined one
-    /// by one.
-    private mutating func devicePodsByShape() -> [Int] {
-        var countByKind = [Int](repeating: 0, count: self.occupancy.places.kinds.kinds.count)
-        var countByShape: [Int] = []
-        func add(_ count: Int, _ shape: Int) {
-            while countByShape.count <= shape { countByShape.append(0) }
-            countByShape[shape] += count
-        }
-        var firsts: [(pod: Int, kind: Int)] = []
-        for pod in self.occupancy.places.bookings.indices {
-            let kind = Int(self.occupancy.places.bookings[pod].kind)
-            if kind >= 0 {
-                if countByKind[kind] == 0, self.occupancy.places.kinds.kinds[kind].deviceRequestCount > 0 {
-                    // In pod order, because that determines the numbers of the shapes.
-                    _ = self.shape(of: pod)
-                    firsts.append((pod, kind))
-                }
-                countByKind[kind] += 1
-                continue
-            }
-            let known = self.classes.known(pod)
-            let asks =
-                known >= 0
-                ? self.classes.rules[known].deviceRequestCount > 0 : !self.snapshot.pods[pod].deviceRequests.isEmpty
-            if asks { add(1, self.shape(of: pod)) }
-        }
-        for (pod, kind) in firsts { add(countByKind[kind], self.shape(of: pod)) }
-        return countByShape
-    }
-
-    private func fitsAlone(_ shape: Int, on node: Int) -> Bool {
-        guard self.classes.shapes[shape].allowedNodes.contains(node), self.amountsFit(shape, on: node) else {
-            return false
-        }
-        let rule = self.classes.rules[shape]
-        if rule.choosesDevices, let sets = self.deviceSets(of: shape, on: node) {
-            return sets.contains { set in
-                self.chooseSeveralDevices(
-                    self.classes.shapes[shape].deviceRequests, of: nil, on: node, outside: set.inverted) != nil
-            }
-        }
-        if rule.deviceRequestCount == 1, let pool = self.occupancy.devices.pool(on: node, row: Int(rule.poolRow)) {
-            return self.occupancy.devices.choose(rule.device, from: pool, avoiding: DeviceSet()) != nil
-        }
-        return self.chooseSeveralDevices(self.classes.shapes[shape].deviceRequests, of: nil, on: node) != nil
+    /// How many of these pods fit on the nodes in their current state. The pods must be equal and not depend on other
+    /// pods.
+    public mutating func fittingCount(ofAlike pods: [Int], in nodes: NodeBitset) -> Int {
+        guard let first = pods.first else { return 0 }
+        let capacity = CountableLeaf(pods: pods, shape: self.shape(of: first)).capacity(in: nodes, &self)
+        return min(pods.count, capacity.reduce(0) { $0 + Int($1) })
     }
 }

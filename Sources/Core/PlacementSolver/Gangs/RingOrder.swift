@@ -1,46 +1,48 @@
 public import SchedulingModel
 
-extension SolverState {
+/// Orders the members of a placed gang so that neighbours in its ring are close to each other.
+enum RingOrder {
     /// Reassigns interchangeable members among their nodes, so that the ranks follow the order of the topology tree.
     ///
     /// The nodes and devices in use, and the order of the decisions, do not change. Only the pods that use them do.
     ///
     /// - Parameter decided: Pods assumed for one group, in the order of the decisions.
     /// - Returns: The pods that now use the same sequence of placements.
-    mutating func straightenRing(_ decided: [Int]) -> [Int] {
+    static func straighten(_ decided: [Int], _ state: inout SolverState) -> [Int] {
         var positionsByRun: [Int: [Int]] = [:]
         for (position, pod) in decided.enumerated() {
-            let shape = self.shape(of: pod)
-            positionsByRun[self.groups.leafByPod[pod] * self.classes.shapes.count + shape, default: []].append(position)
+            let shape = state.shape(of: pod)
+            positionsByRun[state.groups.leafByPod[pod] * state.classes.shapes.count + shape, default: []].append(
+                position)
         }
-        let nodes = decided.map { Int(self.occupancy.places.nodeByPod[$0]) }
+        let nodes = decided.map { Int(state.occupancy.places.nodeByPod[$0]) }
         var pods = decided
         for positions in positionsByRun.values {
             let alongTree = positions.sorted { lhs, rhs in
-                (self.cluster.treePosition[nodes[lhs]], lhs) < (self.cluster.treePosition[nodes[rhs]], rhs)
+                (state.cluster.treePosition[nodes[lhs]], lhs) < (state.cluster.treePosition[nodes[rhs]], rhs)
             }
-            let ring = positions.map { decided[$0] }.sorted { self.ringOrder($0) < self.ringOrder($1) }
-            let walk = self.ringWalk(ring, among: alongTree, nodes) ?? alongTree
-            for (position, pod) in zip(walk, ring) { pods[position] = pod }
+            let ring = positions.map { decided[$0] }.sorted { Self.sortKey($0, state) < Self.sortKey($1, state) }
+            let order = Self.walk(ring, among: alongTree, nodes, &state) ?? alongTree
+            for (position, pod) in zip(order, ring) { pods[position] = pod }
         }
         guard pods != decided else { return decided }
-        let before = self.ringHops(decided)
-        let start = self.checkpoint
-        let places = decided.compactMap { self.candidate(of: $0) }
-        for pod in decided { self.release(pod) }
-        for (pod, place) in zip(pods, places) { self.assume(pod, place) }
-        if self.ringHops(decided) <= before { return pods }
+        let before = Self.hops(decided, &state)
+        let start = state.checkpoint
+        let places = decided.compactMap { state.candidate(of: $0) }
+        for pod in decided { state.release(pod) }
+        for (pod, place) in zip(pods, places) { state.assume(pod, place) }
+        if Self.hops(decided, &state) <= before { return pods }
         // If members differ, their previous order may have fewer hops than the tree order.
-        self.rollback(to: start)
+        state.rollback(to: start)
         return decided
     }
 
     /// The number of hops on all levels in the rings of these pods' leaf groups.
-    private mutating func ringHops(_ pods: [Int]) -> Int {
-        Set(pods.map { self.groups.leafByPod[$0] }).reduce(0) { sum, leaf in
-            let ring = self.groups.membersByGroup[leaf].filter { self.occupancy.places.nodeByPod[$0] >= 0 }
-            return self.snapshot.topology.levels.indices.reduce(sum) {
-                $0 + self.crossDomainHops(ring: ring, on: .level($1))
+    private static func hops(_ pods: [Int], _ state: inout SolverState) -> Int {
+        Set(pods.map { state.groups.leafByPod[$0] }).reduce(0) { sum, leaf in
+            let ring = state.groups.membersByGroup[leaf].filter { state.occupancy.places.nodeByPod[$0] >= 0 }
+            return state.snapshot.topology.levels.indices.reduce(sum) {
+                $0 + state.crossDomainHops(ring: ring, on: .level($1))
             }
         }
     }
@@ -53,21 +55,21 @@ extension SolverState {
     ///   - run: Interchangeable members of one leaf group, in ring order.
     ///   - places: Positions in `nodes`, in tree order.
     /// - Returns: One placement per member of the run. Nil if no other member has a node, or no level is configured.
-    private mutating func ringWalk(_ run: [Int], among places: [Int], _ nodes: [Int]) -> [Int]? {
-        guard let narrowest = self.snapshot.topology.levels.indices.last, let member = run.first else { return nil }
+    private static func walk(_ run: [Int], among places: [Int], _ nodes: [Int], _ state: inout SolverState) -> [Int]? {
+        guard let narrowest = state.snapshot.topology.levels.indices.last, let member = run.first else { return nil }
         let isInRun = Set(run)
-        let ring = self.groups.membersByGroup[self.groups.leafByPod[member]].filter {
-            self.occupancy.places.nodeByPod[$0] >= 0
+        let ring = state.groups.membersByGroup[state.groups.leafByPod[member]].filter {
+            state.occupancy.places.nodeByPod[$0] >= 0
         }
         guard let start = ring.firstIndex(where: { !isInRun.contains($0) }) else { return nil }
-        let domains = self.axisDomains(.level(narrowest)).domainByNode
+        let domains = state.axisDomains(.level(narrowest)).domainByNode
         var left = places
         var placeByPod: [Int: Int] = [:]
-        var previous = Int(self.occupancy.places.nodeByPod[ring[start]])
+        var previous = Int(state.occupancy.places.nodeByPod[ring[start]])
         for step in 1..<ring.count {
             let pod = ring[(start + step) % ring.count]
             guard isInRun.contains(pod) else {
-                previous = Int(self.occupancy.places.nodeByPod[pod])
+                previous = Int(state.occupancy.places.nodeByPod[pod])
                 continue
             }
             let near =
@@ -80,8 +82,12 @@ extension SolverState {
         return run.compactMap { placeByPod[$0] }
     }
 
-    private func ringOrder(_ pod: Int) -> (Int, Int) { (self.snapshot.pods[pod].rank ?? .max, pod) }
+    private static func sortKey(_ pod: Int, _ state: SolverState) -> (Int, Int) {
+        (state.snapshot.pods[pod].rank ?? .max, pod)
+    }
+}
 
+extension SolverState {
     /// The number of ring neighbours whose nodes are in different domains of an axis. The last and first member are
     /// neighbours.
     public mutating func crossDomainHops(ring: [Int], on axis: TopologyAxis) -> Int {

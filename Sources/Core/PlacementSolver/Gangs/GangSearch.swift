@@ -89,7 +89,9 @@ extension GangSearch {
 
     private func placeHonouringWishes(_ group: Int, in allowed: NodeBitset, _ state: inout SolverState) -> Bool {
         let isLeaf = state.groups.childrenByGroup[group].isEmpty
-        if isLeaf, let leaf = state.countableLeaf(group) { return self.placeCounted(leaf, group, in: allowed, &state) }
+        if isLeaf, let leaf = CountableLeaf(group: group, &state) {
+            return self.placeCounted(leaf, group, in: allowed, &state)
+        }
         var search = self
         if search.mode == .atLeastMinimum {
             guard let most = search.mostPlaceable(group, in: allowed, &state) else { return false }
@@ -97,7 +99,7 @@ extension GangSearch {
         }
         let required = search.requiredCells(group, in: allowed, &state)
         for axis in search.axisOrder(group, state) {
-            guard let cells = state.cells(of: group, on: axis, within: required) else { continue }
+            guard let cells = self.cells(of: group, on: axis, within: required, &state) else { continue }
             if search.placeGreedily(group, on: axis, cells, &state) { return true }
         }
         return false
@@ -108,7 +110,7 @@ extension GangSearch {
     /// Starts with the best greedy result in any cell, then raises it one by one while the exhaustive search succeeds.
     private func mostPlaceable(_ group: Int, in allowed: NodeBitset, _ state: inout SolverState) -> Int? {
         let required = self.requiredCells(group, in: allowed, &state)
-        guard let cells = state.cells(of: group, on: nil, within: required) else { return nil }
+        guard let cells = self.cells(of: group, on: nil, within: required, &state) else { return nil }
         let demand = state.groups.pods(below: group).filter { state.isPlaceable($0) }
         let order = self.cellOrder(cells, demand: demand, &state)
         let start = state.checkpoint
@@ -150,7 +152,7 @@ extension SolverState {
     /// - Complexity: O(*a* · *n*) for interchangeable members, *a* axes and *n* nodes.
     public mutating func placeGroup(_ top: Int, _ query: GangQuery = GangQuery()) -> GangOutcome {
         let pods = self.groups.pods(below: top)
-        for group in self.subtree(of: top) {
+        for group in self.groups.subtree(of: top) {
             if let problem = self.groups.groups[group].problem { return .broken(problem) }
         }
         let pending = pods.filter { self.isPlaceable($0) }
@@ -163,7 +165,7 @@ extension SolverState {
             let start = self.checkpoint
             if search.place(top, in: self.everyNode, &self) {
                 let decided = self.podsPlaced(since: start)
-                return .satisfied(placed: self.counters.isEmpty ? self.straightenRing(decided) : decided)
+                return .satisfied(placed: self.counters.isEmpty ? RingOrder.straighten(decided, &self) : decided)
             }
             self.rollback(to: start)
         }
@@ -173,10 +175,6 @@ extension SolverState {
 
     func isPlaceable(_ pod: Int) -> Bool {
         self.occupancy.places.nodeByPod[pod] < 0 && self.snapshot.pods[pod].schedulingPhase == .pending
-    }
-
-    func subtree(of group: Int) -> [Int] {
-        [group] + self.groups.childrenByGroup[group].flatMap { self.subtree(of: $0) }
     }
 
     func placedCount(below group: Int) -> Int {

@@ -6,7 +6,7 @@ extension GangSearch {
     func placeCounted(
         _ leaf: CountableLeaf, _ group: Int, in allowed: NodeBitset, _ state: inout SolverState
     ) -> Bool {
-        let capacity = state.capacity(for: leaf, in: allowed)
+        let capacity = leaf.capacity(in: allowed, &state)
         // All cells lie within the allowed nodes. If these have too little capacity in total, no cell has enough.
         let least =
             self.mode == .all ? leaf.pods.count : self.minimum(of: group, state.groups) - state.boundCount(group)
@@ -15,10 +15,10 @@ extension GangSearch {
         guard let wanted = self.wantedCount(leaf, capacity, group, in: required, &state) else { return false }
         let mostOnNode = capacity.max() ?? 0
         for axis in self.axisOrder(group, state) where axis != .host || mostOnNode >= wanted {
-            guard let cells = state.cells(of: group, on: axis, within: required) else { continue }
+            guard let cells = self.cells(of: group, on: axis, within: required, &state) else { continue }
             guard let cell = self.bestCell(of: cells, for: wanted, capacity, &state) else { continue }
             let start = state.checkpoint
-            if state.fill(leaf, count: wanted, cell: cell, cells, capacity) {
+            if leaf.fill(count: wanted, cell: cell, cells, capacity, &state) {
                 state.claimExclusive(group)
                 return true
             }
@@ -33,7 +33,7 @@ extension GangSearch {
     ) -> Int? {
         let minimum = self.minimum(of: group, state.groups) - state.boundCount(group)
         if self.mode == .all { return leaf.pods.count >= minimum ? leaf.pods.count : nil }
-        guard let cells = state.cells(of: group, on: nil, within: required) else { return nil }
+        guard let cells = self.cells(of: group, on: nil, within: required, &state) else { return nil }
         let sums = Self.sums(capacity, cells)
         let most = sums.indices.filter { !cells.isExcluded($0) }.map { sums[$0] }.max() ?? 0
         let wanted = min(leaf.pods.count, most)
@@ -58,7 +58,7 @@ extension GangSearch {
         for node in state.cluster.nodesAlongTree where capacity[node] > 0 && cells.cellByNode[node] >= 0 {
             nodesByCell[Int(cells.cellByNode[node])].append(node)
         }
-        let tree = state.domainTree(capacity)
+        let tree = DomainTree(divisions: state.domainDivisions(), capacity: capacity)
         let costs = able.map { tree.fewestDomains(holding: wanted, among: nodesByCell[$0][...]) ?? .max }
         guard let best = able.indices.min(by: { (costs[$0], sums[able[$0]]) < (costs[$1], sums[able[$1]]) }) else {
             return nil

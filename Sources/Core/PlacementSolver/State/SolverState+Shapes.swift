@@ -82,8 +82,6 @@ extension SolverState {
         }
     }
 
-    // MARK: Topology
-
     /// Computes the hashes that distinguish nodes, and the domains for gangs, so that later copies of the state need
     /// not do it again.
     public mutating func compileForCopies() {
@@ -91,9 +89,5 @@ extension SolverState {
         guard !self.groups.groups.isEmpty else { return }
         for level in self.snapshot.topology.levels.indices { _ = self.axisDomains(.level(level)) }
         if self.cluster.hasNVLinkDomains { _ = self.axisDomains(.nvlink) }
-    }
-
-    mutating func axisDomains(_ axis: TopologyAxis) -> AxisDomains {
-        self.cluster.domains(on: axis, self.snapshot.nodes)
     }
 }

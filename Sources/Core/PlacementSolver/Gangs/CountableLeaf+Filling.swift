@@ -1,0 +1,72 @@
+import SchedulingModel
+
+extension CountableLeaf {
+    /// Places the first `count` pods on nodes of a cell. They use the fewest domains, in ring order along the topology
+    /// tree.
+    func fill(count: Int, cell: Int, _ cells: TopologyCells, _ capacity: [Int32], _ state: inout SolverState) -> Bool {
+        let nodes = state.cluster.nodesAlongTree.filter { capacity[$0] > 0 && cells.cellByNode[$0] == Int32(cell) }
+        let slots = self.shares(of: count, nodes: nodes, capacity: capacity, &state)
+            .sorted { state.cluster.treePosition[$0.node] < state.cluster.treePosition[$1.node] }
+            .flatMap { Array(repeating: $0.node, count: $0.count) }
+        guard slots.count == count else { return false }
+        for (pod, node) in zip(self.pods, slots) {
+            guard let candidate = state.fit(pod, on: node) else { return false }
+            state.assume(pod, candidate)
+        }
+        return true
+    }
+
+    private struct Share {
+        let node: Int
+        let count: Int
+    }
+
+    /// The number of pods for each node. Uses the fewest domains; the one with the least capacity takes the remainder.
+    private func shares(of count: Int, nodes: [Int], capacity: [Int32], _ state: inout SolverState) -> [Share] {
+        let tree = DomainTree(divisions: state.domainDivisions(), capacity: capacity)
+        guard let choice = tree.choice(holding: count, among: nodes[...]) else { return [] }
+        let capacities = choice.leaves.map { $0.reduce(0) { $0 + Int(capacity[$1]) } }
+        let last = capacities.indices.reversed().min { capacities[$0] < capacities[$1] }
+        return choice.leaves.indices.flatMap { domain in
+            let spare = domain == last ? choice.capacity - count : 0
+            return self.divideAmongNodes(
+                capacities[domain] - spare, nodes: Array(choice.leaves[domain]), capacity: capacity, state)
+        }
+    }
+
+    private func divideAmongNodes(_ count: Int, nodes: [Int], capacity: [Int32], _ state: SolverState) -> [Share] {
+        // Among nodes with equal capacity for these pods: the preferred node, then the fuller one, then the earlier one
+        // in the tree.
+        let scorer = NodePreferences(state.classes.shapes[self.shape].constraints)
+        let hasPreferences = state.classes.rules[self.shape].hasPreferences
+        let preferences = nodes.map { hasPreferences ? scorer.score(of: state.snapshot.nodes[$0]) : 0 }
+        let ordered = nodes.indices.sorted { lhs, rhs in
+            let (left, right) = (nodes[lhs], nodes[rhs])
+            return (-preferences[lhs], state.bystanderUnits(node: left), state.cluster.treePosition[left])
+                < (-preferences[rhs], state.bystanderUnits(node: right), state.cluster.treePosition[right])
+        }.map { nodes[$0] }
+        return Self.fewest(count, of: ordered.map { Int(capacity[$0]) }).map {
+            Share(node: ordered[$0.part], count: $0.count)
+        }
+    }
+
+    /// Divides `count` pods among the fewest entries (parts) of `capacities`. The largest parts are filled first, and
+    /// the remainder goes to the smallest part that holds it.
+    static func fewest(_ count: Int, of capacities: [Int]) -> [(part: Int, count: Int)] {
+        let descending = capacities.indices.sorted { (-capacities[$0], $0) < (-capacities[$1], $1) }
+        var chosen: [(part: Int, count: Int)] = []
+        var left = count
+        for (position, part) in descending.enumerated() where left > 0 {
+            if capacities[part] >= left {
+                let smallest = descending[position...].last { capacities[$0] >= left } ?? part
+                let tightest = descending[position...].first { capacities[$0] == capacities[smallest] } ?? smallest
+                chosen.append((tightest, left))
+                left = 0
+            } else {
+                chosen.append((part, capacities[part]))
+                left -= capacities[part]
+            }
+        }
+        return chosen
+    }
+}

@@ -1,0 +1,105 @@
+import SchedulingModel
+
+/// Pods of one shape that only need free capacity: how many fit on a node does not depend on other nodes.
+struct CountableLeaf {
+    /// In ring order.
+    let pods: [Int]
+    let shape: Int
+}
+
+extension CountableLeaf {
+    /// Nil unless all pending members of the leaf group have one shape and do not depend on other pods.
+    init?(group: Int, _ state: inout SolverState) {
+        let runs = MemberOrder.runs(of: group, &state)
+        guard runs.count == 1 else { return nil }
+        self.init(run: runs[0], &state)
+    }
+
+    /// Nil if these pods of one shape depend on other pods.
+    init?(run: [Int], _ state: inout SolverState) {
+        guard let first = run.first else { return nil }
+        let shape = state.shape(of: first)
+        guard !state.classes.rules[shape].isCoupledAcrossNodes, !run.contains(where: state.mayBeKeptAway) else {
+            return nil
+        }
+        self.init(pods: run, shape: shape)
+    }
+
+    /// How many such pods currently fit on each node. If trial placements are needed to count them, the result is at
+    /// most the number of these pods.
+    func capacity(in allowed: NodeBitset, _ state: inout SolverState) -> [Int32] {
+        var nodes = state.classes.shapes[self.shape].allowedNodes
+        nodes.formIntersection(allowed)
+        if state.classes.shapes[self.shape].isCountable { return self.countedCapacity(in: nodes, state) }
+        if state.classes.rules[self.shape].claimsDevices { return self.claimCapacity(in: nodes, &state) }
+        var capacity = [Int32](repeating: 0, count: state.nodeCount)
+        var list: [Int] = []
+        nodes.forEach { list.append($0) }
+        for node in list { capacity[node] = Int32(self.countByTrial(on: node, &state)) }
+        return capacity
+    }
+
+    /// Looks only at nodes with free devices, of which a full cluster has few.
+    private func countedCapacity(in nodes: NodeBitset, _ state: SolverState) -> [Int32] {
+        var capacity = [Int32](repeating: 0, count: state.nodeCount)
+        let rule = state.classes.rules[self.shape]
+        let row = Int(rule.poolRow)
+        let index = row < 0 ? state.occupancy.indexes.bystanders : state.occupancy.indexes.units[row]
+        _ = index.firstFit(units: Int(rule.unitsNeeded), level: Int(rule.level), allowed: nodes) { node in
+            var count = Int64(Int16.max)
+            for position in rule.requests {
+                let free = state.occupancy.free[
+                    node * state.cluster.rowCount + Int(state.classes.requestRows[Int(position)])]
+                count = min(count, max(0, free) / state.classes.requestAmounts[Int(position)])
+            }
+            if row >= 0 {
+                count = min(
+                    count,
+                    Int64(state.occupancy.indexes.freeUnits[row * state.nodeCount + node] / max(1, rule.unitsNeeded)))
+            }
+            capacity[node] = Int32(count)
+            return false
+        }
+        return capacity
+    }
+
+    /// How many more pods with claims fit on each node. Of nodes with the same free amounts and devices, only one is
+    /// tried.
+    private func claimCapacity(in nodes: NodeBitset, _ state: inout SolverState) -> [Int32] {
+        var capacity = [Int32](repeating: 0, count: state.nodeCount)
+        let rule = state.classes.rules[self.shape]
+        var candidates: [Int] = []
+        if rule.claimedUnits > 0 {
+            _ = state.occupancy.indexes.claimable.firstFit(
+                units: Int(rule.claimedUnits), level: Int(rule.level), allowed: nodes
+            ) { node in
+                candidates.append(node)
+                return false
+            }
+        } else {
+            nodes.forEach { candidates.append($0) }
+        }
+        // Ports, volumes and device-plugin devices are not compared, so pods that use them are tried on each node.
+        let isTriedOnce = !rule.holdsPortsOrVolumes && rule.deviceRequestCount == 0
+        var counts: [UInt64: Int32] = [:]
+        for node in candidates {
+            let fingerprint = isTriedOnce ? state.fingerprint(of: node) : 0
+            let count = (isTriedOnce ? counts[fingerprint] : nil) ?? Int32(self.countByTrial(on: node, &state))
+            counts[fingerprint] = count
+            capacity[node] = count
+        }
+        return capacity
+    }
+
+    private func countByTrial(on node: Int, _ state: inout SolverState) -> Int {
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        var count = 0
+        for pod in self.pods {
+            guard let candidate = state.fit(pod, on: node) else { break }
+            state.assume(pod, candidate)
+            count += 1
+        }
+        return count
+    }
+}

@@ -1,0 +1,69 @@
+import SchedulingModel
+
+/// Scores nodes by a pod's soft constraints: preferred affinity, PreferNoSchedule taints and ScheduleAnyway spread.
+struct NodePreferences {
+    private let constraints: SchedulingConstraints
+
+    init(_ constraints: SchedulingConstraints) { self.constraints = constraints }
+
+    /// One score per node: the sum of four preferences. Each is scaled to 0 … 100 over these nodes as in
+    /// kube-scheduler, with its default weights (soft taints 3, node affinity 2, spread 2, pod affinity 2).
+    func scores(of nodes: [Int], for pod: Int, _ state: inout SolverState) -> [Int] {
+        let taints = nodes.map { self.softTaintCount(of: state.snapshot.nodes[$0]) }
+        let affinity = nodes.map { self.affinityWeight(of: state.snapshot.nodes[$0]) }
+        let spread = self.spreadCounts(around: nodes, for: pod, &state)
+        let pods = self.podAffinityWeights(around: nodes, &state)
+        let scaled = [
+            (3, Self.scaled(taints.map { -$0 })), (2, Self.scaled(affinity)), (2, Self.scaled(spread.map { -$0 })),
+            (2, Self.scaled(pods)),
+        ]
+        return nodes.indices.map { index in scaled.reduce(0) { $0 + $1.0 * $1.1[index] } }
+    }
+
+    /// The score of a node regardless of other pods: the weights of preferred node affinity, minus 100 per soft taint.
+    func score(of node: NodeState) -> Int { self.affinityWeight(of: node) - 100 * self.softTaintCount(of: node) }
+
+    /// The number of the node's PreferNoSchedule taints that are not tolerated.
+    private func softTaintCount(of node: NodeState) -> Int {
+        node.taints.count { taint in !taint.isHard && !self.constraints.tolerations.contains { $0.tolerates(taint) } }
+    }
+
+    private func affinityWeight(of node: NodeState) -> Int {
+        self.constraints.preferredNodeAffinity.reduce(0) { sum, preference in
+            preference.term.matches(name: node.name, labels: node.labels) ? sum + preference.weight : sum
+        }
+    }
+
+    /// Maps the smallest value to 0 and the largest to 100. If all values are equal, maps them to 0.
+    private static func scaled(_ values: [Int]) -> [Int] {
+        guard let low = values.min(), let high = values.max(), high > low else { return values.map { _ in 0 } }
+        return values.map { ($0 - low) * 100 / (high - low) }
+    }
+
+    /// For each node, the number of matching pods in its domains. A node without the topology label counts as 1,000.
+    private func spreadCounts(around nodes: [Int], for pod: Int, _ state: inout SolverState) -> [Int] {
+        let shape = state.shape(of: pod)
+        let spreads = zip(state.classes.shapes[shape].spreadCounters, self.constraints.topologySpread)
+        return nodes.map { node in
+            spreads.reduce(0) { sum, pair in
+                pair.1.isRequired ? sum : sum + (state.counters.count(pair.0, around: node) ?? 1000)
+            }
+        }
+    }
+
+    private func podAffinityWeights(around nodes: [Int], _ state: inout SolverState) -> [Int] {
+        let terms =
+            self.constraints.preferredPodAffinity.map { ($0.weight, $0.term) }
+            + self.constraints.preferredPodAntiAffinity.map { (-$0.weight, $0.term) }
+        guard !terms.isEmpty else { return nodes.map { _ in 0 } }
+        let nodeByPod = state.occupancy.places.nodeByPod
+        let counters = terms.map { weight, term in
+            let counter = state.counters.counter(
+                matching: [term], topologyKey: term.topologyKey, nodeByPod, in: state.snapshot)
+            return (weight, counter)
+        }
+        return nodes.map { node in
+            counters.reduce(0) { $0 + $1.0 * (state.counters.count($1.1, around: node) ?? 0) }
+        }
+    }
+}

@@ -1,0 +1,132 @@
+import SchedulingModel
+
+/// A search for the best node for one pod. It leaves no pod booked in the state that its functions are given.
+struct NodeSearch {
+    let pod: Int
+    /// The pod's position in `PodClasses.shapes`.
+    let shape: Int
+
+    /// See `SolverState.bestNode`.
+    func bestNode(in allowed: NodeBitset?, _ state: inout SolverState) -> Candidate? {
+        if let name = state.snapshot.pods[self.pod].nominatedNode, let nominated = state.snapshot.nodeIndex(of: name),
+            allowed?.contains(nominated) ?? true, let candidate = state.fit(self.pod, on: nominated)
+        {
+            return candidate
+        }
+        var candidates = state.classes.shapes[self.shape].allowedNodes
+        if let allowed { candidates.formIntersection(allowed) }
+        if state.classes.rules[self.shape].hasPreferences { return self.preferredNode(in: candidates, &state) }
+        if state.classes.shapes[self.shape].claims.tellNodesApart {
+            return self.nodeByClaims(in: candidates, &state)
+        }
+        if state.hasFillPlan, !state.classes.rules[self.shape].claimsDevices {
+            return self.plannedCandidate(in: candidates, &state)
+                ?? self.leastHarmfulNode(in: candidates, state)
+        }
+        if state.classes.rules[self.shape].mayShareDevices {
+            var shared = candidates
+            shared.formIntersection(state.classes.shapes[self.shape].sharedNodes)
+            if !shared.isEmpty, let found = self.fullestNode(in: shared, state) { return found }
+        }
+        return self.fullestNode(in: candidates, state)
+    }
+
+    private func fullestNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
+        var found: Candidate?
+        self.offerNodes(in: candidates, state) { candidate in
+            found = candidate
+            return true
+        }
+        return found
+    }
+
+    /// Passes each node on which the pod fits to `isTaken`, until that returns true. A fraction first tries devices in
+    /// use, fullest first. The order is then: fewest free units, lowest level of free CPU, lowest index.
+    @inline(__always)
+    func offerNodes(in candidates: NodeBitset, _ state: SolverState, isTaken: (Candidate) -> Bool) {
+        let rule = state.classes.rules[self.shape]
+        let checksNeighbours = state.needsNeighbourCheck(self.pod, self.shape)
+        let fits = { (node: Int) -> Bool in
+            guard state.amountsFit(self.shape, on: node), state.portsAndVolumesFit(self.shape, on: node) else {
+                return false
+            }
+            if checksNeighbours, !state.neighboursAllow(self.pod, self.shape, on: node) { return false }
+            guard let held = state.chooseDevices(self.pod, self.shape, on: node) else { return false }
+            return isTaken(Candidate(node: node, held: held))
+        }
+        let (row, level) = (Int(rule.poolRow), Int(rule.level))
+        if rule.claimsDevices, !state.claims.isEmpty {
+            // Nodes with a device plugin for the resource that a claim replaces come first.
+            if row >= 0,
+                state.occupancy.indexes.units[row].firstFit(
+                    units: Int(rule.unitsNeeded), level: level, allowed: candidates, fits: fits) != nil
+            {
+                return
+            }
+            let others = Int(rule.claimedUnits)
+            _ = state.occupancy.indexes.claimable.firstFit(units: others, level: level, allowed: candidates, fits: fits)
+            return
+        }
+        guard row >= 0 else {
+            _ = state.occupancy.indexes.bystanders.firstFit(units: 0, level: level, allowed: candidates, fits: fits)
+            return
+        }
+        if rule.isFraction {
+            let size = max(0, rule.device.thousandthsPerDevice)
+            if state.occupancy.indexes.parts[row]?.firstFit(size: size, allowed: candidates, fits: fits) != nil {
+                return
+            }
+        }
+        // A fractional request that fits on no partly used device needs an idle one.
+        let units = rule.isFraction ? 1 : Int(rule.unitsNeeded)
+        _ = state.occupancy.indexes.units[row].firstFit(units: units, level: level, allowed: candidates, fits: fits)
+    }
+
+    private func preferredNode(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
+        var fitting: [Candidate] = []
+        var members: [Int] = []
+        candidates.forEach { members.append($0) }
+        for node in members {
+            if let candidate = state.fit(self.pod, on: node) { fitting.append(candidate) }
+        }
+        guard !fitting.isEmpty else { return nil }
+        let preferences = NodePreferences(state.snapshot.pods[self.pod].constraints)
+        let scores = preferences.scores(of: fitting.map(\.node), for: self.pod, &state)
+        let sharesByNature = state.classes.rules[self.shape].mayShareDevices
+        let sharedNodes = state.classes.shapes[self.shape].sharedNodes
+        let orders = fitting.indices.map { index in
+            let node = fitting[index].node
+            let wastesWholeDevice = sharesByNature && !sharedNodes.contains(node)
+            return (-scores[index], wastesWholeDevice ? 1 : 0, state.bystanderUnits(node: node), node)
+        }
+        return orders.indices.min { orders[$0] < orders[$1] }.map { fitting[$0] }
+    }
+}
+
+extension SolverState {
+    /// The best node for one pod, or nil if it currently fits on none.
+    ///
+    /// Without preferences the pod goes to the node that is left with the fewest free devices (best fit), lowest index
+    /// among equals. A slot or fraction uses devices configured for sharing before a whole one. A pod without devices
+    /// uses nodes without devices first, then those with the fewest free ones.
+    ///
+    /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) the highest score wins, with the same
+    /// order among equals. A pod with a nominated node goes there if it fits.
+    ///
+    /// - Parameter allowed: The nodes to consider; nil for all.
+    /// - Complexity: Nearly constant for the first fitting node of the fullest bucket. O(*n*) with preferences.
+    public mutating func bestNode(for pod: Int, in allowed: NodeBitset? = nil) -> Candidate? {
+        NodeSearch(pod: pod, shape: self.shape(of: pod)).bestNode(in: allowed, &self)
+    }
+
+    /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place fits, or if the pod
+    /// has preferences or a nominated node.
+    public mutating func keptNode(for pod: Int) -> Candidate? {
+        let shape = self.shape(of: pod)
+        guard !self.classes.rules[shape].hasPreferences, self.snapshot.pods[pod].nominatedNode == nil else {
+            return nil
+        }
+        let allowed = self.classes.shapes[shape].allowedNodes
+        return NodeSearch(pod: pod, shape: shape).ownPlace(in: allowed, self)
+    }
+}

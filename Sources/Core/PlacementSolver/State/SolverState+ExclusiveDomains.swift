@@ -1,0 +1,28 @@
+import SchedulingModel
+
+extension SolverState {
+    /// Reserves the domains of placed members for every group of the subtree that needs exclusive domains.
+    mutating func claimExclusive(_ top: Int) {
+        for group in self.groups.subtree(of: top) { self.claimOwnDomains(group) }
+    }
+
+    private mutating func claimOwnDomains(_ group: Int) {
+        guard let axis = self.groups.groups[group].exclusiveAxis else { return }
+        let domains = self.domainNumbers(axis)
+        let nodes = self.groups.pods(below: group).compactMap { self.node(of: $0) }
+        for domain in Set(nodes.map { domains[$0] }).sorted() {
+            self.claim(ExclusiveDomain(axis: axis, domain: domain), for: self.groups.groups[group].key)
+        }
+    }
+
+    /// Whether any domain is currently reserved for a group.
+    public var hasExclusiveOwners: Bool { !self.exclusiveOwners.isEmpty }
+
+    /// Removes all reservations of domains, for trials on a copy.
+    public mutating func forgetExclusiveOwners() { self.exclusiveOwners.removeAll() }
+
+    mutating func claimFactsOfExclusiveGroups() {
+        for group in self.groups.groups.indices { self.claimOwnDomains(group) }
+        self.log.removeAll()
+    }
+}

@@ -1,0 +1,40 @@
+import SchedulingModel
+
+extension SolverState {
+    /// A hash of the node's free amounts and device loads. It is recomputed only after the node has changed.
+    ///
+    /// Different nodes can have the same hash by chance. In a cluster with a hundred thousand different nodes this
+    /// happens once in some billions of clusters; one of the two nodes then gets the other's rejection reason.
+    mutating func fingerprint(of node: Int) -> UInt64 {
+        // A device that several nodes reach may be taken without a change to the other nodes, so the cached value
+        // cannot be used.
+        if self.claims.hasRemoteDevices { return self.computedFingerprint(of: node) }
+        let known = self.occupancy.indexes.fingerprintByNode[node]
+        if known != 0 { return known }
+        let fingerprint = self.computedFingerprint(of: node)
+        self.occupancy.keepFingerprint(fingerprint, of: node)
+        return fingerprint
+    }
+
+    func computedFingerprint(of node: Int) -> UInt64 {
+        var mixed: UInt64 = 0x9E37_79B9_7F4A_7C15
+        func mix(_ word: Int64) {
+            mixed = (mixed ^ UInt64(bitPattern: word)) &* 0xBF58_476D_1CE4_E5B9
+            mixed ^= mixed >> 29
+        }
+        for place in node * self.cluster.rowCount..<(node + 1) * self.cluster.rowCount {
+            mix(self.occupancy.free[place])
+            mix(self.cluster.allocatable[place])
+        }
+        for pool in self.occupancy.devices.pools(of: node) {
+            mix(Int64(self.occupancy.devices.kindByPool[pool]))
+            for device in self.occupancy.devices.devices(of: pool) {
+                let load = self.occupancy.devices.loads[device]
+                mix(load.memoryMiB)
+                mix(Int64(load.thousandths) << 32 ^ Int64(load.clientCount) << 8 ^ Int64(load.wholeCount))
+            }
+        }
+        self.claims.mix(node, into: mix)
+        return max(1, mixed)
+    }
+}
