@@ -332,6 +332,25 @@ struct RealNodeTests {
         #expect(purchases(besides: [peer]).count == 1)
     }
 
+    @Test(
+        "a label that returns to the pool's only node is expected on the next, if the pool promises that value",
+        arguments: [("fast", "fast", 1), ("fast", "slow", 0), (nil, "fast", 0)] as [(String?, String, Int)])
+    func returnedLabel(promised: String?, returned: String, purchases: Int) {
+        var pool = CapacityWorld.pool()
+        for index in pool.offerings.indices { pool.offerings[index].template.labels["disk"] = promised }
+        var pods = [Self.pod("a"), Self.pod("b")]
+        pods[0].state.schedulingPhase = .bound(NodeName("m1"))
+        pods[1].state.constraints.nodeSelector = ["disk": "fast"]
+        var node = Self.node {
+            $0.labels.merge([NodePool.label: "gpus", "node.kubernetes.io/instance-type": "box-8"]) { $1 }
+        }
+        var world = CapacityWorld(nodes: [node], pods: pods, pool: pool)
+        #expect(Self.purchases(world) == [])
+        node.labels["disk"] = returned
+        world.apply(.nodeChanged(node))
+        #expect(Self.purchases(world).count == purchases)
+    }
+
     @Test("a label that was removed from a node is still expected on the next if a pod there selects it")
     func selectedLabel() {
         var pool = CapacityWorld.pool()

@@ -234,14 +234,15 @@ extension NodeState {
         }
     }
 
-    /// Drops expected labels that the node did not get. On a node of another machine type only labels from the pool's
+    /// Drops expected labels that the node never got. On a node of another machine type only labels from the pool's
     /// settings count.
+    ///
     /// - Parameter peers: Nodes of the pool. If one of them has the label, the pool's nodes do get it, and it was
     ///   removed from the node that lacks it.
     fileprivate mutating func dropLabels(
         missingOn seen: SeenNode, _ pool: NodePool, isCurrent: Bool, isSameType: Bool, presentOn peers: [SeenNode]
     ) {
-        for key in self.labels.keys where seen.node.labels[key] == nil {
+        for (key, value) in self.labels where seen.node.labels[key] == nil && seen.laterLabels[key] != value {
             let isDeclared = pool.declaredLabels[key] != nil
             guard isDeclared ? isCurrent : isSameType, !peers.contains(where: { $0.node.labels[key] != nil }) else {
                 continue

@@ -23,14 +23,16 @@ struct SeenNode: Hashable {
     /// Whether the node's start-up deadline has passed. Labels or devices that are still missing are no longer
     /// expected.
     var isSettled = true
+    /// Labels that the node lacked at the end of its start-up and got later.
+    private(set) var laterLabels: [String: String] = [:]
 
     init(kind: Kind, node: NodeState) {
         self.kind = kind
         self.node = node
     }
 
-    /// Returns the newer of two nodes. For the same node, keeps the values from the end of its start-up, except for its
-    /// DaemonSet and static pods: later changes say nothing about the next node.
+    /// Returns the newer of two nodes. For the same node, keeps the values from the end of its start-up, because other
+    /// clients may change a running node. Only its DaemonSet and static pods and `laterLabels` are updated.
     func updated(by other: SeenNode) -> SeenNode {
         guard self.node.name == other.node.name, self.sinceMillis == other.sinceMillis else {
             return other.isOlder(than: self) ? self : other.awaitingPods(of: self)
@@ -38,6 +40,7 @@ struct SeenNode: Hashable {
         guard self.isSettled else { return other.awaitingPods(of: self) }
         var updated = self
         updated.owned = other.owned
+        for (key, value) in other.node.labels where self.node.labels[key] == nil { updated.laterLabels[key] = value }
         return updated
     }
 
