@@ -18,7 +18,7 @@ struct ListFormatTests {
 
     @Test("YAML has the members of the JSON in block style, and quotes every string")
     func yaml() {
-        let value = JSONValue.object([
+        let value = ReportValue.object([
             .init("a", .array([.object([.init("b", .string("yes")), .init("c", .array([]))]), .integer(1)])),
             .init("d/e", .object([.init("f", .null)])), .init("no", .string("x: \"y\"\n")),
         ])

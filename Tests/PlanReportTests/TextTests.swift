@@ -60,7 +60,7 @@ struct TextTests {
             ("é/\u{7F}\u{2028}\u{1F600}", "\"é/\u{7F}\u{2028}\u{1F600}\""),
         ])
     func escaping(text: String, expected: String) {
-        #expect(JSONValue.string(text).text(lineDepth: 0) == expected)
+        #expect(ReportValue.string(text).text(lineDepth: 0) == expected)
     }
 
     @Test(
@@ -70,7 +70,7 @@ struct TextTests {
             (1.0 / 3, "0.3333333333333333"),
         ])
     func numbers(value: Double, expected: String) {
-        #expect(JSONValue.number(value).text(lineDepth: 0) == expected)
+        #expect(ReportValue.number(value).text(lineDepth: 0) == expected)
     }
 
     @Test("every reason has words of its own")

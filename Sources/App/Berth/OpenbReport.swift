@@ -17,7 +17,7 @@ struct OpenbReport {
     // MARK: JSON
 
     var json: String {
-        let value = JSONValue.object([
+        let value = ReportValue.object([
             .init("policy", .string(self.policy)), .init("seed", .integer(Int64(clamping: self.seed))),
             .init("clusterGPUs", .number(Double(self.figures.clusterGPUMillis) / 1000)),
             .init("arrivals", .integer(self.figures.arrivals)), .init("placed", .integer(self.figures.placed)),
@@ -38,7 +38,7 @@ struct OpenbReport {
         return value.text(lineDepth: 2) + "\n"
     }
 
-    private var leastUnallocated: JSONValue {
+    private var leastUnallocated: ReportValue {
         guard let least = self.leastUnallocatedPercent else { return .null }
         return .object([.init("\(Self.boundPercent)", .number(Self.tenThousandths(least)))])
     }
@@ -46,14 +46,14 @@ struct OpenbReport {
     private static func tenThousandths(_ value: Double) -> Double { (value * 10_000).rounded() / 10_000 }
 
     /// Values by percent of the demand; null after the end of the trace.
-    private func shares(_ share: (Int) -> Double?) -> JSONValue {
+    private func shares(_ share: (Int) -> Double?) -> ReportValue {
         .object(
             Self.percents.map { percent in
                 .init("\(percent)", share(percent).map { .number(Self.tenThousandths($0)) } ?? .null)
             })
     }
 
-    private var times: JSONValue {
+    private var times: ReportValue {
         let sorted = self.figures.nanoseconds.sorted()
         return .object([
             .init("mean", .integer(Self.mean(sorted))), .init("p50", .integer(Self.quantile(sorted, 50))),

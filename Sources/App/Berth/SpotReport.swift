@@ -14,7 +14,7 @@ struct SpotReport {
     }
 
     var json: String {
-        let value = JSONValue.object([
+        let value = ReportValue.object([
             .init("policy", .string(self.policy)), .init("seed", .integer(Int64(clamping: self.seed))),
             .init("markets", .object(self.figures.map { .init($0.market, Self.value(of: $0.figures)) })),
             .init("total", Self.value(of: self.total)),
@@ -22,7 +22,7 @@ struct SpotReport {
         return value.text(lineDepth: 2) + "\n"
     }
 
-    private static func value(of figures: SpotFigures) -> JSONValue {
+    private static func value(of figures: SpotFigures) -> ReportValue {
         .object([
             .init("jobs", .integer(figures.jobs)), .init("finishedInTime", .integer(figures.finishedInTime)),
             .init("usefulGPUHours", .number(Self.hours(figures.usefulGPUSeconds))),

@@ -25,7 +25,7 @@ struct ClaimedCards {
         self.count = numbers.count
     }
 
-    var value: JSONValue {
+    var value: ReportValue {
         .object([
             .init("resource", .string(self.driver)), .init("product", .null), .init("memoryMiB", .null),
             .init("mig", .null), .init("devices", .integer(self.count)), .init("slots", .integer(1)),
@@ -35,7 +35,7 @@ struct ClaimedCards {
     /// The physical devices that a pod uses, each once, as pairs of pool and device.
     ///
     /// - Parameter pool: The position of this pool among the node's pools.
-    func places(of devices: [ClaimedDevice], pool: Int) -> [JSONValue] {
+    func places(of devices: [ClaimedDevice], pool: Int) -> [ReportValue] {
         let held = devices.filter { !$0.hasAdminAccess && self.places.indices.contains($0.device) }
         return Set(held.compactMap { self.places[$0.device] }).sorted().map { .array([.integer(pool), .integer($0)]) }
     }

@@ -50,7 +50,7 @@ struct ClaimedDeviceText {
                 .joined(separator: "; ")
     }
 
-    var value: JSONValue {
+    var value: ReportValue {
         .array(
             self.devices.map { device in
                 .object([

@@ -44,9 +44,9 @@ extension KeptNode.Reason {
 }
 
 extension PlanReport {
-    static func value(of kept: KeptNode) -> JSONValue {
+    static func value(of kept: KeptNode) -> ReportValue {
         let reasons = kept.reasons.map { reason in
-            JSONValue.object([
+            ReportValue.object([
                 .init("rule", .string(reason.rule.rawValue)), .init("pod", .optional(reason.pod?.description)),
             ])
         }

@@ -7,7 +7,7 @@ extension PlanReport {
             .sorted { ($1.nodeCount, $0.reason.rawValue) < ($0.nodeCount, $1.reason.rawValue) }
     }
 
-    func value(of evidence: Evidence) -> JSONValue {
+    func value(of evidence: Evidence) -> ReportValue {
         .object(
             self.usualMembers(of: evidence)
                 + [
@@ -16,7 +16,7 @@ extension PlanReport {
                 ].compactMap(\.self))
     }
 
-    private static func value(of domain: Evidence.UnreachableDomain) -> JSONValue {
+    private static func value(of domain: Evidence.UnreachableDomain) -> ReportValue {
         .object([
             .init("topologyKey", .string(domain.topologyKey)), .init("value", .string(domain.value)),
             .init("matchingPods", .integer(domain.matchingPods)), .init("node", .string(domain.node.rawValue)),
@@ -25,7 +25,7 @@ extension PlanReport {
     }
 
     /// The JSON keys that every evidence object has.
-    private func usualMembers(of evidence: Evidence) -> [JSONValue.Member] {
+    private func usualMembers(of evidence: Evidence) -> [ReportValue.Member] {
         [
             .init(
                 "nodesByReason",
@@ -39,7 +39,7 @@ extension PlanReport {
         ]
     }
 
-    private static func value(of shortfall: Evidence.Shortfall) -> JSONValue {
+    private static func value(of shortfall: Evidence.Shortfall) -> ReportValue {
         .object([
             .init("resource", .string(shortfall.resource.rawValue)),
             .init("requested", .integer(shortfall.requested)),
@@ -48,7 +48,7 @@ extension PlanReport {
         ])
     }
 
-    private func value(of fit: Evidence.DomainFit) -> JSONValue {
+    private func value(of fit: Evidence.DomainFit) -> ReportValue {
         .object([
             .init("level", .string(self.reasons.levelName(of: fit.domain))),
             .init("domain", .strings(fit.domain.path)),
@@ -59,8 +59,8 @@ extension PlanReport {
         ])
     }
 
-    private func value(of rejection: RejectionReason) -> JSONValue {
-        var members: [JSONValue.Member] = [
+    private func value(of rejection: RejectionReason) -> ReportValue {
+        var members: [ReportValue.Member] = [
             .init("reason", .string(rejection.code.rawValue)),
             .init("message", .string(self.reasons.sentence(for: rejection))),
         ]
@@ -68,7 +68,7 @@ extension PlanReport {
         return .object(members)
     }
 
-    private static func data(of rejection: RejectionReason) -> [JSONValue.Member] {
+    private static func data(of rejection: RejectionReason) -> [ReportValue.Member] {
         switch rejection {
         case .untoleratedTaint(let taint): [.init("taint", Self.value(of: taint))]
         case .nodeAffinityMismatch, .volumeNodeAffinityMismatch: []
@@ -112,15 +112,15 @@ extension PlanReport {
         }
     }
 
-    private static func value(of taint: Taint) -> JSONValue {
+    private static func value(of taint: Taint) -> ReportValue {
         .object([
             .init("key", .string(taint.key)), .init("value", .string(taint.value)),
             .init("effect", .string(taint.effect.rawValue)),
         ])
     }
 
-    func value(of fix: Fix, _ pending: PendingPod) -> JSONValue {
-        var members: [JSONValue.Member] = [
+    func value(of fix: Fix, _ pending: PendingPod) -> ReportValue {
+        var members: [ReportValue.Member] = [
             .init("kind", .string(fix.kindName)),
             .init("message", .string(self.reasons.fixMessage(pending) ?? "")),
         ]
@@ -129,7 +129,7 @@ extension PlanReport {
         return .object(members)
     }
 
-    private func data(of fix: Fix) -> [JSONValue.Member] {
+    private func data(of fix: Fix) -> [ReportValue.Member] {
         switch fix {
         case .waitForTermination(let pods, let nodes), .preempt(let pods, let nodes), .freePods(let pods, let nodes):
             [

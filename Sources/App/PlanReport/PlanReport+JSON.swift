@@ -7,8 +7,8 @@ extension PlanReport {
     /// `diff` and searched with `grep`.
     public func json() -> String { self.document().text(lineDepth: 2) + "\n" }
 
-    func document() -> JSONValue {
-        var members: [JSONValue.Member] = [
+    func document() -> ReportValue {
+        var members: [ReportValue.Member] = [
             .init("apiVersion", .string("berth.dev/v1alpha1")),
             .init("kind", .string("Plan")),
         ]
@@ -46,7 +46,7 @@ extension PlanReport {
             }
     }
 
-    private func value(of placement: (assignment: Assignment, group: PodGroupKey?)) -> JSONValue {
+    private func value(of placement: (assignment: Assignment, group: PodGroupKey?)) -> ReportValue {
         let assignment = placement.assignment
         let claimed = ClaimedDeviceText(assignment, in: self.snapshot)
         return .object(
@@ -60,8 +60,8 @@ extension PlanReport {
             ] + (claimed.devices.isEmpty ? [] : [.init("claimedDevices", claimed.value)]))
     }
 
-    private static func value(of device: DeviceAssignment) -> JSONValue {
-        var members: [JSONValue.Member] = [
+    private static func value(of device: DeviceAssignment) -> ReportValue {
+        var members: [ReportValue.Member] = [
             .init("resource", .string(device.resource.rawValue)),
             .init("index", .integer(device.index)),
             .init("kind", .string(device.kind.name)),
@@ -73,9 +73,9 @@ extension PlanReport {
         return .object(members)
     }
 
-    private func value(of group: GroupPlacement) -> JSONValue {
+    private func value(of group: GroupPlacement) -> ReportValue {
         let waits = group.placedCount < group.memberCount
-        let fitting: [JSONValue.Member] = [
+        let fitting: [ReportValue.Member] = [
             .init("fittingNodeCount", .integer(group.fittingNodeCount)),
             .init("fittingNodes", .strings(group.fittingNodes.map(\.rawValue))),
         ]
@@ -93,7 +93,7 @@ extension PlanReport {
             ] + (waits ? fitting : []))
     }
 
-    private static func value(of prediction: AllReducePrediction) -> JSONValue {
+    private static func value(of prediction: AllReducePrediction) -> ReportValue {
         .object([
             .init("payloadBytes", .integer(prediction.payloadBytes)),
             .init("seconds", .number(prediction.seconds)),
@@ -101,7 +101,7 @@ extension PlanReport {
         ])
     }
 
-    private func value(of pending: PendingPod) -> JSONValue {
+    private func value(of pending: PendingPod) -> ReportValue {
         let newNode = self.startingNodes[pending.pod]?.rawValue ?? self.newNodes[pending.pod]?.description
         return .object(
             [
@@ -115,7 +115,7 @@ extension PlanReport {
             ] + (newNode.map { [.init("newNode", .string($0))] } ?? []))
     }
 
-    private func summaryValue() -> JSONValue {
+    private func summaryValue() -> ReportValue {
         let summary = self.plan.summary
         let ignored = self.ignoredObjects.sorted { $0.key < $1.key }
         return .object([

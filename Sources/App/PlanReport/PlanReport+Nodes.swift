@@ -7,7 +7,7 @@ extension PlanReport {
     private static let openedNodeLimit = 16_384
 
     /// One entry for each fix and set of nodes that it would make usable, with the pods that have this fix.
-    func openings() -> [JSONValue] {
+    func openings() -> [ReportValue] {
         struct Opening: Hashable {
             let fix: Fix
             let nodes: [NodeName]
@@ -33,7 +33,7 @@ extension PlanReport {
         }
     }
 
-    static func value(of node: ClosedNode) -> JSONValue {
+    static func value(of node: ClosedNode) -> ReportValue {
         .object([
             .init("node", .string(node.node.rawValue)),
             .init("reason", .string((node.isReady ? ReasonCode.nodeUnschedulable : .nodeNotReady).rawValue)),

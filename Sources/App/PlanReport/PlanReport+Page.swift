@@ -29,10 +29,10 @@ extension PlanReport {
     public func pageDocument(
         title: String? = nil, atSeconds seconds: Int64, refresh: PageRefresh? = nil
     ) -> PageDocument {
-        let content = JSONValue.object([.init("plan", self.document()), .init("cluster", self.clusterValue())])
+        let content = ReportValue.object([.init("plan", self.document()), .init("cluster", self.clusterValue())])
             .text(lineDepth: 0)
         let version = Self.digest(of: content)
-        let frame = JSONValue.object([
+        let frame = ReportValue.object([
             .init("title", .optional(self.clusterName ?? title)), .init("time", .integer(seconds)),
             .init("version", .string(version)),
             .init("refresh", refresh.map(Self.value(of:)) ?? .null),
@@ -48,11 +48,11 @@ extension PlanReport {
         return keys.lazy.compactMap { labels[$0] }.first
     }
 
-    private static func value(of refresh: PageRefresh) -> JSONValue {
+    private static func value(of refresh: PageRefresh) -> ReportValue {
         .object([.init("url", .string(refresh.url)), .init("seconds", .integer(refresh.everySeconds))])
     }
 
-    private func clusterValue() -> JSONValue {
+    private func clusterValue() -> ReportValue {
         let nodes = self.snapshot.nodes.filter { !$0.devicePools.isEmpty }
         let positions = Dictionary(
             nodes.enumerated().map { ($0.element.name, $0.offset) }, uniquingKeysWith: { first, _ in first })
@@ -64,13 +64,13 @@ extension PlanReport {
         ])
     }
 
-    private func value(of node: NodeState) -> JSONValue {
+    private func value(of node: NodeState) -> ReportValue {
         let zone = self.snapshot.topology.levels.firstIndex { $0.labelKey == Self.zoneLabel }
             .flatMap { node.topologyPath.indices.contains($0) ? node.topologyPath[$0] : nil }
         return .object([
             .init("name", .string(node.name.rawValue)),
             .init("zone", .optional(zone ?? node.labels[Self.zoneLabel])),
-            .init("path", .array(node.topologyPath.map(JSONValue.optional))),
+            .init("path", .array(node.topologyPath.map(ReportValue.optional))),
             .init("nvlink", .optional(node.nvlinkDomain)),
             .init("instanceType", .optional(node.labels["node.kubernetes.io/instance-type"])),
             .init(
@@ -80,7 +80,7 @@ extension PlanReport {
 
     private static let zoneLabel = "topology.kubernetes.io/zone"
 
-    private static func value(of pool: DevicePool) -> JSONValue {
+    private static func value(of pool: DevicePool) -> ReportValue {
         .object([
             .init("resource", .string(pool.resource.rawValue)),
             .init("product", .optional(pool.product)),
@@ -92,9 +92,9 @@ extension PlanReport {
     }
 
     /// The pods that have devices, and those that get some in this plan.
-    private func holders(_ positions: [NodeName: Int], _ nodes: [NodeState]) -> [JSONValue] {
+    private func holders(_ positions: [NodeName: Int], _ nodes: [NodeState]) -> [ReportValue] {
         let held = self.snapshot.heldDevices()
-        var holders: [JSONValue] = []
+        var holders: [ReportValue] = []
         let claiming = self.snapshot.pods.indices.filter { !self.snapshot.pods[$0].claimedDevices.isEmpty }
         for index in Set(held.keys).union(claiming).sorted() {
             let pod = self.snapshot.pods[index]
@@ -113,10 +113,10 @@ extension PlanReport {
 
     private func value(
         of pod: PodState, _ held: Assignment, _ node: NodeState, _ position: Int, starts: Bool
-    ) -> JSONValue {
+    ) -> ReportValue {
         var places = held.devices.compactMap { device in
             node.devicePools.firstIndex { $0.resource == device.resource }
-                .map { JSONValue.array([.integer($0), .integer(device.index)]) }
+                .map { ReportValue.array([.integer($0), .integer(device.index)]) }
         }
         if !held.claimedDevices.isEmpty, let cards = ClaimedCards(node) {
             places += cards.places(of: held.claimedDevices, pool: node.devicePools.count)
@@ -133,7 +133,7 @@ extension PlanReport {
     }
 
     /// The number of devices that a pending pod requests; nil if it requests none.
-    private func request(of pending: PendingPod) -> JSONValue? {
+    private func request(of pending: PendingPod) -> ReportValue? {
         let count = self.pod(pending.pod)?.deviceCount ?? 0
         guard count > 0 else { return nil }
         return .object([.init("pod", .string(pending.pod.description)), .init("gpus", .integer(count))])

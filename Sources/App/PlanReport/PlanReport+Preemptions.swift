@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Lists which pods are evicted for which others.
 extension PlanReport {
-    static func value(of preemption: Preemption) -> JSONValue {
+    static func value(of preemption: Preemption) -> ReportValue {
         .object([
             .init("group", .optional(preemption.group?.description)),
             .init(
@@ -19,7 +19,7 @@ extension PlanReport {
         ])
     }
 
-    private static func value(of disruption: Disruption) -> JSONValue {
+    private static func value(of disruption: Disruption) -> ReportValue {
         .object([
             .init("kind", .string(disruption.kind.rawValue)),
             .init("group", .optional(disruption.group?.description)),

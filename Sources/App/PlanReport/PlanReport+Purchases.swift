@@ -31,7 +31,7 @@ public struct PurchaseReport: Sendable {
 
     private var month: Double { self.monthlyUSD(\.pricePerHourMicroUSD) ?? 0 }
 
-    private static func usd(_ microUSD: Int64) -> JSONValue { .number(Double(microUSD) / 1e6) }
+    private static func usd(_ microUSD: Int64) -> ReportValue { .number(Double(microUSD) / 1e6) }
 
     /// - Complexity: O(log *n*) for *n* pods without a purchase.
     public func unserved(_ pod: PodKey) -> UnservedPod? {
@@ -46,7 +46,7 @@ public struct PurchaseReport: Sendable {
     // MARK: JSON
 
     /// The members to add to the plan's JSON document.
-    func members() -> [JSONValue.Member] {
+    func members() -> [ReportValue.Member] {
         [
             .init("purchases", .array(self.plan.purchases.map(self.value(of:)))),
             .init("unserved", .array(self.plan.unserved.map(Self.value(of:)))),
@@ -54,22 +54,22 @@ public struct PurchaseReport: Sendable {
         ]
     }
 
-    private var billValue: JSONValue {
+    private var billValue: ReportValue {
         .object([
             .init("pricePerHourUSD", Self.usd(self.plan.pricePerHourMicroUSD)),
             .init("expectedCostPerHourUSD", Self.usd(self.plan.expectedCostPerHourMicroUSD)),
             .init("lowerBoundPerHourUSD", Self.usd(self.plan.lowerBoundPerHourMicroUSD)),
             .init("hoursPerWeek", .number(self.hoursPerWeek)),
             .init("pricePerMonthUSD", .number(self.month)),
-            .init("onDemandPricePerMonthUSD", self.onDemandMonth.map(JSONValue.number) ?? .null),
+            .init("onDemandPricePerMonthUSD", self.onDemandMonth.map(ReportValue.number) ?? .null),
         ])
     }
 
     /// The monthly cost with on-demand prices; nil if a node cannot be bought on demand.
     private var onDemandMonth: Double? { self.monthlyUSD(\.onDemandPricePerHourMicroUSD) }
 
-    private func value(of purchase: Purchase) -> JSONValue {
-        let kept = purchase.keptHoursPerWeek.map { [JSONValue.Member("keptHoursPerWeek", .number($0))] } ?? []
+    private func value(of purchase: Purchase) -> ReportValue {
+        let kept = purchase.keptHoursPerWeek.map { [ReportValue.Member("keptHoursPerWeek", .number($0))] } ?? []
         return .object(
             [
                 .init("pool", .string(purchase.pool)),
@@ -86,8 +86,8 @@ public struct PurchaseReport: Sendable {
             ] + kept)
     }
 
-    private static func value(of unserved: UnservedPod) -> JSONValue {
-        var members: [JSONValue.Member] = [
+    private static func value(of unserved: UnservedPod) -> ReportValue {
+        var members: [ReportValue.Member] = [
             .init("pod", .string(unserved.pod.description)),
             .init("reason", .string(unserved.reason.rawValue)),
         ]

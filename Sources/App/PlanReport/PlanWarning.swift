@@ -13,7 +13,7 @@ public struct PlanWarning: Hashable, Sendable {
         self.objects = objects
     }
 
-    var value: JSONValue {
+    var value: ReportValue {
         .object([
             .init("code", .string(self.code)), .init("message", .string(self.message)),
             .init("objects", .strings(self.objects)),

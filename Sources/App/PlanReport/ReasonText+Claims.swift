@@ -100,7 +100,7 @@ extension ReasonText {
 }
 
 extension PlanReport {
-    static func data(of shortage: DeviceShortage) -> [JSONValue.Member] {
+    static func data(of shortage: DeviceShortage) -> [ReportValue.Member] {
         [
             .init("claim", .string(shortage.claim)), .init("request", .string(shortage.request)),
             .init("deviceClass", .string(shortage.selection.deviceClass)),

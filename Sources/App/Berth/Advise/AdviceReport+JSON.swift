@@ -6,10 +6,10 @@ extension AdviceReport {
     var json: String {
         var members = self.advice.map(self.members) ?? []
         if !self.training.jobs.isEmpty { members.append(.init("training", self.training.json)) }
-        return JSONValue.object(members).text(lineDepth: 3) + "\n"
+        return ReportValue.object(members).text(lineDepth: 3) + "\n"
     }
 
-    private func members(_ advice: Advice) -> [JSONValue.Member] {
+    private func members(_ advice: Advice) -> [ReportValue.Member] {
         let traffic = advice.traffic
         let questions = AdviceQuestions(advice: advice, workload: self.workload).answers
         return [
@@ -44,15 +44,15 @@ extension AdviceReport {
         ]
     }
 
-    private static func value(of point: TurningPoint) -> JSONValue {
+    private static func value(of point: TurningPoint) -> ReportValue {
         .object([
             .init("requestsPerSecond", .number(point.requestsPerSecond)), .init("isAbove", .bool(point.isAbove)),
             .init("option", .string(point.option)),
         ])
     }
 
-    private static func value(of option: ServingOption) -> JSONValue {
-        var members = [JSONValue.Member("name", .string(option.name))]
+    private static func value(of option: ServingOption) -> ReportValue {
+        var members = [ReportValue.Member("name", .string(option.name))]
         switch option.outcome {
         case .cannotRun(let refusal): members.append(.init("cannotRun", .string(Self.text(refusal))))
         case .runs(let figures):
@@ -63,7 +63,7 @@ extension AdviceReport {
                 .init("p50Seconds", .number(latency.quantile(0.5))),
                 .init("p99Seconds", .number(latency.quantile(0.99))),
                 .init("coldStartShare", .number(latency.coldShare)),
-                .init("gpuUse", figures.gpuUse.map(JSONValue.number) ?? .null),
+                .init("gpuUse", figures.gpuUse.map(ReportValue.number) ?? .null),
             ]
             guard let nodes = figures.nodes else { break }
             members.append(
@@ -82,7 +82,7 @@ extension AdviceReport {
         return .object(members)
     }
 
-    private static func value(of assumption: Assumption) -> JSONValue {
+    private static func value(of assumption: Assumption) -> ReportValue {
         .object([
             .init("value", .string(assumption.value.rawValue)), .init("assumed", .number(assumption.assumed)),
             .init(

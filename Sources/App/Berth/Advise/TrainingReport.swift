@@ -50,7 +50,7 @@ struct TrainingReport {
         offer.map { AdviceReport.number($0.dollarsPerMonth, 2) } ?? "-"
     }
 
-    var json: JSONValue {
+    var json: ReportValue {
         .array(
             self.jobs.map { advice in
                 .object([
@@ -62,7 +62,7 @@ struct TrainingReport {
             })
     }
 
-    private static func value(_ offer: TrainingAdvice.Offer?) -> JSONValue {
+    private static func value(_ offer: TrainingAdvice.Offer?) -> ReportValue {
         guard let offer else { return .null }
         return .object([
             .init("dollarsPerMonth", .number(offer.dollarsPerMonth)),

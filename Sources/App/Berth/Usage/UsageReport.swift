@@ -48,7 +48,7 @@ struct UsageReport {
     // MARK: JSON
 
     var json: String {
-        JSONValue.object([
+        ReportValue.object([
             .init("hours", .number(self.usage.hours)), .init("total", .object(Self.members(self.usage.total))),
             .init("namespaces", Self.rows(self.usage.namespaces)),
             .init("workloads", Self.rows(self.usage.workloads)), .init("pools", Self.rows(self.usage.pools)),
@@ -59,22 +59,22 @@ struct UsageReport {
                         .object(
                             [
                                 .init("name", .string(idler.row.name)), .init("gpus", .number(idler.gpuCount)),
-                                .init("dollarsPerDay", idler.dollarsPerDay.map(JSONValue.number) ?? .null),
+                                .init("dollarsPerDay", idler.dollarsPerDay.map(ReportValue.number) ?? .null),
                             ] + Self.members(idler.row))
                     })),
         ]).text(lineDepth: 3) + "\n"
     }
 
-    private static func rows(_ rows: [ClusterUsage.Row]) -> JSONValue {
+    private static func rows(_ rows: [ClusterUsage.Row]) -> ReportValue {
         .array(rows.map { .object([.init("name", .string($0.name))] + self.members($0)) })
     }
 
-    private static func members(_ row: ClusterUsage.Row) -> [JSONValue.Member] {
+    private static func members(_ row: ClusterUsage.Row) -> [ReportValue.Member] {
         [
             .init("gpuHours", .number(row.hours)), .init("usedGPUHours", .number(row.usedHours)),
-            .init("memoryUse", row.memoryUse.map(JSONValue.number) ?? .null),
-            .init("dollars", row.dollars.map(JSONValue.number) ?? .null),
-            .init("dollarsPerUsedGPUHour", row.dollarsPerUsedHour.map(JSONValue.number) ?? .null),
+            .init("memoryUse", row.memoryUse.map(ReportValue.number) ?? .null),
+            .init("dollars", row.dollars.map(ReportValue.number) ?? .null),
+            .init("dollarsPerUsedGPUHour", row.dollarsPerUsedHour.map(ReportValue.number) ?? .null),
         ]
     }
 }

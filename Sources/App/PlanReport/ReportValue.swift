@@ -1,34 +1,34 @@
 /// A JSON value whose objects keep the order of their members, so that equal values give equal text.
-package enum JSONValue: Sendable {
+package enum ReportValue: Sendable {
     case null
     case bool(Bool)
     case integer(Int64)
     /// Written as the shortest text that gives the same number again; null if it is infinite or NaN.
     case number(Double)
     case string(String)
-    case array([JSONValue])
+    case array([ReportValue])
     case object([Member])
 
     package struct Member: Sendable {
         package var key: String
-        package var value: JSONValue
+        package var value: ReportValue
 
-        package init(_ key: String, _ value: JSONValue) {
+        package init(_ key: String, _ value: ReportValue) {
             self.key = key
             self.value = value
         }
     }
 
-    package static func integer(_ value: Int) -> JSONValue { .integer(Int64(value)) }
+    package static func integer(_ value: Int) -> ReportValue { .integer(Int64(value)) }
 
-    package static func optional(_ value: String?) -> JSONValue { value.map(JSONValue.string) ?? .null }
+    package static func optional(_ value: String?) -> ReportValue { value.map(ReportValue.string) ?? .null }
 
-    package static func optional(_ value: Int64?) -> JSONValue { value.map(JSONValue.integer) ?? .null }
+    package static func optional(_ value: Int64?) -> ReportValue { value.map(ReportValue.integer) ?? .null }
 
-    package static func strings(_ values: [String]) -> JSONValue { .array(values.map(JSONValue.string)) }
+    package static func strings(_ values: [String]) -> ReportValue { .array(values.map(ReportValue.string)) }
 }
 
-extension JSONValue {
+extension ReportValue {
     /// The value as JSON text.
     ///
     /// - Parameter lineDepth: Containers up to this depth have each member on its own line, indented by two spaces.

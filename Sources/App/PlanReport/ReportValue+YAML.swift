@@ -1,4 +1,4 @@
-extension JSONValue {
+extension ReportValue {
     /// The value as YAML in block style, with a line break at the end. All strings are quoted, so that none is read as
     /// another type.
     package func yaml() -> String {
@@ -14,7 +14,7 @@ extension JSONValue {
             if !isInPlace { output += "\n" }
             for (position, member) in members.enumerated() {
                 if position > 0 || !isInPlace { output += indentation }
-                output += Self.isPlain(member.key) ? member.key : JSONValue.string(member.key).text(lineDepth: 0)
+                output += Self.isPlain(member.key) ? member.key : ReportValue.string(member.key).text(lineDepth: 0)
                 output += member.value.isBlock ? ":" : ": "
                 member.value.write(yaml: &output, indentation: indentation + "  ", isInPlace: false)
             }
