@@ -6,12 +6,12 @@ public enum DeviceVerdict: Hashable, Sendable {
     case differs
     /// The selector ends with an error. kube-scheduler then does not place the pod at all.
     case failure(String)
-    /// The result depends on this part of the selector, which Berth does not support.
+    /// The result depends on a part of the selector that Berth does not support. The text describes that part.
     case unknown(String)
 }
 
 extension CELExpression {
-    /// Kubernetes refuses longer selectors.
+    /// The maximum length of a selector expression that Kubernetes accepts.
     public static let maximumSelectorLength = 10 * 1_024
 
     /// - Parameter device: A value created by `CELValue(device:driver:)`.

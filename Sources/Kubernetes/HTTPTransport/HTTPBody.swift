@@ -1,6 +1,6 @@
 /// The body of a response, in chunks as they arrive. Only one task can read it, and only once.
 ///
-/// The server must wait while the body is not read. The exchange ends if the body is released unread or its reader is
+/// A slow reader applies backpressure to the server. The exchange ends if the body is released unread or its reader is
 /// cancelled.
 public struct HTTPBody: AsyncSequence, Sendable {
     public typealias Element = [UInt8]
@@ -70,7 +70,7 @@ public struct HTTPTransportError: Error, Equatable, Sendable, CustomStringConver
     }
 
     public let code: Code
-    /// Details for messages. Code must not depend on it.
+    /// Details for messages. Callers must branch on `code`, never on this text.
     public let detail: String
 
     public init(_ code: Code, _ detail: String = "") {

@@ -36,11 +36,11 @@ public struct HTTPRequest: Sendable, Equatable {
 
 /// The time limits of an exchange. Nil means no limit.
 public struct HTTPTimeLimits: Sendable, Equatable {
-    /// Until the connection is established, including name resolution and TLS.
+    /// The longest time until the connection is established, including name resolution and TLS.
     public var connect: Duration?
     /// The longest time without any byte from the server, before or during the response.
     public var idle: Duration?
-    /// From the call of `send` to the last byte of the body.
+    /// The longest time from the call of `send` to the last byte of the body.
     public var total: Duration?
 
     public init(connect: Duration? = .seconds(10), idle: Duration? = .seconds(60), total: Duration? = nil) {

@@ -2,12 +2,12 @@ import KubernetesAPI
 
 /// Collects the objects from the initial events of a watch.
 ///
-/// Nearly every initial event adds a new object, so objects are looked up by key only after the first event about a
-/// known one.
+/// Nearly every initial event adds a new object, so the index by key (`places`) is only built when the first object is
+/// modified or removed.
 struct InitialObjects {
     /// In order of arrival. Nil for removed objects.
     private var shown: [ManifestObject?] = []
-    /// The position of each object. Nil until an event is about a known object.
+    /// The index of each object in `shown`. Nil until `put` or `remove` is first called.
     private var places: [ManifestObject.Key: Int]?
 
     var all: [ManifestObject] { self.shown.compactMap(\.self) }

@@ -30,10 +30,10 @@ public struct ResourceList: Sendable {
 }
 
 extension KubernetesClient {
-    /// The maximum number of restarts after the server has discarded a list's version before the last page.
+    /// How often a list may start again because its resource version expired before the last page was read.
     private static let restartLimit = 3
-    /// The memory of a page is reused for the next one, up to this size in bytes. Allocating it takes as long as
-    /// reading the page.
+    /// The memory of a page is reused for the next one, up to this size in bytes. Allocating new memory takes as long
+    /// as reading the page.
     private static let keptPageLength = 32 << 20
 
     /// All objects at one version, read page by page. If the version expires during the list (410), the list starts
@@ -75,7 +75,7 @@ extension KubernetesClient {
             selection.add(to: &query)
             query.add("limit", String(self.options.pageSize))
             query.add("continue", token)
-            // The continue token already contains the version. Requests that contain both are refused.
+            // The continue token already contains the resource version. The API server refuses a request that has both.
             if token == nil, let version {
                 query.add("resourceVersion", version)
                 query.add("resourceVersionMatch", "Exact")

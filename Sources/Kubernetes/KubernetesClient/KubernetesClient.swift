@@ -14,7 +14,7 @@ public struct KubernetesClientOptions: Sendable {
     /// default etcd accepts objects of up to 1.5 MiB.
     public var eventLimit = 16 << 20
     /// The maximum number of retries of one call after 429 and 5xx responses with Retry-After. The client does not
-    /// retry if it would have to wait longer than `longestRetryAfter`.
+    /// retry if Retry-After exceeds `longestRetryAfter`.
     public var retryLimit = 5
     public var longestRetryAfter: Duration = .seconds(32)
     /// The maximum duration of one call, except watches. When it is exceeded, the connection is closed too.
@@ -27,15 +27,15 @@ public struct KubernetesClientOptions: Sendable {
 
 /// A client for the Kubernetes API. Objects are passed as JSON; callers interpret them.
 ///
-/// Every call is one request. It is retried only if the server asked for that: after 429 or 5xx with a Retry-After
-/// header, or after 403 if the server may have just started (`ServerStart`). A request without a response is never
-/// retried, because only the caller knows whether that is safe.
+/// Every call is one request. It is retried only after 429 or 5xx with Retry-After, after 403 if the server may have
+/// just started (`ServerStart`), and once after 401 if the credentials can be renewed. A request without a response is
+/// never retried, because only the caller knows whether that is safe.
 public struct KubernetesClient: Sendable {
     public private(set) var options: KubernetesClientOptions
     let transport: any HTTPTransport
     let credentials: any CredentialSource
     let pause: Pause
-    /// Parts of received objects that later objects can share.
+    /// Stores values that many received objects have in common, such as labels, once for all objects.
     let shared = SharedValues()
     private let start: ServerStart
     /// Checked before every attempt of a write. Nil for a client that may always write.
@@ -56,8 +56,8 @@ public struct KubernetesClient: Sendable {
     /// each write, including retries. An attempt is abandoned if its connection is not established before the fence
     /// closes. Requests already sent may still take effect.
     ///
-    /// A write that was never attempted fails with `fenced`. A write that may not be retried fails with the server's
-    /// last response.
+    /// A write that was never attempted fails with `fenced`. If the fence closes before a retry, the write fails with
+    /// the server's last response.
     public func fenced(by fence: LeadershipFence) -> KubernetesClient {
         var client = self
         client.fence = fence
@@ -95,12 +95,13 @@ public struct KubernetesClient: Sendable {
         return try await self.answer(to: request, in: &memory)
     }
 
-    /// Memory that is reused for consecutive responses. No document may be used after the next response is read.
+    /// Memory that is reused for consecutive responses. The parser's memory is only reused if the previous document has
+    /// been released.
     struct AnswerMemory {
         fileprivate var bytes: [UInt8] = []
         fileprivate var parser: JSONParser
 
-        /// - Parameter keptLength: The maximum size of a response in bytes whose memory is reused.
+        /// - Parameter keptLength: The size in bytes of the largest response whose parser memory is reused.
         init(keptLength: Int) { self.parser = JSONParser(keptLength: keptLength) }
     }
 
@@ -150,7 +151,8 @@ public struct KubernetesClient: Sendable {
         }
     }
 
-    /// Checks the fence. The connection must then be established before the fence closes.
+    /// Checks that the fence is open if the request is a write. Limits the connect timeout to the time until the fence
+    /// closes.
     ///
     /// - Parameter refusal: The last response if this is a retry. It is thrown instead of `fenced`, because after a 5xx
     ///   response the call may have taken effect, and the caller must know that.

@@ -3,7 +3,7 @@ import KubernetesAPI
 
 /// The reason why a call failed.
 public enum KubernetesError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// There was no response. The call may have taken effect, unless `isCertainlyUndone`.
+    /// There was no response. The call may have taken effect, unless `isCertainlyUndone` is true.
     case transport(HTTPTransportError)
     /// The server refused the request.
     case refused(APIStatus)

@@ -2,7 +2,7 @@ import KubernetesAPI
 
 /// Elects the leader among several replicas: the one that holds a Lease and renews it.
 ///
-/// Only this process's monotonic clock counts, and the times written in the lease are ignored. A lease is considered
+/// Expiry is measured on this process's monotonic clock; the timestamps in the lease are ignored. A lease is considered
 /// valid for its duration after this process last saw it change. A leader that loses contact therefore stops before
 /// another replica can take over.
 public struct LeaseElection: Sendable {
@@ -64,9 +64,11 @@ public struct LeaseElection: Sendable {
 
     private let client: KubernetesClient
     private let configuration: Configuration
-    /// The current time for the lease's fields, which only people read: `2026-11-26T10:00:00.000000Z`.
+    /// Returns the current time for `acquireTime` and `renewTime`, such as `2026-11-26T10:00:00.000000Z`. These fields
+    /// are only informational.
     private let timestamp: @Sendable () -> String
-    /// Closed when the lease may have expired, before `.lost` is reported.
+    /// Open while this replica may write as the leader. Closed before `.lost` is reported, and as soon as the renew
+    /// deadline passes.
     public let fence: LeadershipFence
 
     public init(
@@ -90,7 +92,7 @@ public struct LeaseElection: Sendable {
     /// that case.
     ///
     /// - Parameters:
-    ///   - handle: Receives the changes. Renewals wait for it, so it must be fast.
+    ///   - handle: Receives the changes. The next renewal waits until it returns, so it must be fast.
     ///   - finish: Completes running work before the lease is released.
     public func run(
         _ handle: @Sendable (Change) async -> Void, finish: @Sendable () async -> Void = {}
@@ -136,7 +138,8 @@ public struct LeaseElection: Sendable {
         }
         await finish()
         self.fence.close()
-        // The last attempt may have taken effect although no response arrived.
+        // Try to release the lease even if this replica was never reported as the leader: the last attempt may have
+        // acquired the lease although no response arrived.
         await self.releaseLease(before: (lastRenewal ?? lastAttempt) + self.configuration.leaseDuration)
     }
 
@@ -168,7 +171,7 @@ public struct LeaseElection: Sendable {
         }
     }
 
-    /// Reads the lease once, and writes it once if it is free or held by this replica.
+    /// Reads the lease once, and writes it once if it is free, expired or held by this replica.
     private func attempt(_ before: Observed?) async throws(KubernetesError) -> Look {
         let lease: JSONTree
         do throws(KubernetesError) {
@@ -246,8 +249,8 @@ public struct LeaseElection: Sendable {
     /// The lease duration in whole seconds, at least one, because the API refuses less.
     private var seconds: JSONTree { .integer(max(1, self.configuration.leaseDuration.components.seconds)) }
 
-    /// Performs a write. If it is refused because of its version, the lease is read again to find the current holder.
-    /// If that is still this replica, the next attempt renews the lease.
+    /// Performs a write. After a conflict (409), the lease is read again to find the current holder. If the holder is
+    /// still this replica, the next attempt renews the lease.
     private func written(
         _ write: () async throws(KubernetesError) -> JSONDocument
     ) async throws(KubernetesError) -> Look {
@@ -262,7 +265,7 @@ public struct LeaseElection: Sendable {
     }
 
     /// Releases the lease, so that other replicas need not wait until it expires. Runs in a separate task, because the
-    /// current one is cancelled, and at most until the lease expires.
+    /// current task is already cancelled. Gives up at `deadline`, when the lease expires anyway.
     private func releaseLease(before deadline: ContinuousClock.Instant) async {
         let call = Task.detached {
             guard let document = try? await self.client.get(self.path) else { return }

@@ -35,7 +35,8 @@ extension ResourceList {
         return differences.sorted { $0.key < $1.key }
     }
 
-    /// Whether an object with this version is newer than the list. Always false for a list without a version.
+    /// Whether this list is older than the given resource version. False if `version` is nil or the list has no
+    /// version.
     package func isOlder(than version: String?) -> Bool {
         guard let version, !self.resourceVersion.isEmpty else { return false }
         return ResourceVersion.isNewer(version, than: self.resourceVersion)

@@ -35,7 +35,7 @@ public struct OversizedEvent: Sendable, Equatable, CustomStringConvertible {
         self.name.map { ManifestObject.Key(namespace: self.namespace, name: $0) }
     }
 
-    /// A minimal object with only the known identity.
+    /// A stand-in for the deleted object that has only its name, namespace, UID and resource version.
     var lastState: ManifestObject? {
         let metadata: JSONTree = [
             "name": .string(self.name ?? ""), "namespace": .string(self.namespace), "uid": .string(self.uid),
@@ -120,7 +120,8 @@ struct MemberScanner {
         return path.count == self.keys.count ? Member(path: path, text: self.text(text)) : nil
     }
 
-    /// The range from the opening quote to the end of the string. Nil if the text ends before.
+    /// Reads a string and returns the range of its bytes between the quotes. Nil if the text ends before the closing
+    /// quote.
     private mutating func string() -> Range<Int>? {
         let start = self.position
         while self.position < self.bytes.count {

@@ -1,4 +1,4 @@
-/// Provides waiting, random numbers and the current time, so that tests can replace them.
+/// Sleeping, random numbers and the current time as closures, so that tests can replace them.
 public struct Pause: Sendable {
     public var sleep: @Sendable (Duration) async throws -> Void
     /// From 0 up to, but not including, 1.
@@ -16,7 +16,8 @@ public struct Pause: Sendable {
     }
 }
 
-/// Delays that double with each failure. Each is extended by a random part of its length.
+/// Exponential backoff: the delay doubles with each failure. Jitter adds up to 100%, and the result is at most
+/// `longest`.
 struct Backoff {
     static let start = Duration.milliseconds(800)
     static let longest = Duration.seconds(30)

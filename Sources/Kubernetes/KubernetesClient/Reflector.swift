@@ -4,8 +4,8 @@ public import KubernetesAPI
 public enum ReflectorChange: Sendable {
     /// The whole collection from a list. Objects that are not in it no longer exist.
     case replaced(ResourceList)
-    /// The whole collection, read again at the version of the last reported change. The cached collection should be
-    /// equal; `ResourceList.differences(from:)` returns any differences.
+    /// The whole collection, read again at the version of the last reported change. The cached collection should equal
+    /// this list; `ResourceList.differences(from:)` returns any differences.
     case checked(ResourceList)
     /// An added or updated object.
     case upserted(ManifestObject)
@@ -27,8 +27,8 @@ public struct Reflector: Sendable {
     public let client: KubernetesClient
     public let path: ResourcePath
     public let selection: ListSelection
-    /// If the last list is older than this, the collection is checked after the current watch, which lasts up to ten
-    /// minutes.
+    /// If the last list is older than this, the collection is listed again to verify the cache. The check waits for the
+    /// end of the current watch, which lasts up to ten minutes.
     public let checkInterval: Duration
 
     public init(
@@ -79,7 +79,7 @@ public struct Reflector: Sendable {
     ) async {
         if Task.isCancelled { return }
         await handle(.failed(error))
-        // When a server responds again, the backoff is reset: its first refusals may only mean that it has just
+        // Reset the backoff when an unreachable server responds again: its first errors may only mean that it has just
         // started.
         let isUnreachable = if case .transport = error { true } else { false }
         if position.isUnreachable, !isUnreachable { position.backoff.reset() }
@@ -157,7 +157,8 @@ public struct Reflector: Sendable {
             case .error(let status): throw .refused(status)
             case .tooLong(let event):
                 await handle(.unreadable("\(event)"))
-                // A list by pages has no size limit for a single object.
+                // If the object cannot be read separately, fall back to a paginated list, to which the event size limit
+                // does not apply.
                 guard let answer = try await self.whatIsNow(after: event) else {
                     position.streamsLists = false
                     throw .unreadable("\(self.path): \(event)")
@@ -225,7 +226,7 @@ public struct Reflector: Sendable {
                     case .unknown: break
                     }
                 case .unreadable(let what):
-                    // The affected object is unknown.
+                    // The event does not identify its object, so only a new list can show what changed.
                     await handle(.unreadable(what))
                     return .list
                 }
@@ -248,7 +249,7 @@ public struct Reflector: Sendable {
     private enum Answer {
         case there(ManifestObject)
         case gone(ManifestObject)
-        /// The object no longer exists, and the watch will report that.
+        /// The object has been deleted since the event. The watch will report the deletion.
         case unknown
     }
 

@@ -18,8 +18,8 @@ public enum WatchEvent: Sendable {
     case unreadable(String)
 }
 
-/// An open watch, read event by event until the server ends it. It also ends when it is released or its reader is
-/// cancelled.
+/// An open watch, read event by event until the server ends it. The watch also ends when this value is deallocated or
+/// the reading task is cancelled.
 public struct ResourceWatch {
     private var body: HTTPBody.AsyncIterator
     private var framing: WatchFraming
@@ -62,7 +62,7 @@ extension KubernetesClient {
 
     /// Opens a watch that starts with the whole collection and marks its end (streaming list).
     ///
-    /// - Throws: `refused` with 422 if the server does not support it.
+    /// - Throws: `refused` with 422 if the server does not support streaming lists.
     public func watchFromStart(
         _ path: ResourcePath, _ selection: ListSelection = ListSelection(), seconds: Int
     ) async throws(KubernetesError) -> ResourceWatch {

@@ -6,7 +6,7 @@ import Synchronization
 /// A server that was unreachable shortly before may have just started.
 final class ServerStart: Sendable {
     private static let duration = Duration.seconds(15)
-    /// The delays before these retries are 0.25, 0.5, 1, 2 and 4 seconds.
+    /// The maximum number of retries after 403. The delays before them are 0.25, 0.5, 1, 2 and 4 seconds.
     private static let retryLimit = 5
 
     private let lastFailure = Mutex<ContinuousClock.Instant?>(nil)

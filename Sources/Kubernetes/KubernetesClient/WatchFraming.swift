@@ -16,9 +16,9 @@ struct WatchFraming {
     let lineLimit: Int
     private let shared: SharedValues
     private var parser = JSONParser()
-    /// The current, incomplete line. For a line above the limit its beginning.
+    /// The current, incomplete line. If the line exceeds the size limit, only its beginning.
     private var line: [UInt8] = []
-    /// The number of skipped bytes.
+    /// The number of bytes of the current line that were dropped because the line is too long.
     private var droppedCount = 0
 
     init(lineLimit: Int, sharing shared: SharedValues = SharedValues()) {

@@ -1,7 +1,7 @@
 /// The state of evaluating an expression once.
 struct CELEvaluation {
     private var variables: [(name: String, value: CELValue)]
-    /// How much more the evaluation may cost.
+    /// The remaining cost budget, in CEL's cost units.
     private(set) var costLeft: Int
 
     init(_ variables: [String: CELValue], costLimit: Int) {
@@ -9,7 +9,9 @@ struct CELEvaluation {
         self.costLeft = costLimit
     }
 
-    /// - Parameter characters: The number of characters that are read. Ten of them cost as much as one step.
+    /// Subtracts from the cost budget, and throws `costExceeded` if the budget is exceeded.
+    ///
+    /// - Parameter characters: The number of characters that are read. Ten characters cost as much as one step.
     mutating func charge(_ steps: Int = 1, characters: Int = 0) throws(CELFault) {
         self.costLeft -= steps + (characters + 9) / 10
         guard self.costLeft >= 0 else { throw .costExceeded }
@@ -165,7 +167,7 @@ struct CELEvaluation {
         }
     }
 
-    /// After an optional value, all further members are optional too.
+    /// Looks up a field or element. If `holder` is an optional value, the result is optional too, as in `a.?b.c`.
     private func member(
         of holder: CELValue, _ isOptional: Bool,
         _ find: (CELValue) throws(CELFault) -> (value: CELValue?, failure: String)

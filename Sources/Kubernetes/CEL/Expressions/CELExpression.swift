@@ -1,7 +1,7 @@
 /// An expression in the Common Expression Language, as Kubernetes uses it in device selectors and validation rules.
 ///
-/// An expression may contain parts that are not supported here, such as functions for IP addresses. It still has a
-/// result if the other parts decide it.
+/// An expression may contain parts that Berth does not support, such as the `math` functions. The expression still has
+/// a result if the other parts decide it.
 public struct CELExpression: Sendable {
     let root: CELNode
     /// The functions and syntax in the expression that are not supported here.
@@ -35,7 +35,7 @@ public enum CELOutcome: Sendable {
     case value(CELValue)
     /// The evaluation ended with an error. The message is the same as in Kubernetes.
     case failure(String)
-    /// The result depends on this part, which is not supported here.
+    /// The result depends on a part of the expression that Berth does not support. The text describes that part.
     case unknown(String)
 }
 

@@ -163,8 +163,8 @@ extension CELLexer {
         return isBytes ? .bytes(bytes) : .string(String(decoding: bytes, as: UTF8.self))
     }
 
-    /// Reads an escape sequence after its backslash. `\x` and octal digits stand for a byte in bytes, and for a
-    /// character in strings.
+    /// Reads an escape sequence after its backslash. `\x` and octal digits stand for a byte in a bytes literal, and for
+    /// a character in a string literal.
     private mutating func escape(isBytes: Bool, from start: Int) throws(CELSyntaxError) -> [UInt8] {
         let place = self.position
         guard let letter = self.peek() else { throw self.error("invalid escape sequence", at: place) }

@@ -1,6 +1,7 @@
 /// Parses expressions.
 struct CELParser {
-    /// Each level of brackets needs stack. Deeper expressions count as unsupported, although Kubernetes allows more.
+    /// The nesting limit, which keeps the recursive parser from overflowing the call stack. Deeper expressions count as
+    /// unsupported, although Kubernetes allows more.
     private static let maximumDepth = 60
 
     private var tokens: CELTokenCursor

@@ -33,7 +33,7 @@ extension CELEvaluation {
         }
     }
 
-    /// Whether the list contains all elements of the other one; with `deciding` true, whether it contains at least one.
+    /// Whether `list` contains all of `others`. If `deciding` is true, whether `list` contains at least one of them.
     private mutating func contains(
         _ list: CELValue, _ others: [CELValue], deciding: Bool = false
     ) throws(CELFault) -> Bool {
@@ -83,7 +83,8 @@ extension CELEvaluation {
             let quantity = try Quantity(parsing: text)
             return function == .isQuantity ? .boolean(true) : .quantity(quantity)
         } catch {
-            // Kubernetes reads a suffix without a number as 0.
+            // Kubernetes reads a suffix without a number as 0, and accepts larger amounts than Berth. The result for
+            // such text is therefore unknown, not an error.
             if error.code == .tooLarge || error.code == .notANumber { throw .unknown("a quantity of \(text)") }
             if function == .isQuantity { return .boolean(false) }
             throw .failure(

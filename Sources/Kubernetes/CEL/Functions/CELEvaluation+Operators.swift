@@ -36,7 +36,7 @@ extension CELEvaluation {
         _ sign: CELOperator, _ left: CELValue, _ right: CELValue
     ) throws(CELFault) -> Bool {
         switch left {
-        // These types have functions for comparison, such as `isLessThan`.
+        // Quantities and versions cannot be ordered with operators, only with functions such as `isLessThan`.
         case .quantity, .version: throw .noSuchOverload
         default: break
         }
@@ -51,7 +51,7 @@ extension CELEvaluation {
     }
 
     /// The number of characters and elements that comparing the value may read, up to the cost limit. A list may
-    /// contain the same list many times, so it can be much larger than the expression.
+    /// contain the same list many times, so the value can be much larger than the expression.
     private func weight(of value: CELValue) -> Int {
         var (total, waiting) = (0, [value])
         while let next = waiting.popLast(), total / 10 <= self.costLeft {

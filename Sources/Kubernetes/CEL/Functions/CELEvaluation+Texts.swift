@@ -88,7 +88,7 @@ extension CELEvaluation {
         }
     }
 
-    /// A negative number means no limit.
+    /// Reads an optional limit argument. A missing or negative argument means no limit.
     private func limit(_ value: CELValue?) throws(CELFault) -> Int {
         guard let value else { return .max }
         guard case .integer(let limit) = value else { throw .noSuchOverload }

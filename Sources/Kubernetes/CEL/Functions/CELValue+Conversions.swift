@@ -1,7 +1,7 @@
 import KubernetesAPI
 
 extension CELValue {
-    /// Converts the value to another type. The function has the type's name.
+    /// Converts the value with a CEL conversion function such as `int` or `string`.
     func converted(to type: CELFunction) throws(CELFault) -> CELValue {
         switch type {
         case .int: .integer(try self.asInteger())

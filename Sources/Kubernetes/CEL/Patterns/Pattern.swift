@@ -33,8 +33,8 @@ struct Pattern: Sendable {
         self.instructions = compiler.instructions + [.match]
     }
 
-    /// The leftmost match that starts at `start` or later. If several start at the same position, the one that comes
-    /// first in the expression.
+    /// The leftmost match that starts at `start` or later. If several start at the same position, returns the match
+    /// that the expression prefers, such as its first alternative.
     ///
     /// - Complexity: O(*t* · *i*) for *t* characters of text and *i* instructions.
     func firstMatch(in text: [Unicode.Scalar], from start: Int = 0) -> Range<Int>? {

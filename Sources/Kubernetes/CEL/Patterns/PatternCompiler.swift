@@ -10,7 +10,7 @@ indirect enum PatternNode: Sendable {
 
 /// Turns a regular expression into instructions.
 struct PatternCompiler {
-    /// Repetitions are copied, so a short text can give many instructions.
+    /// The maximum number of instructions. Counted repetitions are unrolled, so a short expression can produce many.
     private static let maximumLength = 5_000
 
     private(set) var instructions: [Pattern.Instruction] = []
@@ -34,7 +34,7 @@ struct PatternCompiler {
     ) throws(Pattern.Problem) {
         if let maximum {
             for _ in 0..<minimum { try self.add(part) }
-            // Each further repetition is optional and needs the one before it.
+            // Each further repetition is optional, and is only tried if the previous repetition matched.
             var exits: [Int] = []
             for _ in minimum..<max(minimum, maximum) {
                 exits.append(self.reserve())

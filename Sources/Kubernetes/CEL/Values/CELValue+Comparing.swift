@@ -1,5 +1,5 @@
 extension CELValue {
-    /// Whether two values are equal; nil if the left one cannot be compared with a value of the other type.
+    /// Whether two values are equal; nil if this value cannot be compared with a value of `other`'s type.
     ///
     /// Numbers of different types are compared by value. Most other values of different types are not equal. As in
     /// Kubernetes, elements of lists and maps that cannot be compared count as equal.

@@ -105,7 +105,8 @@ final class CurlExchange {
         ccurl_set_long(self.handle, CURLOPT_SSL_VERIFYHOST, tls.skipsVerification ? 0 : 2)
     }
 
-    /// The pointer stays valid, because the loop keeps the exchange until its handle is removed from the multi handle.
+    /// Registers the callbacks with an unretained pointer to `self`. The pointer stays valid, because the loop keeps
+    /// the exchange until its handle is removed from the multi handle.
     private func setCallbacks() {
         let context = Unmanaged.passUnretained(self).toOpaque()
         ccurl_set_pointer(self.handle, CURLOPT_WRITEDATA, context)
@@ -127,8 +128,8 @@ final class CurlExchange {
         }
     }
 
-    /// If a reused connection ends before the response, libcurl sends the request again. A write could then take effect
-    /// twice, so only reads may be repeated.
+    /// Whether libcurl may send the request now. If a reused connection ends before the response, libcurl sends the
+    /// request again. A write could then take effect twice, so only reads may be repeated.
     private func maySend(over connection: Connection) -> Bool {
         defer { self.connection = connection }
         return self.connection == nil || ["GET", "HEAD"].contains(self.transfer.request.method)
@@ -142,7 +143,8 @@ final class CurlExchange {
         let localPort: Int32
     }
 
-    /// When the request times out if no more data arrives. A request is not idle while its own reader is slow.
+    /// When the request times out if no more data arrives. The idle limit does not apply while the transfer is paused
+    /// because the caller reads the body too slowly.
     var deadline: ContinuousClock.Instant? {
         let limits = self.transfer.request.limits
         let idle = self.transfer.isPaused ? nil : limits.idle.map { self.lastActivity + $0 }
@@ -156,7 +158,7 @@ final class CurlExchange {
         return self.connection == connection
     }
 
-    /// libcurl closes the connection when its last request has ended.
+    /// Makes libcurl close the connection when the last request on it has ended.
     func forbidReuse() { ccurl_set_long(self.handle, CURLOPT_FORBID_REUSE, 1) }
 
     // MARK: The response

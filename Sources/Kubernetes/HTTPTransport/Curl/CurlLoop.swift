@@ -11,9 +11,9 @@ import Darwin
 
 /// The thread that owns libcurl's multi handle, with its command queue.
 ///
-/// `@unchecked Sendable` is safe for these reasons: `multi` is set before the thread starts. The thread frees it at its
-/// end, while it holds the inbox's lock and sets `isClosed`. Other threads only call `curl_multi_wakeup` on it, which
-/// is thread-safe, under the same lock. Only the thread uses `exchanges` and `handles`.
+/// `@unchecked Sendable` is safe for these reasons: `multi` is set before the thread starts. The thread frees `multi`
+/// when it ends, while it holds the inbox's lock and sets `isClosed`. Other threads only call `curl_multi_wakeup` on
+/// `multi`, which is thread-safe, under the same lock. Only the thread uses `exchanges` and `handles`.
 final class CurlLoop: @unchecked Sendable {
     enum Command {
         case start(CurlTransfer)
@@ -161,7 +161,7 @@ final class CurlLoop: @unchecked Sendable {
     }
 
     /// Ends exchanges that have exceeded a time limit.
-    /// - Returns: The time in milliseconds until the next one may be due.
+    /// - Returns: The time in milliseconds until the next time limit may expire.
     private func endOverdue() -> Int32 {
         let now = ContinuousClock.now
         var nearest = Duration.seconds(60)
@@ -172,8 +172,9 @@ final class CurlLoop: @unchecked Sendable {
         return Int32(clamping: CurlExchange.milliseconds(nearest) + 1)
     }
 
-    /// Ends an exchange that has exceeded its time limit, and closes its connection, which ends all other exchanges on
-    /// it. If the connection received data within the last second, it is not dead, so only this exchange ends.
+    /// Ends an exchange that has exceeded its time limit, and closes its connection. All other exchanges on that
+    /// connection end too. If the connection received data within the last second, it is not dead, so only this
+    /// exchange ends.
     ///
     /// Over HTTP/2, libcurl's own timeout would end only the stream, and later requests would reuse a connection that
     /// may be dead.

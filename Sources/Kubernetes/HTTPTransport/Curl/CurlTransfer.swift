@@ -2,8 +2,8 @@ import Synchronization
 
 /// The shared state of one exchange, between the task that waits for it and the thread that runs it.
 ///
-/// The thread only adds data, and the task only removes it. Both hold the lock very briefly. Only one task may wait at
-/// a time.
+/// The libcurl thread only adds to the buffer, and the task only empties it. Both hold the lock very briefly. Only one
+/// task may wait at a time.
 final class CurlTransfer: Sendable {
     struct Head: Sendable {
         let status: Int

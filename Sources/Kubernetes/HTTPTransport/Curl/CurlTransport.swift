@@ -5,8 +5,9 @@ import Synchronization
 /// Connections are kept and shared. Redirects are returned to the caller and not followed: no API server sends them,
 /// and credentials must not be sent elsewhere. Releasing the transport ends its exchanges with `closed`.
 ///
-/// If a request exceeds its idle or total limit, its connection is closed, and every other exchange on it ends with
-/// `connectionLost`. A connection that is silent for one request is probably dead, and later requests must not use it.
+/// If a request exceeds its idle or total limit and its connection has received nothing in the last second, the
+/// connection is closed, and every other exchange on it ends with `connectionLost`. A connection that is silent for one
+/// request is probably dead, and later requests must not use it.
 public final class CurlTransport: HTTPTransport {
     private let loop: CurlLoop
     private let configuration: Mutex<CurlConfiguration>

@@ -14,7 +14,7 @@ public struct Affinity: Hashable, Sendable, ObjectReadable {
         }
     }
 
-    /// Other pods that this one has to run near, or away from.
+    /// A pod affinity or anti-affinity term: selects the pods that this pod has to run near, or away from.
     public struct PodTerm: Hashable, Sendable, ObjectReadable {
         /// Nil matches no pod; an empty selector matches every pod.
         public var labelSelector: WireLabelSelector?

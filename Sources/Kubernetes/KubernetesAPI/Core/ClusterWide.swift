@@ -1,4 +1,4 @@
-/// `v1` `Namespace`. Affinity terms of pods select namespaces by its labels.
+/// `v1` `Namespace`. Pod affinity terms select namespaces by their labels.
 public struct Namespace: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
 

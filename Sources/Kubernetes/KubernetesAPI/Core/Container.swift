@@ -3,7 +3,8 @@ public struct Container: Hashable, Sendable, ObjectReadable {
     public var name: String
     public var resources: ResourceRequirements
     public var ports: [ContainerPort]
-    /// The `rankVariables` that have a literal value. Values taken from other objects are left out.
+    /// The container's environment variables that are listed in `rankVariables` and have a literal `value`. Variables
+    /// with `valueFrom` are left out.
     public var environment: [String: String]
     /// `Always` on an init container makes it a sidecar.
     public var restartPolicy: String?
@@ -114,7 +115,8 @@ public struct Volume: Hashable, Sendable, ObjectReadable {
 
     public var name: String
     public var source: Source
-    /// An array with at most one element. It takes less memory than an optional value, and few volumes have one.
+    /// Storage for `claimTemplate`, with at most one element. An empty array takes less memory than an optional, and
+    /// few volumes have a claim template.
     private var claimTemplates: [PersistentVolumeClaim] = []
 
     /// The claim that is created together with the pod; nil for other kinds of volumes.

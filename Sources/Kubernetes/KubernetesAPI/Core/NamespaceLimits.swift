@@ -6,7 +6,7 @@ public struct LimitRange: Hashable, Sendable, ObjectReadable {
         public var type: String
         public var max: [String: Quantity]
         public var min: [String: Quantity]
-        /// Default limits for containers, completed by the same rules as in the API server.
+        /// Default limits for containers. As in the API server, `max` is used for a resource that has no default.
         public var defaultLimits: [String: Quantity]
         public var defaultRequests: [String: Quantity]
         /// The largest allowed ratio of a limit to its request.

@@ -35,8 +35,8 @@ public struct Node: Hashable, Sendable, ObjectReadable {
     public var conditions: [Condition]
     /// Features that the kubelet supports and that some pods require.
     public var declaredFeatures: [String]
-    /// Whether a field could not be read. The findings name it. The node may have less capacity or more taints than
-    /// shown here.
+    /// Whether a field could not be read; a `Finding` names the field. The node may have less capacity or more taints
+    /// than shown here.
     public var hasErrors: Bool
 
     public init?(reading fields: ObjectReader) {

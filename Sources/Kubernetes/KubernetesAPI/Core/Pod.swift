@@ -16,7 +16,8 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         var nominatedNodeName: String?
         var allocations: [ContainerAllocation] = []
         var claimStatus: PodClaimStatus?
-        /// Set only for a pod without a UID: its status may be the only sign that it was exported from a cluster.
+        /// Whether the pod has a non-empty `status` but no UID. The status may then be the only sign that the pod was
+        /// exported from a cluster.
         var hasStatus = false
         var hasErrors: Bool
         var refusal: Refusal?
@@ -43,8 +44,8 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         init(_ fields: Fields) { self.fields = fields }
     }
 
-    /// Copies of a pod share their fields, because these are larger than half a kilobyte and an importer keeps each pod
-    /// in several lists. Changing a copy creates new storage, which is rare.
+    /// Copies of a pod share this storage, because the fields take more than half a kilobyte and the cluster importer
+    /// keeps each pod in several lists. Changing a copy creates new storage, which is rare.
     @usableFromInline var storage: Storage
 
     @usableFromInline var fields: Fields {
@@ -73,7 +74,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         set { self.fields.nominatedNodeName = newValue }
     }
 
-    /// The resources that its running containers hold.
+    /// The resources that the pod's running containers hold.
     public var allocations: [ContainerAllocation] { self.storage.fields.allocations }
 
     /// Nil until a claim is created for the pod.
@@ -82,14 +83,15 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         set { self.fields.claimStatus = newValue }
     }
 
-    /// Whether a field could not be read. The findings name it. The pod may request more, or have other constraints,
-    /// than shown here.
+    /// Whether a field could not be read; a `Finding` names the field. The pod may request more, or have other
+    /// constraints, than shown here.
     public var hasErrors: Bool {
         get { self.storage.fields.hasErrors }
         set { self.fields.hasErrors = newValue }
     }
 
-    /// Set for pods that are derived from a workload which the API server refuses. Not part of the Kubernetes API.
+    /// Why the API server would refuse this pod or the workload it is derived from; nil if no reason is known. Not part
+    /// of the Kubernetes API.
     public var refusal: Refusal? {
         get { self.storage.fields.refusal }
         set { self.fields.refusal = newValue }

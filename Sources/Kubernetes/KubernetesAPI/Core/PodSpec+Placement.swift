@@ -28,7 +28,8 @@ extension PodSpec {
             self.operator = fields.choice("operator", as: Operator.self) ?? .equal
             self.value = fields.string("value") ?? ""
             self.effect = fields.choice("effect", as: Node.Taint.Effect.self)
-            // A toleration that is only partly read could tolerate more than intended.
+            // Drop a toleration with an unreadable field: without that field it could tolerate more taints than
+            // intended.
             guard fields.errorCount == errorsBefore else { return nil }
             if self.key == nil, self.operator != .exists {
                 fields.report("operator", expected: "Exists for a toleration without a key")

@@ -32,7 +32,7 @@ public struct PodSpec: Hashable, Sendable, ObjectReadable {
     public var schedulingGroupName: String?
     /// `spec.workloadRef` of Kubernetes' gang scheduling API in 1.35.
     public var workloadReference: WorkloadReference?
-    /// Whether a field could not be read. The findings name it.
+    /// Whether a field could not be read; a `Finding` names the field.
     public var hasErrors: Bool
 
     public init(containers: [Container] = []) {

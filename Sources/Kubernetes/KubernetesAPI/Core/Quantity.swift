@@ -5,16 +5,16 @@
 public struct Quantity: Hashable, Sendable, CustomStringConvertible {
     /// How to round an amount that is not a whole number of the requested unit.
     public enum Rounding: Hashable, Sendable {
-        /// For requests.
+        /// Rounds up. Used for requests.
         case up
-        /// For available resources.
+        /// Rounds down. Used for available resources.
         case down
     }
 
     /// The original text.
     public let text: String
-    /// In billionths. At most `Int64.max` × 10⁹ in either direction, so that multiplication by a small factor cannot
-    /// overflow.
+    /// The amount in billionths. Its magnitude is at most `Int64.max` × 10⁹, so that multiplication by a small factor
+    /// cannot overflow.
     let nanos: Int128
 
     init(text: String, nanos: Int128) {
@@ -108,6 +108,6 @@ extension Quantity {
         return Quantity(text: text, nanos: nanos)
     }
 
-    /// This amount divided by another one, which must not be 0.
+    /// This amount divided by `other`, which must not be 0.
     public func ratio(to other: Self) -> Double { Double(self.nanos) / Double(other.nanos) }
 }

@@ -13,7 +13,7 @@ public struct WireLabelSelector: Hashable, Sendable, ObjectReadable {
         self.matchExpressions = fields.objects("matchExpressions", as: SelectorExpression.self)
     }
 
-    /// Matches every object.
+    /// Whether the selector has no conditions, and so matches every object.
     public var isEmpty: Bool { self.matchLabels.isEmpty && self.matchExpressions.isEmpty }
 }
 

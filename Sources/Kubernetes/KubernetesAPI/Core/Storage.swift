@@ -16,7 +16,7 @@ public struct PersistentVolume: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
     /// `spec.nodeAffinity.required`; nil if every node can use the volume.
     public var requiredNodes: WireNodeSelector?
-    /// The claim that it is bound to or reserved for.
+    /// The claim that the volume is bound to or reserved for.
     public var claimReference: ClaimReference?
     public var storageClassName: String?
     public var capacity: Quantity
@@ -63,7 +63,7 @@ public struct VolumeFormat: Hashable, Sendable {
 /// `v1` `PersistentVolumeClaim`.
 public struct PersistentVolumeClaim: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
-    /// The volume that it is bound to; nil if it is unbound.
+    /// The volume that the claim is bound to; nil if the claim is unbound.
     public var volumeName: String?
     /// Nil means the cluster's default class; empty means no class.
     public var storageClassName: String?

@@ -20,8 +20,8 @@ public struct CSINode: Hashable, Sendable, ObjectReadable {
 /// `storage.k8s.io/v1` `CSIDriver`.
 public struct CSIDriver: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
-    /// Whether the driver publishes `CSIStorageCapacity` objects. Volumes are then only provisioned where these report
-    /// enough capacity.
+    /// Whether the driver publishes `CSIStorageCapacity` objects. Volumes are then only provisioned where these objects
+    /// report enough capacity.
     public var publishesCapacity: Bool
 
     public init?(reading fields: ObjectReader) {

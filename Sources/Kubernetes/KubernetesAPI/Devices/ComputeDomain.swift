@@ -1,7 +1,7 @@
 /// `resource.nvidia.com` `ComputeDomain`: pods on several nodes that share GPU memory over NVLink.
 ///
-/// NVIDIA's driver creates a ResourceClaimTemplate for each ComputeDomain. Its pods use it to claim a channel. Each
-/// node has one channel.
+/// NVIDIA's driver creates a ResourceClaimTemplate for each ComputeDomain. The domain's pods use that template to claim
+/// a channel. Each node has one channel.
 public struct ComputeDomain: Hashable, Sendable, ObjectReadable {
     /// The device class of the channels.
     public static let channelClass = "compute-domain-default-channel.nvidia.com"

@@ -18,7 +18,8 @@ public struct DeviceTaintRule: Hashable, Sendable, ObjectReadable {
             self.device = fields.string("device")
             self.deviceClassName = fields.string("deviceClassName")
             self.selectors = fields.objects("selectors", as: DeviceSelector.self)
-            // If a condition cannot be read, the rule would select too many devices.
+            // Drop a selector with an unreadable condition: without that condition the rule would select too many
+            // devices.
             guard fields.errorCount == errorsBefore else { return nil }
         }
     }

@@ -106,7 +106,7 @@ public enum DeviceAttribute: Hashable, Sendable {
     }
 }
 
-/// The amount of a resource that a device has, and which parts of it claims can request.
+/// The capacity of a device for one resource, and which amounts a claim can request.
 public struct DeviceCapacity: Hashable, Sendable {
     /// The amounts to which requests are rounded up. Only for devices that can be allocated several times.
     public struct RequestPolicy: Hashable, Sendable, ObjectReadable {

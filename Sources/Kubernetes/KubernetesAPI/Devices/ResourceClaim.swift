@@ -34,7 +34,7 @@ public struct ResourceClaim: Hashable, Sendable, ObjectReadable {
     public var reservedFor: [Consumer]
     /// Conditions that drivers report for the allocated devices.
     public var deviceStatuses: [AllocatedDeviceStatus]
-    /// Whether a field could not be read. The findings name it.
+    /// Whether a field could not be read; a `Finding` names the field.
     public var hasErrors: Bool
 
     public init?(reading fields: ObjectReader) {

@@ -72,7 +72,7 @@ public struct ClaimRequest: Hashable, Sendable, ObjectReadable {
             let exact = Alternative(reading: fields.object("exactly") ?? fields, name: "")
             self.alternatives = exact.map { [$0] } ?? []
         }
-        // If an alternative or one of its conditions cannot be read, the request would have another meaning.
+        // Drop a request with an unreadable alternative or condition: the remaining parts would ask for other devices.
         guard fields.errorCount == errorsBefore else { return nil }
     }
 }

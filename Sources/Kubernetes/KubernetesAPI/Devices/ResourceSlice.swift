@@ -29,7 +29,7 @@ public struct ResourceSlice: Hashable, Sendable, ObjectReadable {
     public var reach: Reach?
     public var devices: [PublishedDevice]
     public var sharedCounters: [CounterSet]
-    /// Whether a field could not be read. The findings name it.
+    /// Whether a field could not be read; a `Finding` names the field.
     public var hasErrors: Bool
 
     public init?(reading fields: ObjectReader) {

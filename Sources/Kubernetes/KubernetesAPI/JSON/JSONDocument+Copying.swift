@@ -3,8 +3,8 @@ import CJSONDocument
 extension JSONDocument {
     /// Copies a value of another document into a new one of minimal size, without the members that `kept` leaves out.
     ///
-    /// - Parameter shared: Finds values that other documents have too; these are referred to instead of copied. Nil
-    ///   copies everything.
+    /// - Parameter shared: The table of values that several documents have in common. The copy refers to such a value
+    ///   instead of storing it. Nil copies everything.
     /// - Complexity: O(*v*) for *v* values under `value`. Nothing is parsed again.
     convenience init(copying value: JSONValue, keeping kept: KeptMembers, sharing shared: SharedValues? = nil) {
         var copy = TapeCopy()
@@ -20,7 +20,8 @@ extension JSONDocument {
     }
 }
 
-/// The parsed elements to copy from. Valid as long as their document exists.
+/// The tape (the flat array of parsed elements) and strings of a document to copy from. Valid as long as that document
+/// exists.
 struct TapeSource {
     let tape: UnsafePointer<UInt64>
     let strings: UnsafePointer<UInt8>
@@ -84,8 +85,8 @@ struct TapeCopy {
 
     var byteCount: Int { self.words.count * MemoryLayout<UInt64>.stride + self.strings.count }
 
-    /// The finished tape and its strings. The tape's first word is the number of words, the last one the number of
-    /// string bytes.
+    /// The finished tape and its strings. The tape's first word holds the number of words, and its last word holds the
+    /// number of string bytes.
     mutating func finish() -> (tape: [UInt64], strings: [UInt8]) {
         self.words.append(Self.rootWord | UInt64(self.strings.count))
         self.words[0] = Self.rootWord | UInt64(self.words.count)
@@ -108,7 +109,7 @@ struct TapeCopy {
     ) {
         if self.words.isEmpty { self.words.append(Self.rootWord) }
         if source.type(at: position) == Self.sharedType {
-            // The new element keeps the referenced document alive.
+            // The source element retains the referenced document, so an unretained reference is safe here.
             let other = Self.other(source.tape[position]).takeUnretainedValue()
             return self.copy(TapeSource(other), Int(cjson_root_position), kept, &table)
         }
@@ -167,7 +168,8 @@ struct TapeCopy {
         self.close(start, UInt8(ascii: "["), UInt8(ascii: "]"))
     }
 
-    /// Offsets within a value stay the same, so it can be copied in one piece.
+    /// Copies a value with everything inside it, without applying rules. The positions stored in its containers all
+    /// shift by the same amount.
     private mutating func copyWhole(_ source: TapeSource, _ position: Int) {
         let end = source.next(position)
         let shift = UInt64(bitPattern: Int64(self.words.count - position))
@@ -248,13 +250,13 @@ struct TapeCopy {
         }
     }
 
-    /// The number of words of an element. For a container, only the opening one.
+    /// The number of tape words that an element takes. For an object or array, counts only the opening word.
     static func width(ofType type: UInt8) -> Int {
         type == UInt8(ascii: "l") || type == UInt8(ascii: "u") || type == UInt8(ascii: "d") ? 2 : 1
     }
 }
 
-/// Walks through the elements of a value and tells which strings are keys.
+/// Walks through the elements of a value and determines which strings are keys.
 private struct KeyFinder {
     /// One bit for each open container, the innermost in the lowest bit: 1 for an object. Beyond a depth of 64, keys of
     /// the outer objects are treated as values.

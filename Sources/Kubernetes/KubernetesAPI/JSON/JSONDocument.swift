@@ -20,13 +20,13 @@ public final class JSONDocument: @unchecked Sendable {
     private let memory: Memory
     let tape: UnsafePointer<UInt64>
     let strings: UnsafePointer<UInt8>
-    /// The decoded form of a value that several objects share; nil for a document of a single object.
+    /// Caches the decoded form if this document holds a value that several objects share; nil otherwise.
     let decoded: DecodedValue?
 
     /// Parses exactly one JSON value, which may be surrounded by white space.
     ///
     /// - Parameter bytes: UTF-8 without a byte order mark, from 1 byte to 4 GiB. No padding is needed.
-    /// - Throws: The error and its position. Only after a failure, a second and slower pass finds the position.
+    /// - Throws: The error and its position. A second, slower pass finds the position, and runs only after a failure.
     public convenience init(parsing bytes: UnsafeRawBufferPointer) throws(JSONSyntaxError) {
         self.init(try ParsedMemory.parse(bytes))
     }
@@ -76,7 +76,7 @@ public final class JSONDocument: @unchecked Sendable {
 
     public var root: JSONValue { self.value(at: Int(cjson_root_position)) }
 
-    /// The value at a position. If the element refers to another document, the value is in that one.
+    /// The value at a position. If the element refers to another document, the result is that document's root.
     func value(at position: Int) -> JSONValue {
         guard cjson_type(self.tape, position) == TapeCopy.sharedType else {
             return JSONValue(document: self, position: position)
@@ -84,7 +84,7 @@ public final class JSONDocument: @unchecked Sendable {
         return JSONValue(document: self.other(at: position), position: Int(cjson_root_position))
     }
 
-    /// The document that the element at `position` refers to. Only call it for an element that does.
+    /// The document that the element at `position` refers to. The element must be of type `TapeCopy.sharedType`.
     private func other(at position: Int) -> JSONDocument {
         TapeCopy.other(self.tape[position]).takeUnretainedValue()
     }

@@ -1,12 +1,13 @@
 import CJSONDocument
 
-/// Parses several texts one after another. The memory is reused if no document of the previous text exists any more.
+/// Parses several texts one after another. The memory is reused if the previous text's document has been released.
 public struct JSONParser {
     /// Memory for longer texts is freed, not reused.
     private let keptLength: Int
     private var memory: ParsedMemory?
 
-    /// - Parameter keptLength: The longest text whose memory is reused. Its memory is about ten times as large.
+    /// - Parameter keptLength: The length in bytes of the longest text whose memory is reused. The parser needs about
+    ///   ten times that length.
     public init(keptLength: Int = 1 << 16) { self.keptLength = keptLength }
 
     /// The same as `JSONDocument(parsing:)`.

@@ -1,4 +1,4 @@
-/// Strings of one document, stored as positions. For thousands of names this saves a `String` or a reference for each.
+/// Strings of one document, stored as positions. This avoids a `String` or a reference for each of thousands of names.
 public struct JSONStrings: Sendable {
     private let document: JSONDocument
     private let positions: [Int]
@@ -24,7 +24,7 @@ public struct JSONStrings: Sendable {
         String(decoding: self.document.stringBytes(at: self.positions[index]), as: UTF8.self)
     }
 
-    /// Calls `body` with the bytes of each string. They are only valid during the call.
+    /// Calls `body` with the bytes of each string. The bytes are only valid during the call.
     public func forEachBytes(_ body: (UnsafeBufferPointer<UInt8>) -> Void) {
         for position in self.positions { body(self.document.stringBytes(at: position)) }
     }

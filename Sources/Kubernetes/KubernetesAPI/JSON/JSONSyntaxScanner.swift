@@ -1,6 +1,6 @@
 /// A slow and simple JSON checker. It finds out where and why the fast parser refused a text.
 ///
-/// Nesting is kept in a list, so that it needs no stack.
+/// Open containers are tracked in an array instead of by recursion, so deep nesting cannot overflow the call stack.
 struct JSONSyntaxScanner {
     struct Problem: Error, Hashable {
         let offset: Int

@@ -33,7 +33,8 @@ public enum JSONTree: Sendable, Equatable {
         self.init(document.root)
     }
 
-    /// - Complexity: O(*n*) for *n* values. Recursive; the document limits the depth.
+    /// - Complexity: O(*n*) for *n* values, plus O(*k*²) for each object with *k* members. Recursive; the document
+    ///   limits the depth.
     public init(_ value: JSONValue) {
         switch value.kind {
         case .null: self = .null
@@ -50,8 +51,8 @@ public enum JSONTree: Sendable, Equatable {
         }
     }
 
-    /// The member with this name; nil if the value is not an object. Assigning nil removes the member. Assigning to a
-    /// value that is not an object replaces it by one.
+    /// The member with this name; nil if it is missing or the value is not an object. Assigning nil removes the member.
+    /// Assigning to a value that is not an object replaces that value with an object.
     public subscript(key: String) -> JSONTree? {
         get { self.members.first { $0.key == key }?.value }
         set {

@@ -25,7 +25,8 @@ public struct JSONValue: Sendable {
     public var isNull: Bool { self.kind == .null }
     public var isObject: Bool { self.type == .openBrace }
 
-    /// Distinguishes this value from all other existing ones, including equal ones. Ordered by memory position.
+    /// Identifies a value by its document and position, so two equal values have different identities. Ordered by
+    /// memory position.
     public struct Identity: Hashable, Comparable, Sendable {
         private let document: ObjectIdentifier
         private let position: Int
@@ -151,7 +152,7 @@ public struct JSONValue: Sendable {
         return self.document.refers(to: other.document, in: self.position..<self.endPosition)
     }
 
-    /// Where to find or store the decoded form of a value that objects share; nil for a value of a single object.
+    /// The cache for the decoded form of this value, if several objects share the value; nil otherwise.
     var decoded: DecodedValue? { self.position == Int(cjson_root_position) ? self.document.decoded : nil }
 }
 

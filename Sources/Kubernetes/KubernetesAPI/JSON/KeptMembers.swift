@@ -3,19 +3,19 @@
 /// A rule for an array applies to each element. If a rule expects an object and the value is not one, the value is kept
 /// whole.
 ///
-/// Rules are constants and never freed. Counting references to them took a third of a copy's time, because each member
-/// of each object is compared with them.
+/// Rules are constants and never freed. Reference counting would take a third of a copy's time, because each member of
+/// each object is compared with the rules.
 enum KeptMembers: Sendable {
     case everything
     case nothing
     /// Only these members.
     case only(Lasting<Entry>)
-    /// All members, except that these have rules of their own.
+    /// All members. The listed members are copied by their own rules.
     case except(Lasting<Entry>)
     /// Only the array elements that `Picked` selects.
     case picked(Lasting<Picked>)
-    /// Kept by the inner rule, in a separate document that objects with the same value share (`SharedValues`). The
-    /// number identifies the field.
+    /// Copies the value by the inner rule into a separate document, which all objects with an equal value share
+    /// (`SharedValues`). The number identifies the field.
     case shared(UInt8, Lasting<KeptMembers>)
 
     struct Entry: Sendable {

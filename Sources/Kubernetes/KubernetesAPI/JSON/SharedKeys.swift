@@ -4,12 +4,12 @@ import Synchronization
 /// The keys of all copied documents, each stored once. A pod's field names would take more memory than its values.
 ///
 /// Keys are never removed. Whether a key is shared is decided when it first occurs, so equal objects always give equal
-/// copies. A cluster has some hundreds of keys. If the table has no free slot for a key, each document stores it
-/// itself.
+/// copies. A cluster has some hundreds of keys. If the table has no free slot for a key, each document stores its own
+/// copy of that key.
 enum SharedKeys {
     private static let size = 1 << 13
     private static let longest = 512
-    /// The number of slots in which a key may be stored.
+    /// The number of consecutive slots that are probed for a key, starting at its hash.
     private static let reach = 8
     /// Addresses of stored keys: the length, followed by the bytes. 0 marks a free slot.
     private static let places = {
@@ -21,7 +21,7 @@ enum SharedKeys {
     /// `@unchecked Sendable` is safe, because the pointer never changes and points to atomics that are never freed.
     private struct Places: @unchecked Sendable { let start: UnsafeMutablePointer<Atomic<UInt>> }
 
-    /// The address of the stored key, to be used in an element; nil if there is no slot for it.
+    /// The address of the stored key, for use in a tape element; nil if the key is too long or no slot is free.
     static func address(of key: UnsafeBufferPointer<UInt8>) -> UInt? {
         guard let start = key.baseAddress, key.count <= Self.longest else { return nil }
         let first = Int(truncatingIfNeeded: cjson_hash(start, key.count, 0)) & (Self.size - 1)

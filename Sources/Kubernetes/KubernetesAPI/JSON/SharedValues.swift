@@ -4,8 +4,8 @@ import Synchronization
 /// Values that many objects have in common, each stored once: pods of one template have equal containers, labels,
 /// tolerations and owners.
 ///
-/// Keeps the last few thousand values. If one is replaced in the table, objects that refer to it keep it, and later
-/// equal values are stored again.
+/// Keeps the last few thousand values. A value that is evicted from the table stays alive in the objects that refer to
+/// it. An equal value that arrives later is stored again.
 public final class SharedValues: Sendable {
     private let table = Mutex<Table?>(Table())
 
@@ -18,7 +18,8 @@ public final class SharedValues: Sendable {
             var document: JSONDocument
         }
 
-        /// Smaller values are copied, because a separate document would take as much memory.
+        /// The minimum size of a shared value in bytes. Smaller values are copied, because a separate document would
+        /// take as much memory.
         private static let smallest = 128
         private static let size = 1 << 12
 
@@ -32,7 +33,8 @@ public final class SharedValues: Sendable {
         mutating func document(
             of source: TapeSource, _ position: Int, _ rule: KeptMembers, field: UInt8
         ) -> JSONDocument? {
-            // `self.scratch` is taken out while it is used. Values inside this one are not shared separately.
+            // Move the scratch tape out of `self` while it is in use. Pass no table, so that nested values are not
+            // shared separately.
             var copy = self.scratch
             self.scratch = TapeCopy()
             defer { self.scratch = copy }

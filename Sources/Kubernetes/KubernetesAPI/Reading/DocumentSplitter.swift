@@ -61,7 +61,8 @@ enum DocumentSplitter {
         return feed + 1
     }
 
-    /// The character, if three `-` or three `.` are at `position`, followed by white space or the end.
+    /// `-` or `.` if a document marker (`---` or `...`, followed by white space or the end) is at `position`; otherwise
+    /// nil.
     private static func marker(at position: Int, in bytes: UnsafeRawBufferPointer) -> UInt8? {
         guard position + 3 <= bytes.count else { return nil }
         let mark = bytes[position]

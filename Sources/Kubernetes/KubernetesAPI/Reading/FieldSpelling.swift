@@ -15,12 +15,13 @@ enum FieldSpelling {
         return (corrected, fields)
     }
 
-    /// Deeper than any field in Kubernetes. Values nested further are not changed, because each level needs stack.
+    /// The nesting limit, which is deeper than any Kubernetes field. A document that is nested deeper is not corrected,
+    /// because `corrected` recurses once per level.
     private static let maximumDepth = 40
 
     private static func hasMisspelling(_ root: JSONValue) -> Bool {
         var isFound = false
-        // Level by level instead of recursively, so that nesting needs no stack.
+        // Breadth-first instead of recursive, so that deep nesting cannot overflow the call stack.
         var level = [(value: root, isFreeForm: false)]
         for _ in 0..<self.maximumDepth where !level.isEmpty {
             var next: [(value: JSONValue, isFreeForm: Bool)] = []
@@ -44,7 +45,7 @@ enum FieldSpelling {
             return .object(
                 members.map { member in
                     var key = member.key
-                    // If the correct name is present too, the other one is a different field.
+                    // If the object also has the correctly spelled key, this key is left unchanged.
                     if let meant = self.meant(key), !names.contains(meant) {
                         fields.append((key, meant))
                         key = meant

@@ -65,8 +65,8 @@ public struct Finding: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension String {
-    /// Line feeds, escape sequences and other control characters are escaped, so that input cannot control the
-    /// terminal.
+    /// The text with line feeds, escape sequences and other control characters escaped, so that input cannot control
+    /// the terminal.
     fileprivate var withControlCharactersEscaped: String {
         guard self.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }) else { return self }
         return self.unicodeScalars.map { scalar in

@@ -11,7 +11,7 @@ enum JoinedObjects {
         var parts: [ArraySlice<(String, JSONValue)>] = []
         var start = 0
         var keys: Set<String> = []
-        // After this position, `apiVersion` or `kind` does not occur again.
+        // The last position at which an object can start: both `apiVersion` and `kind` must occur at or after it.
         let last = min(
             members.lastIndex { $0.0 == "apiVersion" } ?? -1, members.lastIndex { $0.0 == "kind" } ?? -1)
         for (index, member) in members.enumerated() where !keys.insert(member.0).inserted {

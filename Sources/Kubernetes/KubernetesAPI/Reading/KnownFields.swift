@@ -27,7 +27,7 @@ struct KnownFields: Sendable {
     /// The path of a field in an object of this type, for example `spec.template.spec.nodeSelector`. Nil if the type
     /// has no such field at any depth.
     ///
-    /// If there are several, the one with the shortest path.
+    /// If several fields have this name, returns the shortest path.
     func place(of field: String, in type: String) -> String? {
         if let path = Self.resourcePlaces[field] { return path }
         var seen: Set<String> = [type]
@@ -44,7 +44,7 @@ struct KnownFields: Sendable {
         return nil
     }
 
-    /// Pod-level resources are not suggested, because they cannot contain devices.
+    /// Where the resource fields belong. Pod-level `resources` is not suggested, because it cannot request devices.
     private static let resourcePlaces = [
         "resources": "resources in a container", "limits": "limits in the resources of a container",
         "requests": "requests in the resources of a container",

@@ -1,6 +1,6 @@
 /// The objects and findings of one file.
 public struct ManifestContents: Sendable {
-    /// Further findings are only counted, to limit memory.
+    /// The maximum number of findings kept per file. Further findings are only counted, to limit memory.
     static let maximumFindings = 10_000
 
     /// In the order of the file. Items of lists are separate objects.

@@ -30,12 +30,12 @@ extension ManifestObject {
 
     public var uid: String { self.value["metadata"]?["uid"]?.string ?? "" }
 
-    /// The same object in a document of its own, with only the parts that Berth uses. Of pods and nodes, these are the
-    /// fields of `Pod` and `Node`. Other kinds lose managed fields, the last applied configuration and other large,
-    /// unused parts. The resourceVersion is stored outside the document, so that a new version without other changes is
-    /// recognized as equal.
+    /// The same object in a document of its own, with only the parts that Berth uses. For pods and nodes, these parts
+    /// are the fields of `Pod` and `Node`. Other kinds lose managed fields, the last applied configuration and other
+    /// large, unused parts. The resourceVersion is stored outside the document, so that a new version without other
+    /// changes is recognized as equal.
     ///
-    /// - Parameter shared: Finds parts that objects of one template have in common.
+    /// - Parameter shared: Stores the parts that objects from one template have in common only once.
     public func trimmed(sharing shared: SharedValues? = nil) -> ManifestObject {
         let document = JSONDocument(copying: self.value, keeping: self.kept, sharing: shared)
         return ManifestObject(

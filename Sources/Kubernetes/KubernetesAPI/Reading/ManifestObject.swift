@@ -46,7 +46,7 @@ public struct ManifestObject: Sendable {
     ///   - findings: Gets one finding for each unusable field.
     ///   - takingText: Whether `"3"` is accepted as a number and `"true"` as a boolean, which is common in
     ///     configuration files.
-    /// - Returns: Nil if a field is unusable that the object cannot do without. The findings name it.
+    /// - Returns: Nil if a required field is missing or invalid. `findings` then names the field.
     public func read<Object: ObjectReadable>(
         _ type: Object.Type, into findings: inout [Finding], takingText: Bool = false
     ) -> Object? {

@@ -5,8 +5,8 @@
 /// YAML, which is converted to JSON first. An unreadable document or JSON line becomes a finding, and all others are
 /// still read.
 ///
-/// Text in other encodings is converted. Text that was copied from a terminal or web page together with a manifest is
-/// removed (`PastedText`).
+/// Text in other encodings is converted. Prompts, markup and other text that was copied from a terminal or web page
+/// along with a manifest are removed (`PastedText`).
 public enum ManifestReader {
     /// Larger YAML documents are refused. JSON of this size is read much faster and needs a third of the memory.
     public static let maximumYAMLBytes = 64 << 20
@@ -21,7 +21,7 @@ public enum ManifestReader {
         self.read(bytes, file: file, maximumYAMLBytes: self.maximumYAMLBytes)
     }
 
-    /// Reads a file whose objects all have one kind and need not name it.
+    /// Reads a file in which objects may omit `apiVersion` and `kind`. The arguments are the defaults for these fields.
     public static func read(_ bytes: [UInt8], file: String, apiVersion: String, kind: String) -> ManifestContents {
         let inherited = ObjectCollector.Inherited(apiVersion: apiVersion, kind: kind)
         return bytes.withUnsafeBytes {
@@ -197,8 +197,8 @@ private struct ManifestReading {
         }
     }
 
-    /// Parses a document after removing comments, which some editors allow in JSON. Nil if it has none, or still is not
-    /// valid JSON.
+    /// Parses a document after removing comments, which some editors allow in JSON. Nil if the document has no
+    /// comments, or still is not valid JSON.
     private func withoutComments(_ document: Range<Int>) -> JSONDocument? {
         guard document.count <= self.maximumYAMLBytes,
             let plain = JSONComments.removed(from: self.bytes.slice(document))
@@ -233,7 +233,7 @@ private struct ManifestReading {
         return try? JSONDocument.parse(text)
     }
 
-    /// Reports an error if a list is only one page of a longer list, which `metadata.continue` shows.
+    /// Reports an error if a list is only one page of a longer list, that is, if `metadata.continue` is set.
     private mutating func reviewPage(_ list: JSONValue) {
         let metadata = list["metadata"]
         guard list["items"] != nil, metadata?["continue"]?.string?.isEmpty == false else { return }
@@ -313,7 +313,8 @@ private struct ManifestReading {
             ))
     }
 
-    /// Reports an error. If a tab in the indentation is the cause, the message says so, unlike the parser's.
+    /// Reports a YAML error. If a tab in the indentation caused it, a message about the tab replaces the parser's
+    /// message.
     private mutating func refuse(_ error: YAMLError, in range: Range<Int>) {
         let text = self.bytes.slice(range)
         guard let tab = Self.indentingTab(in: text, upTo: error.line + 1) ?? Self.leadingTab(in: text, at: error.line)
@@ -373,6 +374,8 @@ private struct ManifestReading {
         return rest.first == quote ? !rest.dropFirst().contains(quote) : rest.allSatisfy(\.isJSONSpace)
     }
 
+    /// Whether only white space follows the given line.
+    ///
     /// - Parameter line: Counted from 1 at `start`.
     private func isLast(line: Int, from start: Int) -> Bool {
         var rest = self.bytes[start...]

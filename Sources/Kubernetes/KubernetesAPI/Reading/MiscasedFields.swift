@@ -1,7 +1,8 @@
-/// Finds fields in the wrong letter case in nodes and exported pods, which users edit to try a change.
+/// Finds fields in the wrong letter case in nodes and exported pods. Users edit such objects by hand to try out a
+/// change.
 ///
-/// These objects may have fields of a newer Kubernetes, and there are many of them. So only the fields that decide a
-/// plan are looked at.
+/// These objects may have fields of a newer Kubernetes, and a cluster has many of them, so only the fields that affect
+/// a plan are checked.
 enum MiscasedFields {
     private static let names = [
         "metadata", "spec", "status", "labels", "annotations", "namespace", "nodeName", "nodeSelector", "affinity",

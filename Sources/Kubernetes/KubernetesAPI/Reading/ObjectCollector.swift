@@ -13,7 +13,7 @@ enum ObjectCollector {
         let kind: String
     }
 
-    /// Lists may contain lists, but rarely do.
+    /// The limit for lists nested in lists, which are rare.
     private static let maximumListDepth = 8
 
     private static func collect(
@@ -43,7 +43,7 @@ enum ObjectCollector {
             self.review(object, &contents)
             return contents.append(object)
         }
-        // The key `items` occurs several times: lists were joined by hand.
+        // The key `items` occurs several times if lists were concatenated by hand.
         for items in items {
             self.collect(items: items, of: (apiVersion, kind), origin: origin, depth: depth, into: &contents)
         }
@@ -110,7 +110,8 @@ enum ObjectCollector {
         return Inherited(apiVersion: "kustomize.config.k8s.io/v1beta1", kind: "Kustomization")
     }
 
-    /// Whether a list ends early. kubectl writes `kind` after the items, so it is missing or incomplete then.
+    /// Whether a list is truncated. kubectl writes `kind` after the items, so a truncated list has a missing or
+    /// incomplete `kind`.
     private static func isCutOff(_ value: JSONValue) -> Bool {
         guard let items = value["items"], items.kind == .array || items.isNull, value["apiVersion"]?.string == "v1"
         else { return false }

@@ -1,7 +1,7 @@
 /// A type that is decoded field by field from a JSON object.
 public protocol ObjectReadable: Sendable {
-    /// - Returns: Nil if a field is unusable that the object cannot do without. The initializer has then reported it
-    ///   through the reader.
+    /// - Returns: Nil if a required field is missing or invalid. The initializer has then reported the field through
+    ///   the reader.
     init?(reading fields: ObjectReader)
 }
 
@@ -215,8 +215,8 @@ public struct ObjectReader {
         return result
     }
 
-    /// Decodes a value that several objects share only once. If there is something to report, it is decoded and
-    /// reported for each object.
+    /// Decodes a value that several objects share, and caches the result. A value that produces findings is not cached,
+    /// so that its findings are reported for each object.
     ///
     /// The same field always has to be decoded in the same way.
     private func once<Result: Sendable>(_ value: JSONValue, _ decode: () -> Result?) -> Result? {

@@ -1,6 +1,6 @@
 /// Collects the findings while one object is decoded. All readers of the object share it.
 final class ReadingSession {
-    /// Further findings are only counted, to limit memory.
+    /// The maximum number of findings kept per object. Further findings are only counted, to limit memory.
     static let maximumFindings = 100
 
     let object: ManifestObject

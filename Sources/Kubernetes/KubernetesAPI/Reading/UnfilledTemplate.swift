@@ -1,7 +1,7 @@
 /// Finds placeholders that were not replaced: `{{ .Values.gpus }}`, `${GPUS}`, `<your-namespace>`.
 enum UnfilledTemplate {
-    /// Reports only the first placeholder. Kinds that are not in `KnownFields` are skipped, because their values often
-    /// contain placeholders on purpose.
+    /// Reports at most one problem: an extended resource without an amount, or else the first placeholder. Kinds that
+    /// are not in `KnownFields` are skipped, because their values often contain placeholders on purpose.
     static func problems(in object: ManifestObject) -> [UnknownFields.Problem] {
         guard KnownFields.all.fields(of: object.kind) != nil else { return [] }
         if let field = self.emptyAmount(in: object.value, at: "", depth: 0) {
@@ -45,7 +45,7 @@ enum UnfilledTemplate {
         "image",
     ]
 
-    /// Deeper than any field in Kubernetes.
+    /// The nesting limit of the search, which is deeper than any Kubernetes field.
     private static let maximumDepth = 20
 
     private static func firstMark(

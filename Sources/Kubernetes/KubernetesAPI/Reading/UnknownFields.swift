@@ -29,7 +29,8 @@ enum UnknownFields {
         "resource.k8s.io/v1", "autoscaling/v2",
     ]
 
-    /// Fields that are often left over from an exported object. Pods had `workloadRef` in Kubernetes 1.35.
+    /// Unknown fields that are not reported, because they are often left over from an exported object. `workloadRef` is
+    /// a pod field in Kubernetes 1.35 only.
     private static let passedOver: Set<String> = ["status", "managedFields", "workloadRef"]
 
     /// The maximum depth at which any kind has its pod template.
@@ -54,7 +55,7 @@ enum UnknownFields {
 
     // MARK: Types
 
-    /// A type in which a misplaced field could belong, and its path.
+    /// The enclosing object or pod template. Its type is searched for the correct place of a misplaced field.
     private struct Root {
         let type: String
         let value: JSONValue
@@ -132,7 +133,8 @@ extension String {
         return letters(self) == letters(other)
     }
 
-    /// Whether one letter is missing, added, replaced or swapped with the next one, or the end is missing.
+    /// Whether `written` is probably a typo of this name: one letter is missing, added, replaced or swapped with the
+    /// next, or one name is a long prefix of the other.
     fileprivate func isNear(_ written: String) -> Bool {
         let (short, long) = written.utf8.count <= self.utf8.count ? (written, self) : (self, written)
         guard short.utf8.count > 3 else { return false }

@@ -1,6 +1,6 @@
 /// Parses numbers and booleans that a configuration file contains as strings, with or without a unit.
 enum WrittenScalar {
-    /// - Parameter key: The field's name. Its end tells the unit: `bootSeconds`, `memoryMiB`, `usdPerHour`.
+    /// - Parameter key: The field's name. The name determines the unit: `bootSeconds`, `memoryMiB`, `usdPerHour`.
     /// - Returns: Nil if the text is not a number, or has a unit that does not fit the field.
     static func number(_ text: String, for key: String) -> Double? {
         let text = text.trimmingSpace

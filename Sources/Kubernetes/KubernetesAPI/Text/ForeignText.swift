@@ -1,4 +1,4 @@
-/// Recognizes texts that contain no Kubernetes objects, such as tables, and tells how to get the objects.
+/// Recognizes texts that contain no Kubernetes objects, such as tables, and explains how to get the objects.
 struct ForeignText: Hashable {
     let found: String
     let expected: String
@@ -48,14 +48,14 @@ struct ForeignText: Hashable {
         self.expected = expected
     }
 
-    /// Output of Git, `diff` or Argo CD.
+    /// Whether the text is a diff from Git, `diff` or Argo CD.
     private static func isDiff(_ first: String, _ lines: [String]) -> Bool {
         first.hasPrefix("diff --git ") || first.hasPrefix("===== ") && first.hasSuffix("=====")
             || lines.contains { $0.hasPrefix("@@ -") }
             || lines.contains { $0.hasPrefix("< ") } && lines.contains { $0.hasPrefix("> ") }
     }
 
-    /// For example `resource "kubernetes_manifest" "x" {`.
+    /// Whether a line opens a Terraform block, such as `resource "kubernetes_manifest" "x" {`.
     private static func isTerraform(_ lines: [String]) -> Bool {
         let blocks = ["resource \"", "data \"", "module \"", "provider \"", "variable \"", "terraform {", "locals {"]
         return lines.contains { line in line.hasSuffix("{") && blocks.contains(where: line.hasPrefix) }

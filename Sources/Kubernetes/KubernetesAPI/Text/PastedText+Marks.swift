@@ -36,7 +36,7 @@ extension PastedText {
     private static func behindEscape(_ rest: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
         switch rest.first {
         case UInt8(ascii: "["):
-            // The sequence ends at the first character from `@` on.
+            // The sequence ends with the first byte that is `@` (0x40) or higher.
             return rest.dropFirst().drop { $0 < 0x40 }.dropFirst()
         case UInt8(ascii: "]"):
             // A window title or link. It ends at a bell or the next escape character.
@@ -47,7 +47,7 @@ extension PastedText {
         }
     }
 
-    /// The text after a colour such as `[1;36m`; nil if it does not start with one.
+    /// The text after a colour such as `[1;36m`; nil if `text` does not start with a colour.
     private static func behindColour(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
         let end = text.dropFirst().drop { (0x30...0x39).contains($0) || $0 == UInt8(ascii: ";") }
         return end.first == UInt8(ascii: "m") ? end.dropFirst() : nil

@@ -13,7 +13,8 @@ extension PastedText {
         self.readIndentedBlocks()
     }
 
-    /// If there is only one fence, just that line is removed.
+    /// Keeps the lines between code fences and blanks all others. If there is only one fence, only the fence line is
+    /// removed.
     private mutating func read(between fences: [Int]) {
         guard let first = fences.first else { return }
         let isFirstBare = self.lines[first].allSatisfy { "`~- \r".contains($0) }
@@ -32,7 +33,7 @@ extension PastedText {
         }
     }
 
-    /// Reads `.. code-block:: yaml` blocks, which end with their indentation.
+    /// Reads `.. code-block:: yaml` blocks, which end at the first line without indentation.
     private mutating func readIndentedBlocks() {
         let directives = [".. code-block::", ".. code::", ".. sourcecode::"]
         func isDirective(_ line: String) -> Bool { directives.contains(where: line.hasPrefix) }
@@ -59,7 +60,7 @@ extension PastedText {
 
     // MARK: Chats
 
-    /// Removes names and times that chats show above a message, and the mark for edited messages.
+    /// Removes the names and times that chat applications show above a message, and their `(edited)` marker.
     mutating func removeTalk() {
         guard let start = self.lines.firstIndex(where: { $0.hasPrefix("apiVersion:") || $0.hasPrefix("kind:") }) else {
             return

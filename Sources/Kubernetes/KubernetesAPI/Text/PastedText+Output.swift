@@ -56,7 +56,7 @@ enum KubectlOutput {
         "restarted", "serverside-applied", "cordoned", "uncordoned", "drained", "evicted", "condition",
     ]
 
-    /// For example `NAME   CPU(cores)   MEMORY(bytes)`.
+    /// Whether the line is the header of a kubectl table, such as `NAME   CPU(cores)   MEMORY(bytes)`.
     static func isHeading(_ line: String) -> Bool {
         let columns = line.split(separator: " ")
         guard columns.count > 1, columns.first.map(self.firstColumns.contains) ?? false else { return false }
@@ -65,7 +65,8 @@ enum KubectlOutput {
         }
     }
 
-    /// For example `pod/trainer created`, `job.batch/a configured (server dry run)`, `pod "trainer" deleted`.
+    /// Whether the line is a status message of kubectl, such as `pod/trainer created`, `job.batch/a configured (server
+    /// dry run)`, `pod "trainer" deleted`.
     static func isReport(_ line: String) -> Bool {
         let words = line.split(separator: " ")
         guard let object = words.first, !line.contains(": ") else { return false }

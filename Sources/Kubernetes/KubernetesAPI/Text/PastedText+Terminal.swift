@@ -1,7 +1,7 @@
 /// Removes what a terminal shows around the output of a command.
 extension PastedText {
-    /// Each prompt with its command starts a new document. Log lines and warnings are removed. Errors are reported,
-    /// because output is missing there.
+    /// Each prompt with its command starts a new document. Log lines and warnings are removed. kubectl's error messages
+    /// are reported, because they mean that objects are missing from the input.
     mutating func readTerminal() {
         self.readOutputForPeople()
         var ending: String?
@@ -37,8 +37,8 @@ extension PastedText {
 
     private static let promptEnds: [Character] = ["$", "#", "%", ">", "❯", "➜"]
 
-    /// For example `$ kubectl get pods -o yaml`, `user@host:~$ cat pod.yaml`, `PS C:\> kubectl …`, `kubectl get …`, or
-    /// only a prompt.
+    /// Whether the line is a shell command or prompt, such as `$ kubectl get pods -o yaml`, `user@host:~$ cat
+    /// pod.yaml`, `PS C:\> kubectl …`, `kubectl get …`, or only a prompt.
     static func isCommand(_ line: String) -> Bool {
         let words = line.split(separator: " ")
         guard let first = words.first else { return false }
@@ -53,7 +53,8 @@ extension PastedText {
         return end == words.count - 1 || self.programs.contains(words[end + 1])
     }
 
-    /// The word that ends the text of a command such as `cat <<EOF | kubectl apply -f -`.
+    /// The delimiter of a here-document, such as `EOF` in `cat <<EOF | kubectl apply -f -`; nil if the command has no
+    /// here-document.
     private static func endOfHereDocument(_ line: String) -> String? {
         guard let mark = line.firstRange(of: "<<") else { return nil }
         let word = line[mark.upperBound...].drop { "- '\"".contains($0) }.prefix { $0.isLetter || $0 == "_" }
@@ -88,7 +89,7 @@ extension PastedText {
 
 /// Recognizes what programs show in a terminal besides a file's text.
 enum TerminalText {
-    /// For example `"pod.yaml" 20L, 300B`.
+    /// Whether the line is Vim's status line, such as `"pod.yaml" 20L, 300B`.
     static func isStatusOfVim(_ line: some BidirectionalCollection<UInt8>) -> Bool {
         guard line.first == UInt8(ascii: "\"") else { return false }
         let words = line.split(separator: UInt8(ascii: " "))

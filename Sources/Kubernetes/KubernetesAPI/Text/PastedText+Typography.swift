@@ -1,10 +1,10 @@
 /// Corrects spaces, quotes and dashes that web pages and word processors have replaced.
 extension PastedText {
     /// Replaces special spaces, quotes and dashes by ASCII characters where they are part of the YAML or JSON syntax.
-    /// Inside texts they are kept.
+    /// Inside string values they are kept.
     mutating func readTypography() {
         var seen: Set<String> = []
-        // The indentation of the key that the current text block (`key: |`) belongs to.
+        // The indentation of the key that the current block scalar (`key: |`) belongs to.
         var block: Int?
         for index in self.lines.indices {
             let indentation = self.lines[index].utf8.prefix { $0 == UInt8(ascii: " ") }.count
@@ -25,7 +25,7 @@ extension PastedText {
 }
 
 extension String {
-    /// Whether the line ends with the indicator of a literal or folded text block.
+    /// Whether the line ends with the indicator of a literal or folded block scalar.
     fileprivate var beginsTextBlock: Bool {
         let last = self.utf8.split(whereSeparator: \.isJSONSpace).last.map { String(Substring($0)) }
         return last.map { ["|", ">", "|-", ">-", "|+", ">+"].contains($0) } ?? false
@@ -50,7 +50,7 @@ private struct TypographicLine {
         self.removeInvisible()
         self.replaceSpaces()
         self.replaceDash()
-        // If the line also has plain quotes, curly ones are part of the text.
+        // If the line also has plain quotes, the curly quotes are part of a string value.
         if !self.scalars.contains("\"") { self.replaceQuotes() }
     }
 
@@ -59,7 +59,7 @@ private struct TypographicLine {
     private mutating func removeInvisible() {
         guard let first = self.scalars.first(where: Self.invisible.contains) else { return }
         self.scalars.removeAll(where: Self.invisible.contains)
-        // A byte order mark is not reported: it is left from joining files.
+        // A byte order mark is not reported: it is left over from concatenating files.
         if first != "\u{feff}" { self.repaired.append("an invisible character (\(Self.code(first)))") }
     }
 
@@ -100,13 +100,13 @@ private struct TypographicLine {
         self.repaired.append(what)
     }
 
-    /// Replaces quotes around a whole key or value. Quotes inside a text are part of it.
+    /// Replaces curly quotes around a whole key or value. Quotes inside a value are kept.
     private mutating func replaceQuotes() {
         let quotes: Set<Unicode.Scalar> = [
             "\u{201c}", "\u{201d}", "\u{201e}", "\u{201f}", "\u{2018}", "\u{2019}", "\u{201a}", "\u{2032}", "\u{2033}",
         ]
         var opening: Int?
-        // A comma ends a value only in a list or map on one line. Elsewhere it is part of the text.
+        // A comma ends a value only in a flow-style list or map (`[…]`, `{…}`). Elsewhere it is part of the text.
         let flow = self.scalars.firstIndex { $0 == "[" || $0 == "{" } ?? self.scalars.count
         for index in self.scalars.indices where quotes.contains(self.scalars[index]) {
             if let start = opening {

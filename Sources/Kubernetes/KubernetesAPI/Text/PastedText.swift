@@ -3,7 +3,7 @@
 /// Line numbers stay the same: a removed line becomes empty or `---`. Only lines without indentation are checked, so
 /// text inside a ConfigMap is not changed.
 struct PastedText {
-    /// Something about the text that users should know.
+    /// A warning or error about one line of the text. It is reported as a `Finding`.
     struct Note: Hashable {
         let severity: Finding.Severity
         /// Counted from 1.

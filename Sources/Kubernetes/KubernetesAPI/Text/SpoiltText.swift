@@ -65,7 +65,7 @@ struct SpoiltText {
             && lines.contains { $0.starts(with: "metadata:".utf8) && $0.dropFirst(9).allSatisfy(\.isJSONSpace) }
     }
 
-    /// For example `kube_pod_info{namespace="default"} 1`.
+    /// Whether the line is a Prometheus sample, such as `kube_pod_info{namespace="default"} 1`.
     private static func isMetric(_ line: String) -> Bool {
         let name = line.utf8.prefix { $0.isLetterOrDigit || $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: ":") }
         guard !name.isEmpty, let value = line.split(separator: " ").last, Double(value) != nil else { return false }

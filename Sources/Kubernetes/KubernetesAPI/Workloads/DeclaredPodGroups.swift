@@ -2,7 +2,7 @@
 /// (`scheduling.sigs.k8s.io/v1alpha1`).
 public struct CoschedulingPodGroup: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
-    /// Nil if it is absent or unreadable.
+    /// Nil if the field is absent or unreadable.
     public var minMember: Int?
     public var hasErrors: Bool
 

@@ -34,7 +34,7 @@ public struct JobFailurePolicy: Hashable, Sendable {
     /// The limit for each index of an indexed Job, if failures are counted by index.
     public var backoffLimitPerIndex: Int?
     public var rules: [Rule]
-    /// Set if another controller than Kubernetes' own runs the Job.
+    /// The controller that runs the Job; nil for Kubernetes' own Job controller.
     public var managedBy: String?
 
     /// - Parameter fields: The Job's `spec`.
@@ -70,7 +70,7 @@ public struct JobSetFailurePolicy: Hashable, Sendable, ObjectReadable {
         public var action: String
         /// Empty means any reason.
         public var jobFailureReasons: [String]
-        /// Empty means all.
+        /// The replicated jobs that the rule applies to; empty means all.
         public var replicatedJobs: [String]
     }
 

@@ -20,7 +20,7 @@ public struct KubernetesPodGroup: Hashable, Sendable, ObjectReadable {
     }
 }
 
-/// Whether the members start together, and the minimum number.
+/// Whether a group's members have to start together, and how many of them.
 public enum GangPolicy: Hashable, Sendable {
     /// Members start independently.
     case basic

@@ -10,7 +10,7 @@ public struct HyperNode: Hashable, Sendable, ObjectReadable {
     }
 
     public var metadata: ObjectMeta
-    /// The lowest tier is the narrowest part of the network.
+    /// The level in the network hierarchy. A lower tier is a smaller network domain.
     public var tier: Int
     public var tierName: String?
     public var members: [Member]

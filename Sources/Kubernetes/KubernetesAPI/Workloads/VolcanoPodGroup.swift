@@ -26,11 +26,12 @@ public struct VolcanoPodGroup: Hashable, Sendable, ObjectReadable {
     public var metadata: ObjectMeta
     /// 1 by default.
     public var minMember: Int
-    /// By the name of the task, which is also the pods' label `volcano.sh/task-spec`.
+    /// The minimum number of pods for each task, by task name. A pod names its task in the label
+    /// `volcano.sh/task-spec`.
     public var minTaskMember: [String: Int]
     public var networkTopology: VolcanoNetworkTopology?
     public var subgroupPolicies: [SubgroupPolicy]
-    /// Whether a field could not be read. The findings name it.
+    /// Whether a field could not be read; a `Finding` names the field.
     public var hasErrors: Bool
 
     public init?(reading fields: ObjectReader) {
@@ -49,9 +50,9 @@ public struct VolcanoPodGroup: Hashable, Sendable, ObjectReadable {
     }
 }
 
-/// How close to each other Volcano has to place the pods. The lowest tier is the narrowest.
+/// How close to each other Volcano has to place the pods. A lower tier is a smaller network domain.
 public struct VolcanoNetworkTopology: Hashable, Sendable, ObjectReadable {
-    /// The mode is `hard` (the default) or `soft`.
+    /// Whether `mode` is `hard` (the default) rather than `soft`.
     public var isHard: Bool
     public var highestTierAllowed: Int?
     public var highestTierName: String?

@@ -29,10 +29,10 @@ struct YAMLError: Error, Hashable {
     var isSyntax = false
 }
 
-/// A wrapper for libyaml's parser. Its state is on the heap, so nesting needs no stack. A depth of more than 1,000 is
-/// an error.
+/// A wrapper for libyaml's parser. Its state is on the heap, so deep nesting cannot overflow the call stack. A depth of
+/// more than 1,000 is an error.
 ///
-/// Use: 1. create it with bytes that exist until the end; 2. call `next` until `streamEnd` or an error; 3. discard it.
+/// Create the parser with bytes that outlive it. Call `next` until `streamEnd` or an error, then discard the parser.
 struct YAMLEvents: ~Copyable {
     private let parser: UnsafeMutablePointer<yaml_parser_t>
 

@@ -6,7 +6,7 @@ struct YAMLFrame {
     private enum Place { case key, value, mergeValue }
 
     let kind: Kind
-    /// The position of its opening bracket in the output.
+    /// The position of this container's opening bracket in the output.
     let start: Int
     let anchor: String?
     private(set) var memberCount = 0

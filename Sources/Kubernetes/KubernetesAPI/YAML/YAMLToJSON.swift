@@ -1,7 +1,7 @@
 /// Converts YAML documents to JSON, as kubectl does.
 ///
 /// Aliases are replaced by copies, merge keys (`<<`) are applied, and keys become strings. Open mappings and sequences
-/// are kept in a list instead of using recursion, so nesting needs no stack.
+/// are kept in a list instead of using recursion, so deep nesting cannot overflow the call stack.
 struct YAMLToJSON {
     struct Document {
         /// One JSON value.

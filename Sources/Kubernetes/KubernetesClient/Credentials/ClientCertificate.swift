@@ -39,7 +39,8 @@ struct RenewingTransport: HTTPTransport {
     }
 }
 
-/// Certificate files that another program replaces before they expire. They are read again at least every minute.
+/// Client certificate and key files that another program replaces before the certificate expires. The files are read
+/// again if the last read was at least a minute ago.
 ///
 /// During a replacement the two files may not match. Both are therefore read twice, and used once they no longer
 /// change.

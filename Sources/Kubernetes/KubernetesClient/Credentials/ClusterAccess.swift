@@ -24,7 +24,7 @@ public struct ClusterAccess: Sendable {
             var options = options
             options.impersonation = options.impersonation ?? self.impersonation
             let plain = try CurlTransport(configuration: self.server)
-            // If the caller has set its own certificate, it is kept.
+            // If the caller has replaced the certificate in `server`, that certificate is used and never renewed.
             var transport: any HTTPTransport = plain
             if let source = self.certificates, let own = source.clientCertificate, own == self.server.tls.client {
                 transport = RenewingTransport(transport: plain, source: source)
@@ -59,8 +59,8 @@ public struct ClusterAccess: Sendable {
     public static let defaultServiceAccountFolder = Self.serviceAccount
     public static let inClusterTitle = "in-cluster"
 
-    /// Finds the access in this order: the given kubeconfig or context, the pod's service account, the default
-    /// kubeconfig. An empty kubeconfig is ignored if there is a service account.
+    /// Finds the server address and credentials in this order: the given kubeconfig or context, the pod's service
+    /// account, the default kubeconfig. An empty kubeconfig is ignored if there is a service account.
     public static func find(
         kubeconfig: String?, context: String?
     ) throws(KubernetesError) -> ClusterAccess {

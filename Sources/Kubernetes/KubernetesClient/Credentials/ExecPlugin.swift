@@ -82,7 +82,7 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
         self.state.withLock { $0.take(fresh) }
     }
 
-    /// The cached credentials, unless they expire within ten seconds.
+    /// The cached credentials; nil if there are none or they expire within ten seconds.
     private static func valid(_ state: inout State) -> Cached? {
         let now = Int64(Date().timeIntervalSince1970)
         guard let known = state.cached, known.expires.map({ now < $0 - 10 }) ?? true else { return nil }
@@ -119,7 +119,7 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
         return result
     }
 
-    /// Runs the command and reads its output. Its errors go to the standard error of this process.
+    /// Runs the command and reads its output. The command's standard error goes to that of this process.
     private func run() throws(KubernetesError) -> Cached {
         let process = Process()
         process.executableURL = URL(fileURLWithPath: "/usr/bin/env")

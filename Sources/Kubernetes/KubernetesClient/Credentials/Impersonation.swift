@@ -56,8 +56,8 @@ public struct Impersonation: Sendable, Equatable {
 
 extension Impersonation {
     /// - Returns: Nil if the kubeconfig's user impersonates no one.
-    /// - Throws: `credentials` if a group, UID or extra value is given without a user. Ignoring it would keep all
-    ///   permissions of the real user.
+    /// - Throws: `credentials` if a group, UID or extra value is given without a user. If these fields were ignored,
+    ///   the client would have all permissions of the authenticated user.
     init?(_ user: KubeconfigEntry) throws(KubernetesError) {
         let groups = user.value["as-groups"]?.elements.compactMap(\.string) ?? []
         var extra: [(key: String, values: [String])] = []

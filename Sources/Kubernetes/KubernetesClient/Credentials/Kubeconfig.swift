@@ -78,7 +78,7 @@ public struct Kubeconfig {
 
     // MARK: A context
 
-    /// Sorted.
+    /// The names of all contexts, sorted.
     public var contextNames: [String] { self.contexts.keys.sorted() }
 
     struct Context {
@@ -122,10 +122,11 @@ extension KubeconfigEntry {
 
     func boolean(_ key: String) -> Bool { self.value[key] == .boolean(true) }
 
-    /// A path from the file. Relative paths start from the file's folder.
+    /// The file path in the field `key`. A relative path is resolved against the kubeconfig's folder.
     func path(_ key: String) -> String? { self.text(key).map { $0.hasPrefix("/") ? $0 : "\(self.folder)/\($0)" } }
 
-    /// PEM text: the base64 value of `key-data`, or the content of the file named by `key`.
+    /// PEM text: the base64-decoded value of the field `<key>-data`, or else the content of the file that the field
+    /// `<key>` names.
     func material(_ key: String) throws(KubernetesError) -> [UInt8]? {
         if let text = self.text("\(key)-data") {
             guard let data = Data(base64Encoded: text) else {

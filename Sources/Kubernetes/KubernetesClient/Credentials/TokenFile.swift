@@ -1,8 +1,9 @@
 import FoundationEssentials
 import Synchronization
 
-/// A token in a file that another program, such as kubelet, replaces regularly. It is read again at least every 50
-/// seconds, and immediately after a 401 response. The old token is kept while the file cannot be read.
+/// A token in a file that another program, such as kubelet, replaces regularly. The file is read again if the token was
+/// read at least 50 seconds ago, and immediately after a 401 response. The old token is kept while the file cannot be
+/// read.
 public final class TokenFile: CredentialSource {
     private struct Cached {
         var token: String

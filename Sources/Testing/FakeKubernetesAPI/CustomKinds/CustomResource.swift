@@ -13,7 +13,7 @@ struct CustomResource: Sendable {
     /// The warning for every client that uses this version. Nil if it is not deprecated.
     let deprecation: String?
 
-    /// One per served version, in the order in which clients prefer them.
+    /// One `CustomResource` for each served version of the definition, in the order in which clients prefer them.
     static func all(of definition: JSONTree) -> [CustomResource] {
         let spec = definition["spec"] ?? [:]
         let (group, names) = (spec["group"]?.string ?? "", spec["names"] ?? [:])

@@ -2,7 +2,7 @@ import KubernetesAPI
 
 /// CustomResourceDefinitions: the server adds and removes their kinds.
 extension FakeAPIServer {
-    /// Sets the fields that follow from other fields.
+    /// Sets the defaults of a CustomResourceDefinition, such as `singular` and `listKind`, and its initial status.
     static func completeDefinition(_ definition: inout JSONTree) {
         let kind = definition[path: ["spec", "names", "kind"]]?.string ?? ""
         if !kind.isEmpty, definition[path: ["spec", "names", "singular"]] == nil {
@@ -70,7 +70,8 @@ extension FakeAPIServer {
         self.store.write(established, at: key)
     }
 
-    /// If there are several conflicts, only the last one is reported.
+    /// The names that no other definition in the group uses, and the reason for a name conflict, if any. If there are
+    /// several conflicts, only the last one is reported.
     private func acceptedNames(
         of definition: JSONTree, at key: ObjectStore.Key
     ) -> (names: JSONTree, conflict: String?) {
@@ -133,7 +134,7 @@ extension FakeAPIServer {
         }
         self.withdraw(definition)
         self.store.write(nil, at: key)
-        // Its names are now available to definitions that wait for them.
+        // The deleted definition's names are free now. Retry the definitions that had a name conflict.
         let waiting = self.store.objects(of: .definitions).filter { !Self.isEstablished($0.value) }
         for (other, object) in waiting.sorted(by: { $0.key < $1.key }) { self.establish(object, at: other) }
         var last = definition
@@ -148,7 +149,7 @@ extension FakeAPIServer {
         return last
     }
 
-    /// Objects of custom kinds must contain their kind and version.
+    /// Checks that an object of a custom kind has the `kind` and `apiVersion` of the request path.
     mutating func checkCustom(_ sent: JSONTree, is target: RequestTarget) throws(APIFailure) {
         guard let kind = sent["kind"]?.string, !kind.isEmpty, let version = sent["apiVersion"]?.string, !version.isEmpty
         else { throw .badRequest("Object 'Kind' is missing in the body") }

@@ -17,7 +17,7 @@ struct ValueSchema: Sendable, Equatable {
         (self.tree["properties"]?.members ?? []).map { ($0.key, ValueSchema(tree: $0.value)) }
     }
 
-    /// The schema of a field, or the schema for additional fields if it has none.
+    /// The schema of a field. For a field that is not in `properties`, the `additionalProperties` schema.
     func field(_ name: String) -> ValueSchema? {
         self.tree[path: ["properties", name]].map(ValueSchema.init) ?? self.part("additionalProperties")
     }
@@ -64,8 +64,8 @@ struct ValueSchema: Sendable, Equatable {
         return dropped
     }
 
-    /// Sets the defaults of missing fields, and of nulls that are not allowed. Such nulls without a default are
-    /// removed.
+    /// Sets the defaults of fields that are missing, or null but not nullable. A non-nullable null field without a
+    /// default is removed.
     func fill(_ value: inout JSONTree) {
         switch value {
         case .object:

@@ -103,12 +103,14 @@ struct FieldOwnership: Sendable {
         return entries.isEmpty ? nil : .array(entries)
     }
 
-    /// Managers that use apply come first. Then sorted by time.
+    /// The sort key of a manager: managers that use server-side apply come first, and each group is sorted by time.
     private func order(_ manager: Manager) -> String {
         (manager.isApplier ? "0" : "1") + (self.times[manager]?.string ?? "")
     }
 
-    /// - Parameter paths: Sorted, with the same first `depth` steps.
+    /// Converts paths to the nested `fieldsV1` format.
+    ///
+    /// - Parameter paths: Sorted paths whose first `depth` components are equal.
     private static func written(_ paths: ArraySlice<FieldPath>, depth: Int) -> JSONTree {
         var members: [JSONTree.Member] = []
         var rest = paths

@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// How a value in an object is owned: field by field, element by element, or as a whole.
+/// How server-side apply tracks the ownership of a value: field by field, element by element, or as a whole.
 ///
 /// Built-in kinds define this by their types, custom kinds by their schemas.
 enum FieldStructure: Sendable {
@@ -47,7 +47,7 @@ enum FieldStructure: Sendable {
         }
     }
 
-    /// Whether an object at this place is owned as a whole.
+    /// Whether server-side apply treats an object at this place as atomic, so that a manager owns all of it.
     var isAtomic: Bool {
         switch self {
         case .builtIn(.structure(let type)): type.isAtomic
@@ -57,14 +57,14 @@ enum FieldStructure: Sendable {
         }
     }
 
-    /// The default of a key that an element leaves out.
+    /// The default value of a list map key that an element omits: `TCP` for `protocol`, otherwise null.
     static func presetKey(_ key: String) -> JSONTree { key == "protocol" ? "TCP" : .null }
 
     /// Whether an element of a merged list lacks a key that has no default.
     func lacksKey(_ key: String, _ element: JSONTree) -> Bool {
         guard element[key] == nil else { return false }
         switch self {
-        // References to secrets may be empty.
+        // A `LocalObjectReference`, such as an image pull secret, may omit its name.
         case .builtIn(.structure(let type)):
             return Self.presetKey(key) == .null && type.name != "v1.LocalObjectReference"
         case .builtIn: return true
@@ -79,7 +79,8 @@ struct FieldComparison: Sendable {
     var modified: Set<FieldPath> = []
     var removed: Set<FieldPath> = []
 
-    /// Contains changed leaf values, and containers that exist in only one of the versions.
+    /// Compares two versions of an object. Records changed leaf values, and all paths that exist in only one of the
+    /// versions.
     init(old: JSONTree, new: JSONTree, _ structure: FieldStructure) {
         self.compare(old, new, [], structure)
         self.added.subtract(JSONTree.unowned)
@@ -151,7 +152,7 @@ extension JSONTree {
                 "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink",
             ].map { ["f:metadata", "f:\($0)"] })
 
-    /// The step that identifies a list element: `k:{"name":"main"}`, or `v:"a"` in a set.
+    /// The `fieldsV1` path component that identifies a list element: `k:{"name":"main"}`, or `v:"a"` in a set.
     func step(_ list: FieldStructure.ListKind) -> String {
         guard case .map(let keys) = list else { return "v:\(self.text)" }
         let members = keys.sorted().compactMap { key -> JSONTree.Member? in
@@ -191,7 +192,7 @@ extension JSONTree {
         }
     }
 
-    /// The position of the list element that a step identifies.
+    /// The position of the list element that a `fieldsV1` path component identifies.
     private func position(of step: String) -> Int? {
         guard let wanted = JSONTree(parsing: String(step.dropFirst(2))) else { return nil }
         if step.hasPrefix("v:") { return self.elements.firstIndex(of: wanted) }

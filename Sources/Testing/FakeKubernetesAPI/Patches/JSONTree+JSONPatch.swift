@@ -3,7 +3,7 @@ import KubernetesAPI
 /// The reason why a patch cannot be applied.
 struct PatchFailure: Error {
     var message: String
-    /// Whether the patch itself is malformed. Otherwise it only does not fit this object.
+    /// Whether the patch itself is malformed. If false, the patch is well-formed but does not apply to this object.
     var isMalformed = false
 }
 

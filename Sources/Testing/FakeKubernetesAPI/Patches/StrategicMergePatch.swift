@@ -157,8 +157,9 @@ enum StrategicMergePatch {
         key.isEmpty ? left == right : left[key] == right[key]
     }
 
-    /// The patch's elements in their order, merged with the other elements in theirs. An element that was before one of
-    /// the patch's stays before it. Otherwise the patch's elements come first.
+    /// Orders a merged list. The patched elements keep the order of the patch, and the other elements keep their own
+    /// order. An unpatched element that came before a patched element stays before it; otherwise the patched element
+    /// comes first.
     private static func ordered(
         _ list: [JSONTree], patched: [JSONTree], before: [JSONTree], by key: String
     ) -> [JSONTree] {

@@ -31,7 +31,7 @@ struct APIFailure: Error, Sendable, Equatable {
 
     static func badRequest(_ message: String) -> Self { .init(code: 400, reason: "BadRequest", message: message) }
 
-    /// A feature of a real server that this one does not support.
+    /// The 501 response for a feature of a real API server that this fake does not implement.
     static func notCopied(_ what: String) -> Self {
         .init(code: 501, reason: "", message: "this fake API server does not copy \(what)")
     }

@@ -118,7 +118,8 @@ struct AccessRequest: Sendable, Hashable {
 struct AccessRules {
     let store: ObjectStore
 
-    /// An explanation why the user is allowed to do this. Nil if the user is not.
+    /// The reason why the user may make the request, as in an access review. Empty for an administrator; nil if access
+    /// is denied.
     func reason(_ user: RequestUser, _ access: AccessRequest) -> String? {
         if user.isAdministrator { return "" }
         return self.bindings(user, in: access.namespace).first { rules, _ in
@@ -141,7 +142,7 @@ struct AccessRules {
         ]
     }
 
-    /// The roles that every cluster grants to all users, with the group that has each.
+    /// The default ClusterRoles that every cluster has, each with the group that it is bound to.
     private static let commonRoles: [(name: String, group: String, rules: [JSONTree])] = [
         (
             "system:basic-user", "system:authenticated",

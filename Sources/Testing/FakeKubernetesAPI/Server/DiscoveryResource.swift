@@ -9,7 +9,7 @@ struct DiscoveryResource: Sendable {
     var verbs: [String]
     var shortNames: [String] = []
     var categories: [String] = []
-    /// The group of its objects, if it differs from that of the resource.
+    /// The API group of the request and response objects, if it differs from the resource's own group, as for `scale`.
     var group: String?
     var version: String?
 
@@ -85,7 +85,7 @@ struct DiscoveryResource: Sendable {
         return resource
     }
 
-    /// Resources that are answered but not stored: reviews, and bindings that contain the pod's name in the body.
+    /// Resources that are served but not stored: reviews, and bindings that contain the pod's name in the body.
     static func transient(_ group: String, _ version: String) -> [Self] {
         guard version == "v1" else { return [] }
         func review(_ kind: String) -> Self {

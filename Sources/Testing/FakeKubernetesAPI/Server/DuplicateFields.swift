@@ -1,7 +1,8 @@
 import HTTPTransport
 import KubernetesAPI
 
-/// Duplicate fields in one object. The last one is used, and the client gets a warning.
+/// Handles duplicate fields in a request body. The last value is used, and `fieldValidation` decides whether the client
+/// gets a warning or an error.
 extension FakeAPIServer {
     mutating func checkDuplicates(_ request: HTTPRequest, _ target: RequestTarget) throws(APIFailure) {
         let wish = target.options["fieldValidation"] ?? "Warn"

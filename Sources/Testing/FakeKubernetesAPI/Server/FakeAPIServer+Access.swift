@@ -23,7 +23,7 @@ struct IssuedToken: Sendable {
 }
 
 extension FakeAPIServer {
-    /// The audience that stands for this server.
+    /// The token audience of this API server.
     static let audience = "https://kubernetes.default.svc"
     private static let bearer = "Bearer "
 
@@ -59,7 +59,8 @@ extension FakeAPIServer {
         return user
     }
 
-    /// The user of a token. Nil if its service account no longer exists.
+    /// The user that a token authenticates. Nil if the token is unknown or not valid for any of the audiences, or if
+    /// its service account no longer exists.
     func holder(of token: String, for audiences: [String] = [Self.audience]) -> RequestUser? {
         guard let issued = self.tokens[token], !issued.audiences.isDisjoint(with: audiences) else { return nil }
         let account = self.store.objects[issued.account]

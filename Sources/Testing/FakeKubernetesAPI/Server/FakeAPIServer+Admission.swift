@@ -27,7 +27,7 @@ extension FakeAPIServer {
         }
     }
 
-    /// Allocates a Service's addresses. Called after all checks, so that a refused object uses none up.
+    /// Allocates a Service's addresses. Called after all checks, so that no address is allocated for a refused object.
     mutating func allocate(_ kind: ResourceKind, _ object: inout JSONTree) {
         if kind.builtInKind == "Service" { self.allocateAddresses(&object) }
     }
@@ -48,7 +48,8 @@ extension FakeAPIServer {
         pod[path: ["spec", "tolerations"]] = .array(tolerations)
     }
 
-    /// Sets the priority from the priority class. A number in the pod must be equal to that of the class.
+    /// Sets `priority` and `preemptionPolicy` from the pod's PriorityClass. Values that the pod already has must equal
+    /// those of the class.
     private func setPriority(_ pod: inout JSONTree, _ name: String) throws(APIFailure) {
         var named = pod[path: ["spec", "priorityClassName"]]?.string
         if named == nil {
@@ -96,7 +97,7 @@ extension FakeAPIServer {
             .pods, name, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead")
     }
 
-    /// Applies the pod's runtime class, which must exist: its overhead and its node selector.
+    /// Applies the overhead, node selector and tolerations of the pod's RuntimeClass, which must exist.
     private func applyRuntimeClass(_ pod: inout JSONTree, _ name: String) throws(APIFailure) {
         guard let named = pod[path: ["spec", "runtimeClassName"]]?.string else { return }
         let found = self.store.objects.first { $0.key.kind.kind == "RuntimeClass" && $0.key.name == named }?.value

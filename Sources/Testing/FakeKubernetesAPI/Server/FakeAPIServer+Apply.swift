@@ -113,7 +113,8 @@ extension FakeAPIServer {
 
     // MARK: Ownership
 
-    /// The field manager of a request: from its option, or the first word of the user agent.
+    /// The field manager of a request: the `fieldManager` query parameter, or else the user agent up to its first
+    /// slash.
     static func manager(_ request: HTTPRequest, _ target: RequestTarget) -> FieldOwnership.Manager {
         FieldOwnership.Manager(
             name: Self.managerName(request, target.options), isApplier: Self.isApply(request),
@@ -130,7 +131,7 @@ extension FakeAPIServer {
     ///
     /// - Parameters:
     ///   - old: The previous object; nil for a new one.
-    ///   - sent: The object as the request defines it, without the server's additions. Nil if there are none.
+    ///   - sent: The object as the request defines it, without the server's additions. Nil if the server added nothing.
     func noteOwnership(_ target: RequestTarget, old: JSONTree?, sent: JSONTree? = nil, _ object: inout JSONTree) {
         object[path: ["metadata", "managedFields"]] = old?["metadata"]?["managedFields"]
         guard let writer = self.writer else { return }
@@ -147,7 +148,7 @@ extension FakeAPIServer {
         if let appliedFields {
             ownership.apply(appliedFields, change, by: writer, at: self.timestamp)
         } else if old != nil, old?["metadata"]?["managedFields"] == nil {
-            // An object without field managers gets some only with its first apply.
+            // For an object without `managedFields`, ownership is only tracked from its first server-side apply.
             return
         } else {
             ownership.note(change, by: writer, at: self.timestamp)
@@ -180,7 +181,8 @@ extension FakeAPIServer {
         object[path: ["metadata", "managedFields"]] = ownership.entries
     }
 
-    /// The part of the object that a write at this path can own.
+    /// The part of the object that a write to the target can own. If the kind has a status subresource, writes to it
+    /// cannot own `spec`, and other writes cannot own `status`.
     private static func owned(_ object: JSONTree, _ target: RequestTarget) -> JSONTree {
         var part = object
         if target.kind.hasStatus { part[target.subresource == "status" ? "spec" : "status"] = nil }

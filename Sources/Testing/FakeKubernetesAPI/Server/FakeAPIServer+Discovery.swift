@@ -2,7 +2,8 @@ import HTTPTransport
 import KubernetesAPI
 
 extension FakeAPIServer {
-    /// The response to a request that names no resource. Nil for other requests.
+    /// The response to a request for a non-resource path, such as discovery, `/version` or `/healthz`. Nil for other
+    /// requests.
     mutating func discovery(_ request: HTTPRequest) throws(APIFailure) -> Reply? {
         let (parts, _) = RequestTarget.split(request.target)
         guard let root = parts.first, root != "index.html" else {
@@ -64,7 +65,7 @@ extension FakeAPIServer {
         "buildDate": "1970-01-01T00:00:00Z", "goVersion": "go1.26.6", "compiler": "gc", "platform": "linux/amd64",
     ]
 
-    /// All paths that name no resource. Those that are not supported return 501.
+    /// All non-resource paths that the server lists at `/`. Unsupported paths return 501.
     private var paths: [String] {
         let groups = self.groups.flatMap { group in
             ["/apis/\(group)"] + self.versions(of: group).map { "/apis/\(group)/\($0)" }
@@ -80,7 +81,8 @@ extension FakeAPIServer {
         "/metrics/slis", "/openapi/v2", "/openapi/v3", "/openapi/v3/", "/openid/v1/jwks", "/statusz", "/version",
     ]
 
-    /// The named groups: built-in groups in the order of a real server, then those of definitions by name.
+    /// The named groups: built-in groups in the order of a real server, then the groups of CustomResourceDefinitions,
+    /// sorted by name.
     var groups: [String] {
         let served = Set(self.listed.map(\.group) + DiscoveryResource.transientGroups)
         let builtIn = [
@@ -111,7 +113,7 @@ extension FakeAPIServer {
         return tree
     }
 
-    /// The resources of a version with their subresources, by name.
+    /// The resources of a group version, sorted by name. Each inner array is one resource followed by its subresources.
     func families(_ group: String, _ version: String) -> [[DiscoveryResource]] {
         let kept = self.listed.filter { $0.group == group && $0.version == version }.map { kind in
             DiscoveryResource.all(of: kind, self.customResource(kind))

@@ -44,7 +44,8 @@ extension FakeAPIServer {
         return try self.answer(200, whole, target, form)
     }
 
-    /// Returns an object or list in the requested format, also after a write. A `Status` has only one format.
+    /// Builds the response to a read or write in the requested form: whole, table or metadata only. A `Status` is
+    /// always returned whole.
     private func answer(
         _ status: Int, _ whole: JSONTree, _ target: RequestTarget, _ form: ObjectMediaForm
     ) throws(APIFailure) -> Reply {

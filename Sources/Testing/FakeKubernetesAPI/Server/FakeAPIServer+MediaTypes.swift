@@ -13,8 +13,8 @@ extension FakeAPIServer {
             guard kind.isCustom || choices.isEmpty else {
                 throw .notCopied("\(kind.plural) in any of the forms that were asked for")
             }
-            // A known type with an unknown option is refused by a different part of the server, which returns no
-            // details.
+            // A real API server returns no `details` if the media type is known and only one of its parameters is
+            // unknown.
             let types = MediaNegotiation.clauses(request.headers["Accept"] ?? "").map(\.type)
             throw .notAcceptable(
                 known.joined(separator: ", "), details: types.contains(where: Self.bodies.contains) ? nil : [:])
@@ -24,7 +24,8 @@ extension FakeAPIServer {
         return choice
     }
 
-    /// Protobuf is available only for the types that `KubernetesProtobuf` supports.
+    /// Whether the server can encode the kind in the requested format. Protobuf is not available for custom kinds, or
+    /// for whole CustomResourceDefinitions.
     private func isWritten(_ choice: MediaNegotiation, _ kind: ResourceKind) -> Bool {
         guard choice.encoding == .protobuf else { return true }
         return !kind.isCustom && (choice.form != .whole || kind != .definitions)
@@ -64,7 +65,7 @@ extension FakeAPIServer {
         }
         var list: JSONTree = ["kind": "PartialObjectMetadataList", "apiVersion": apiVersion]
         list["metadata"] = whole["metadata"]
-        // An empty list is null, as in a real server.
+        // `items` is null for an empty list, as in a real API server.
         list["items"] = items.isEmpty ? .null : .array(items.map { Self.metadataOnly($0, version) })
         return list
     }

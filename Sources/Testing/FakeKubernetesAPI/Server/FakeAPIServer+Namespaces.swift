@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// Namespaces are deleted in two steps. A deletion marks them. They are removed when their last finalizer is gone and
-/// they are empty.
+/// Namespaces are deleted in two steps. A delete request marks the namespace as `Terminating`. The namespace is removed
+/// when its last finalizer is gone and it is empty.
 extension FakeAPIServer {
     mutating func terminate(_ target: RequestTarget, _ name: String) throws(APIFailure) -> JSONTree {
         let namespace = try self.existing(target, name)
@@ -19,7 +19,7 @@ extension FakeAPIServer {
         return written
     }
 
-    /// Whether a component other than the namespace controller must still finish its work on the namespace.
+    /// Whether `spec.finalizers` has a finalizer other than the namespace controller's own (`kubernetes`).
     static func isHeld(_ namespace: JSONTree) -> Bool {
         (namespace[path: ["spec", "finalizers"]]?.elements ?? []).contains { $0 != "kubernetes" }
     }

@@ -2,7 +2,8 @@ import HTTPTransport
 import KubernetesAPI
 
 extension FakeAPIServer {
-    /// Removes the object. If it has a finalizer, or is a pod on a node with a grace period, it is only marked.
+    /// Deletes the object. An object with finalizers, or a bound pod with a grace period, only gets a
+    /// `deletionTimestamp`.
     mutating func delete(_ target: RequestTarget, _ name: String, _ request: HTTPRequest) throws(APIFailure) -> JSONTree
     {
         let kind = target.kind
@@ -27,7 +28,7 @@ extension FakeAPIServer {
             throw .forbidden(kind, name, "this is a system priority class and cannot be deleted")
         }
         if let policy {
-            // A later deletion with a different policy replaces the first one.
+            // The propagation policy of this request replaces that of an earlier delete request.
             let own: [String: JSONTree] = ["Foreground": "foregroundDeletion", "Orphan": "orphan"]
             let others = Self.finalizers(old).filter { !own.values.contains($0) }
             let finalizers = others + (own[policy].map { [$0] } ?? [])
@@ -51,7 +52,8 @@ extension FakeAPIServer {
                 self.store.write(nil, at: target.key(name))
                 return kind.returnsDeleted ? old : Self.success(kind, name, old)
             }
-            // Pods are always marked before they are removed, even without a grace period. Watches see both steps.
+            // A pod always gets a `deletionTimestamp` before it is removed, even without a grace period. Watches see
+            // both steps.
             var last = old
             if !isMarked { Self.countDeletion(&last) }
             last[path: ["metadata", "deletionTimestamp"]] = self.timestamp
@@ -60,7 +62,7 @@ extension FakeAPIServer {
             self.store.write(nil, at: target.key(name))
             return last
         }
-        // If there are two grace periods, the shorter one applies.
+        // A repeated delete request can only shorten a pod's grace period.
         guard !isMarked || isRunningPod && grace < oldGrace else { return old }
         var marked = old
         if !isMarked, kind.hasGeneration { Self.countDeletion(&marked) }
@@ -70,7 +72,8 @@ extension FakeAPIServer {
         return self.store.write(marked, at: target.key(name)) ?? .null
     }
 
-    /// The warning is given only once per request, however many jobs are deleted.
+    /// Warns that deleting a Job orphans its pods. The warning is added once per request, however many Jobs are
+    /// deleted.
     private mutating func warnOfOrphans() {
         let text =
             "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them "
@@ -105,7 +108,7 @@ extension FakeAPIServer {
         return sent
     }
 
-    /// A deletion counts as a change of the spec.
+    /// Increments `metadata.generation`, because the start of a deletion counts as a change of the spec.
     private static func countDeletion(_ object: inout JSONTree) {
         let generation = object["metadata"]?["generation"]?.integer ?? 0
         object[path: ["metadata", "generation"]] = .integer(generation + 1)

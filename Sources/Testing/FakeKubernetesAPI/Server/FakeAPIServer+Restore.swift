@@ -11,8 +11,8 @@ extension FakeAPIServer {
     /// Adds objects. An object with a UID comes from another server and keeps its UID, age and status. Any other object
     /// is created by an administrator's request, and then gets the status that it contains.
     ///
-    /// The order does not matter. Missing namespaces are created. Missing definitions are created too, with a schema
-    /// that allows everything.
+    /// The order does not matter. Missing namespaces are created. Missing CustomResourceDefinitions are created too,
+    /// with a schema that allows everything.
     public mutating func restore(_ objects: [JSONTree]) throws(RestoreFailure) {
         let first = ["CustomResourceDefinition", "Namespace"]
         func isFirst(_ object: JSONTree) -> Bool { first.contains(object["kind"]?.string ?? "") }
@@ -56,21 +56,21 @@ extension FakeAPIServer {
                 headers: ["Content-Type": "application/merge-patch+json"], body: patch.bytes))
     }
 
-    /// Serves the kind of an object whose definition is missing.
+    /// Creates a CustomResourceDefinition for an object whose kind is not served yet.
     private mutating func define(kindOf object: JSONTree) throws(APIFailure) {
         let parts = (object["apiVersion"]?.string ?? "").split(separator: "/").map(String.init)
         guard parts.count == 2, parts[0].contains("."), !parts[0].hasSuffix(".k8s.io"),
             let kind = object["kind"]?.string
         else { throw .badRequest("this fake API server does not copy this kind") }
         let name = kind.lowercased()
-        // The same guess as in kubectl.
+        // Guess the plural from the kind, as kubectl does.
         let plural = name.hasSuffix("s") ? "\(name)es" : name.hasSuffix("y") ? "\(name.dropLast())ies" : "\(name)s"
         self.define(
             group: parts[0], version: parts[1], plural: plural, kind: kind,
             isNamespaced: object["metadata"]?["namespace"] != nil)
     }
 
-    /// Serves another kind, with a definition whose schema allows everything.
+    /// Serves a custom kind by creating a CustomResourceDefinition whose schema allows everything.
     public mutating func define(
         group: String, version: String, plural: String, kind: String, isNamespaced: Bool = true
     ) {

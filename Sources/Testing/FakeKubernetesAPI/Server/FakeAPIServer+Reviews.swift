@@ -3,7 +3,7 @@ import KubernetesAPI
 
 /// Reviews and token requests, which are answered but not stored.
 extension FakeAPIServer {
-    /// Nil for other requests.
+    /// The response to an access review, token review or token request. Nil for other requests.
     mutating func review(_ request: HTTPRequest, by user: RequestUser) throws(APIFailure) -> Reply? {
         let (parts, options) = RequestTarget.split(request.target)
         let isToken = parts.count == 7 && parts[0] == "api" && parts[4] == "serviceaccounts" && parts[6] == "token"
@@ -65,7 +65,7 @@ extension FakeAPIServer {
         "localsubjectaccessreviews": "LocalSubjectAccessReview", "selfsubjectrulesreviews": "SelfSubjectRulesReview",
     ]
 
-    /// Refusals of these reviews do not contain their kind.
+    /// The 422 response for an invalid access review. As in a real API server, its details name no kind.
     private static func refusal(_ field: String, _ why: String) -> APIFailure {
         var failure = APIFailure.invalid(group: "authorization.k8s.io", kind: "", "", [.invalid(field, why)])
         failure.details?["kind"] = nil
@@ -105,8 +105,8 @@ extension FakeAPIServer {
 
     // MARK: Tokens
 
-    /// A token can be bound to a pod of its account, a secret or a node. It becomes invalid when that object is
-    /// deleted.
+    /// Checks the `boundObjectRef` of a token request. The reference must name an existing Secret, Node, or Pod that
+    /// uses the service account.
     private func checkBound(_ bound: JSONTree, _ namespace: String, _ account: String) throws(APIFailure) {
         let kind = self.kinds.first { kind in
             ["Pod", "Secret", "Node"].contains(kind.builtInKind) && kind.kind == bound["kind"]?.string

@@ -67,7 +67,7 @@ extension FakeAPIServer {
             try self.update(main, name, old: object, new: self.typed(new, target.kind)), target.kind)
     }
 
-    /// The scale after an apply.
+    /// The `Scale` object after a server-side apply to the scale subresource.
     private mutating func appliedScale(
         _ main: RequestTarget, _ object: JSONTree, _ request: HTTPRequest
     ) throws(APIFailure) -> JSONTree {

@@ -12,9 +12,10 @@ public struct WatchSubscription: Sendable {
     /// In seconds since 1970.
     let deadline: Int64?
     var initial: [JSONTree]
-    /// The newest version that the client knows, from an event or a bookmark.
+    /// The newest resource version that was sent to the client, in an event or a bookmark.
     var toldVersion: Int64
-    /// The newest change of the watched kind, including objects that this watch does not select.
+    /// The resource version of the newest change to any object of the watched kind, whether or not this watch selects
+    /// that object.
     var typeVersion: Int64
     /// When the next progress bookmark is due, in seconds since 1970. Nil if bookmarks are not allowed.
     var bookmarkTime: Int64?
@@ -22,7 +23,7 @@ public struct WatchSubscription: Sendable {
     var hasToldColumns = false
     /// Whether events are sent in protobuf instead of lines of JSON.
     var isProtobuf = false
-    /// Whether events use the field names of the core group.
+    /// Whether this watch is on core `v1` Events, which use the older field names.
     var hasOldNames = false
     public internal(set) var isEnded = false
 
@@ -68,7 +69,8 @@ extension FakeAPIServer {
         return watch
     }
 
-    /// The response to a streaming list of a future version: one error, then the end.
+    /// The watch for a streaming list that asks for a resource version newer than the server's. It sends one error and
+    /// ends.
     private func tooEarly(
         _ target: RequestTarget, _ selector: ObjectSelector, _ form: ObjectMediaForm, _ version: Int64
     ) -> WatchSubscription {

@@ -4,7 +4,7 @@ import KubernetesAPI
 extension FakeAPIServer {
     // MARK: Reading
 
-    /// Reads the body of a write into its type: removes unknown fields and sets defaults.
+    /// Decodes the body of a write as the target's kind: removes unknown fields and sets defaults.
     mutating func read(_ sent: JSONTree, _ target: RequestTarget) throws(APIFailure) -> JSONTree {
         let kind = target.kind
         try self.check(sent, is: target)
@@ -59,7 +59,7 @@ extension FakeAPIServer {
 
     mutating func create(_ target: RequestTarget, _ sent: JSONTree) throws(APIFailure) -> JSONTree {
         let read = try self.read(sent, target)
-        // An invalid version is ignored here.
+        // A resource version that is not a number is ignored on create.
         if (try? Self.wantedVersion(read)) != nil {
             throw .failed("resourceVersion should not be set on objects to be created")
         }
@@ -130,7 +130,7 @@ extension FakeAPIServer {
 
     // MARK: Updates
 
-    /// Replaces an object. For some kinds it creates a missing one.
+    /// Replaces an object (PUT). For some kinds, creates the object if it does not exist.
     mutating func replace(
         _ target: RequestTarget, _ name: String, _ request: HTTPRequest
     ) throws(APIFailure) -> (status: Int, body: JSONTree) {
@@ -146,7 +146,7 @@ extension FakeAPIServer {
         return (200, try self.update(target, name, old: old, new: new))
     }
 
-    /// The version that a write requires. Nil if there is none, or if it is zero.
+    /// The `resourceVersion` precondition of a write. Nil if the version is missing, empty or zero.
     static func wantedVersion(_ sent: JSONTree) throws(APIFailure) -> UInt64? {
         guard let text = sent["metadata"]?["resourceVersion"]?.string, !text.isEmpty else { return nil }
         guard let version = UInt64(text) else {
@@ -171,7 +171,7 @@ extension FakeAPIServer {
         return try self.update(target, name, old: old, new: self.patched(old, target, request))
     }
 
-    /// The object after the patch, read into its type.
+    /// The object after the patch, without unknown fields and with defaults set.
     mutating func patched(
         _ old: JSONTree, _ target: RequestTarget, _ request: HTTPRequest
     ) throws(APIFailure) -> JSONTree {
@@ -230,9 +230,10 @@ extension FakeAPIServer {
         }
     }
 
-    /// Keeps the fields that the request may not change. Writes the object only if it differs afterwards.
+    /// Validates and stores an update. Fields that the request may not change keep their old values. Nothing is written
+    /// if the result equals the old object.
     ///
-    /// - Parameter read: The result of `typed`.
+    /// - Parameter read: The new object, as returned by `typed`.
     mutating func update(
         _ target: RequestTarget, _ name: String, old: JSONTree, new read: JSONTree
     ) throws(APIFailure) -> JSONTree {
@@ -254,7 +255,7 @@ extension FakeAPIServer {
             kind, &new, old: old, subresource: target.subresource, servesPodGroups: self.servesPodGroups)
         ObjectForm.normalise(kind, &new)
         if read["metadata"]?["managedFields"] == [[:]] {
-            // A request can remove all field managers by setting them to an empty entry.
+            // A request can remove all field managers by setting `managedFields` to `[{}]`.
             new[path: ["metadata", "managedFields"]] = nil
         } else {
             self.noteOwnership(target, old: old, sent: read, &new)
@@ -284,7 +285,8 @@ extension FakeAPIServer {
         return written
     }
 
-    /// Events are validated by the rules of the API group through which they are written.
+    /// The kind whose validation rules apply. Events are validated by the rules of the API group through which they are
+    /// written.
     private func judged(_ kind: ResourceKind) -> ResourceKind {
         kind == .events && self.writer?.apiVersion == ResourceKind.coreEvents.apiVersion ? .coreEvents : kind
     }

@@ -21,17 +21,17 @@ public struct FakeAPIServer: Sendable {
     var writer: FieldOwnership.Manager?
     /// The fields that the current request applies. Nil if it is not an apply.
     var appliedFields: Set<FieldPath>?
-    /// Warnings for the client of the current request, which still succeeds.
+    /// Warnings to return in the `Warning` headers of the current response.
     var warnings: [String] = []
     /// The encoding of the current response.
     var answerEncoding = MediaNegotiation.Encoding.json
-    /// Kinds from definitions, by `apiVersion/plural`.
+    /// Kinds from CustomResourceDefinitions, by `apiVersion/plural`.
     var customResources: [String: CustomResource] = [:]
     private let clock: @Sendable () -> Int64
     /// How far the server's clock is ahead of the real time.
     public var skewSeconds: Int64 = 0
     var uidState: UInt64
-    /// Whether requests without credentials are refused. Otherwise they count as the administrator's.
+    /// Whether requests without credentials are refused. Otherwise such requests are treated as the administrator's.
     public var requiresCredentials = false
     /// Whether `X-Remote-User` and `X-Remote-Group` identify the user. Only for use behind a proxy that authenticates
     /// users and removes these headers from their requests.

@@ -23,7 +23,7 @@ struct MediaNegotiation: Sendable, Equatable {
     /// `as=APIGroupDiscoveryList` of `apidiscovery.k8s.io/v2`.
     var isAggregatedDiscovery = false
 
-    /// The requested formats that exist, most preferred first. JSON if the header is empty.
+    /// The formats in an `Accept` header that the server knows, most preferred first. JSON if the header is empty.
     static func choices(_ accept: String?, isDiscovery: Bool = false) -> [MediaNegotiation] {
         let clauses = Self.clauses(accept ?? "")
         return clauses.isEmpty

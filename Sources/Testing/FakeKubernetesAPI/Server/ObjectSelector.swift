@@ -39,7 +39,7 @@ struct ObjectSelector: Sendable {
         }
     }
 
-    /// Creates a selector from its form in objects, which is already validated.
+    /// Creates a selector from a `LabelSelector` field of an object. The field must already be validated.
     init(selector: JSONTree) {
         self.labels = (selector["matchLabels"]?.members ?? []).map { .isIn($0.key, [$0.value.string ?? ""]) }
         for requirement in selector["matchExpressions"]?.elements ?? [] {
@@ -71,8 +71,8 @@ struct ObjectSelector: Sendable {
             }
     }
 
-    /// A missing field counts as empty. For `unschedulable` and `hostNetwork` it counts as false; the caller handles
-    /// that.
+    /// A field's value as a field selector compares it. A missing field gives an empty string. For `unschedulable` and
+    /// `hostNetwork`, `field(_:kind:)` makes a missing field match `false`.
     private static func text(_ value: JSONTree?) -> String {
         switch value {
         case .string(let string): string
@@ -161,7 +161,7 @@ struct ObjectSelector: Sendable {
         guard let (written, value, isEqual) = Self.equation(part) else {
             throw .badRequest("invalid selector: '\(part)'; can't understand '\(part)'")
         }
-        // The name that early clients used.
+        // `spec.host` is a legacy name for `spec.nodeName`.
         let key = kind == .pods && written == "spec.host" ? "spec.nodeName" : written
         let known =
             ["metadata.name"] + (kind.isNamespaced ? ["metadata.namespace"] : [])

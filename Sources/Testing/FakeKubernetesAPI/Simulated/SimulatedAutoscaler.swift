@@ -3,8 +3,8 @@ public import KubernetesAPI
 /// Simulates cluster-autoscaler with provisioning requests and one node group.
 ///
 /// A request gets all its nodes or none. Each node gets the labels that the request's pod template requires. Empty
-/// nodes are removed after some time if they may be scaled down, but not while their request books them. Call `step`
-/// regularly. The result depends only on the server's objects and clock.
+/// nodes are removed after some time if they may be scaled down, but not while their ProvisioningRequest still reserves
+/// them. Call `step` regularly. The result depends only on the server's objects and clock.
 public struct SimulatedAutoscaler: Sendable {
     private static let mark = "fake-apiserver.berth.dev/autoscaled"
     private static let bookingSeconds: Int64 = 600
@@ -16,7 +16,7 @@ public struct SimulatedAutoscaler: Sendable {
     /// How long a node must be empty before it is removed.
     public var unneededSeconds: Int64
     private var emptySince: [String: Int64] = [:]
-    /// For each node, its request and the time until which that request books it.
+    /// For each node, the UID of its ProvisioningRequest and the time until which that request reserves the node.
     private var bookings: [String: (request: JSONTree?, untilSeconds: Int64)] = [:]
     private var count = 0
 

@@ -6,15 +6,15 @@ import KubernetesAPI
 /// of a node, such as `cpu=96,nvidia.com/gpu=8`. `fake-apiserver.berth.dev/capacity` contains the number of available
 /// machines per zone, such as `us-east-1a=2`.
 ///
-/// If there is no capacity for a claim, it gets a warning event and is deleted, as in the real Karpenter. Call `step`
-/// regularly. The result depends only on the server's objects and clock.
+/// If there is no capacity for a claim, the claim gets a warning event and is deleted, as in the real Karpenter. Call
+/// `step` regularly. The result depends only on the server's objects and clock.
 public struct SimulatedKarpenter: Sendable {
     public static let capacityAnnotation = "fake-apiserver.berth.dev/capacity"
     public static let allocatableAnnotation = "fake-apiserver.berth.dev/allocatable"
     private static let group = "karpenter.k8s.aws"
     private static let finalizer = "karpenter.sh/termination"
 
-    /// The time from a machine's launch to its node, in seconds.
+    /// The time from a machine's launch until its node registers, in seconds.
     public var bootSeconds: Int64
     private var launchedAt: [String: Int64] = [:]
     private var count = 0

@@ -1,8 +1,8 @@
 import HTTPTransport
 public import KubernetesAPI
 
-/// Simulates all kubelets. They start bound pods after a delay, reject pods whose devices are in use, and remove pods
-/// at the end of their grace period.
+/// Simulates all kubelets. They start bound pods after a delay, reject pods for which the node has too few free GPUs,
+/// and remove pods at the end of their grace period.
 ///
 /// Call `step` regularly. The result depends only on the server's objects and clock.
 public struct SimulatedKubelets: Sendable {
@@ -11,7 +11,7 @@ public struct SimulatedKubelets: Sendable {
     /// The time that a pod needs to terminate, in seconds. At most its grace period.
     public var stopSeconds: Int64
     private var boundAt: [String: Int64] = [:]
-    /// Gives each pod a different address.
+    /// The number of pods started so far. Used to give each pod its own IP address.
     private var startedCount = 0
 
     public init(startSeconds: Int64 = 1, stopSeconds: Int64 = 1) {

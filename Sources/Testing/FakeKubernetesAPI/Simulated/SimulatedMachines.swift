@@ -3,9 +3,9 @@ import KubernetesAPI
 /// Simulates Cluster API and its cloud: creates the Machines that each MachineDeployment requests, and a node for each.
 ///
 /// Annotations of a MachineDeployment describe its machines. Cluster API's own annotations contain CPU, memory, devices
-/// and labels. `fake-apiserver.berth.dev/capacity` contains the number of available machines. If there are no more,
-/// Machines fail as they do with real infrastructure providers. Call `step` regularly. The result depends only on the
-/// server's objects and clock.
+/// and labels. `fake-apiserver.berth.dev/capacity` contains the number of available machines. When that number is
+/// reached, further Machines fail as they do with real infrastructure providers. Call `step` regularly. The result
+/// depends only on the server's objects and clock.
 public struct SimulatedMachines: Sendable {
     public static let capacityAnnotation = "fake-apiserver.berth.dev/capacity"
     private static let api = "cluster.x-k8s.io"
@@ -13,7 +13,7 @@ public struct SimulatedMachines: Sendable {
     private static let deleteMark = "cluster.x-k8s.io/delete-machine"
     private static let capacityDomain = "capacity.cluster-autoscaler.kubernetes.io"
 
-    /// The time from a Machine's creation to its infrastructure and node, in seconds.
+    /// The time from a Machine's creation until its infrastructure and node exist, in seconds.
     public var bootSeconds: Int64
     private var madeAt: [String: Int64] = [:]
     private var count = 0
@@ -58,7 +58,8 @@ public struct SimulatedMachines: Sendable {
         }
     }
 
-    /// The order in which Machines are deleted: marked ones first, then those without infrastructure.
+    /// The order in which Machines are deleted, lowest first: those with the `delete-machine` annotation, then those
+    /// without a provider ID, then the rest.
     private static func rank(_ machine: JSONTree) -> Int {
         if machine[path: ["metadata", "annotations", Self.deleteMark]] != nil { return 0 }
         return machine[path: ["spec", "providerID"]] == nil ? 1 : 2
@@ -87,7 +88,8 @@ public struct SimulatedMachines: Sendable {
         }
     }
 
-    /// As on most clouds, the provider ID contains neither the Machine's name nor the node's.
+    /// Gives the Machine a provider ID and creates its node. As on most clouds, the provider ID contains neither the
+    /// Machine's name nor the node's.
     private mutating func boot(
         _ group: JSONTree, _ machine: JSONTree, at path: String, _ server: inout FakeAPIServer
     ) {

@@ -9,7 +9,7 @@ public struct SimulatedScheduling: Sendable {
     private struct Node {
         let name: String
         let object: JSONTree
-        /// In thousandths.
+        /// The allocatable resources that no bound pod has requested, in thousandths of a unit.
         var free: [String: Int64]
         var nominees: [Nominee] = []
     }
@@ -65,7 +65,7 @@ public struct SimulatedScheduling: Sendable {
         self.nodes[position].nominees.removeAll { $0.uid == uid }
     }
 
-    /// The nominated node if the pod fits there, else the first node on which it fits.
+    /// The nominated node if the pod fits there, else the first node on which the pod fits.
     public func node(for pod: JSONTree) -> String? {
         let requests = Self.requests(of: pod)
         if let nominated = Self.nominatedNode(of: pod).flatMap({ self.positions[$0] }),

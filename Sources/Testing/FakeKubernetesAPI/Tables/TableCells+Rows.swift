@@ -6,7 +6,7 @@ extension TableCells {
         .string(Self.age(self.object["metadata"]?["creationTimestamp"], now: self.now))
     }
 
-    /// Null if the value does not have the column's type.
+    /// The cell of a custom kind's printer column. Null if the value is missing or does not have the column's type.
     func customCell(_ column: TableColumns.Column) -> JSONTree {
         guard let value = PrinterPath.value(column.recipe, in: self.object), value != .null else { return .null }
         return switch (column.type, value) {
@@ -26,7 +26,7 @@ extension TableCells {
     private struct PodProgress {
         var ready = 0
         var restarts: Int64 = 0
-        /// The time of the last restart, in the format used in objects.
+        /// The time of the last restart, as an RFC 3339 timestamp; empty if there was none.
         var lastEnd = ""
         /// The most specific reason for the pod's state.
         var reason = ""
@@ -72,7 +72,8 @@ extension TableCells {
         ]
     }
 
-    /// Whether an init container has not finished yet. The reason comes from the first such container.
+    /// Adds the init containers to `progress`, and returns whether one has not finished yet. The first such container
+    /// sets `progress.reason`.
     private func initialize(_ progress: inout PodProgress, _ sidecars: [JSONTree]) -> Bool {
         let statuses = self.object[path: ["status", "initContainerStatuses"]]?.elements ?? []
         for (index, status) in statuses.enumerated() {
@@ -163,9 +164,10 @@ extension TableCells {
         ]
     }
 
-    /// All columns except the name, which comes last. Events are stored with their new field names.
+    /// The cells of an event's row, except the name, which comes last. Events are stored with the field names of
+    /// `events.k8s.io/v1`.
     var event: [JSONTree] {
-        // Missing times are null.
+        // Drop null fields, so that a time that is not set counts as missing.
         let event = JSONTree.object(self.object.members.filter { $0.value != .null })
         func age(_ time: JSONTree?) -> String {
             Self.age(time?.string.map { .string($0.prefix(19) + "Z") }, now: self.now)

@@ -1,6 +1,7 @@
 import KubernetesAPI
 
-/// Creates the cells of table rows from the recipes in `TableColumns`:
+/// Creates the cells of table rows. Each column in `TableColumns` has a recipe, a short expression in one of these
+/// forms:
 ///
 /// - `.spec.replicas ? 0`: the value at this path. If it is missing, the text after the question mark, or the default
 ///   for the column's type;
@@ -33,7 +34,8 @@ struct TableCells {
         return (self.object[path: keys], parts.count > 1 ? parts[1] : nil)
     }
 
-    /// If all values are missing, the result is empty or the text after the last brace.
+    /// Fills in the `{…}` placeholders of a recipe. If all their values are missing, returns the default that follows
+    /// `} ? ` at the end, or else an empty string.
     private func filled(_ recipe: String) -> String {
         var isEmpty = true
         let end = recipe.lastIndex(of: "}") ?? recipe.startIndex

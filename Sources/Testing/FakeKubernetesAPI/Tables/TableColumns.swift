@@ -8,7 +8,8 @@ enum TableColumns {
         var type = "string"
         var format = ""
         var priority: Int64 = 0
-        /// The recipe of its cells, as described in `TableCells`. Empty if the whole row has a special format.
+        /// The expression that computes this column's cells, as described in `TableCells`. Empty if special code builds
+        /// the whole row, as for pods.
         var recipe = ""
         let description: String
     }
@@ -57,9 +58,9 @@ enum TableColumns {
 
     // MARK: Reading
 
-    /// Each kind is at the start of a line. Its columns follow, indented by four spaces, as `Name :type /format + =
-    /// recipe | description`. `+` marks columns of wide tables. Continuation lines are indented by eight spaces. Name
-    /// and age columns are added automatically.
+    /// Parses the column tables. Each kind is at the start of a line. Its columns follow, indented by four spaces, as
+    /// `Name :type /format + = recipe | description`. `+` marks columns of wide tables. Continuation lines are indented
+    /// by eight spaces. Name and age columns are added automatically.
     private static func read(_ text: String) -> [String: [Column]] {
         var lines: [String] = []
         for line in text.split(separator: "\n") {
@@ -73,7 +74,7 @@ enum TableColumns {
         for line in lines {
             if line.hasPrefix(" ") {
                 let column = Self.column(line.dropFirst(4))
-                // This kind has a name column with its own format.
+                // An explicit `Name` column replaces the default name column. Events have no default one.
                 if column.name == "Name", kind != "Event" { tables[kind] = [] }
                 tables[kind, default: []].append(column)
             } else {

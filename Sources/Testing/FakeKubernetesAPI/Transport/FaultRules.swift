@@ -1,14 +1,16 @@
 public import KubernetesAPI
 
-/// Rules that decide which requests fail, and how. They have an order and a seed, and are read from JSON or YAML.
+/// Rules that decide which requests fail, and how. The rules are an ordered list with a random seed, read from JSON or
+/// YAML.
 ///
-///     {"seed": 7, "rules": [{"method": "POST", "path": "/binding", "fault": "status", "code": 429, "percent": 50, "times": 3}]}
+///     {"seed": 7, "rules": [
+///       {"method": "POST", "path": "/binding", "fault": "status", "code": 429, "percent": 50, "times": 3}]}
 ///
-/// `method` must be equal to the request's, and `path` must occur in its target. Without them a rule matches every
-/// request. The first matching rule that causes a fault is used. The same rules and the same sequence of requests give
-/// the same faults.
+/// A rule matches if `method` equals the request's method and `path` occurs in the request's target. A rule with
+/// neither field matches every request. The first matching rule that causes a fault is used. The same rules and the
+/// same sequence of requests give the same faults.
 public struct FaultRules: Sendable {
-    /// An error in the rules, with the invalid rule.
+    /// An error in the fault rules. The description names the invalid rule or key.
     public struct Invalid: Error, Equatable, Sendable, CustomStringConvertible {
         public let description: String
     }
@@ -20,7 +22,7 @@ public struct FaultRules: Sendable {
         case reset
         /// The request takes effect, but the connection ends before the response.
         case lostReply
-        /// The response ends in the middle of a chunk, after this many complete ones. A watch sends one event per
+        /// The response ends in the middle of a chunk, after this many complete chunks. A watch sends one event per
         /// chunk.
         case cut(afterPieces: Int)
         /// The request is delayed by this time, and then processed as usual.
@@ -66,7 +68,7 @@ public struct FaultRules: Sendable {
         return nil
     }
 
-    /// SplitMix64.
+    /// A pseudo-random number below `bound` (SplitMix64).
     private mutating func draw(below bound: UInt64) -> UInt64 {
         self.state &+= 0x9E37_79B9_7F4A_7C15
         var mixed = self.state

@@ -1,8 +1,8 @@
 public import HTTPTransport
 import Synchronization
 
-/// The fake server with faults that a test requests individually. `RuledFaultTransport` creates them by rules and a
-/// seed instead.
+/// A transport to the fake API server that injects the faults a test adds one by one. `RuledFaultTransport` derives
+/// faults from rules and a seed instead.
 public final class FaultyTransport: HTTPTransport {
     public enum Fault: Sendable {
         case answer(Int, headers: HTTPHeaders = [:], body: String = "{}")

@@ -43,7 +43,7 @@ public final class InProcessTransport: HTTPTransport {
     /// Lets watches check whether their time limit has passed.
     public func clockMoved() { self.withServer { _ in } }
 
-    /// Ends all open watches, and later ones immediately, like a server that shuts down.
+    /// Ends all open watches, like a server that shuts down. Watches that are opened later end immediately.
     public func endWatches() {
         let waiters = self.state.withLock { state in
             state.isClosing = true

@@ -2,7 +2,8 @@ public import HTTPTransport
 import KubernetesAPI
 import Synchronization
 
-/// The fake server behind fault rules. Clients can control it with these requests:
+/// A transport to the fake API server that injects faults according to `FaultRules`. Clients control the faults and the
+/// server with these requests:
 ///
 /// - `POST /fake/faults` replaces the rules;
 /// - `POST /fake/compact` deletes the history;
@@ -115,7 +116,7 @@ public final class RuledFaultTransport: HTTPTransport {
         return HTTPResponse(status: code, headers: headers, body: HTTPBody(whole: Array(text.utf8)))
     }
 
-    /// The API's names for these codes. Other codes have no reason.
+    /// The `Status` reason for an HTTP status code; empty for other codes.
     private static func reason(_ code: Int) -> String {
         switch code {
         case 401: "Unauthorized"

@@ -1,7 +1,7 @@
 /// Base64, used for secrets and binary data.
 enum Base64 {
     private static let digits = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
-    /// By the code of the character.
+    /// The 6-bit value of each base64 digit, indexed by its ASCII code; nil for other bytes.
     private static let values: [UInt32?] = {
         var values = [UInt32?](repeating: nil, count: 256)
         for (value, digit) in Self.digits.enumerated() { values[Int(digit)] = UInt32(value) }

@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// Reads objects into their type, and writes them from it.
+/// Checks and normalizes objects against their type, as the API server does when it decodes and encodes them.
 extension BuiltInType {
     /// The error for a value of the wrong type.
     struct Mismatch: Error, Equatable {

@@ -8,7 +8,7 @@ extension BuiltInType {
         "apiregistration.k8s.io": "io.k8s.kube-aggregator.pkg.apis.apiregistration",
     ]
 
-    /// `io.k8s.api.apps.v1.Deployment`.
+    /// The name of the type's OpenAPI schema, such as `io.k8s.api.apps.v1.Deployment`.
     var schemaName: String {
         let parts = self.name.split(separator: "/")
         let group = parts.count == 2 ? String(parts[0]) : ""
@@ -27,7 +27,7 @@ extension BuiltInType {
         return schema
     }
 
-    /// Structures, or lists of them, for which a patch keeps only the fields that it contains.
+    /// Fields with the patch strategy `retainKeys`: a strategic merge patch keeps only the subfields that it lists.
     private static let retainingFields = ["v1.PodSpec.volumes", "apps/v1.DeploymentSpec.strategy"]
 
     private func schema(of field: Field) -> JSONTree {
@@ -46,10 +46,10 @@ extension BuiltInType {
         return schema
     }
 
-    /// The structures used by its fields.
+    /// The structure types that this type's fields use, directly or in a list or map.
     var parts: [BuiltInType] { self.fields.compactMap(\.shape.structure) }
 
-    /// Types of values with their own schema, by name.
+    /// The schemas of scalar types that OpenAPI documents refer to by name, such as `Quantity`.
     static let valueSchemas: [String: JSONTree] = [
         "io.k8s.apimachinery.pkg.api.resource.Quantity": ["oneOf": [["type": "string"], ["type": "number"]]],
         "io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime": ["type": "string", "format": "date-time"],

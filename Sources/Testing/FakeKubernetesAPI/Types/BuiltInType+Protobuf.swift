@@ -23,7 +23,7 @@ extension BuiltInType {
 
     // MARK: Reading
 
-    /// Empty values are left out. Nil if the bytes are not such a message.
+    /// Decodes a protobuf message of this type. Empty values are left out. Nil if the bytes are not such a message.
     func read(protobuf bytes: ArraySlice<UInt8>, into object: JSONTree = [:]) -> JSONTree? {
         var object = object
         return Self.read(bytes, self.fields, depth: 0, &object) ? object : nil

@@ -1,8 +1,8 @@
 /// A type of the Kubernetes API, or a part of one, with the properties of the real server's Go type.
 ///
-/// The server reads each object into its type and writes it from there. This removes unknown fields, rejects values of
-/// the wrong type with a 400 response, and adds or removes empty fields. The types also determine how lists are merged,
-/// how fields are owned, the protobuf format and the OpenAPI documents.
+/// The server decodes each object into its type and encodes it again from that type. This removes unknown fields,
+/// rejects values of the wrong type with a 400 response, and adds or removes empty fields. The types also determine how
+/// lists are merged, how fields are owned, the protobuf format and the OpenAPI documents.
 ///
 /// The types are defined in tables. `[v1]` starts the types of an API version. Each further line contains a type and
 /// its fields, each with its own type: `s` is a string, `b` a boolean, `i` and `l` an integer of 32 and 64 bits, `q` a
@@ -11,8 +11,8 @@
 /// missing value from zero. These suffixes are possible:
 ///
 /// - `/`: a list without a fixed order. Its elements are identified by the fields that follow, or by their value;
-/// - `+`: a list that a strategic merge patch merges, by the field that follows, or by the first one after `/`;
-/// - `~`: a map that is owned as a whole. After the name of a type it applies to that type;
+/// - `+`: a list that a strategic merge patch merges, by the field that follows, or by the first field after `/`;
+/// - `~`: a map that is owned as a whole. After the name of a type, the suffix applies to the whole type;
 /// - `!`: written even if empty; `?`: a structure that is left out if empty;
 /// - `#`: the field's number in protobuf, if it is not the next one. 0 for a field that protobuf does not contain.
 ///
@@ -27,8 +27,8 @@ final class BuiltInType: Sendable {
 
     struct ListTraits: Sendable, Equatable {
         var kind = FieldStructure.ListKind.atomic
-        /// The field by which a strategic merge patch identifies elements. Empty if it uses their value, nil if it
-        /// replaces the list.
+        /// The field by which a strategic merge patch identifies elements. Empty if elements are identified by their
+        /// value; nil if a patch replaces the whole list.
         var mergeKey: String?
     }
 
@@ -47,7 +47,7 @@ final class BuiltInType: Sendable {
     /// The API version and name, such as `apps/v1.Deployment`.
     let name: String
     let fields: [Field]
-    /// Whether values of the type are owned as a whole.
+    /// Whether server-side apply treats a value of this type as atomic, so that a manager owns all of it.
     let isAtomic: Bool
     private let positions: [String: Int]
 

@@ -20,7 +20,7 @@ extension Defaults {
             self.setDefault(&object, ["spec", "selector"], labels ?? .null)
             self.setDefault(&object, ["metadata", "labels"], labels ?? .null)
         case "v1.Secret":
-            // This field is write-only. Its values are stored in `data`.
+            // `stringData` is write-only. Its values are stored in `data`.
             for member in object["stringData"]?.members ?? [] {
                 object[path: ["data", member.key]] = .string(Base64.text(Array((member.value.string ?? "").utf8)))
             }
@@ -43,8 +43,8 @@ extension Defaults {
         }
     }
 
-    /// Keeps a field equal to the first element of the newer list that replaces it. If they differ, the field is used,
-    /// because old clients do not know the list.
+    /// Keeps a legacy field such as `podIP` equal to the first element of the list that replaces it, such as `podIPs`.
+    /// If they differ, the legacy field wins, because old clients do not know the list.
     ///
     /// - Parameter key: The field of the list's elements that contains the value. Nil if the elements are the values.
     private static func mirror(_ object: inout JSONTree, _ field: String, _ list: String, by key: String? = nil) {
@@ -91,7 +91,8 @@ extension Defaults {
         }
     }
 
-    /// Images without a tag use the latest version.
+    /// The default `imagePullPolicy`: `Always` for an image with the tag `latest` or with neither tag nor digest,
+    /// otherwise `IfNotPresent`.
     private static func pullPolicy(of image: JSONTree?) -> JSONTree {
         let name = image?.string?.split(separator: "/").last ?? ""
         if name.contains("@") { return "IfNotPresent" }
@@ -109,7 +110,7 @@ extension Defaults {
     // MARK: Other kinds
 
     private static func completeService(_ service: inout JSONTree) {
-        // The defaults of the table are set later.
+        // `spec.type` may still be missing, because the defaults of `ServiceSpec` are set after this function.
         let type = service[path: ["spec", "type"]]?.string ?? "ClusterIP"
         self.eachElement(&service, ["spec", "ports"]) { port in
             if [nil, 0, ""].contains(port["targetPort"]) { port["targetPort"] = port["port"] }

@@ -1,6 +1,7 @@
 import KubernetesAPI
 
-/// The defaults that the server sets whenever it reads an object. They depend on the type, wherever it occurs.
+/// The defaults that the server sets whenever it reads an object. Defaults belong to a type, and apply wherever that
+/// type occurs in an object.
 enum Defaults {
     /// The defaults of missing fields, by type. A type may have several lines.
     private static let table = """
@@ -84,7 +85,9 @@ enum Defaults {
         return values
     }()
 
-    /// - Parameter object: The object as written by its type.
+    /// Sets the defaults of an object and of all values inside it.
+    ///
+    /// - Parameter object: The result of `BuiltInType.written`.
     static func fill(_ type: BuiltInType, _ object: inout JSONTree) {
         for member in self.values[type.name] ?? [] { self.setDefault(&object, [member.key], member.value) }
         self.complete(type.name, &object)
@@ -108,7 +111,7 @@ enum Defaults {
         }
     }
 
-    /// Replaces missing fields and empty strings.
+    /// Sets the field at `path` to `value` if the field is missing, null or an empty string.
     static func setDefault(_ object: inout JSONTree, _ path: [String], _ value: JSONTree) {
         if [nil, .null, ""].contains(object[path: path]) { object[path: path] = value }
     }

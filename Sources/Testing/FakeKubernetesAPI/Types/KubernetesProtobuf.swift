@@ -6,7 +6,7 @@ enum KubernetesProtobuf {
     /// The first bytes of every object in this format.
     static let prefix: [UInt8] = Array("k8s\0".utf8)
 
-    /// Nil for types without this format.
+    /// The object in protobuf. Nil if its type has no protobuf form, as for custom kinds.
     static func encoded(_ tree: JSONTree) -> [UInt8]? {
         let (version, kind) = (tree["apiVersion"]?.string ?? "", tree["kind"]?.string ?? "")
         guard let content = self.content(tree, version, kind) else { return nil }

@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// The OpenAPI 3 document of one API version. `kubectl explain` prints it. kubectl also uses it to find out that the
-/// server validates fields.
+/// The OpenAPI 3 document of one API version. `kubectl explain` prints the document. kubectl also reads it to detect
+/// that the server supports field validation.
 ///
 /// The document is generated from the discovery data and the types. It contains no descriptions.
 struct OpenAPIDocument {

@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// PodGroups and Workloads of `scheduling.k8s.io/v1alpha2`. As in a real server they are disabled by default, and
-/// enabled there by the feature gates `GenericWorkload` and `GangScheduling`.
+/// PodGroups and Workloads of `scheduling.k8s.io/v1alpha2`. They are disabled by default, as in a real API server,
+/// where the feature gates `GenericWorkload` and `GangScheduling` enable them.
 extension ResourceKind {
     static let podGroups = ResourceKind(
         "scheduling.k8s.io", "v1alpha2", "podgroups", "PodGroup", namespaced: true, .status)
@@ -12,7 +12,7 @@ extension ResourceKind {
 extension FakeAPIServer {
     var servesPodGroups: Bool { self.kinds.contains(.podGroups) }
 
-    /// Enables PodGroups and Workloads, and the field that makes a pod a member of a group.
+    /// Enables PodGroups and Workloads, and the pod field `spec.schedulingGroup`.
     public mutating func servePodGroups() {
         guard !self.servesPodGroups else { return }
         self.kinds += [.podGroups, .workloadKind]

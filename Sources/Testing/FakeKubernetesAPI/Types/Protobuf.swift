@@ -1,4 +1,4 @@
-/// Writes and reads protobuf messages, as far as Kubernetes' types need it.
+/// Writes protobuf messages, with only the wire types that Kubernetes' types need.
 struct ProtobufWriter: Sendable {
     private(set) var bytes: [UInt8] = []
 

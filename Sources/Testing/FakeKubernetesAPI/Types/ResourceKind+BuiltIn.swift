@@ -60,7 +60,7 @@ extension ResourceKind {
     ]
 
     /// Kinds that cannot be created here, because their effect on other objects is not supported. Like a new cluster,
-    /// this server has no objects of them.
+    /// this server has no objects of these kinds.
     static let alwaysEmpty: [ResourceKind] = [
         .init("", "v1", "limitranges", "LimitRange", namespaced: true, .plain),
         .init("", "v1", "resourcequotas", "ResourceQuota", namespaced: true, .status),
@@ -79,8 +79,8 @@ extension ResourceKind {
         ResourceKind("admissionregistration.k8s.io", "v1", plural, kind, namespaced: false, traits)
     }
 
-    /// Kinds that appear in discovery but are not served. They cannot be served as empty, because a new cluster has
-    /// objects of them or they are another version of a supported kind.
+    /// Kinds that appear in discovery but are not served. An empty list would be wrong for them: either a new cluster
+    /// has such objects, or the kind is another version of a supported kind.
     static let uncopied: [ResourceKind] = [
         .init("", "v1", "componentstatuses", "ComponentStatus", namespaced: false, .plain),
         .init("apiregistration.k8s.io", "v1", "apiservices", "APIService", namespaced: false, .status),

@@ -12,15 +12,15 @@ struct ResourceKind: Sendable, Hashable {
     let hasStatus: Bool
     /// Whether `metadata.generation` counts changes of the spec.
     let hasGeneration: Bool
-    /// Whether it has a scale subresource.
+    /// Whether the resource has a scale subresource.
     let isScalable: Bool
-    /// Whether it comes from a CustomResourceDefinition, so that a schema validates its objects.
+    /// Whether the kind comes from a CustomResourceDefinition, so that a schema validates its objects.
     let isCustom: Bool
-    /// For custom kinds the fields, besides the name, by which lists can be selected. For built-in kinds
-    /// `ObjectSelector` contains them.
+    /// The `selectableFields` of a custom kind, which field selectors can use besides name and namespace.
+    /// `ObjectSelector` lists those of built-in kinds.
     var selectableFields: [String] = []
 
-    /// All versions of a custom kind have the same objects.
+    /// Ignores the version of a custom kind, because all its versions serve the same objects.
     static func == (lhs: Self, rhs: Self) -> Bool {
         lhs.plural == rhs.plural && lhs.group == rhs.group && (lhs.isCustom || lhs.version == rhs.version)
     }
@@ -34,7 +34,7 @@ struct ResourceKind: Sendable, Hashable {
     /// The name in error messages, such as `deployments.apps`.
     var qualifiedPlural: String { self.group.isEmpty ? self.plural : "\(self.plural).\(self.group)" }
 
-    /// The object with this kind's version. For custom kinds all versions are otherwise equal.
+    /// The object with this kind's `apiVersion`. The versions of a custom kind differ only in that field.
     func inItsVersion(_ object: JSONTree) -> JSONTree {
         guard self.isCustom else { return object }
         var object = object
@@ -95,7 +95,7 @@ struct ResourceKind: Sendable, Hashable {
         case "Namespace": .label
         case "Service": .label
         case "Role", "ClusterRole", "RoleBinding", "ClusterRoleBinding": .pathSegment
-        // This applies to events written through the core group.
+        // Events that are written through the core group have this weaker rule.
         case "Event" where self.group.isEmpty: .pathSegment
         default: .subdomain
         }

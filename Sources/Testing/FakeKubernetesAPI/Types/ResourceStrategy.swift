@@ -1,7 +1,6 @@
 import KubernetesAPI
 
-/// Prepares an object before it is validated: resets fields that the client may not set, and sets those that follow
-/// from others.
+/// Prepares an object before it is validated: resets fields that the client may not set, and sets derived fields.
 enum ResourceStrategy {
     /// The paths of fields that need a feature gate, by kind.
     private static let gated: [String: [[String]]] = [
@@ -18,7 +17,7 @@ enum ResourceStrategy {
         case "Pod": self.preparePod(&object)
         case "Namespace":
             object["status"] = ["phase": "Active"]
-            // A generated name was still unknown when the defaults were set.
+            // Set the name label again: a name from `generateName` was not known yet when the defaults were set.
             object[path: ["metadata", "labels", "kubernetes.io/metadata.name"]] = object["metadata"]?["name"]
             let finalizers = object[path: ["spec", "finalizers"]]?.elements ?? []
             if !finalizers.contains("kubernetes") {
@@ -195,7 +194,7 @@ enum ResourceStrategy {
         if !expressions.isEmpty { holder[path: path] = .array((holder[path: path]?.elements ?? []) + expressions) }
     }
 
-    /// Adds the job's UID to its selector and to the labels of its pods.
+    /// Adds the Job's UID to its selector, and its UID and name to the labels of its pod template.
     private static func selectPods(of job: inout JSONTree) {
         guard job[path: ["spec", "manualSelector"]] != .boolean(true) else { return }
         let (uid, name) = (job["metadata"]?["uid"] ?? "", job["metadata"]?["name"] ?? "")

@@ -98,7 +98,7 @@ enum FieldRules {
         let isRequired: Bool
         let isJudgedEmpty: Bool
         let isNumbered: Bool
-        /// Empty if any value is allowed.
+        /// The allowed values; empty if the rule lists none.
         let choices: [String]
         let form: String
     }

@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// The rules for names and other short texts. Each returns one entry per violation, because the real server lists all
-/// of them.
+/// The rules for names and other short texts. Each rule returns one entry per violation, because the real server lists
+/// all of them.
 enum NameRule: String, Sendable {
     /// RFC 1123: lower-case letters, digits and dashes, at most 63 characters.
     case label

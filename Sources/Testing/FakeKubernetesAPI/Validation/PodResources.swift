@@ -8,8 +8,8 @@ enum PodResources {
         CanonicalQuantity.text(amount).flatMap { try? Quantity(parsing: $0) }?.thousandths(rounding: .up) ?? 0
     }
 
-    /// The total of all containers. Containers that run at the same time are added; for init containers only the
-    /// largest one counts.
+    /// A pod's effective request or limit for a resource. Containers that run at the same time are added up; of the
+    /// init containers, only the largest counts.
     static func sum(of kind: String, _ resource: String, _ spec: JSONTree) -> JSONTree? {
         func amount(_ container: JSONTree) -> Int64? {
             container[path: ["resources", kind, resource]].map(self.thousandths)
@@ -134,7 +134,7 @@ enum PodResources {
 }
 
 extension Validation {
-    /// A pod's own requests must be at least the sum of its containers' requests.
+    /// Validates pod-level `resources`. Pod-level requests must be at least the sum of the containers' requests.
     static func podResources(_ spec: JSONTree, at path: String) -> [Cause] {
         guard let resources = spec["resources"] else { return [] }
         var causes = PodResources.causes(resources, at: "\(path).resources", isPod: true)

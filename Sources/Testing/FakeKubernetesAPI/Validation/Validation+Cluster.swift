@@ -74,7 +74,7 @@ extension Validation {
         return causes
     }
 
-    /// Validates conditions in the format that newer kinds share.
+    /// Validates conditions of the standard `metav1.Condition` type.
     static func conditions(_ conditions: JSONTree?, at path: String) -> [Cause] {
         var seen: Set<String> = []
         return (conditions?.elements ?? []).enumerated().flatMap { index, condition -> [Cause] in

@@ -9,7 +9,7 @@ extension Validation {
                 + self.repeated(value["resizePolicy"], "resourceName", at: "\(path).resizePolicy", isKeyTold: false)
                 + PodResources.causes(value["resources"] ?? [:], at: "\(path).resources")
         case "v1.ContainerResizePolicy":
-            // The real server reports the list, not the element.
+            // The real server reports the error at the path of the list, without the element's index.
             let list = String(path.prefix(upTo: path.lastIndex(of: "[") ?? path.endIndex))
             let rules = [("resourceName", ["cpu", "memory"]), ("restartPolicy", ["NotRequired", "RestartContainer"])]
             return rules.compactMap { field, choices in
@@ -101,7 +101,8 @@ extension Validation {
                 let name = start.contains("annotations") ? key.lowercased() : key
                 causes += self.name(.qualified, name, at: "\(place).fieldRef")
             } else if !Self.podFields.contains(field) {
-                // Fields that pods do not have cause a different error.
+                // A field that pods have but the downward API does not offer is "not supported". An unknown field is
+                // "invalid".
                 let isKnown = field.hasPrefix("metadata.") || field == "spec.restartPolicy" || field == "status.phase"
                 let text = "\"\(field)\": error converting fieldPath"
                 causes.append(
@@ -131,7 +132,8 @@ extension Validation {
         return causes
     }
 
-    /// A profile must be named if it is a file on the node, and must not be named otherwise.
+    /// Validates a seccomp or AppArmor profile: `localhostProfile` is required for the type `Localhost`, and forbidden
+    /// otherwise.
     private static func profile(_ profile: JSONTree, at path: String) -> [Cause] {
         let (name, place) = (profile["localhostProfile"]?.string, "\(path).localhostProfile")
         if profile["type"] == "Localhost" { return name == nil ? [.required(place, "must be set for Localhost")] : [] }
@@ -179,7 +181,7 @@ extension Validation {
     private static func affinityTerm(_ term: JSONTree, at path: String) -> [Cause] {
         let lists = ["matchLabelKeys", "mismatchLabelKeys"]
         let keys = lists.map { term[$0]?.elements ?? [] }
-        // As in the real server, the path has no position here and uses a different name for the list.
+        // As in the real server, the error's path says `namespace` instead of `namespaces`, and has no index.
         var causes = (term["namespaces"]?.elements ?? []).flatMap {
             self.name(.label, $0.string ?? "", at: "\(path).namespace")
         }

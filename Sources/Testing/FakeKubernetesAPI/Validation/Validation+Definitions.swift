@@ -80,7 +80,8 @@ extension Validation {
         return problems.isEmpty ? [] : [.invalid(path, "\"\(name)\": \(problems.joined(separator: ","))")]
     }
 
-    /// Errors contain the server's internal field names, which differ from those in the object.
+    /// Validates `spec.conversion`. Errors contain the server's internal field names, which differ from those in the
+    /// object.
     private static func conversion(_ conversion: JSONTree, at path: String) -> [Cause] {
         let (strategy, known) = (conversion["strategy"]?.string ?? "", ["None", "Webhook"])
         let client = conversion[path: ["webhook", "clientConfig"]]
@@ -109,7 +110,8 @@ extension Validation {
         func isShared(_ field: String) -> Bool {
             versions.allSatisfy { $0[field] != nil && self.isSame($0[field], versions.first?[field]) }
         }
-        // Parts that are equal in all versions are validated once, at the path that older definitions used.
+        // Parts that are equal in all versions are validated once, and errors use the top-level path of
+        // `apiextensions.k8s.io/v1beta1`.
         let places: [(field: String, old: String)] = [
             ("schema", "validation"), ("subresources", "subresources"),
             ("additionalPrinterColumns", "additionalPrinterColumns"),

@@ -130,7 +130,7 @@ extension Validation {
         ]
         let keys = needed[String(type)] ?? []
         let missing = keys.filter { secret["data"]?[$0] == nil }
-        // One of the two fields is enough for a login.
+        // A `basic-auth` Secret needs only one of `username` and `password`.
         if type == "basic-auth", missing.count < 2 { return [] }
         let account = "kubernetes.io/service-account.name"
         if type == "service-account-token", secret[path: ["metadata", "annotations", account]] == nil {

@@ -55,7 +55,7 @@ extension Validation {
         let isBound = old?[path: ["status", "phase"]] == "Bound"
         var after = spec
         if before["volumeName"] == nil { after["volumeName"] = nil }
-        // The storage class can be set until the claim has a volume.
+        // The storage class can change until the claim is bound.
         if !isBound { after["storageClassName"] = before["storageClassName"] }
         if isBound { after["resources"] = before["resources"] }
         after["volumeAttributesClassName"] = before["volumeAttributesClassName"]

@@ -3,8 +3,8 @@ import KubernetesAPI
 /// Validates changes to an existing pod.
 extension Validation {
     /// Scheduling gates can only be removed. While a pod has a gate, its node selectors may become stricter, and its
-    /// preferences for nodes may change. Tolerations may be added, images may change, and a deadline may become
-    /// earlier. Everything else is immutable.
+    /// preferred node affinity may change. Tolerations may be added, images may change, and `activeDeadlineSeconds` may
+    /// decrease. Everything else is immutable.
     static func podChange(_ pod: JSONTree, old: JSONTree) -> [Cause] {
         let (before, after) = (old["spec"] ?? [:], pod["spec"] ?? [:])
         for list in ["containers", "initContainers"]
@@ -16,7 +16,7 @@ extension Validation {
             (after[list]?.elements ?? []).enumerated().filter { $1["image"]?.string ?? "" == "" }
                 .map { Cause.required("spec.\(list)[\($0.offset)].image", "") }
         }
-        // As in the real server, the error occurs twice: in the rules for pods and in those for changes.
+        // As in the real server, the error is reported twice: by pod validation and by pod update validation.
         if self.deletionCost(old).isEmpty { causes += self.deletionCost(pod) + self.deletionCost(pod) }
         let deadline = self.deadline(after, before)
         causes += deadline
@@ -142,7 +142,7 @@ extension Validation {
         return causes + self.restarts(after, before, policy: old[path: ["spec", "restartPolicy"]])
     }
 
-    /// Containers that have terminated for good must stay terminated.
+    /// A terminated container that the restart policy does not restart must stay terminated.
     private static func restarts(_ after: JSONTree, _ before: JSONTree, policy: JSONTree?) -> [Cause] {
         guard policy != "Always" else { return [] }
         let new = after["containerStatuses"]?.elements ?? []

@@ -63,7 +63,8 @@ extension Validation {
         return causes
     }
 
-    /// A sleep before termination must not be longer than the pod's grace period.
+    /// The `sleep` action of a `postStart` or `preStop` hook must not be longer than the pod's termination grace
+    /// period.
     private static func sleeps(_ container: JSONTree, _ graceSeconds: Int64, at path: String) -> [Cause] {
         ["postStart", "preStop"].compactMap { hook in
             guard let seconds = container[path: ["lifecycle", hook, "sleep", "seconds"]]?.integer,
@@ -124,7 +125,8 @@ extension Validation {
             + unnamed.map { .required("\(path).volumes[\($0.offset)].image.reference", "") }
     }
 
-    /// In templates the image of a volume may be missing, because it can be set when pods are created.
+    /// Whether an image volume has no `reference`. Templates may omit the reference, because it can be set when pods
+    /// are created.
     private static func lacksImage(_ volume: JSONTree) -> Bool {
         volume["image"] != nil && volume[path: ["image", "reference"]]?.string ?? "" == ""
     }
@@ -138,9 +140,9 @@ extension Validation {
         return Set(sound.compactMap { $0["name"]?.string })
     }
 
-    /// Elements whose key has already occurred in the list.
+    /// An error for each element whose key has already occurred in the list.
     ///
-    /// - Parameter isKeyTold: Whether errors contain the key, or only the element.
+    /// - Parameter isKeyTold: Whether an error's path ends with the key field, or with the element's index.
     static func repeated(_ list: JSONTree?, _ key: String, at path: String, isKeyTold: Bool = true) -> [Cause] {
         var seen: Set<String> = []
         return (list?.elements ?? []).enumerated().compactMap { index, element in
@@ -150,7 +152,7 @@ extension Validation {
         }
     }
 
-    /// Validates what a pod shares with its node and between its containers.
+    /// Validates the settings for shared Linux namespaces, such as `hostPID`, `hostUsers` and `shareProcessNamespace`.
     private static func sharing(_ spec: JSONTree, at path: String) -> [Cause] {
         var causes: [Cause] = []
         if spec["hostPID"] == .boolean(true), spec["shareProcessNamespace"] == .boolean(true) {

@@ -73,7 +73,7 @@ extension Validation {
         }
         guard let old else { return causes }
         let isSuspended = old[path: ["spec", "suspend"]] == .boolean(true)
-        // An indexed job can be resized by setting both numbers to the same value.
+        // An Indexed Job can be resized by setting `completions` and `parallelism` to the same value.
         let isResized = isIndexed && completions == parallelism
         return causes + (isResized ? [] : self.isFixed(job, old, ["spec", "completions"]))
             + self.isFixed(job, old, ["spec", "selector"]) + self.isFixed(job, old, ["spec", "completionMode"])

@@ -15,7 +15,8 @@ enum Validation {
     ) -> [Cause] {
         let isStatus = subresource == "status"
         guard let old else { return self.metadata(kind, object) + self.content(kind, object, old: nil) }
-        // As in the real server, the general rules come first, and the kind's own rules repeat them.
+        // As in the real server, errors appear twice: the generic validation reports them first, and the kind's own
+        // validation repeats them.
         let changes = self.changes(object, old)
         var causes = self.metadata(kind, object, isNameJudged: false) + changes + changes + self.finalizers(object)
         let judgedAnew = ["ConfigMap", "Node", "Pod", "Secret", "Service"]
@@ -55,7 +56,7 @@ enum Validation {
         let metadata = object["metadata"] ?? [:]
         let (name, prefix) = (metadata["name"]?.string ?? "", metadata["generateName"]?.string ?? "")
         let rule = isNameJudged ? kind.nameRule : .pathSegment
-        // Unlike a name, a prefix may end with a dash.
+        // Unlike a name, `generateName` may end with a dash.
         let start = prefix.hasSuffix("-") ? prefix + "a" : prefix
         var causes: [Cause] =
             prefix.isEmpty ? [] : rule.problems(start).map { .invalid("metadata.generateName", "\"\(prefix)\": \($0)") }
@@ -103,7 +104,7 @@ enum Validation {
         return causes
     }
 
-    /// Validates immutable metadata, and the ownership of the object.
+    /// Validates a metadata update: immutable fields, new finalizers, labels, annotations and owner references.
     private static func changes(_ object: JSONTree, _ old: JSONTree) -> [Cause] {
         let (metadata, before) = (object["metadata"] ?? [:], old["metadata"] ?? [:])
         var causes: [Cause] = []
