@@ -21,7 +21,7 @@ package final class AuditChain: Sendable {
             self.hash = hash
         }
 
-        /// `CHAIN LINE HASH`.
+        /// The link as text: `CHAIN LINE HASH`.
         package var text: String { "\(self.chain) \(self.line) \(self.hash)" }
 
         package init?(_ text: String) {
@@ -51,7 +51,7 @@ package final class AuditChain: Sendable {
     /// The newest line. Nil before the first.
     package var head: Link? { self.newest.withLock { $0.line > 0 ? $0 : nil } }
 
-    /// Adds the line's position in the chain.
+    /// Appends the line to the chain, and returns it with the chain's name, its number and the previous line's hash.
     package func sealed(_ line: JSONTree) -> JSONTree {
         self.newest.withLock { newest in
             var line = line

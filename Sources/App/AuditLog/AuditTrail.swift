@@ -5,15 +5,15 @@ package struct AuditTrail: Sendable {
     /// The lines of one process.
     package struct Chain: Hashable, Sendable {
         package var name: String
-        /// The controller that wrote the chain. Nil if the line with that information is missing.
+        /// The controller replica that wrote the chain. Nil if the line that names the replica is missing.
         package var replica: String?
         package var lineCount = 0
         /// Ranges of missing lines.
         package var missing: [ClosedRange<Int64>] = []
         /// Lines that were changed after they were written.
         package var changed: [Int64] = []
-        /// True if neither a closing line nor the next leader confirms the last line. That line could have been
-        /// changed, or later lines removed, without notice.
+        /// True if neither a `stop` line nor the next leader confirms the chain's last line. A change to that line, or
+        /// the removal of later lines, could not be detected.
         package var hasOpenEnd = false
 
         package var isWhole: Bool { self.missing.isEmpty && self.changed.isEmpty }
@@ -23,7 +23,7 @@ package struct AuditTrail: Sendable {
     package private(set) var lines: [JSONTree] = []
     /// Sorted by name.
     package private(set) var chains: [Chain] = []
-    /// The number of lines from earlier releases, which belong to no chain.
+    /// The number of lines that belong to no chain, because an older Berth version wrote them without line numbers.
     package private(set) var unchainedCount = 0
 
     private struct Entry {

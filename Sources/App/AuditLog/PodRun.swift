@@ -11,16 +11,17 @@ package struct PodRun: Hashable, Sendable {
     package var zone: String?
     /// The indexes of the pod's GPUs on the node. Empty if unknown.
     package var devices: [Int64] = []
-    /// Nil if the log does not contain it.
+    /// When the pod started on the node. Nil if the log does not contain the start.
     package var start: String?
     package var end: String?
-    /// The chain of the controller that chose the node. Nil if another scheduler did.
+    /// The name of the audit chain of the controller that chose the node. Nil if the log has no such decision, for
+    /// example because another scheduler chose the node.
     package var decidedBy: String?
     /// The planning cycle that chose the node.
     package var cycle: Int64?
     /// The rules by which Berth chose the node.
     package var chosenFor: String?
-    /// The reason for which Berth ended the run.
+    /// Why Berth evicted the pod. Nil if Berth did not evict it.
     package var endedFor: String?
     /// A time at which the pod was already running. Nil if `start` is known.
     package var startedBefore: String?

@@ -86,7 +86,7 @@ struct AuditRun {
     /// A time without fractions of a second; `-` if the log does not contain it.
     private static func time(_ text: String?) -> String { text.map { String($0.prefix(19)) + "Z" } ?? "-" }
 
-    /// For example `0-3,6`.
+    /// The device indexes as ranges, for example `0-3,6`.
     private static func ranges(_ devices: [Int64]) -> String {
         guard !devices.isEmpty else { return "-" }
         var ranges: [ClosedRange<Int64>] = []

@@ -14,10 +14,10 @@ struct ClusterNames {
         case contexts
     }
 
-    /// Users would not wait longer for a completion.
+    /// How long to wait for the cluster. Users would not wait longer for a completion.
     private static let patience = Duration.seconds(5)
 
-    /// Commands with such a completion must be parsed with `asyncParse`.
+    /// A completion that reads names from the cluster. Commands that use it must be parsed with `asyncParse`.
     static func completion(of kind: Kind) -> CompletionKind {
         .custom { (words: [String], _: Int, prefix: String) async in
             await Self(words: words).names(of: kind, prefix: prefix)

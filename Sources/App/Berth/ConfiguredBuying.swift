@@ -11,12 +11,14 @@ final class ConfiguredBuying: Sendable {
     let providers: CurrentProviders
     let options: CapacityOptions
     private let client: KubernetesClient
-    /// The configuration as in the file, with the pools that were last found.
+    /// The configuration from `berth.yaml`, without what the providers add. With `pools: auto`, it has the pools that
+    /// were last discovered.
     private let written: Mutex<BerthConfiguration>
-    /// Whether a provider could not be set up or asked at the start.
+    /// Whether setting up or querying a provider failed at startup.
     let hadProblems: Bool
 
-    /// Nil if no pool has a provider. The settings are completed with what the providers report about their pools.
+    /// Nil if no pool has a provider and pool discovery is off. Otherwise adds to `settings` what the providers report
+    /// about their pools.
     init?(_ settings: inout BerthConfiguration, _ client: KubernetesClient, _ journal: Journal) async {
         guard settings.findsPools || settings.pools.contains(where: { $0.provider != nil }) else { return nil }
         let fence = LeadershipFence()
@@ -95,8 +97,8 @@ struct SupplyService: Service {
 
     private static let searchInterval = Duration.seconds(300)
     private static let priceInterval = Duration.seconds(3600)
-    /// The first wait after a problem, doubled until it reaches the usual interval. A node group may be created after
-    /// the controller.
+    /// The first wait after a failure. The wait doubles until it reaches the usual interval. A retry may succeed
+    /// because a node group can be created after the controller starts.
     private static let retryInterval = Duration.seconds(30)
 
     func run() async throws {

@@ -22,8 +22,8 @@ struct ControllerPages: Sendable {
         self.title = title
     }
 
-    /// Whether the controller has a plan that the verifier accepted and is able to lead, and the extender, if any, has
-    /// loaded a plan.
+    /// Whether the controller is ready (it has a verified plan and may access the lease), and the extender, if there is
+    /// one, has loaded a plan.
     var isReady: Bool {
         get async { await self.controller.isReady && self.extender?.isReady ?? true }
     }
@@ -144,7 +144,7 @@ struct ControllerPages: Sendable {
     }
 }
 
-/// The data of the page for the newest plan. It is created once for all open pages.
+/// Caches the web page's data for the newest plan, so that all browsers share one copy.
 private final class PageDocuments: Sendable {
     private let newest = Mutex<(cycle: UInt64, document: PageDocument)?>(nil)
 

@@ -35,7 +35,8 @@ struct ControllerRun {
         let pages = ControllerPages(controller: controller, extender: extender, title: access.clusterTitle)
         let ports = PortsFile(
             path: self.command.portsFile, isComplete: extender == nil ? ["http"] : ["http", "extender"])
-        // Services end in reverse order, so the lease is released before open connections are finished.
+        // Services stop in reverse order, so the controller releases the lease before the servers close their
+        // connections.
         var services: [any Service] = []
         if let address = ListenAddress(self.command.httpListen) {
             services.append(
@@ -140,7 +141,7 @@ final class PortsFile: Sendable {
         let known = self.ports.withLock { $0 }
         guard isReady, Set(known.keys) == self.wanted else { return false }
         let tree = JSONTree.object(known.sorted { $0.key < $1.key }.map { .init($0.key, .integer(Int64($0.value))) })
-        // The file is written in one step, because another process may be waiting for it.
+        // The file is written atomically, because another process may be waiting to read it.
         do {
             try Data(tree.bytes).write(to: URL(filePath: path), options: .atomic)
         } catch {
@@ -159,7 +160,7 @@ private struct PortsService: Service {
             while !Task.isCancelled, !self.ports.write(ifReady: await self.pages.isReady) {
                 try? await Task.sleep(for: .milliseconds(50))
             }
-            // This service must not end, because that would end all others.
+            // Keep running: the service group stops all services as soon as one of them returns.
             while !Task.isCancelled { try? await Task.sleep(for: .seconds(3600)) }
         }
     }

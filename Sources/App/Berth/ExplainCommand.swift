@@ -104,7 +104,7 @@ struct ExplainCommand: AsyncParsableCommand {
         var target = URLComponents()
         target.path = "/explain/\(subject)"
         if let namespace, subject.contains("/") {
-            // In `podgroup/x` the kind takes the place of the namespace.
+            // The subject may be `podgroup/x`, which has no place for a namespace, so the namespace goes in the query.
             target.queryItems = [URLQueryItem(name: "namespace", value: namespace)]
         } else if let namespace {
             target.path = "/explain/\(namespace)/\(subject)"

@@ -39,8 +39,8 @@ struct ExtenderFeed: Service {
         }
     }
 
-    /// Patches the pod's status, because any update makes kube-scheduler retry the pod. This needs no lease: each
-    /// replica patches the pods that its own extender refused.
+    /// Makes kube-scheduler retry the pod by patching the pod's status: any update triggers a retry. This needs no
+    /// lease, because each replica patches only the pods that its own extender refused.
     private func callBack(_ recall: PodRecall) async {
         let status = ResourcePath.pod(recall.pod.namespace, recall.pod.name).subresource("status")
         do throws(KubernetesError) {

@@ -24,7 +24,7 @@ struct InputError: Error, Hashable, CustomStringConvertible {
 }
 
 extension InputFile {
-    /// The object reader has the same limit. It is enough for a dump of 100,000 pods.
+    /// The largest input file, 2 GiB, which is also the manifest reader's limit. It holds a dump of 100,000 pods.
     static let maximumByteCount = 2 << 30
 
     /// The file at `path`, or all manifests in a folder and its subfolders, sorted by path.

@@ -71,8 +71,8 @@ struct LivePlan {
         }
     }
 
-    /// Completes the pools with what Cluster API groups say about their machines, as the controller does. Cloud
-    /// providers are not asked, because that needs credentials.
+    /// Adds to the pools what their Cluster API node groups report about their machines, as the controller does. Cloud
+    /// providers are not queried, because that needs credentials.
     private static func completing(
         _ configuration: BerthConfiguration, from client: KubernetesClient
     ) async -> (configuration: BerthConfiguration, problems: [String]) {

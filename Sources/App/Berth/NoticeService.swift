@@ -2,8 +2,8 @@ import CloudProviders
 import Controller
 import ServiceLifecycle
 
-/// Passes interruption notices from the cloud to the controller while it leads. Notices that were not passed on are
-/// received again later.
+/// Passes interruption notices from the cloud's queue to the controller while this replica is the leader. A notice
+/// stays in the queue, and is received again, until the controller reports that it may be removed.
 struct NoticeService: Service {
     let queue: NoticeQueue
     let controller: Controller

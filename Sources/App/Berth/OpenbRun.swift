@@ -51,7 +51,7 @@ struct OpenbRun: Sendable {
 
     // MARK: Input and output
 
-    /// Traces are small. A larger file is the wrong one.
+    /// The largest unpacked size of a gzipped trace, in bytes. Traces are small, so a larger file is not a trace.
     private static let largestTrace = 256 << 20
 
     private static func text(_ path: String) throws(InputError) -> String {

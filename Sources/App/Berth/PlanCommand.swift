@@ -85,7 +85,7 @@ struct PlanCommand: AsyncParsableCommand {
         return seconds
     }
 
-    /// A cluster read from files is named after the file.
+    /// The cluster's name in the output: the names of the first two input files. Nil for standard input alone.
     private static func title(of files: [String]) -> String? {
         let names = files.filter { $0 != "-" }.map { $0.split(separator: "/").last.map(String.init) ?? $0 }
         return names.isEmpty ? nil : names.prefix(2).joined(separator: ", ") + (names.count > 2 ? ", …" : "")

@@ -14,7 +14,7 @@ struct PlanRun: Sendable {
         var output = PlanFormat.table
         /// The name of a pod or group to explain, in a form that `PlanReport.subjects(called:in:)` accepts.
         var explain: String?
-        /// The namespace of a name without one; nil for all namespaces.
+        /// The namespace in which to look for `explain` if that name has no namespace; nil for all namespaces.
         var explainNamespace: String?
         /// The name of the cluster.
         var title: String?
@@ -31,7 +31,8 @@ struct PlanRun: Sendable {
 
     // MARK: Reading
 
-    /// An unreadable path ends the run with 65, because a plan without a requested file would be misleading.
+    /// Plans from files. An unreadable path ends the run with exit code 65, because a plan without one of the requested
+    /// files would be misleading.
     func respond(toFilesAt paths: [String], configurationFile: String?) -> CommandResponse {
         var files: [InputFile] = []
         var configuration: InputFile?
@@ -107,7 +108,7 @@ struct PlanRun: Sendable {
         return response
     }
 
-    /// A namespace without any object was probably misspelled.
+    /// A warning if the input has nothing in the requested namespace, whose name is then probably misspelled.
     private func doubtOfNamespace(_ cluster: ImportedCluster, _ objects: [ManifestObject]) -> InputDoubt? {
         guard let name = self.request.demandNamespace,
             !cluster.snapshot.pods.contains(where: { $0.key.namespace == name }),
@@ -164,7 +165,8 @@ struct PlanRun: Sendable {
             var purchases = obstacles.explaining(published.purchases ?? PurchasePlan())
             let bought = Set(purchases.purchases.map(\.pool))
             let full = Set(purchases.unserved.flatMap(\.fullPools).map(\.name))
-            // For discovered pools, omit unserved pods unless a pool is full or lacks more than capacity.
+            // With discovered pools, list a pod that gets no node only if a pool is at its limit, or if the pool's
+            // machines are unsuitable for a reason other than their size.
             if !found.isEmpty { purchases.unserved.removeAll { $0.fullPools.isEmpty && $0.lacksAmountsOnly } }
             if !pools.isEmpty, found.isEmpty || !purchases.purchases.isEmpty || !purchases.unserved.isEmpty {
                 report.purchases = PurchaseReport(plan: purchases, hoursPerWeek: settings.capacity.hoursPerWeek)
@@ -189,8 +191,8 @@ struct PlanRun: Sendable {
         }
     }
 
-    /// Pods that Berth released to a node that no longer exists. Berth wrote their node affinity, so the plan reports
-    /// the lost node, as the controller does, and not an affinity mismatch.
+    /// Pods that Berth pinned to a node that no longer exists. Berth wrote their node affinity, so the plan reports the
+    /// lost node, as the controller does, and not an affinity mismatch.
     private static func strandedPods(
         _ objects: [ManifestObject], _ snapshot: ClusterSnapshot
     ) -> [PodKey: ManifestObject] {

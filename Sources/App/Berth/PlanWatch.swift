@@ -16,7 +16,8 @@ struct PlanWatch {
     ) async throws(KubernetesError) {
         var options = ControllerOptions()
         options.isDryRun = true
-        // Prints warnings and errors. Otherwise a failing list would leave the terminal empty without an explanation.
+        // Print the controller's warnings and errors. Otherwise a failing list request would leave the terminal empty
+        // without an explanation.
         let journal = Journal { if !$0.contains(#""level":"info""#) { Terminal.writeError($0 + "\n") } }
         let controller = Controller(client, configuration: settings, options: options, journal: journal)
         let printing = Task {

@@ -2,7 +2,7 @@ import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
-/// Explains why a pool with the requested devices does not help a pod.
+/// Explains why no node is bought for a pod although a pool has machines with the devices that the pod requests.
 struct PoolObstacles {
     /// The largest number of different pods to check.
     private static let limit = 16
@@ -10,7 +10,7 @@ struct PoolObstacles {
     let pools: [NodePool]
     let snapshot: ClusterSnapshot
 
-    /// For each pod that fits no offering, adds what the closest offering lacks, unless the plan already says so.
+    /// For each pod that fits no offering, adds what the closest offering lacks, unless `purchases` already has that.
     func explaining(_ purchases: PurchasePlan) -> PurchasePlan {
         var plan = purchases
         var known: [PodState: OfferingShortfall?] = [:]

@@ -26,7 +26,7 @@ final class ProgressLine: Sendable {
     func show(_ step: String) {
         self.state.withLock { state in
             state.step = step
-            // The timer is late while calculations occupy all threads.
+            // Check the clock here too, because the timer fires late while calculations occupy all threads.
             if .now >= self.due { state.isDue = true }
             if state.isDue, !state.isFinished { Self.print(step) }
         }

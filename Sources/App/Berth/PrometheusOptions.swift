@@ -32,7 +32,7 @@ struct PrometheusOptions: ParsableArguments {
     /// - Parameter configured: The settings in `berth.yaml`. Options take precedence.
     func settings(besides configured: PrometheusSettings? = nil) -> PrometheusSettings? {
         guard let url = self.url ?? configured?.url else { return nil }
-        // Credentials of one server are never sent to another.
+        // The credentials in `berth.yaml` are used only for the URL in `berth.yaml`, never for another server.
         var settings = configured?.url == url ? configured ?? .init(url: url) : .init(url: url)
         if let tokenFile { settings.tokenFile = tokenFile }
         if let user { settings.user = user }
@@ -66,7 +66,8 @@ extension PrometheusSettings {
         }
     }
 
-    /// Files are read for each request, because the kubelet renews tokens in place.
+    /// The value of the `Authorization` header. Token and password files are read again for each request, because the
+    /// kubelet renews tokens in place.
     private func authorization(_ variables: [String: String]) throws(PrometheusError) -> String? {
         let secret = { (path: String) throws(PrometheusError) -> String in
             let bytes = (try? InputFile.bytes(readingFrom: path)) ?? []

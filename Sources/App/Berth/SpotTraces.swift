@@ -37,7 +37,7 @@ struct SpotTraceFolder: Sendable {
         return markets
     }
 
-    /// `{"metadata": {"gap_seconds": S}, "data": [n0, n1, …]}`.
+    /// Reads one zone's trace: `{"metadata": {"gap_seconds": S}, "data": [n0, n1, …]}`.
     private static func read(_ path: String) throws(InputError) -> File {
         let bytes = try InputFile.bytes(readingFrom: path)
         let root: JSONValue

@@ -4,10 +4,10 @@ import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 
-/// Performs the loop's actions on the API server. Each is one main call; some need others before it, such as the
-/// removal of the gate before a binding.
+/// Performs the control loop's actions on pods through the API server. Some actions need more than one request: for
+/// example, the scheduling gate is removed before a binding.
 struct ActionPerformer: Sendable {
-    /// Fenced, so that nothing is written once another replica may lead.
+    /// A client that refuses writes as soon as this replica may have lost the lease.
     let client: KubernetesClient
     let cache: ClusterCache
     let configuration: BerthConfiguration
@@ -20,7 +20,7 @@ struct ActionPerformer: Sendable {
 
     /// - Parameters:
     ///   - known: The pod as last imported.
-    ///   - loss: What losing the pod means for its Job.
+    ///   - loss: For an eviction, how the loss of the pod affects its Job.
     func perform(_ action: Action, known: PodState?, loss: JobLosses.Loss? = nil) async -> ActionResult {
         let target = action.target
         switch action.kind {
@@ -61,8 +61,8 @@ struct ActionPerformer: Sendable {
         } ? .succeeded : .conflict
     }
 
-    /// Nil for a node that was not bought through a ProvisioningRequest. A new node gets the name of its request only
-    /// when the provider next polls, so this waits up to five seconds for the name.
+    /// Nil for a node that was not bought through a ProvisioningRequest. A new node is marked with the name of its
+    /// request only at the provider's next poll, so this call waits up to five seconds for that name.
     private func provisionedNode(_ name: NodeName) async -> ProvisionedNode? {
         let end = ContinuousClock.now + .seconds(5)
         while true {
@@ -88,16 +88,16 @@ struct ActionPerformer: Sendable {
         do throws(KubernetesError) {
             try await self.client.patch(self.path(target), .json, patch.operations, isDryRun: true)
         } catch {
-            // Something else has written to the pod. The release will be made for the newest version.
+            // A conflict only means that the cached pod is stale. The real release retries with the newest version.
             guard Self.result(of: error) == .conflict else { throw error }
         }
     }
 
-    /// How often one patch is tried on a pod that others write to at the same time.
+    /// The most attempts to patch a pod while other writers cause conflicts.
     private static let patchLimit = 4
 
-    /// Patches a pod. If its status or metadata were written meanwhile, the patch is made again for the newest version
-    /// at once, because a wait would delay the pod behind its gang.
+    /// Patches a pod. If another writer changed the pod's status or metadata, the patch is rebuilt from the newest
+    /// version and sent again at once. A backoff would make the pod start later than the rest of its gang.
     ///
     /// - Returns: False if another pod has the name now, if the pod is being deleted, if its specification has changed,
     ///   or if it no longer needs the patch.
@@ -131,8 +131,8 @@ struct ActionPerformer: Sendable {
     }
 
     /// Binds the pod. Its resource claims are allocated first, because the kubelet refuses a pod with unallocated
-    /// claims. Then the gate is removed, because the API server does not bind a gated pod. If the process ends before
-    /// the binding, the pod has no gate and still names Berth as its scheduler.
+    /// claims. Then the gate is removed, because the API server does not bind a gated pod. A crash before the binding
+    /// is safe: the ungated pod still names Berth as its scheduler, so no other scheduler binds it.
     private func bind(_ target: PodTarget, _ assignment: Assignment) async throws(KubernetesError) -> ActionResult {
         if !assignment.allocatedDevices.isEmpty || self.watched(target)?.value["spec"]?["resourceClaims"] != nil {
             let allocator = ClaimAllocator(
@@ -166,14 +166,14 @@ struct ActionPerformer: Sendable {
         return .succeeded
     }
 
-    /// Set when a nomination to the same node is written again: the time of that write.
+    /// The annotation that records when a pod's nomination was last repeated with the same node.
     static let nominationAnnotation = "berth.dev/nominated-at"
 
-    /// Writes the nomination, which shows restarted processes and other schedulers that the capacity is kept.
+    /// Writes `status.nominatedNodeName`, so that other schedulers and a restarted Berth know that capacity on the node
+    /// is reserved for the pod.
     ///
-    /// A restarted kube-scheduler does not know the nominations of gated pods until the pods change. So a nomination
-    /// that already exists is written together with a time: otherwise the API server would not count the write as a
-    /// change.
+    /// A restarted kube-scheduler does not know the nomination of a gated pod until the pod changes. Writing the same
+    /// node again is not a change, so a repeated nomination also writes the current time to an annotation.
     private func nominate(_ target: PodTarget, _ node: NodeName?) async throws(KubernetesError) -> ActionResult {
         let name: JSONTree = node.map { .string($0.rawValue) } ?? .null
         var patch: JSONTree = ["metadata": ["uid": .string(target.uid)], "status": ["nominatedNodeName": name]]

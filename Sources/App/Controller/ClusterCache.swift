@@ -5,7 +5,8 @@ import Synchronization
 /// The objects that the reflectors have seen, by collection, and the changes that have not been imported yet.
 ///
 /// A version that is older than the cached one is ignored, so both a direct read and a delayed watch may write here. A
-/// newer version with the same content does not count as a change. Most events of a busy cluster are like that.
+/// newer version with the same content does not count as a change. Most watch events in a busy cluster bring no change
+/// that matters to Berth.
 final class ClusterCache: Sendable {
     /// The current state of changed objects, and the last state of removed ones. A removed object's name may already be
     /// in use again.
@@ -43,7 +44,7 @@ final class ClusterCache: Sendable {
         }
     }
 
-    /// Whether every collection has been listed or given up.
+    /// Whether every collection that the first import needs has been listed, or is treated as empty after `giveUp`.
     var isSynced: Bool {
         let paths = self.paths.withLock { $0.first }
         return self.collections.withLock { collections in paths.allSatisfy { collections[$0]?.isListed ?? false } }
@@ -62,8 +63,8 @@ final class ClusterCache: Sendable {
         }
     }
 
-    /// Marks the start of a list that is made while the watch continues. Until `endRelist` the cache remembers what the
-    /// watch removes, because the list may be older.
+    /// Marks the start of a list request that runs while the watch continues. Until `endRelist`, the cache remembers
+    /// the objects that the watch removes, so that an older list result cannot add them again.
     func beginRelist(of path: ResourcePath) {
         self.collections.withLock { $0[path, default: Collection()].beginRelist() }
     }
@@ -72,7 +73,8 @@ final class ClusterCache: Sendable {
         self.collections.withLock { $0[path, default: Collection()].endRelist() }
     }
 
-    /// Compares a collection with a list of the same version as its watch, and corrects the differences.
+    /// Compares a cached collection with a list taken at the resource version that the watch has reached, and corrects
+    /// the differences.
     ///
     /// - Returns: The differences. Empty if the collection was listed again meanwhile and its watch has not caught up
     ///   yet.
@@ -128,9 +130,9 @@ extension ClusterCache {
         /// the first import.
         private var changed: [ManifestObject.Key: ManifestObject?]?
 
-        /// The number of lists in progress beside the watch.
+        /// The number of list requests that are in progress while the watch continues.
         private var relistCount = 0
-        /// UIDs of the objects that the watch has removed meanwhile, because such a list may still contain them.
+        /// The UIDs of objects that were removed during those list requests. The list results may still contain them.
         private var removedMeanwhile: Set<String> = []
 
         mutating func beginRelist() { self.relistCount += 1 }
@@ -191,7 +193,7 @@ extension ClusterCache {
 
         mutating func remove(_ object: ManifestObject) -> Bool {
             self.noteRemoved(object)
-            // A new object may already have the name.
+            // Keep a newer object that has the same name but another UID.
             guard self.objects[object.key]?.uid == object.uid else { return false }
             self.set(object.key, to: nil)
             return true

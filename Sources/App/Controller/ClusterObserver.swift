@@ -7,7 +7,7 @@ import SchedulingModel
 /// Turns the changes in the cache into events for the loop. Not safe for concurrent use.
 final class ClusterObserver {
     private var configuration: BerthConfiguration
-    /// Whether events about pools and claims are included.
+    /// Whether this controller buys nodes. If so, the loop also gets events about pools and launch claims.
     private var buysNodes: Bool
     /// In a dry run, pools without a provider are included too, because purchases are only shown.
     private let isDryRun: Bool

@@ -30,9 +30,9 @@ public actor Controller {
     private var queue: ArraySlice<Action> = []
     /// The running watches.
     var watchTasks: [ResourcePath: Task<Void, Never>] = [:]
-    /// Collections that the API server does not serve at this path, or no longer.
+    /// Collections for which the API server returned 404, for example because their API version was removed.
     var unserved: Set<ResourcePath> = []
-    /// Results that the loop has not handled yet.
+    /// The results of finished actions that have not been passed to the loop yet.
     private var answers: [Event] = []
     private var running: [ActionID: Task<Void, Never>] = [:]
     /// Checkpoint annotations that still have to be written to pods.
@@ -44,11 +44,12 @@ public actor Controller {
     var keptNodePace = KeptNodePace()
     var turns = PodTurns()
     var claimRelease: Task<Void, Never>?
-    /// The removal of gates from pods that are left to kube-scheduler.
+    /// The task that removes the scheduling gate from pods that Berth leaves to kube-scheduler.
     var ungating: Task<Void, Never>?
     /// The client tokens of the launches that are already in the audit log.
     var auditedLaunches: Set<String> = []
-    /// The shortfalls found by the last plan.
+    /// What the last plan found missing on existing nodes, compared with their pools' settings. Used to log each
+    /// shortfall only once.
     var shortfalls: Set<OfferingShortfall> = []
     var spending = SpendMeter()
     var isStopping = false
@@ -92,7 +93,7 @@ public actor Controller {
     /// The newest plan that the verifier accepted; nil before the first.
     public var published: PublishedPlan? { self.accepted?.plan }
 
-    /// The report of that plan.
+    /// The report of the newest plan that the verifier accepted; nil before the first.
     public var report: PlanReport? { self.accepted?.report }
 
     // MARK: Running
@@ -123,8 +124,8 @@ public actor Controller {
         await self.stop()
     }
 
-    /// Starts no new calls and waits for those in progress. They are cancelled when the fence closes. That happens at
-    /// the renew deadline at the latest, because the lease is no longer renewed.
+    /// Starts no new calls and waits for the calls in progress. They are cancelled when the leadership fence closes,
+    /// which is at the lease's renew deadline at the latest, because the lease is no longer renewed.
     private func stop() async {
         let wasLeader = self.loop.isLeader && !self.isStopping
         self.isStopping = true
@@ -216,14 +217,14 @@ public actor Controller {
         let events = self.observer.observe(changes)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
         self.apply(events)
-        // The lease may be won before the first import.
+        // This replica may become the leader before its first import. If so, audit the running pods now.
         if self.loop.isLeader, case .observed? = events.first {
             for record in PodRecord.present(in: self.loop) { self.journal.audit(record) }
         }
         self.noteWork(since: start, .imports)
     }
 
-    /// The longer the last imports and plans took, the longer the next ones wait.
+    /// Records the duration of an import or a scheduling cycle. The longer it took, the longer the next import waits.
     private func noteWork(since start: ContinuousClock.Instant, _ family: Metrics.Family) {
         let end = ContinuousClock.now
         self.importPace.took(end - start, until: end)
@@ -257,16 +258,16 @@ public actor Controller {
     /// Lists the pods again and then begins to lead. This replica's watches may not have shown the previous leader's
     /// last decisions yet.
     ///
-    /// Retries until it succeeds or the lease is lost, which cancels this task. A closed fence does not mean that the
-    /// lease is lost: a late renewal opens the fence again without any event.
+    /// Retries until it succeeds or the lease is lost, which cancels this task. It also retries while the leadership
+    /// fence is closed, because a late lease renewal opens the fence again without an event.
     private func takeOver() async {
         while !Task.isCancelled {
             do throws(KubernetesError) {
                 self.cache.beginRelist(of: .pods)
                 defer { self.cache.endRelist(of: .pods) }
                 let list = try await self.client.list(.pods)
-                // The claims are listed after the pods: if a bound pod's claims still looked unallocated, the pod would
-                // seem to hold no devices.
+                // List the ResourceClaims after the pods. Otherwise a bound pod's claims could still look unallocated,
+                // and the pod would seem to hold no devices.
                 try await self.listDeviceClaims()
                 if self.buysNodes { try await self.listClaims() }
                 guard !Task.isCancelled else { return }
@@ -393,8 +394,8 @@ public actor Controller {
 
     // MARK: Actions
 
-    /// Releases and bindings come first. Thousands of nominations may be queued, and a gang that waits behind them may
-    /// lose its nodes.
+    /// Queues the actions, with releases and bindings at the front. Thousands of nominations may be queued, and a gang
+    /// that waits behind them may lose its nodes to other pods.
     private func enqueue(_ actions: [Action]) {
         let placing = actions.filter(\.kind.isPlacing)
         self.queue.insert(contentsOf: placing, at: self.queue.startIndex)
@@ -432,7 +433,8 @@ public actor Controller {
             if case .evict = action.kind { self.journal.auditRefusedEviction(of: action.target) }
         }
         if case .succeeded = result { self.notePlacement(action) }
-        // A new read may show more than the loop's event contains, such as the devices that are kept for a pod.
+        // The read updated the cache. Import it too, because the result omits some data, such as the devices reserved
+        // for the pod.
         if case .found = result { self.importSoon() }
         self.answers.append(.finished(action.id, result))
         if self.running.isEmpty {

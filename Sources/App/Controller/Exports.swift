@@ -1,2 +1,2 @@
-// `ClusterReader` and `PlanningResources` were released as part of this module, so importing it provides them, too.
+// Re-exports `ClusterReading`, because `ClusterReader` and `PlanningResources` are part of this module's public API.
 @_exported public import ClusterReading

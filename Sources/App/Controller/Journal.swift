@@ -15,7 +15,7 @@ public struct Journal: Sendable {
     }
 
     private let write: @Sendable (String) -> Void
-    /// Links the audit lines.
+    /// Numbers and hashes the audit lines, so that missing or changed lines can be detected.
     package let chain: AuditChain
 
     /// - Parameter write: Gets one line without the line break.
@@ -131,7 +131,8 @@ extension Journal {
     /// could otherwise be changed unnoticed.
     func auditStop() { self.write(audit: ["time": .string(Timestamp.now()), "level": "audit", "action": "stop"]) }
 
-    /// Records that the API server refused an eviction, so that the pod's end is not attributed to it.
+    /// Records that the API server refused an eviction, so that `berth audit` does not give the eviction as the reason
+    /// why the pod ended.
     func auditRefusedEviction(of target: PodTarget) {
         self.write(
             audit: [
@@ -214,7 +215,7 @@ enum Timestamp {
         return text.dropLast() + "." + micros + "Z"
     }
 
-    /// Converts a time from `now` to `2026-11-26T10:00:00Z`, the format of conditions.
+    /// Converts a timestamp in the format of `now()` to `2026-11-26T10:00:00Z`, the format of conditions.
     static func wholeSeconds(_ timestamp: String) -> String { String(timestamp.prefix(19)) + "Z" }
 
     /// `2026-11-26T10:00:00Z` for milliseconds since 1970, limited to the years 1970 to 9999.

@@ -10,7 +10,7 @@ struct PodRecord {
     /// Whether the pod was already on its node when this replica began to lead.
     var wasThere = false
 
-    /// What decided the choice of the node, if Berth made it.
+    /// The pod's scheduling constraints, as text for the audit log. They explain the choice of node if Berth made it.
     var rules: String {
         let constraints = self.pod.state.constraints
         let named = [

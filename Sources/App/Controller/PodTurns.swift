@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Keeps Berth's own calls about one pod in order: each begins when the previous one has been answered.
 ///
-/// Two concurrent writes would name the same version, so one of them would fail and be delayed.
+/// Two concurrent writes would use the same `resourceVersion`, so one would fail with a conflict and be retried.
 struct PodTurns {
     /// For each pod with a call in progress, the callers that wait, the oldest first.
     private var waiting: [PodKey: [CheckedContinuation<Void, Never>]] = [:]

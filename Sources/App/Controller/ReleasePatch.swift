@@ -13,7 +13,8 @@ struct ReleasePatch {
 
     /// Nil if the pod does not have the gate.
     ///
-    /// - Parameter provisioned: What the node requires of its pods; nil for most nodes.
+    /// - Parameter provisioned: What a node that was bought through a ProvisioningRequest requires of its pods; nil for
+    ///   other nodes.
     init?(_ pod: ManifestObject, gate: String, assignment: Assignment, provisioned: ProvisionedNode? = nil) {
         guard var operations = Self.removal(of: gate, from: pod) else { return nil }
         operations += Self.pin(pod.value, assignment.node)
@@ -51,8 +52,8 @@ struct ReleasePatch {
         return operations
     }
 
-    /// Only removes the gate, for a pod that Berth binds itself and that needs no pin. Nil if the pod does not have the
-    /// gate.
+    /// A patch that only removes the gate, for a pod that Berth binds itself or leaves to kube-scheduler. Nil if the
+    /// pod does not have the gate.
     init?(ungating pod: ManifestObject, gate: String) {
         guard let operations = Self.removal(of: gate, from: pod) else { return nil }
         self.operations = .array(operations)
@@ -71,7 +72,8 @@ struct ReleasePatch {
         ["op": name, "path": .string(path), "value": value]
     }
 
-    /// Sets the wanted annotations and removes those that an earlier decision left.
+    /// The operations that set the `wanted` annotations. A nil text removes the annotation, which an earlier decision
+    /// may have left on the pod.
     private static func annotations(_ pod: JSONValue, _ wanted: [(key: String, text: String?)]) -> [JSONTree] {
         let known = pod["metadata"]?["annotations"]
         guard known?.isObject ?? false else {

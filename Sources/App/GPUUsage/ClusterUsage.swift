@@ -43,7 +43,7 @@ public struct ClusterUsage: Hashable, Sendable {
 
     public var hours: Double
     public var total: Row
-    /// All lists are sorted by name.
+    /// Sorted by name, as are `workloads` and `pools`.
     public var namespaces: [Row]
     /// Gangs, and pods without a gang.
     public var workloads: [Row]
@@ -51,7 +51,7 @@ public struct ClusterUsage: Hashable, Sendable {
     /// Most expensive first.
     public var idlers: [Idler]
 
-    /// A GPU with less utilization than this counts as unused.
+    /// A workload that uses its GPUs for less than this share of the time counts as idle.
     public static let idleShare = 0.05
     /// A workload counts as idle only if it held GPUs for at least this share of the period.
     private static let leastHeldShare = 0.5
@@ -78,8 +78,8 @@ public struct ClusterUsage: Hashable, Sendable {
             self.total.add(device, dollarsPerHour: price)
             let pool = state.flatMap(poolName) ?? "-"
             pools[pool, default: Row(name: pool)].add(device, dollarsPerHour: price)
-            // Skips pods without devices: unless Prometheus renames labels, an unused GPU is labelled with the
-            // exporter's own pod.
+            // Skip pods that request no devices. Unless Prometheus renames the labels, an unused GPU has the labels of
+            // the dcgm-exporter pod.
             guard let key = device.pod, pod.map({ $0.deviceCount > 0 }) ?? true else { continue }
             namespaces[key.namespace, default: Row(name: key.namespace)].add(device, dollarsPerHour: price)
             let name = pod.flatMap(hierarchy.gang(of:))?.description ?? "\(key)"

@@ -72,8 +72,8 @@ public struct UsageReader: Sendable {
     /// Computes the hours from the number of samples. If several series cover the same device at the same time, the
     /// time is divided among them.
     ///
-    /// - Parameter whole: The number of samples in the period. Nil if unknown: then the series with the most samples
-    ///   covers it.
+    /// - Parameter whole: The number of samples in a series that covers the whole period. If nil, the series with the
+    ///   most samples is assumed to cover the whole period.
     static func devices(
         _ uses: [Use], memoryUsed: [[String: String]: Double], memoryFree: [[String: String]: Double], hours: Double,
         whole: Double? = nil

@@ -70,7 +70,7 @@ enum AmountText {
     /// `1 node`, `3 nodes`.
     static func count(_ count: Int, _ noun: String) -> String { count == 1 ? "1 \(noun)" : "\(count) \(noun)s" }
 
-    /// `one`, `one and two`, `one, two and 3 more`.
+    /// Joins the items: `a`, `a and b`, or `a, b and 3 more`.
     ///
     /// - Parameter limit: The largest number of items to name.
     static func list(_ items: [String], limit: Int = 4) -> String {

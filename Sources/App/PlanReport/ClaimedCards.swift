@@ -6,7 +6,7 @@ struct ClaimedCards {
     /// The driver of the first device, used as the pool's name.
     let driver: String
     let count: Int
-    /// Maps each device of the inventory to the index of its physical accelerator. Nil if it is not an accelerator.
+    /// For each device of the node's DRA inventory, the index of its physical accelerator; nil for other devices.
     private let places: [Int?]
 
     /// Nil if the node has no accelerators to claim.

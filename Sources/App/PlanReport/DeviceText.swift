@@ -25,7 +25,7 @@ enum DeviceText {
         return kinds.isEmpty ? "none" : kinds.joined(separator: "; ")
     }
 
-    /// `0-3,7`.
+    /// The numbers as ranges, for example `0-3,7`.
     static func ranges(_ numbers: [Int]) -> String {
         var parts: [(low: Int, high: Int)] = []
         for number in numbers.sorted() {

@@ -31,7 +31,8 @@ enum NameFolding {
         return "\(first.prefix){\(first.digits)..\(last.digits)}\(first.suffix)"
     }
 
-    /// A name, split at the digits that end its part before the first dot, because node names may end in a domain.
+    /// A name split into a prefix, a number and a suffix. The number is the last digits before the first dot, because a
+    /// node name may end in a DNS domain.
     private struct Numbered: Comparable {
         let name: String
         let prefix: Substring

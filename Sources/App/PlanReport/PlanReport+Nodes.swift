@@ -3,10 +3,11 @@ import SchedulingModel
 /// Lists nodes that the plan mentions besides placements: those that a fix would make usable, and those that take no
 /// new pods.
 extension PlanReport {
-    /// The largest number of node names in all these lists together, to limit the size of the document.
+    /// The maximum number of node names in all entries of `openings()` together. It limits the document's size.
     private static let openedNodeLimit = 16_384
 
-    /// One entry for each fix and set of nodes that it would make usable, with the pods that have this fix.
+    /// The JSON entries of `openings`. Each has a fix, the nodes that the fix would make usable, and the pending pods
+    /// that have this fix.
     func openings() -> [ReportValue] {
         struct Opening: Hashable {
             let fix: Fix

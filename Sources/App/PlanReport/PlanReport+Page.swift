@@ -91,7 +91,7 @@ extension PlanReport {
         ])
     }
 
-    /// The pods that have devices, and those that get some in this plan.
+    /// The pods that hold devices now, and the pods that get devices in this plan.
     private func holders(_ positions: [NodeName: Int], _ nodes: [NodeState]) -> [ReportValue] {
         let held = self.snapshot.heldDevices()
         var holders: [ReportValue] = []

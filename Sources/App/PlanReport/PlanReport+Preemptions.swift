@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Lists which pods are evicted for which others.
+/// Formats preemptions: the victims, and the pods for which they are evicted.
 extension PlanReport {
     static func value(of preemption: Preemption) -> ReportValue {
         .object([

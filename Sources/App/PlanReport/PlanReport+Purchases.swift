@@ -11,8 +11,8 @@ public struct PurchaseReport: Sendable {
         self.hoursPerWeek = hoursPerWeek
     }
 
-    /// The paid hours per week: the hours for which the pool keeps the nodes anyway, plus the hours of use outside
-    /// them. Use is assumed to be spread evenly over the week.
+    /// The paid hours per week. Hours in which the pool's minimum keeps the nodes count fully. Of the other hours, only
+    /// the share in use counts, assuming that use is spread evenly over the week.
     private func hours(of purchase: Purchase) -> Double {
         guard let kept = purchase.keptHoursPerWeek else { return self.hoursPerWeek }
         return purchase.pods.isEmpty ? kept : kept + self.hoursPerWeek * (1 - kept / 168)
@@ -33,6 +33,8 @@ public struct PurchaseReport: Sendable {
 
     private static func usd(_ microUSD: Int64) -> ReportValue { .number(Double(microUSD) / 1e6) }
 
+    /// Why no node is bought for the pod; nil if the purchase plan does not list it as unserved.
+    ///
     /// - Complexity: O(log *n*) for *n* pods without a purchase.
     public func unserved(_ pod: PodKey) -> UnservedPod? {
         var (low, high) = (0, self.plan.unserved.count)

@@ -20,7 +20,7 @@ extension PlanReport {
         return "\(reason). \(obstacle)\(fix)"
     }
 
-    /// The smallest fix, or a change that is already in progress.
+    /// The smallest fix as text, or the advice to wait if the pod's node is already starting.
     func wayOut(of pending: PendingPod) -> String? {
         if let node = self.startingNodes[pending.pod] {
             return "wait until node \(node) is ready; it is still starting"

@@ -29,7 +29,7 @@ extension PlanReport {
         return [style.heading("Placed pods")] + columns.lines(indentation: 2)
     }
 
-    /// Pods with equal values are shown in one row.
+    /// Placed pods with the same key share one row of the table.
     private struct SingleKey: Hashable {
         var namespace: String
         var node: NodeName
@@ -62,7 +62,7 @@ extension PlanReport {
         return lines
     }
 
-    /// Pending pods with equal values are shown together.
+    /// Pending pods with the same key share one entry of the table.
     private struct PendingKey: Hashable {
         var owner: String
         var isGang: Bool

@@ -7,7 +7,7 @@ public import SchedulingModel
 public struct PlanReport: Sendable {
     public let plan: Plan
     public let snapshot: ClusterSnapshot
-    /// The number of input objects of each kind that plans do not need.
+    /// For each kind that planning does not use, the number of such objects in the input.
     public let ignoredObjects: [String: Int]
     /// Reasons why the plan may be wrong, most important first. Every output format shows them first.
     public var warnings: [PlanWarning] = []

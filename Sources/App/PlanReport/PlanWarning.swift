@@ -30,6 +30,6 @@ extension PlanReport {
 }
 
 extension String {
-    /// Names and values in the input may contain line breaks.
+    /// The text with spaces in place of line breaks, which names and values from the input may contain.
     fileprivate var onOneLine: String { String(self.map { $0.isNewline ? " " : $0 }) }
 }

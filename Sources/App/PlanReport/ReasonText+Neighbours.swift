@@ -27,7 +27,8 @@ extension ReasonText {
         }
     }
 
-    /// All pods in the node's domain for this label, starting with those on the node itself.
+    /// The indexes of the pods on all nodes that have the same value for the topology key `key` as the node `name`. The
+    /// pods on that node come first.
     private func neighbours(of name: NodeName?, _ key: String) -> [Int] {
         guard let name, let index = self.snapshot.nodeIndex(of: name) else { return [] }
         let own = self.podsByNode[name] ?? []

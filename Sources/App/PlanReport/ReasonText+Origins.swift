@@ -29,7 +29,8 @@ extension ReasonText {
         return "; sum of its containers: " + parts.joined(separator: " + ")
     }
 
-    /// Empty if the pod's request is not the sum of its containers, for example because of a large init container.
+    /// Each container's part of the pod's request for the selected resources. Empty if the request is not the sum of
+    /// these parts, for example because of a large init container.
     private func shares(of pending: PendingPod, _ isMeant: (ResourceName) -> Bool) -> [DemandOrigins.Share] {
         guard let pod = self.pod(pending) else { return [] }
         let shares = pod.origins.shares.filter { isMeant($0.resource) }
@@ -43,7 +44,8 @@ extension ReasonText {
         return .lowerRequest(resource: resource, to: amount - pod.origins.overhead[resource])
     }
 
-    /// Says what a lower amount applies to: the sum for all containers, or each member of a gang.
+    /// A suffix for a fix that lowers a request. It says whether the new amount applies to all containers together, or
+    /// to each member of a gang.
     func scope(of fix: Fix, _ pending: PendingPod) -> String {
         if case .lowerDeviceCount = fix, pending.group != nil { return " for each member" }
         guard case .lowerRequest(let resource, _) = fix else { return "" }
@@ -132,7 +134,7 @@ extension ReasonText {
         }
     }
 
-    /// Longer lists of alternatives are cut in messages.
+    /// The maximum number of selector terms, or of values in one term, that a message lists.
     private static let shownTerms = 4
 
     static func text(of selector: NodeSelector) -> String {

@@ -14,8 +14,8 @@ struct UnmatchedLabels: Hashable, Sendable {
         self.requests = pod.requests
     }
 
-    /// Names the constraint that no node meets, the existing values of its labels, and a request that is larger than
-    /// any node.
+    /// The message: the constraint that no node matches, and the values that nodes have for its labels. It also
+    /// mentions a request that is larger than any node.
     func text(_ reasons: ReasonText) -> String {
         let nodes = reasons.snapshot.nodes
         let wanted = self.selector.sorted { $0.key < $1.key }.map { LabelRequirement(key: $0.key, .isIn([$0.value])) }
@@ -64,7 +64,7 @@ struct UnmatchedLabels: Hashable, Sendable {
         return "nodes have \(key)=\(shown.joined(separator: ", "))" + (values.count > shown.count ? ", …" : "")
     }
 
-    /// A request that is larger than any node, so that correct labels alone would not help.
+    /// A suffix that names a request larger than any node, which correct labels would not fix. Empty if there is none.
     private func hopelessRequest(_ reasons: ReasonText) -> String {
         let sentences = self.requests.entries.lazy.filter { $0.name != .pods }.compactMap { entry in
             reasons.sentence(

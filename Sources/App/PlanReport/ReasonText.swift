@@ -36,7 +36,8 @@ struct ReasonText: Sendable {
         self.gangShortage(pending) + self.reasonAlone(pending, in: gang)
     }
 
-    /// How many members of a gang fit. The text precedes the reason why the next member does not.
+    /// A prefix for the pod's reason that says how many members of its gang fit. Empty unless the gang is short of
+    /// members because one pod fits on no node.
     private func gangShortage(_ pending: PendingPod) -> String {
         guard pending.group != nil, pending.reason.concernsOnePod, let best = pending.evidence.domains.first,
             best.fittingMembers < best.neededMembers
@@ -97,8 +98,8 @@ struct ReasonText: Sendable {
         return "the remaining nodes are \(state)\(count), and would not fit either: \(self.sentence(for: other))\(node)"
     }
 
-    /// Describes a resource shortage. Prefers a request that exceeds every node, then the shortage on the best node,
-    /// then the largest shortage of this kind, then the number of nodes that have it.
+    /// Describes a resource shortage. Uses the first of these that exists: a request that exceeds every node, the
+    /// shortage on the best node, a shortfall in the evidence, the number of nodes with this shortage.
     private func shortage(_ pending: PendingPod) -> String {
         let evidence = pending.evidence
         let shortfalls = evidence.shortfalls.filter { Self.code(of: $0.resource) == pending.reason }
@@ -110,7 +111,8 @@ struct ReasonText: Sendable {
         return evidence.detail ?? Self.words(for: pending.reason) + self.nodeCount(pending.reason, evidence)
     }
 
-    /// Nil unless the request is larger than on any node of the cluster, so that evictions cannot help.
+    /// The message for a request that exceeds the allocatable amount of every node, so that evictions cannot help. Nil
+    /// for a smaller request.
     func sentence(ifHopeless shortfall: Evidence.Shortfall) -> String? {
         let largest = self.largestAllocatable[shortfall.resource] ?? 0
         guard shortfall.requested > largest else { return nil }
@@ -121,7 +123,7 @@ struct ReasonText: Sendable {
             : "\(requested), no node has any\(self.otherAccelerators(than: shortfall.resource))"
     }
 
-    /// Resources that nodes do have, for requests with a wrong resource name.
+    /// A suffix that lists the accelerator resources that nodes offer, for a request that may have the wrong name.
     private func otherAccelerators(than resource: ResourceName) -> String {
         guard resource.isAccelerator || resource.rawValue.contains("/") else { return "" }
         let offered = self.largestAllocatable.filter { $0.key.isAccelerator && $0.value > 0 }.keys.sorted()
@@ -143,7 +145,7 @@ struct ReasonText: Sendable {
         RejectionReason.insufficient(resource: resource, requested: 0, free: 0, allocatable: 0).code
     }
 
-    /// The taints that the fix would tolerate; else one on the best node.
+    /// Names the taints that the fix proposes to tolerate. Without such a fix, names a taint of the best node.
     private func taint(_ pending: PendingPod) -> String {
         if case .addTolerations(let taints, _) = pending.fix {
             let isOne = taints.count == 1

@@ -51,7 +51,7 @@ public struct PrometheusClient: Sendable {
     /// The range is requested in parts below Prometheus' limit of points. A part that is too large or too slow for the
     /// server is halved.
     ///
-    /// - Parameter progress: Called with the finished share.
+    /// - Parameter progress: Called after each part with the fraction of the range that has been read, from 0 to 1.
     public func range(
         _ expression: String, over times: ClosedRange<Int64>, step: Int64, progress: (Double) -> Void = { _ in }
     ) async throws(PrometheusError) -> [Series] {

@@ -25,16 +25,16 @@ struct ExtenderBinding {
         self.node = NodeName(try text("Node"))
     }
 
-    /// `ExtenderBindingResult`.
+    /// Encodes an `ExtenderBindingResult`. An empty `error` means success.
     static func result(_ error: String) -> [UInt8] { (["Error": .string(error)] as JSONTree).bytes }
 }
 
 extension SchedulerExtender {
     /// Binds a pod to the node that kube-scheduler has chosen, if the plan allows that.
     ///
-    /// A gang member is bound only to its planned node; a single pod is bound if it fits beside everything that is
-    /// planned. If the pod is already bound to this node, the call succeeds, because kube-scheduler repeats it after a
-    /// lost answer. The devices that the planner chose are written on the pod in the same call.
+    /// A gang member is bound only to its planned node. A single pod is bound if it fits together with all planned
+    /// pods. If the pod is already bound to this node, the call succeeds, because kube-scheduler repeats the call after
+    /// a lost response. The devices that the planner chose are written on the pod together with the binding.
     ///
     /// - Parameter body: `ExtenderBindingArgs`.
     /// - Returns: `ExtenderBindingResult`, with the reason if the pod was not bound.
@@ -62,8 +62,8 @@ extension SchedulerExtender {
         case refused(String)
     }
 
-    /// Decides whether the binding is allowed. A pod that the view does not contain is read from the API server,
-    /// because only the pod itself shows whether it belongs to a gang.
+    /// Decides whether the binding is allowed. A pod that the plan does not contain is read from the API server,
+    /// because the bind request does not say whether the pod belongs to a gang.
     private func permission(
         for binding: ExtenderBinding, _ binder: any PodBinder
     ) async throws(PodBindingFailure) -> Permission {
@@ -82,7 +82,8 @@ extension SchedulerExtender {
         return self.seated(state, binding).map(Permission.init) ?? .refused(Self.noPlan)
     }
 
-    /// After a conflict or a lost reply the pod is read again, because only that shows whether it was bound.
+    /// The result of a failed binding. After a conflict the pod is read again: if it is already bound to the requested
+    /// node, the call succeeds.
     private func answer(
         to binding: ExtenderBinding, after failure: PodBindingFailure, _ binder: any PodBinder
     ) async -> [UInt8] {

@@ -2,7 +2,8 @@ import ExtenderDecisions
 import KubernetesAPI
 import SchedulingModel
 
-/// The fields of `ExtenderArgs` or `ExtenderPreemptionArgs` that Berth uses, and the answers that repeat parts of them.
+/// The fields of `ExtenderArgs` or `ExtenderPreemptionArgs` that Berth uses. Also encodes the responses, which repeat
+/// node names from the request.
 struct ExtenderRequest {
     struct Candidate {
         let node: NodeName
@@ -13,7 +14,7 @@ struct ExtenderRequest {
     let pod: JSONValue
     /// The names of the candidate nodes, in the order of the request.
     let names: JSONStrings
-    /// Sorted by node name.
+    /// The victims that kube-scheduler proposes for each node, sorted by node name.
     let victims: [Candidate]
     /// The complete Node objects, in the same order as `names`, if the scheduler sends them instead of names.
     private let nodes: [JSONValue]?
@@ -87,8 +88,8 @@ struct ExtenderRequest {
         self.answer([ExtenderView.Verdict](repeating: verdict, count: self.names.count))
     }
 
-    /// The answer to a filter call. Every candidate node is in exactly one of the lists. If no node passes, the list of
-    /// names is an empty array, because null has another meaning.
+    /// The response to a filter call. Each candidate node is listed exactly once: as passing, in `FailedNodes` or in
+    /// `FailedAndUnresolvableNodes`. If no node passes, the list is an empty array, because null has another meaning.
     func answer(_ verdicts: [ExtenderView.Verdict]) -> [UInt8] {
         var writer = JSONWriter(capacity: 256 + 64 * verdicts.count)
         let passing = verdicts.indices.lazy.filter { verdicts[$0] == .fits }
@@ -119,7 +120,7 @@ struct ExtenderRequest {
         }
     }
 
-    /// `HostPriorityList`.
+    /// The response to a prioritize call, a `HostPriorityList`.
     func answer(scores: [Int]) -> [UInt8] {
         var writer = JSONWriter(capacity: 16 + 64 * scores.count)
         writer.write(UInt8(ascii: "["))

@@ -21,7 +21,8 @@ public final class SchedulerExtender: Sendable {
 
     /// Counters for the metrics.
     public struct Counts: Sendable, Equatable {
-        /// Requests that offered other nodes but not the planned one, because the scheduler considers only a sample.
+        /// Filter requests that omitted the pod's planned node, because kube-scheduler considers only a sample of
+        /// nodes.
         public var sampled = 0
         /// Pods in requests that the plan does not contain, each counted once per plan.
         public var unknownPods = 0
@@ -126,8 +127,8 @@ public final class SchedulerExtender: Sendable {
     }
 
     /// Chooses among the victims that kube-scheduler proposes. If the plan has chosen victims for the pod on one of the
-    /// candidate nodes, these are the answer. Otherwise the answer contains the nodes on which the pod fits without the
-    /// proposed victims and no gang is broken.
+    /// candidate nodes, the response contains only that node and those victims. Otherwise it contains the nodes on
+    /// which evicting the proposed victims makes the pod fit and breaks no gang.
     ///
     /// - Parameter body: `ExtenderPreemptionArgs`.
     /// - Returns: `ExtenderPreemptionResult`.
@@ -198,7 +199,7 @@ public final class SchedulerExtender: Sendable {
         return state
     }
 
-    /// Imports the pod. If it declares a gang, it counts as a member, even before a plan contains that gang.
+    /// Imports the pod. A pod that declares a gang counts as a member, even before a plan contains that gang.
     func importedPod(_ object: ManifestObject) -> PodState? {
         let offers = self.offers.withLock { $0 }
         guard var state = self.importer.importCluster([object], besides: offers).snapshot.pods.first else { return nil }
@@ -206,7 +207,7 @@ public final class SchedulerExtender: Sendable {
         return state
     }
 
-    /// Nil before the first plan.
+    /// Calls `body` with the lock held on the extender's view of the plan. Nil before the first plan.
     private func withView<Answer: Sendable>(_ body: (inout ExtenderView) -> Answer) -> Answer? {
         self.view.withLock { published in
             // The view is taken out and put back, so that it is never copied.
@@ -216,7 +217,7 @@ public final class SchedulerExtender: Sendable {
         }
     }
 
-    /// The most pods that are counted individually.
+    /// The maximum number of unknown pods that are counted per plan. It limits the size of `unknownPods`.
     private static let unknownPodLimit = 100_000
 
     private func note(unknownPod uid: String) {
@@ -231,7 +232,7 @@ public final class SchedulerExtender: Sendable {
         case stranger
     }
 
-    /// Nil before the first plan.
+    /// The verdict on the binding, or `stranger` if the plan does not contain the pod. Nil before the first plan.
     func known(_ binding: ExtenderBinding) -> BindingSubject? {
         self.withView { view in
             guard let pod = view.pod(ofUID: binding.uid) else { return .stranger }
@@ -239,7 +240,7 @@ public final class SchedulerExtender: Sendable {
         }
     }
 
-    /// Nil before the first plan.
+    /// The verdict on binding a pod that the plan does not contain. Nil before the first plan.
     func seated(_ state: PodState, _ binding: ExtenderBinding) -> ExtenderView.BindingVerdict? {
         var demand = state
         demand.schedulingPhase = .pending

@@ -132,7 +132,7 @@ struct FakeAPIServerCommand: AsyncParsableCommand {
             headers.add("X-Remote-User", user.name)
             for group in user.groups { headers.add("X-Remote-Group", group) }
         }
-        // The server would treat a request without credentials as the administrator's.
+        // Send an invalid credential, because the fake server treats a request without any as the administrator's.
         if asksForCredentials, headers["Authorization"] == nil, headers["X-Remote-User"] == nil {
             headers.add("Authorization", "none")
         }

@@ -6,7 +6,8 @@ import KubernetesAPI
 /// node affinity for a single node goes there. For other pods it asks the extender.
 struct FakeScheduler: Sendable {
     let transport: InProcessTransport
-    /// Nil: each pod goes to its nominated node if it fits there, else to the first node on which it fits.
+    /// The extender to call. If nil, each pod goes to its nominated node if it fits there, and otherwise to the first
+    /// node on which it fits.
     let extender: (any HTTPTransport)?
 
     func step() async {

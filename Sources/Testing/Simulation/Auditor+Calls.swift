@@ -9,7 +9,8 @@ extension Auditor {
     /// row.
     private static let burstLimit = 15
 
-    /// No process may repeat calls about one object too often, whatever the answers are.
+    /// Reports a process that makes more than `burstLimit` calls about one object within `burstMillis`, whatever the
+    /// responses are.
     ///
     /// - Parameter time: The time on the clock of the process.
     mutating func checkRate(of subject: String, from process: String, atMillis time: Int64) {
@@ -24,8 +25,8 @@ extension Auditor {
         }
     }
 
-    /// Running pods must stay, even if the labels or devices of their node change. Only a pod that cannot be bound or a
-    /// gang below its minimum may be evicted to start again.
+    /// Checks that no running pod is evicted only because the labels or devices of its node changed. Berth may evict
+    /// for a restart only a pod that cannot be bound, or the members of a gang below its minimum.
     mutating func checkHolds(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         for action in actions {
             guard case .evict(let target, let reason) = action.kind, let pod = replica.pod(target.key) else { continue }
@@ -44,7 +45,7 @@ extension Auditor {
 }
 
 extension Action.Kind {
-    /// The object of the call, for counting.
+    /// The object that the call is about. `checkRate` counts calls per object.
     var subject: String {
         switch self {
         case .release(let target, _), .bind(let target, _), .evict(let target, _), .read(let target):
@@ -55,7 +56,7 @@ extension Action.Kind {
 }
 
 extension PoolAction.Kind {
-    /// The object of the call, for counting.
+    /// The object that the call is about. `checkRate` counts calls per object.
     var subject: String {
         switch self {
         case .record(let claim), .launch(let claim), .forget(let claim): "claim \(claim.token)"

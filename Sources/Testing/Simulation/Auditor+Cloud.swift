@@ -74,9 +74,9 @@ extension Auditor {
         return self.unbought(world)
     }
 
-    /// Whether the machine replaces one that was lost after another client had removed its launch claim, and before
-    /// Berth wrote the claim again. Nothing then shows that Berth bought the lost machine, so Berth cannot adopt the
-    /// replacement.
+    /// Whether Berth cannot trace the machine to one of its launches. That happens if another client deletes a launch
+    /// claim and a machine of that claim is lost before Berth writes the claim again. Berth then has no record of the
+    /// lost machine, so it cannot adopt the replacement.
     private func isUntraceable(_ machine: SimulatedCloud.Instance, _ cloud: SimulatedCloud) -> Bool {
         guard let lost = machine.predecessor.flatMap({ cloud.instances[$0] }) else { return false }
         return self.forgottenMachines.contains(lost.id) || self.isUntraceable(lost, cloud)
@@ -98,7 +98,7 @@ extension Auditor {
         return "\(pool.name) has \(living.count) nodes, \(empty.count) of them empty, and keeps \(kept)"
     }
 
-    /// A purchase that would still help pending pods should have been made.
+    /// Returns a finding if buying a node would still help a pending pod, because Berth should have bought that node.
     private func unbought(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
         let snapshot = ClusterSnapshot(

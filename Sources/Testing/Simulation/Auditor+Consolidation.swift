@@ -14,7 +14,7 @@ extension Auditor {
             moved[node, default: []].append(pod)
         }
         guard let (node, pods) = moved.first else { return }
-        // A retry requests the eviction of a single pod.
+        // Skip retries, which repeat the eviction of a single pod. The first attempt was already checked.
         let news = pods.filter { !replica.hasEvicted($0.uid) }
         guard news.count == pods.count else { return }
         self.emptiedCount += 1

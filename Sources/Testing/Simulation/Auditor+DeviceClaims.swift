@@ -12,7 +12,8 @@ extension Auditor {
         }
     }
 
-    /// A pod that is bound must have its devices, because a kubelet would refuse it otherwise.
+    /// Checks that a pod's claim is allocated on the node and reserved for the pod before the pod is bound. A kubelet
+    /// would otherwise refuse the pod.
     mutating func checkReservation(of pod: ObservedPod, on node: NodeName, _ store: SimulatedStore) -> Bool {
         guard let name = pod.deviceClaimName else { return true }
         let claim = store.deviceClaims[name]

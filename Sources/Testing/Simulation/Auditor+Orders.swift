@@ -4,8 +4,8 @@ import SchedulingModel
 
 /// Checks the objects that Berth creates for Karpenter and cluster-autoscaler.
 extension Auditor {
-    /// The provider's own limit for a launch, plus two minutes. Failed calls are retried later each time, and an
-    /// abandoned launch is checked again only when no late call can still arrive.
+    /// How long a NodeClaim may stay without a machine: the provider's launch timeout plus two minutes. The margin
+    /// covers the backoff of failed calls, and the wait for late calls before an abandoned launch is checked again.
     private static let claimMillis = NodeClaimOrder.patienceSeconds * 1000 + 120_000
 
     /// No NodeClaim may stay without a machine for longer than `claimMillis` while a leader exists and its calls are

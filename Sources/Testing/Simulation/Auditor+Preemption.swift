@@ -5,8 +5,8 @@ import SchedulingModel
 extension Auditor {
     mutating func checkPreemptions(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         var victims: [ObservedPod] = []
-        // A repeated request after a lost reply is the same eviction: the budgets have already counted it, and the
-        // server decides.
+        // Victims whose eviction is repeated after a lost reply. The disruption budgets have already counted them, so
+        // they are not checked against the budgets again.
         var again: [ObservedPod] = []
         for action in actions {
             guard case .evict(let target, .preempted(let key)) = action.kind else { continue }
@@ -39,8 +39,8 @@ extension Auditor {
         }
     }
 
-    /// The verifier has already checked the victims of a plan. A repeated eviction must not take a gang below its
-    /// minimum if the gang has lost other members meanwhile.
+    /// Checks that a repeated eviction does not take a gang below its minimum, which can happen if the gang has lost
+    /// other members meanwhile. First evictions need no check here, because the verifier checks each plan's victims.
     private mutating func checkGangs(
         _ again: [ObservedPod], besides victims: [ObservedPod], _ replica: SimulatedReplica, _ now: Int64
     ) {

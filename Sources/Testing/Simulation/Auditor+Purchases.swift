@@ -5,8 +5,8 @@ import SchedulingModel
 
 /// Checks with independent, simple code that nothing is bought twice.
 extension Auditor {
-    /// No node may be bought for pods that fit on nodes which are already bought and have not joined yet, as far as the
-    /// replica has seen them.
+    /// Checks that a replica buys no node for pods that fit on nodes which are already bought and have not joined yet.
+    /// Only purchases that the replica has seen count.
     mutating func checkPurchases(_ actions: [PoolAction], of replica: SimulatedReplica, _ world: ChaosWorld) {
         guard world.now > self.forgiveUntilMillis, replica.isBuying(actions),
             let published = replica.loop.published, let purchases = published.purchases?.purchases, !purchases.isEmpty
@@ -38,13 +38,13 @@ extension Auditor {
                 nodes: Self.expectedNodes(replica, published, taken, world, assumptions),
                 pods: pods, groups: published.snapshot.groups, topology: published.snapshot.topology)
         }
-        // The loop's own planner configuration: if two pods compete for the same capacity, the same one must win.
+        // Use the loop's planner configuration, so that the same pod wins when two pods compete for the same capacity.
         let planner = Planner(configuration: replica.loop.lookingAhead)
         let plans = futures.compactMap { try? planner.plan($0) }
         let placed = plans.map { Set($0.assignments.map(\.pod)) }
         for purchase in purchases where !purchase.pods.isEmpty {
             guard placed.allSatisfy({ purchase.pods.allSatisfy($0.contains) }) else { continue }
-            // A purchase is also useful if the pods would displace others, which the new nodes then serve.
+            // A purchase is also useful if its pods fit only by displacing other pods, which could use the new nodes.
             let bought = Self.nodes(of: purchase, world)
             let isOfUse = zip(futures, placed).contains { future, placed in
                 let served = ClusterSnapshot(
@@ -56,11 +56,13 @@ extension Auditor {
         }
     }
 
-    /// Decisions of the replica that the auditor does not know, so it tries all combinations.
+    /// What the replica may have assumed when it decided to buy. The auditor cannot see that, so it tries all
+    /// combinations.
     private struct Assumptions {
         /// Whether the replica may place pods on nodes that it is emptying.
         let usesEmptyingNodes: Bool
-        /// Whether the replica still counts on late machines and on nodes that are being scaled down.
+        /// Whether the replica still expects to use machines that missed their join timeout, and nodes that are being
+        /// scaled down.
         let countsUncertainNodes: Bool
         /// Whether the replica still expects new nodes to match the pool's configuration, because it has seen no node
         /// that differs.
@@ -84,8 +86,8 @@ extension Auditor {
         }
     }
 
-    /// The nodes that exist and stay, and those that are expected. A node that is being scaled down can be kept until
-    /// its machine is deleted.
+    /// The nodes that the replica can plan with: existing nodes that stay, and bought nodes that have not joined yet. A
+    /// node that is being scaled down may count, because Berth can keep it until its machine is deleted.
     private static func expectedNodes(
         _ replica: SimulatedReplica, _ published: PublishedPlan, _ taken: Set<NodeName>, _ world: ChaosWorld,
         _ assumptions: Assumptions
@@ -93,11 +95,13 @@ extension Auditor {
         var nodes = Dictionary(published.snapshot.nodes.map { ($0.name, $0) }) { $1 }
         let known = replica.purchases
         let leaving = known.endedMachines.union(replica.view.claims.values.flatMap { $0.machines(.leaving) })
-        // The replica's own writes may not be visible to it yet, or may be superseded.
+        // For each launch claim, use the newer of the watched version and the version that the replica last wrote. The
+        // watch may not show the replica's own write yet.
         let claims = replica.view.claims.merging(known.asked) { $0.version > $1.version ? $0 : $1 }
         let claimed = Set(claims.values.flatMap(\.machines).map(\.id))
         for (name, node) in nodes {
-            // If something else has removed a machine's claim, it is unknown whether the machine stays.
+            // A machine keeps its scale-down taint if it is leaving, or if it is in no launch claim. In the second case
+            // another client removed the claim, so it is unknown whether the machine stays.
             let isOver = node.machine.map { leaving.contains($0) || !claimed.contains($0) } ?? false
             let isEmptying =
                 known.emptying.contains(name) || replica.view.nodes[name]?.taints.contains(.emptying) == true
@@ -124,7 +128,7 @@ extension Auditor {
             let expected = machines.map { NodeName($0.id.rawValue) }.map { replica.view.nodes[$0] == nil ? nil : $0 }
             let unknown = claim.phase == .launching ? Array(repeating: nil as NodeName?, count: claim.count) : []
             for (index, name) in (expected + unknown).enumerated() {
-                // The same names as in the loop, because names decide between equally good places.
+                // Name the nodes as the loop does, because the planner breaks ties between nodes by name.
                 let name = name ?? NodeName("(launch \(claim.token) \(index))")
                 if !assumptions.countsUncertainNodes, nodes[name] != nil { continue }
                 nodes[name] = pool.expectedNode(claim.offering, as: name, launch: claim.token)
@@ -135,9 +139,9 @@ extension Auditor {
         return nodes.values.map { world.completed($0, beside: pods, byTemplates: assumptions.trustsSettings) }
     }
 
-    /// The pods after the plan: assigned pods are on their nodes, preempting pods on the nodes reserved for them, and
-    /// victims and terminating pods are gone. Pods on interrupted nodes are pending again, and so are the whole gangs
-    /// that move because of that.
+    /// The pods as they will be after the plan. Assigned pods are on their nodes, and preempting pods are on the nodes
+    /// reserved for them. Victims and terminating pods are gone. Pods on interrupted nodes are pending again, and so
+    /// are all members of the gangs in `moving`.
     private static func futurePods(
         _ published: PublishedPlan, _ taken: Set<NodeName>, moving: Set<PodGroupKey>
     ) -> [PodState] {

@@ -1,7 +1,8 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// Checks that nodes which offer less than their template promises are bought once and not repeatedly.
+/// Checks that Berth stops buying an offering for pods once an existing node of that offering shows that the pods do
+/// not fit. Real nodes may have less than the pool's template declares.
 extension Auditor {
     /// - Parameters:
     ///   - snapshot: The snapshot on which the purchase was based.

@@ -5,8 +5,8 @@ import SchedulingModel
 /// Checks invariants after every step of a simulation, and the final state at its end.
 struct Auditor {
     private(set) var finding: String?
-    /// Two leaders at the same time may assign the same capacity twice. Until this time only the final state is
-    /// checked.
+    /// The auditor skips most per-step checks until this time. It is set when two replicas lead at once, because they
+    /// may assign the same capacity twice. The final state is always checked.
     var forgiveUntilMillis: Int64 = -1
     /// Evictions for pods of higher priority.
     var evictionCount = 0
@@ -17,7 +17,7 @@ struct Auditor {
     var longestClaimMillis: Int64 = 0
     /// The number of nodes whose pods were moved away.
     var emptiedCount = 0
-    /// The number of questions to the extender.
+    /// The number of filter calls that the extender answered.
     var questionCount = 0
     /// Tokens of the launch claims that a client other than Berth has removed.
     var removedClaims: Set<String> = []
@@ -66,9 +66,9 @@ struct Auditor {
         self.allocatable[node.name, default: []].append((now, node.allocatable))
     }
 
-    /// The pods that Berth placed on a node must fit the node as it was at some time in the last minute. Only resources
-    /// that the new pod requests are checked: others may be short because of pods pinned to an earlier node with this
-    /// name.
+    /// Checks that the pods Berth placed on a node fit the node's largest allocatable amounts of the last minute. Only
+    /// resources that the new pod requests are checked. Other resources may be overcommitted by pods that were pinned
+    /// to an earlier node with the same name.
     mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
         let name = newcomer.node
@@ -132,7 +132,7 @@ struct Auditor {
         }
     }
 
-    /// Whether a pending pod would get a node if the gang started again.
+    /// Whether a pending pod would get a node if the gang's pods were evicted and planned again.
     private func keepsOthersWaiting(_ group: PodGroupKey, _ world: ChaosWorld) -> Bool {
         let cluster = world.store.observed
         let waiting = Set(cluster.pods.filter { $0.state.schedulingPhase == .pending }.map(\.state.key))
@@ -158,8 +158,8 @@ struct Auditor {
         return configuration
     }
 
-    /// All pods. Pods that stay pinned to a full node, because deleting them would make their Job fail, are marked as
-    /// invalid: they can go nowhere else.
+    /// All pods of the cluster, for planning. A pod that is pinned to a full node, and whose deletion would make its
+    /// Job fail, is marked invalid so that the planner does not place it elsewhere.
     func demand(in cluster: ObservedCluster) -> [PodState] {
         cluster.pods.map { pod in
             var state = pod.state
@@ -170,7 +170,7 @@ struct Auditor {
         }
     }
 
-    /// A pod that the planner could still place should have been placed.
+    /// Returns a finding if the planner could still place a pending pod, with or without preemption.
     private func unplaced(_ world: ChaosWorld) -> String? {
         let cluster = world.store.observed
         let snapshot = ClusterSnapshot(

@@ -6,13 +6,13 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case forgetsRefusals
     /// Nodes that no workload uses are never scaled down.
     case keepsIdleNodes
-    /// Machines that a group creates to replace lost ones are never adopted.
+    /// Berth never adopts the machines that a node group creates to replace lost machines.
     case ignoresSuccessors
-    /// If one NodeClaim of a gang is lost, the others stay.
+    /// If one NodeClaim of a gang's launch fails, Berth does not delete the launch's other NodeClaims.
     case keepsRestOfGang
     /// Abandoned ProvisioningRequests are not deleted.
     case keepsRequests
-    /// Claims get the first devices of their node, even if other pods have them.
+    /// ResourceClaims get the first devices of their node, even if those devices are allocated to other pods.
     case takesDevicesOfOthers
 
     /// The extender loses its plan when it is asked about another pod.

@@ -11,7 +11,7 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Steps after which a run counts as a livelock.
     public var stepLimit = 60_000
     public var keepsTrace = false
-    /// How Berth gets new nodes. Nil to let the seed decide; Berth then buys no nodes in half of the worlds.
+    /// How Berth gets new nodes. If nil, the seed decides, and Berth buys no nodes for half of the seeds.
     public var seller: NodeSeller?
     /// Whether pods claim devices (Dynamic Resource Allocation). Nil to let the seed decide.
     public var deviceClaims: Bool?
@@ -20,7 +20,7 @@ public struct ChaosOptions: Hashable, Sendable {
     public var nodesFallShort: Bool?
     /// Whether DaemonSets run pods on all nodes. Nil to let the seed decide.
     public var hasDaemonSets: Bool?
-    /// For tests of the auditor, which must detect this broken rule.
+    /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.
     public var brokenRule: BrokenRule?
 
     public init() {}

@@ -23,7 +23,7 @@ extension ChaosWorld {
         }
     }
 
-    /// Performs the actions until the process crashes.
+    /// Sends the replica's actions in order. Stops if an injected fault crashes the replica.
     mutating func send(_ actions: [Action], from index: Int) {
         for action in actions {
             guard self.replicas[index].isAlive else { return }
@@ -115,7 +115,7 @@ extension ChaosWorld {
 }
 
 extension Action.Kind {
-    /// For traces.
+    /// A short description for traces.
     var brief: String {
         switch self {
         case .release(let target, let assignment): "release \(target.key) \(target.uid) to \(assignment.node)"

@@ -149,7 +149,7 @@ extension ChaosWorld {
         self.apply(.noticed(InterruptionNotice(machine: machine, atMillis: takenAt)), to: leader)
     }
 
-    /// A person removes a launch claim that they do not recognise.
+    /// Simulates an administrator who deletes one of Berth's launch claims.
     mutating func removeClaim() {
         let tokens = self.removableClaims
         guard !tokens.isEmpty, self.generator.once(in: 3) else { return }
@@ -168,7 +168,7 @@ extension ChaosWorld {
 }
 
 extension PoolAction.Kind {
-    /// For traces.
+    /// A short description for traces.
     var brief: String {
         switch self {
         case .record(let claim): "record \(claim.brief)"

@@ -62,7 +62,8 @@ extension ChaosWorld {
 
     /// What kube-scheduler does before it binds a pod that claims devices.
     ///
-    /// - Returns: False if the devices it expected are in use, or if the claim does not exist yet.
+    /// - Returns: False if the claim does not exist yet, if it is allocated on another node, or if the node has too few
+    ///   free devices.
     mutating func schedulerAllocates(for pod: ObservedPod, on node: NodeName) -> Bool {
         guard let name = pod.deviceClaimName else { return true }
         guard var claim = self.store.deviceClaims[name] else { return false }
@@ -111,8 +112,8 @@ extension ChaosWorld {
 
     // MARK: Drivers
 
-    /// A driver publishes its devices again. For a while slices are missing; then the devices come in another order,
-    /// and one may be lost.
+    /// Simulates a DRA driver that publishes a node's devices again. The ResourceSlices are incomplete for a while.
+    /// Then the devices return in another order, sometimes with one device missing.
     mutating func republishDevices() {
         let nodes = self.store.nodes.values.filter { $0.claimableDevices?.devices.isEmpty == false }.map(\.name)
             .sorted()

@@ -59,7 +59,7 @@ extension ChaosWorld {
             if self.workloads.count % 4 == 2 { workload.nodeSelector = [SimulatedWorkload.promisedLabel: "yes"] }
         }
         if !self.daemonSets.isEmpty, !workload.isForeign {
-            // Some workloads fill a node, or need a port that a DaemonSet may have there.
+            // Some workloads fill a node's CPU, or need a host port that a DaemonSet pod may already use.
             if self.workloads.count % 4 == 3 { workload.cpuMillis = 60_000 }
             workload.needsPort = self.workloads.count % 4 == 0
         }
@@ -128,14 +128,14 @@ extension ChaosWorld {
         self.relist(index)
     }
 
-    /// Simulates an overloaded API server and a cloud that throttles. Clients must increase their waits, or they make
-    /// it worse.
+    /// Simulates an overloaded API server and a cloud that throttles: all calls fail for a while. Clients must back
+    /// off, or they add to the overload.
     private mutating func turnCallsAway() {
         self.count("every call turned away for a while")
         self.turnedAwayUntilMillis = self.now + Int64(self.generator.int(in: 5000...60_000))
     }
 
-    /// After its start the API server has not loaded its RBAC roles, and refuses calls that it will allow later.
+    /// Simulates a restart of the API server. Until its RBAC roles are loaded, it refuses calls that it later allows.
     private mutating func restartServer() {
         self.count("API server started")
         self.startingUntilMillis = self.now + Int64(self.generator.int(in: 500...5000))
@@ -149,8 +149,8 @@ extension ChaosWorld {
         for key in waiting { self.store.update(key) { _ in } }
     }
 
-    /// The process's clock jumps back, or ahead as after a suspension. In the second case all calls in progress have
-    /// arrived meanwhile.
+    /// Makes a replica's clock jump back or ahead. A jump ahead simulates a suspended process, so the replica's calls
+    /// in progress reach the server first.
     private mutating func jumpClock() {
         let index = self.generator.int(in: 0...self.replicas.count - 1)
         guard self.replicas[index].isAlive else { return }

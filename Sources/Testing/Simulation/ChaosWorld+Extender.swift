@@ -6,7 +6,7 @@ import SchedulingModel
 struct SimulatedExtender {
     private var plan: PublishedPlan?
     private var uids: [PodKey: String] = [:]
-    /// Built when the first question arrives.
+    /// The extender's view of `plan`. Built on first use.
     private var view: ExtenderView?
 
     private(set) var cycle: UInt64?
@@ -25,7 +25,7 @@ struct SimulatedExtender {
         return view.recalls(refused: refused)
     }
 
-    /// Does nothing before the first plan.
+    /// Calls `question` with the view of the newest plan. Does nothing before the first plan.
     mutating func ask(_ question: (inout ExtenderView, PublishedPlan) -> Void) {
         guard let plan = self.plan else { return }
         var view = self.view ?? ExtenderView(plan, uids: self.uids)
@@ -34,8 +34,8 @@ struct SimulatedExtender {
     }
 }
 
-/// A kube-scheduler that uses Berth's extender. It may offer only a sample of the nodes, ask questions without acting
-/// on them, and propose victims.
+/// Simulates a kube-scheduler that uses Berth's extender. It may send only a sample of the nodes, make filter calls
+/// without acting on the result, and propose victims.
 extension ChaosWorld {
     /// Whether the extender is asked about the pod. Other schedulers do not ask it.
     func asksExtender(_ pod: ObservedPod) -> Bool {
@@ -44,8 +44,8 @@ extension ChaosWorld {
         return true
     }
 
-    /// Publishes a new plan. kube-scheduler does not learn of plans, so the extender updates each pod that it refused
-    /// and that now has a node. The update may fail.
+    /// Passes the replica's new plan to its extender. kube-scheduler does not see plans, so the extender updates each
+    /// pod that it refused and that now has a node, which triggers a retry. The update may fail.
     mutating func publishToExtender(of index: Int) {
         let replica = self.replicas[index]
         guard self.hasExtender, let published = replica.loop.published, published.cycle != replica.extender.cycle else {
@@ -95,13 +95,13 @@ extension ChaosWorld {
         return answer.passing
     }
 
-    /// Any running replica may answer.
+    /// Picks a random running replica to answer an extender call; nil if none is running.
     private mutating func answeringReplica() -> Int? {
         let alive = self.replicas.indices.filter { self.replicas[$0].isAlive }
         return alive.isEmpty ? nil : self.generator.pick(alive)
     }
 
-    /// - Parameter interrupt: Asks something else before the question is repeated.
+    /// - Parameter interrupt: Runs between two identical filter calls for `pod`, which must give the same result.
     private static func answer(
         _ view: inout ExtenderView, _ plan: PublishedPlan, _ pod: ObservedPod, _ offered: [NodeName],
         interrupt: (inout ExtenderView, [Int?]) -> Void
@@ -132,8 +132,8 @@ extension ChaosWorld {
             ? "\(pod.state.key) passes the extender with \(placedCount) of at least \(group.minMember) members" : nil
     }
 
-    /// The victims that the extender accepts. If its plan has chosen victims on one of the proposed nodes, these are
-    /// returned; otherwise the proposed ones that it agrees to.
+    /// The victims that the extender accepts, by node. If the plan has chosen victims on one of the proposed nodes, the
+    /// result has only those victims. Otherwise it has the proposals that the extender accepts.
     mutating func allowedVictims(
         of proposed: [NodeName: [ObservedPod]], for pod: ObservedPod
     ) -> [NodeName: [ObservedPod]] {

@@ -10,8 +10,8 @@ extension ChaosWorld {
         self.after(2000...20_000, .boot(machine))
     }
 
-    /// Whether a leader can notice the loss of the machine. Without a claim, only a leader that has listed the machine
-    /// knows it.
+    /// Whether Berth can notice the loss of the machine. If the machine's launch claim was removed, only a running
+    /// replica that already knows the machine can notice.
     func leavesTrace(_ machine: MachineID) -> Bool {
         guard let token = self.cloud.instances[machine]?.token, !token.isEmpty else { return true }
         return self.store.claims[token] != nil || self.replicas.contains { $0.isAlive && $0.loop.knows(machine) }

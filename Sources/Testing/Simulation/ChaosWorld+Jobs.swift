@@ -1,18 +1,18 @@
 import ControlLoop
 import SchedulingModel
 
-/// A Job: it fails for good when it has lost too many pods, and waits before it replaces one.
+/// A Kubernetes Job. It backs off before it replaces a lost pod, and fails once it exceeds its `backoffLimit`.
 struct SimulatedJob {
     var backoffLimit: Int
-    /// Whether evictions count, as they do without a `podFailurePolicy`.
+    /// Whether evictions count towards `backoffLimit`, as they do without a `podFailurePolicy`.
     var countsEvictions: Bool
-    /// Pods that count towards the limit.
+    /// The number of lost pods that count towards `backoffLimit`.
     var failureCount = 0
     /// The number of lost pods. Each loss doubles the back-off.
     var lossCount = 0
     var replacesAtMillis: Int64 = 0
 
-    /// The Job for the workload with this number; nil if the workload is not a Job. Two in five are.
+    /// The Job for the workload with this number; nil if the workload is not a Job. Two in five workloads are Jobs.
     static func any(number: Int) -> SimulatedJob? {
         switch number % 5 {
         case 1: SimulatedJob(backoffLimit: [0, 2, 6][number / 5 % 3], countsEvictions: true)
@@ -67,7 +67,7 @@ extension ChaosWorld {
 }
 
 extension Auditor {
-    /// Whether losing these pods would make a Job fail, so that Berth leaves them where they are.
+    /// Whether evicting these pods would make a Job exceed its `backoffLimit`. Berth normally leaves such pods alone.
     func endsJob(_ pods: [PodState]) -> Bool {
         pods.contains { pod in
             pod.jobRetries?.evictionsLeft.map { left in pods.count { $0.jobRetries?.job == pod.jobRetries?.job } > left
@@ -76,8 +76,8 @@ extension Auditor {
         }
     }
 
-    /// Berth may make a Job fail only for pods of higher priority, for an interrupted node, or if the pod's gang can
-    /// never be complete.
+    /// Checks that an eviction makes a Job fail only for a preemption, for an interrupted node, or if the pod's gang
+    /// can never be complete.
     mutating func checkJobs(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
         for action in actions {
             guard case .evict(let target, let reason) = action.kind, let victim = replica.pod(target.key),

@@ -42,8 +42,8 @@ extension ChaosWorld {
         return true
     }
 
-    /// Registers the node, at first without its devices. Some nodes also have a startup taint, which a second call
-    /// removes.
+    /// Registers the machine's node, at first not ready and without devices. Some nodes also have a startup taint,
+    /// which a later call of this method removes.
     mutating func boot(_ machine: MachineID) {
         if self.cloud.endStart(machine) {
             self.note("\(machine) has started")

@@ -39,7 +39,7 @@ extension ChaosWorld {
         // Karpenter deletes the machine of a deleted Node.
         if self.cloud.seller == .karpenter || self.generator.once(in: 2) { return self.take(machine) }
         guard self.cloud.seller == .autoscaler else { return }
-        // Everything that Berth had written on the node is lost with it.
+        // The labels and annotations that Berth wrote are lost with the Node object.
         self.cloud.label(machine, "")
         self.autoscaler.protected.remove(machine)
     }

@@ -12,13 +12,13 @@ struct OrderMemory {
     var refusal: LaunchRefusal?
 }
 
-/// Launches through Karpenter and cluster-autoscaler. Each call of Berth checks the current state once and may write
-/// several objects.
+/// Simulates launches through Karpenter and cluster-autoscaler. Each launch call by Berth reads the current state once
+/// and may write several objects.
 extension ChaosWorld {
     mutating func order(_ launch: LaunchClaim, by call: PoolCall) -> PoolResult {
         let replica = self.replicas[call.replica]
         let seconds = (self.now + replica.clockOffset) / 1000
-        // The memory of a process that has ended meanwhile is lost.
+        // A process that crashed after it sent the call no longer remembers the launch.
         let isAlive = replica.isAlive && replica.generation == call.generation
         var memory = (isAlive ? replica.orders[launch.token] : nil) ?? OrderMemory(sinceSeconds: seconds)
         let result =
@@ -29,7 +29,7 @@ extension ChaosWorld {
         return result
     }
 
-    /// The answer to a call that fails between two of its writes; nil if the next write succeeds.
+    /// Randomly fails a call between two of its writes. Returns the call's result, or nil if the next write succeeds.
     mutating func errorInBetween() -> PoolResult? {
         guard !self.isHealing, self.generator.once(in: 20) else { return nil }
         self.count("pool call ends between its writes")

@@ -5,7 +5,7 @@ import SchedulingModel
 /// Delivers events to the replicas of Berth, and simulates their leader election.
 extension ChaosWorld {
     private static let leaseMillis: Int64 = 15_000
-    /// How long a refused offering is not tried again: at first, and at most.
+    /// The first and the longest backoff before a refused offering is tried again.
     static let backoffSeconds: (first: Int64, longest: Int64) = (5, 120)
 
     // MARK: Watches
@@ -141,7 +141,7 @@ extension ChaosWorld {
         self.freeLease(of: index)
     }
 
-    /// The holder's lease expires, and another replica takes it.
+    /// If this replica holds the lease, schedules an election for the time when the lease expires.
     private mutating func freeLease(of index: Int) {
         guard self.leaseHolder == index else { return }
         self.leaseHolder = nil

@@ -3,8 +3,9 @@ import SchedulingModel
 
 /// A kube-scheduler with its own cache, which may be outdated.
 ///
-/// It copies two behaviours of the real one. A pod that fits nowhere is put aside until the pod itself, a node or a
-/// placed pod changes. If no node has capacity, pods of lower priority are deleted, even against their budgets.
+/// It copies two behaviours of the real kube-scheduler. A pod that fits nowhere stays in the unschedulable queue until
+/// the pod itself, a node or a bound pod changes. If no node has capacity, pods of lower priority are deleted, even if
+/// that violates their disruption budgets.
 struct SimulatedScheduler {
     private(set) var view = SimulatedReplica.View()
     /// The node that the scheduler has chosen for each pod, until its watch shows the binding.
@@ -52,7 +53,7 @@ struct SimulatedScheduler {
         }
     }
 
-    /// Highest priority first.
+    /// The pods to schedule now, highest priority first.
     var waiting: [ObservedPod] {
         self.view.pods.values.filter { pod in
             pod.mechanism == .scheduler && pod.state.node == nil && !pod.state.isTerminating
@@ -98,12 +99,13 @@ struct SimulatedScheduler {
         }
     }
 
-    /// The pods that occupy the node: placed there or about to be, or nominated there with at least the same priority.
+    /// The pods that use capacity on the node: pods that are bound or assumed there, and nominated pods whose priority
+    /// is at least that of `pod`.
     private func holders(of node: NodeName, besides pod: ObservedPod) -> [PodState] {
         self.view.pods.values.map(\.state).filter { other in
             if let place = other.node ?? self.assumed[other.key]?.node { return place == node }
-            // The scheduler knows its own nominations before they are written. A nomination that was written late, when
-            // its pod already had a node, holds nothing.
+            // The scheduler counts its own nominations before they are written. A pod that already has a node returned
+            // above, so a late nomination of that pod reserves nothing.
             let uid = self.view.pods[other.key]?.uid ?? ""
             if self.unknownNominees.contains(uid) { return false }
             let nominated = self.nominated[uid] ?? other.nominatedNode
@@ -196,7 +198,7 @@ extension ChaosWorld {
         guard self.store.pod(pod.state.key, uid: pod.uid) != nil else { return }
         let target = PodTarget(key: pod.state.key, uid: pod.uid, version: pod.version)
         let nominated = pod.state.nominatedNode
-        // The capacity of terminating pods will be free soon.
+        // Do not preempt again while pods on the nominated node are terminating: their capacity will be free soon.
         if let nominated, self.store.pods(on: nominated).contains(where: \.state.isTerminating) { return }
         let victims = self.allowedVictims(of: self.scheduler.victims(for: pod), for: pod)
         let choice = victims.min { first, second in
@@ -206,7 +208,7 @@ extension ChaosWorld {
             return (cost, Int32(first.value.count), first.key) < (other, Int32(second.value.count), second.key)
         }
         guard let (node, evicted) = choice else {
-            // Nominations by others stay, unless the node is gone.
+            // Remove only the scheduler's own nomination, or a nomination to a node that no longer exists.
             let own = self.scheduler.nominated.removeValue(forKey: pod.uid)
             if let nominated, own == nominated || self.store.nodes[nominated] == nil {
                 _ = self.store.nominate(target, nil)

@@ -28,7 +28,7 @@ struct ChaosWorld {
         /// cluster-autoscaler checks its requests and nodes.
         case scan
         case refuseRequest(String)
-        /// A group creates a machine to replace a lost one.
+        /// A node group creates a machine to replace a lost one.
         case replace(MachineID)
         /// The node of a deleted machine disappears.
         case nodeGone(NodeName)
@@ -43,7 +43,7 @@ struct ChaosWorld {
         case schedule
         /// kube-scheduler retries its unschedulable pods.
         case flush
-        /// The extender updates a pod that it has refused before.
+        /// The extender updates a pod that it refused earlier, so that kube-scheduler retries the pod.
         case callBack(PodKey, uid: String)
         case schedulerBinds(PodKey, uid: String, NodeName)
         /// The ResourceClaim controller creates the claim of a pod.
@@ -90,7 +90,7 @@ struct ChaosWorld {
     var isHealing = false
     /// The replica that holds the lease.
     var leaseHolder: Int? { didSet { if self.leaseHolder != oldValue { self.leaderSinceMillis = self.now } } }
-    /// Since when there has been a leader.
+    /// When the lease holder last changed.
     var leaderSinceMillis: Int64 = 0
     /// When the lease of a crashed leader expires.
     var leaseEndsMillis: Int64 = 0
@@ -115,7 +115,7 @@ struct ChaosWorld {
         var stepCount = 0
         while let next = self.queue.popNext() {
             if case .wake(let replica, _) = next.step, self.replicas[replica].loop.nextDeadlineMillis == nil {
-                // No deadline is left. The next one will schedule its own wake.
+                // The loop has no deadline any more. A new deadline schedules its own `wake` step.
                 self.replicas[replica].wakeAtMillis = nil
                 continue
             }
@@ -220,7 +220,8 @@ struct ChaosWorld {
         self.spreadChanges()
     }
 
-    /// If pods claim devices, half of the nodes have a DRA driver instead of a device plugin.
+    /// Random hardware for a node. If pods claim devices, half of the nodes have a DRA driver instead of a device
+    /// plugin.
     mutating func anyHardware() -> Hardware {
         var hardware = Hardware.any(&self.generator)
         if self.deviceAllocator != nil, self.generator.once(in: 2) {

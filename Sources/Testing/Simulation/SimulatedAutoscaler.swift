@@ -4,12 +4,12 @@ import SchedulingModel
 
 /// cluster-autoscaler with a node group for each offering, and the ProvisioningRequests that it serves.
 ///
-/// It copies these behaviours of the real one:
-/// - `Provisioned` is only a promise. If the stock runs out during the scale-up, the nodes that were created remain
-///   without a request.
+/// It copies these behaviours of the real cluster-autoscaler:
+/// - The condition `Provisioned` does not guarantee nodes. If the cloud runs out of capacity during the scale-up, the
+///   request fails and the nodes that were already created remain.
 /// - A refused request is tried again later.
-/// - Empty nodes are removed after a while, unless they are booked or protected. No client can order it to remove a
-///   node.
+/// - Empty nodes are removed after a while, unless a request has booked them or they are protected from scale-down. No
+///   client can make the autoscaler remove a node.
 struct SimulatedAutoscaler {
     struct Request {
         var pool: String
@@ -18,7 +18,7 @@ struct SimulatedAutoscaler {
         /// Nodes that existed before the request. The request's pods cannot run on them.
         var before: Set<NodeName>
         var state = ProvisioningOrder.State.ignored
-        /// When its nodes were booked, or when it was refused.
+        /// When the autoscaler booked nodes for the request, or refused it.
         var decidedMillis: Int64 = 0
     }
 
@@ -109,7 +109,7 @@ extension ChaosWorld {
         self.note("ProvisioningRequest \(name) is deleted")
     }
 
-    /// Ends the protection of the nodes. The nodes disappear only when the autoscaler removes them.
+    /// Removes the nodes' protection from scale-down. The nodes disappear only when the autoscaler removes them.
     mutating func giveNodesBack(_ machines: [MachineID], in pool: String) -> PoolResult {
         for (name, request) in self.autoscaler.requests.sorted(by: { $0.key < $1.key })
         where request.pool == pool
@@ -128,8 +128,8 @@ extension ChaosWorld {
         return nodes.isEmpty ? .succeeded : .underWay
     }
 
-    /// Lists a pool as the provider does: the labelled nodes, and placeholders for missing nodes, by which the request
-    /// can be cancelled.
+    /// Lists a pool as Berth's provider does: the nodes that are labelled with a launch, and a placeholder for each
+    /// node that a request still lacks. Deleting a placeholder cancels the request.
     func listNodes(of pool: String) -> PoolResult {
         let nodes = self.registered(pool).filter { !$0.token.isEmpty && $0.drainedSinceMillis == nil }
         var found = nodes.map { ListedMachine(id: $0.id, offering: $0.offering, token: $0.token) }
@@ -199,7 +199,7 @@ extension ChaosWorld {
         self.autoscaler.requests[name]?.decidedMillis = self.now
         let free = self.cloud.free(request.offering)
         let isFull = free < request.count
-        // The autoscaler knows the size of its group, but learns the cloud's stock only by trying.
+        // The autoscaler learns the cloud's capacity only by trying, so it may accept a request that is too large.
         if isFull, free == 0 || self.generator.once(in: 2) {
             self.count("no capacity")
             self.autoscaler.requests[name]?.state = .refused("CapacityIsNotFound")

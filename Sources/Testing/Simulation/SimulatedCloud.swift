@@ -5,8 +5,8 @@ import SchedulingModel
 /// A cloud with little capacity: launches are refused or fulfilled in part, machines boot slowly or never, and some are
 /// reclaimed.
 ///
-/// It copies these behaviours of real clouds: a client token buys only once, however often it is sent, and a deleted
-/// machine disappears from lists at once and its node a little later.
+/// It copies these behaviours of real clouds. Repeated launches with the same client token create machines only once. A
+/// deleted machine disappears from lists at once, and its node disappears a little later.
 struct SimulatedCloud {
     struct Instance {
         var id: MachineID
@@ -20,7 +20,7 @@ struct SimulatedCloud {
         var isGone = false
         /// Whether its group replaces the machine if it is lost.
         var isReplaceable = true
-        /// Whether the taint of a starting agent is still on its node.
+        /// Whether the machine's node still has the startup taint, `startTaint`.
         var isStarting = false
         /// Since when its node has been tainted for removal.
         var drainedSinceMillis: Int64?
@@ -89,10 +89,12 @@ struct SimulatedCloud {
         self.capacity[instance.offering, default: 0] += 1
     }
 
-    /// Deleting a machine reduces the size of its group, even if the machine has just been lost.
+    /// Stops the node group from replacing the machine. Deleting a machine reduces the size of its group, even if the
+    /// machine has just been lost.
     mutating func keepFromReplacing(_ machine: MachineID) { self.instances[machine]?.isReplaceable = false }
 
-    /// Starts the agents of the machine's node. On one machine in three they are not ready at once.
+    /// Starts the agents of the machine's node, such as its network plugin. On one machine in three, the agents need
+    /// some time to become ready.
     ///
     /// - Returns: How long after its registration the node can be used, in milliseconds; 0 for at once.
     mutating func beginStart(_ machine: MachineID) -> Int64 {
@@ -125,14 +127,14 @@ struct SimulatedCloud {
         return id
     }
 
-    /// The node of the machine.
+    /// The node that the machine registers; nil if its pool or offering is unknown.
     func node(_ instance: Instance) -> NodeState? {
         let pool = self.pools.first { $0.name == instance.pool }
         let name = NodeName(instance.id.rawValue)
         let launch = instance.token.isEmpty ? instance.id.rawValue : instance.token
         guard var node = pool?.expectedNode(instance.offering, as: name, launch: launch) else { return nil }
         node.providerID = "sim:///\(instance.offering.zone)/\(instance.id)"
-        // If the machines of a launch share a rack, that rack is unknown before the launch.
+        // In a pool that keeps the machines of a launch together, each launch gets a new rack.
         if pool?.launchLevel != nil { node.topologyPath = ["rack of \(instance.token)"] }
         node.labels["rack"] = node.topologyPath.first ?? nil
         if instance.isStarting { node.taints.append(Self.startTaint) }
@@ -157,7 +159,7 @@ struct SimulatedCloud {
         // A node group has one capacity type.
         if seller == .autoscaler { offerings.removeAll { $0.2 == .onDemand } }
         let maxNodes = generator.int(in: 1...6)
-        // Some pools keep nodes without any workload.
+        // Some pools keep nodes even without a workload, through `minNodes` or `warmNodes`.
         let kept = generator.once(in: 3) ? min(2, maxNodes) : 0
         var pool = NodePool(
             name: "gpus",

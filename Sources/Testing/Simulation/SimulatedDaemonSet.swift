@@ -5,7 +5,7 @@ import SchedulingModel
 struct SimulatedDaemonSet {
     static let namespace = "kube-system"
 
-    /// Without a hyphen, because the pods are named after the set and their node.
+    /// Must not contain a hyphen, because `node(of:)` splits the pod name `NAME-NODE` at the first hyphen.
     var name: String
     var cpuMillis: Int64
     var nodeSelector: [String: String] = [:]
@@ -31,7 +31,7 @@ struct SimulatedDaemonSet {
         return pod
     }
 
-    /// The pod as it runs.
+    /// The pod as it runs on the node, with what admission webhooks added.
     func pod(on node: NodeName) -> PodState {
         var pod = self.template
         pod.key = self.podKey(on: node)
@@ -41,7 +41,7 @@ struct SimulatedDaemonSet {
         return pod
     }
 
-    /// The set with this number.
+    /// A random DaemonSet, named after `number`.
     static func any(number: Int, _ generator: inout SeededGenerator) -> SimulatedDaemonSet {
         var set = SimulatedDaemonSet(name: "d\(number)", cpuMillis: Int64(generator.pick([500, 2000, 4000])))
         if generator.once(in: 3) { set.nodeSelector = ["disk": "fast"] }
@@ -55,7 +55,8 @@ struct SimulatedDaemonSet {
 extension ChaosWorld {
     /// The node with capacity and host ports reserved for those of its DaemonSet pods that are not in `pods`.
     ///
-    /// - Parameter byTemplates: Whether to leave out what webhooks add, as Berth must until it has seen such a node.
+    /// - Parameter byTemplates: Whether to use the pod templates, without what webhooks add. Berth knows only the
+    ///   templates until it has seen the pods on such a node.
     func completed(_ state: NodeState, beside pods: Set<PodKey> = [], byTemplates: Bool = false) -> NodeState {
         var node = state
         for set in self.daemonSets where set.template.constraints.selects(state) {
@@ -96,7 +97,7 @@ extension ChaosWorld {
         self.rollOut(index)
     }
 
-    /// Shows the DaemonSets to Berth, and replaces the set's pods one by one.
+    /// Publishes the DaemonSet templates to Berth, and replaces the pods of this DaemonSet one by one.
     private mutating func rollOut(_ index: Int) {
         let set = self.daemonSets[index]
         self.note("DaemonSet \(set.name) is rolled out with \(set.cpuMillis + set.addedCPUMillis) mCPU")

@@ -12,7 +12,7 @@ enum DeviceAllocator: CaseIterable {
 
 /// A ResourceClaim.
 struct SimulatedDeviceClaim: Hashable {
-    /// The UID of the pod that it was created for, or the name of a claim that all pods of a workload share.
+    /// The claim's name: the UID of its pod, or a name derived from the workload if all its pods share the claim.
     let name: String
     /// The node of its devices; nil if the claim is not allocated.
     var node: NodeName?
@@ -90,8 +90,8 @@ struct DeviceImport {
         return cluster
     }
 
-    /// The events for the loop after `change` has turned `before` into this state. They may be about other objects than
-    /// the change.
+    /// The events for the loop after `change` has turned `before` into this state. A changed ResourceClaim can cause
+    /// events about pods and nodes.
     func events(since before: DeviceImport, _ change: SimulatedStore.Change) -> [Event] {
         var events: [Event] = []
         if case .pod = change {} else if case .node = change {} else if let event = change.event { events = [event] }

@@ -5,9 +5,9 @@ import SchedulingModel
 
 /// The NodeClaims of the cluster, and how Karpenter handles them.
 ///
-/// It copies these behaviours of Karpenter 1.12: each claim is independent, and gangs are unknown. A claim without
-/// capacity is deleted, and so is one whose machine never registers. The node of a deleted claim is first tainted and
-/// drained.
+/// It copies these behaviours of Karpenter 1.12. Each NodeClaim is handled independently, without regard to gangs. A
+/// NodeClaim is deleted if the cloud has no capacity for it, or if its machine never registers. The node of a deleted
+/// NodeClaim is tainted and drained first.
 struct SimulatedKarpenter {
     struct Claim {
         /// The client token of the launch, from its label.
@@ -17,7 +17,7 @@ struct SimulatedKarpenter {
         var bornMillis: Int64
         /// From `status.providerID`.
         var machine: MachineID?
-        /// Whether the condition `Launched` shows why there is no machine.
+        /// Whether the condition `Launched` reports a failure.
         var hasFailed = false
         var isTerminating = false
     }
@@ -87,7 +87,7 @@ extension ChaosWorld {
         }
     }
 
-    /// - Returns: Nil if all were deleted.
+    /// - Returns: Nil if all NodeClaims were deleted; otherwise the result of the failed call.
     private mutating func deleteClaims(_ names: [String]) -> PoolResult? {
         for name in names where self.karpenter.claims[name]?.isTerminating == false {
             if let error = self.errorInBetween() { return error }
@@ -110,8 +110,8 @@ extension ChaosWorld {
             claim.machine.map { !machines.contains($0) } ?? false && !claim.isTerminating
                 && machines.contains(MachineID(name))
         }
-        // A launch that is cancelled before it is complete may already have pods on its machines. Karpenter drains
-        // these machines.
+        // Audit these deletions, but not those of `undoClaims`: a launch that is cancelled before it is complete may
+        // already have pods on its machines, which Karpenter drains.
         for machine in names.values.filter({ !$0.isTerminating }).compactMap(\.machine).sorted() {
             self.auditor.checkDeletion(machine, self, atMillis: self.now)
         }
@@ -191,7 +191,7 @@ extension ChaosWorld {
         let pods = self.store.workPods(on: NodeName(machine.rawValue))
         for pod in pods where !pod.state.isTerminating { _ = self.store.evict(pod.key, uid: pod.observed.uid) }
         let since = self.cloud.instances[machine]?.drainedSinceMillis ?? self.now
-        // Stands for the NodeClaim's `terminationGracePeriod`, which is longer in a real cluster.
+        // The 60 s simulate the NodeClaim's `terminationGracePeriod`, which is longer in a real cluster.
         guard pods.isEmpty || self.now - since > 60_000 else { return self.after(1000...5000, .drain(machine)) }
         self.endMachine(machine)
     }

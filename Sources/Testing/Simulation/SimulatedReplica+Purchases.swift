@@ -16,10 +16,10 @@ extension SimulatedReplica {
     struct Purchases {
         /// The launch claims that the process last tried to write, by token.
         private(set) var asked: [String: LaunchClaim] = [:]
-        /// Claims and machines that the process has ended.
+        /// The launch claims and machines that the process has started to close or delete.
         private(set) var endedTokens: Set<String> = []
         private(set) var endedMachines: Set<MachineID> = []
-        /// Nodes on which the process has requested the taint for emptying.
+        /// The nodes for which the process has requested the taint `emptying`.
         private(set) var emptying: Set<NodeName> = []
         private var launchedTokens: Set<String> = []
         fileprivate var everAsked: Set<String> = []
@@ -42,13 +42,14 @@ extension SimulatedReplica {
             }
         }
 
-        /// A purchase is not made if its claim could not be written. An existing claim stays.
+        /// Records that a write of the launch claim was refused. That cancels a new purchase, but not an existing
+        /// claim.
         mutating func noteRefused(_ claim: LaunchClaim) {
             if claim.version == 0, !self.launchedTokens.contains(claim.token) { self.endedTokens.insert(claim.token) }
         }
 
-        /// If a claim is removed before its launch was requested, it no longer counts, and the purchase may be decided
-        /// again.
+        /// Records that another client removed the launch claim. If its launch was not requested yet, the purchase no
+        /// longer counts, and the process may decide it again.
         mutating func noteRemoved(_ token: String) {
             if !self.launchedTokens.contains(token) { self.endedTokens.insert(token) }
         }

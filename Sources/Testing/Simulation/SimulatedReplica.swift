@@ -25,7 +25,7 @@ struct SimulatedReplica {
     private var evicted: [ActionID: (uid: String, cycle: UInt64)] = [:]
     /// The process's releases, bindings and evictions that have taken effect or still may.
     private(set) var calls: [ActionID: Action] = [:]
-    /// Pods as shown by reads, which may be newer than the watch.
+    /// The pods as returned by direct reads, which may be newer than the watch.
     private var readPods: [PodKey: ObservedPod] = [:]
 
     var purchases = Purchases()
@@ -62,7 +62,7 @@ struct SimulatedReplica {
         self.calls[action.id] = action
     }
 
-    /// An action that failed or never arrives changes nothing.
+    /// Records that the action failed or never reached the server, so it can no longer take effect.
     mutating func noteFailed(_ action: Action) { self.calls[action.id] = nil }
 
     mutating func noteAnswer(_ id: ActionID, _ result: ActionResult) {
@@ -75,7 +75,8 @@ struct SimulatedReplica {
     /// Whether the process has requested the pod's eviction before. A repeated request is the same eviction.
     func hasEvicted(_ uid: String) -> Bool { self.evicted.values.contains { $0.uid == uid } }
 
-    /// Whether the pod counts as leaving, in the last cycle's snapshot or since then.
+    /// Whether the pod is terminating or missing in the last cycle's snapshot, or its eviction was requested since
+    /// then.
     func isLeaving(_ pod: ObservedPod) -> Bool {
         guard let published = self.loop.published else { return false }
         if self.evicted.values.contains(where: { $0.uid == pod.uid && $0.cycle == published.cycle }) { return true }
@@ -109,7 +110,8 @@ struct SimulatedReplica {
         return self.heardNotices.filter { self.view.nodes[$0] != nil }.union(tainted.map(\.name))
     }
 
-    /// Only a leader handles notices. Node names are never reused.
+    /// Records an interruption notice if this process is the leader. Notices need no expiry, because the names of
+    /// bought nodes are never reused.
     mutating func hearNotice(of node: NodeName) {
         if self.loop.isLeader { self.heardNotices.insert(node) }
     }
@@ -130,7 +132,7 @@ struct SimulatedReplica {
 
         init() {}
 
-        /// Everything that exists now.
+        /// A view of all objects that the store has now.
         init(_ store: SimulatedStore) {
             self.nodes = store.nodes
             self.pods = store.pods.mapValues(\.observed)

@@ -3,9 +3,11 @@ import SchedulingModel
 
 /// The simulated API server: all objects, and the preconditions of writes.
 ///
-/// It copies these behaviours of the real one: a version that grows with every write, UID and version as preconditions,
-/// one binding per pod, pins that cannot be changed, evictions within budgets, a grace period for terminating pods, and
-/// the removal of pods together with their node.
+/// It copies these behaviours of the real API server:
+/// - The resource version grows with every write. UID and version can be preconditions.
+/// - A pod is bound only once, and its pin to a node cannot be changed.
+/// - Evictions respect disruption budgets, and terminating pods have a grace period.
+/// - Pods are removed together with their node.
 struct SimulatedStore {
     struct Pod {
         var observed: ObservedPod
@@ -45,11 +47,11 @@ struct SimulatedStore {
     private(set) var evictedUIDs: Set<String> = []
     private(set) var claims: [String: LaunchClaim] = [:]
     private(set) var deviceClaims: [String: SimulatedDeviceClaim] = [:]
-    /// Berth's configuration, the same for all replicas.
+    /// The node pools of Berth's configuration, the same for all replicas.
     var pools: [NodePool] = []
     private var version: UInt64 = 0
     private var uidCount = 0
-    /// Changes that the watches have not got yet, oldest first.
+    /// The changes that have not been passed to the watches yet, oldest first.
     private(set) var changes: [Change] = []
 
     let topology: Topology
@@ -252,7 +254,8 @@ struct SimulatedStore {
         return .succeeded
     }
 
-    /// Deletes a pod. Without a node it disappears at once; otherwise it ends when its node reports that.
+    /// Deletes a pod. A pod without a node disappears at once. A bound pod becomes terminating until its kubelet ends
+    /// it.
     mutating func delete(_ key: PodKey, uid: String?) -> ActionResult {
         guard let pod = self.pods[key] else { return .notFound }
         guard uid == nil || pod.observed.uid == uid else { return .conflict }

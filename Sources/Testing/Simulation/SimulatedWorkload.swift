@@ -14,7 +14,7 @@ struct SimulatedWorkload {
     /// Whether the pods claim their devices, each with its own ResourceClaim or all with a shared one.
     var claimsDevices = false
     var sharesClaim = false
-    /// A port of the node that some pods and some DaemonSets need.
+    /// A host port that some workload pods and some DaemonSet pods need.
     static let port = HostPort(port: 9100)
 
     var cpuMillis: Int64 = 1000
@@ -31,7 +31,7 @@ struct SimulatedWorkload {
     var asksExtender = false
     /// Whether a kube-scheduler places the pods on its own.
     var isForeign: Bool { self.mechanism == .scheduler && !self.asksExtender }
-    /// For traces.
+    /// The placement mechanism, as text for traces.
     var mechanismText: String { self.asksExtender ? "extender" : "\(self.mechanism)" }
     /// Whether the pods must not be moved to save money.
     var refusesDisruption = false

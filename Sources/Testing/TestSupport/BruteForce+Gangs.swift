@@ -3,8 +3,8 @@ public import SchedulingModel
 
 /// All possible outcomes for one gang.
 public struct GangOutcomes: Sendable {
-    /// The number of members with a node, including bound ones, and the axes on which these share one domain. Covers
-    /// every valid outcome that places at least one more member.
+    /// One valid result of placing at least one more member: how many members then have a node, including bound
+    /// members, and on which topology axes they share one domain.
     public struct Outcome: Hashable, Sendable {
         public let placedCount: Int
         /// The axes on which all placed members share a domain. Considers host, NVLink, the topology levels and every
@@ -27,9 +27,9 @@ public struct GangOutcomes: Sendable {
 extension BruteForce {
     /// All valid outcomes for the gang in the current state.
     ///
-    /// Members are placed in every order, because affinity, spread and the device choice of plugins depend on it. Equal
-    /// members are interchangeable, and so are equal devices that the planner picks: states that differ only in these
-    /// are searched once.
+    /// Members are placed in every order, because pod affinity, topology spread and the device plugins' choices depend
+    /// on the order. States that differ only by swapping equal members, or equal devices that the planner picks, are
+    /// searched once.
     ///
     /// - Parameter stateLimit: The maximum number of states that are searched.
     public func outcomes(of root: PodGroupKey, stateLimit: Int = 4000) -> GangOutcomes {
@@ -44,7 +44,7 @@ private struct GangSearch {
     let root: PodGroupKey
     let stateLimit: Int
     let members: [Int]
-    /// For each pod the lowest index of a pod that is equal in everything that matters here.
+    /// For each pod, the index of the first pod that equals it except for name, rank and creation time.
     let likeness: [Int]
     var seen: Set<WorldKey> = []
     var found = GangOutcomes()

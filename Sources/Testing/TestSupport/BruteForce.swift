@@ -43,7 +43,8 @@ public struct BruteForce {
     }
 }
 
-/// All sets of devices that a pod could get on a node, by count and kind alone.
+/// Lists all sets of devices that a pod could get on a node. Only count and kind are checked, not whether devices are
+/// free.
 enum DeviceChoices {
     static func all(for pod: Int, on node: Int, in snapshot: ClusterSnapshot) -> [[DeviceAssignment]] {
         var choices: [[DeviceAssignment]] = [[]]

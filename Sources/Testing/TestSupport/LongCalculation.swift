@@ -5,9 +5,9 @@ public import Testing
 
 /// A trait for tests that compute for seconds without suspending. They run on separate threads with a lower priority.
 ///
-/// All tests share a pool with one thread per core. A long computation blocks its thread, so a few of them would delay
-/// every test that depends on time, such as one that renews a lease. On separate threads they use only the remaining
-/// CPU time.
+/// All tests share a pool with one thread per core. A long computation blocks its thread, so a few such computations
+/// would delay every test that depends on time, such as a test that renews a lease. On low-priority threads, the
+/// computations use only the CPU time that other tests leave.
 public struct LongCalculation: SuiteTrait, TestTrait, TestScoping {
     public var isRecursive: Bool { true }
 
@@ -23,8 +23,8 @@ extension Trait where Self == LongCalculation {
     public static var longCalculation: Self { Self() }
 }
 
-/// One thread per core in addition to the shared pool. Dispatch is not used, because it would take threads from that
-/// pool, with their priority.
+/// Runs jobs on one low-priority thread per core, in addition to the shared pool. Dispatch is not used, because it
+/// would take threads from the shared pool, which have normal priority.
 private final class CalculationThreads: TaskExecutor {
     static let shared = CalculationThreads()
 

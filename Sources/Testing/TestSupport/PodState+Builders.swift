@@ -23,7 +23,8 @@ extension PodState {
         return Self.pod(name, requests: [request], on: node, priority: priority, created: created)
     }
 
-    /// A pod in namespace `ml` with these device requests. Except for fractions they are also in its resource requests.
+    /// A pod in namespace `ml` with these device requests. All except fractional requests are also added to the pod's
+    /// resource requests.
     public static func pod(
         _ name: String, requests: [DeviceRequest] = [], on node: String? = nil, priority: Int32 = 0,
         created: Int64 = 0

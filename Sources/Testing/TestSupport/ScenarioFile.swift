@@ -9,7 +9,7 @@ public struct Scenario: Sendable {
     let command: ScenarioLine
     /// The lines under `----`.
     public let expected: [String]
-    /// The positions of these lines in the file, starting at 0.
+    /// The positions of the expected lines in the file, starting at 0.
     let expectedRange: Range<Int>
 }
 

@@ -1,7 +1,7 @@
 /// One line of a scenario's cluster: a verb, an optional name, and words of the form `key=value` or `flag`.
 ///
-/// Protocol of use: 1. read every word that the verb knows; 2. call `finish`, which refuses all other words. A misspelt
-/// key is therefore an error and does not change the cluster silently.
+/// To parse a line, first read every word that its verb supports. Then call `finish`, which throws if any word is left.
+/// A misspelt key is therefore an error and does not change the cluster silently.
 struct ScenarioLine: Sendable {
     let file: String
     /// Starts at 1.

@@ -37,8 +37,8 @@ extension ScenarioRenderer {
 
     // MARK: Evidence
 
-    /// The detail, shortfalls, domains, further reasons of the best node, the number of nodes per reason if they
-    /// differ, and the fix.
+    /// The pod's evidence and fix as text: the detail, shortfalls, domains, the best node's reasons, the number of
+    /// nodes per reason if there are several reasons, and the fix.
     private func why(_ pod: PendingPod) -> String {
         let evidence = pod.evidence
         var parts: [String] = []

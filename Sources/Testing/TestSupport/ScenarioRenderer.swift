@@ -3,7 +3,8 @@ public import SchedulingModel
 /// Formats a plan as the expected lines of a scenario: placements in the order of the decisions, then groups, then
 /// pending pods, then whatever else the command requests.
 ///
-/// Only for tests. The product has its own text, so that neither can hide an error of the other.
+/// Only for tests. The product formats plans with separate code, so that a bug in one formatter cannot hide a bug in
+/// the other.
 public struct ScenarioRenderer: Sendable {
     public struct Options: Sendable {
         public var showsSummary: Bool

@@ -46,8 +46,9 @@ extension ScenarioWorld {
         return pod
     }
 
-    /// One device request: `gpus=` for whole devices, `slots=`, `mig=profile:count` or `fractions=`, with
-    /// `gpuMemoryMiB=` and `thousandths=` per device. With `byAnnotation` it is not part of the pod's resources.
+    /// Reads the pod's requests. Devices are `gpus=` for whole devices, `slots=`, `mig=profile:count` or `fractions=`,
+    /// with `gpuMemoryMiB=` and `thousandths=` per device. With `byAnnotation`, the devices are not added to the pod's
+    /// resource requests.
     private func addRequests(to pod: inout PodState, _ line: inout ScenarioLine) throws(ScenarioError) {
         pod.requests[.cpu] = try line.parsed("cpu", ScenarioExpression.cpuMillis) ?? 0
         pod.requests[.memory] = try line.parsed("memory", ScenarioExpression.bytes) ?? 0
@@ -63,7 +64,7 @@ extension ScenarioWorld {
             ("gpus", .whole), ("slots", .slot), ("fractions", .fraction),
         ]
         for (key, kind) in kinds {
-            // Several counts are the requests of several containers.
+            // A list of counts has one request per container.
             let counts = try line.parsed(key) { text in
                 ScenarioExpression.all(text.split(separator: ","), { Int($0) })
             }

@@ -30,8 +30,8 @@ struct ScenarioWorld {
     var groups: [PodGroup] = []
     var topology: Topology
 
-    /// Without a `topology` line the levels are zone, block and rack, as far as any node uses them. Their label keys
-    /// equal their names.
+    /// Creates an empty cluster with the default topology, which a `topology` line may replace. The default levels are
+    /// those of zone, block and rack that any node line uses. Each level's label key equals its name.
     init(lines: [ScenarioLine]) {
         let levels = ["zone", "block", "rack"].filter { name in
             lines.contains { line in

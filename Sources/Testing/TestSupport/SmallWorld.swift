@@ -41,7 +41,7 @@ public struct SmallWorld: Sendable {
         self.groups = Self.withPodMinimums(maker.groups, pods: maker.pods, seed: seed)
     }
 
-    /// Sets a minimum number of pods for some gangs with subgroups that exceeds the subgroups' own minimums.
+    /// Gives some gangs with subgroups a random `minPods`, which may exceed the sum of the subgroups' minimums.
     private static func withPodMinimums(_ groups: [PodGroup], pods: [PodState], seed: UInt64) -> [PodGroup] {
         var generator = SeededGenerator(seed: seed &+ 0x9e37)
         return groups.map { group in

@@ -6,7 +6,7 @@ struct SmallWorldMaker {
     var nodes: [NodeState] = []
     var pods: [PodState] = []
     var groups: [PodGroup] = []
-    /// A few shapes per cluster, so that pods compete for the same resources.
+    /// The pod templates. Each cluster has only a few, so that pods compete for the same resources.
     private var shapes: [SmallWorldPodShape] = []
     private var hasNVLinkDomains = false
     /// Whether to create more, larger and more similar nodes, and fewer constraints. Otherwise hardly any gang would

@@ -3,8 +3,9 @@ import PlacementSolver
 /// A proven bound on the benchmark's results for one sequence of arrivals, which no policy can exceed.
 ///
 /// The bound holds even for a policy that knows all arrivals in advance and can move pods. The benchmark's result at
-/// *x* % is a mean over several arrivals: those after which the requests so far round to *x* % of the cluster's GPUs.
-/// For fixed prices the bound is linear in the demand, so it is computed once, for the mean demand at those arrivals.
+/// *x* % is the mean over all arrivals at which the total requested GPUs round to *x* % of the cluster's GPUs. The
+/// bound assigns prices to demand and capacity (see `AllocationBound`). For fixed prices it is linear in the demand, so
+/// it is computed once, for the mean demand at those arrivals.
 public struct ArrivalBound {
     private let trace: OpenbTrace
     private let sequence: ArrivalSequence

@@ -43,7 +43,8 @@ public struct ArrivalSequence: Sendable, Hashable {
         return order
     }
 
-    /// The limit for lists that request hardly any GPUs. They would otherwise grow to tens of millions of pods.
+    /// The maximum number of arrivals. A pod list that requests hardly any GPUs would otherwise grow to tens of
+    /// millions of pods.
     private static let drawnLimit = 1_000_000
 
     public static func drawRanks(_ nodeCount: Int, seed: UInt64) -> [Int] {

@@ -18,8 +18,8 @@ public struct FragmentationGradientPolicy: ReplayPolicy {
     private let typical: [TypicalPod]
     /// The current fragmentation of each node, in thousandths of a GPU. Nil if the node has changed.
     private var fragmentation: [Double?]
-    /// For each pod the row of `scores` for its request. `scores` contains the current score on every node, or
-    /// `unknown` if the node has changed.
+    /// For each pod, its row in `scores`. Pods with the same request, ignoring memory, share a row. A row has the
+    /// request's score on each node, or `unknown` if the node has changed since the score was computed.
     private let scoreRowByPod: [Int]
     private var scores: [[Int]]
 

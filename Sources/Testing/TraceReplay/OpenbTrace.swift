@@ -74,7 +74,8 @@ public struct OpenbTrace: Sendable {
         return pods
     }
 
-    /// The share is ignored for pods without GPUs. Several GPUs are always whole.
+    /// The thousandths of each GPU that the pod requests. The column `gpu_milli` is read only for pods with one GPU;
+    /// pods with several GPUs always get whole GPUs.
     private static func gpuMillis(_ table: TraceTable, row: Int, count: Int) throws(TraceError) -> Int {
         switch count {
         case 0: return 0

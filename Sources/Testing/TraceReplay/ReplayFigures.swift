@@ -28,8 +28,8 @@ public struct ReplayFigures: Sendable {
     public private(set) var nanoseconds: [Int64] = []
     /// The total time for learning and planning between placements.
     public private(set) var preparationNanoseconds: Int64 = 0
-    /// For each whole percent of arrived demand the sum of the allocated shares, in percent, and the number of
-    /// arrivals.
+    /// Indexed by the arrived demand in whole percent: the number of arrivals at that percentage, and the sum of the
+    /// allocated percentages after those arrivals.
     private var sums: [(allocated: Double, count: Int)] = []
 
     init(clusterGPUMillis: Int) {
@@ -56,8 +56,8 @@ public struct ReplayFigures: Sendable {
         self.sums[percent].count += 1
     }
 
-    /// The percentage of the cluster's GPUs that is allocated when the requests so far round to `percent` % of its
-    /// GPUs. The mean if that holds after several arrivals; nil if after none.
+    /// The percentage of the cluster's GPUs that is allocated when the GPUs requested so far round to `percent` % of
+    /// the cluster's GPUs. If several arrivals round to `percent`, their mean; nil if none does.
     public func allocatedPercent(atArrived percent: Int) -> Double? {
         guard self.sums.indices.contains(percent), self.sums[percent].count > 0 else { return nil }
         return self.sums[percent].allocated / Double(self.sums[percent].count)

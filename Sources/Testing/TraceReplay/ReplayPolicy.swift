@@ -48,9 +48,9 @@ public struct FirstFitPolicy: ReplayPolicy {
     }
 }
 
-/// Chooses the node with the least free capacity after the placement: free CPU divided by 128 cores and free GPUs
-/// divided by 8, each weighted by one half and rounded to hundredths. Ties are broken by rank. A part of a GPU uses the
-/// GPU with the least free capacity that is enough.
+/// Chooses the node with the least free capacity after the placement. Free capacity is the mean of free cores / 128 and
+/// free GPUs / 8, compared in whole hundredths. Ties are broken by rank. A request for part of a GPU gets the fullest
+/// GPU on which it fits.
 ///
 /// This is the baseline of the benchmark's authors.
 public struct BestFitPolicy: ReplayPolicy {

@@ -8,7 +8,7 @@ struct AdviceReport {
     let workload: Workload
     var training: TrainingReport
     var traffic: LoadedTraffic?
-    /// Where values were read that the user did not give.
+    /// The workload values that the user did not give, grouped by the object, file or metrics they were read from.
     var sources: [ValueSource] = []
     var simulated: SimulatedPool?
 
@@ -81,7 +81,8 @@ struct AdviceReport {
             : "\(chosen.name), \(cost): no option answers 99 % of the requests within \(target), and this is the fastest."
     }
 
-    /// One sentence for each turning point. Two points that are close together and name the same option share one.
+    /// One sentence for each turning point, a request rate at which the recommendation changes. Two points within 5 %
+    /// of each other that name the same option share a sentence.
     static func sentences(_ points: [TurningPoint]) -> [String] {
         guard points.count == 2, points[0].option == points[1].option,
             abs(points[0].requestsPerSecond / points[1].requestsPerSecond - 1) < 0.05

@@ -20,7 +20,7 @@ struct AdviseRun {
 
     /// The shortest traffic sample from which a month is estimated.
     private static let leastSeconds = 60
-    /// A higher rate cannot be the traffic of a service: the column probably counts something else.
+    /// The highest plausible request rate. Above it, the count column probably counts something other than requests.
     private static let mostRequestsPerSecond = 1e7
 
     func respond() async -> CommandResponse {
@@ -137,7 +137,8 @@ struct AdviseRun {
 }
 
 extension Advice {
-    /// The nodes of the recommended option, or else of the cheapest one on Kubernetes.
+    /// The nodes of the recommended option. If that option has no nodes, the nodes of the cheapest option that has
+    /// some.
     fileprivate var simulatedNodes: ServingNodes? {
         if let nodes = self.recommended.flatMap({ self.options[$0].figures?.nodes }) { return nodes }
         return self.options.compactMap(\.figures).filter { $0.nodes != nil }

@@ -53,7 +53,7 @@ struct AdviseWatch: Service {
     let name: String
     let interval: Duration
     let metrics: Metrics
-    /// Creates a run with traffic up to the current time. Only `run` calls it, never concurrently.
+    /// Creates an `AdviseRun` with traffic up to the current time. Only `run()` calls this closure, never concurrently.
     nonisolated(unsafe) let makeRun: () -> AdviseRun
     var print: @Sendable (String) -> Void = { _ = Terminal.writeOutput($0) }
 

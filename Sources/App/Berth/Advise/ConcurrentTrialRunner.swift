@@ -2,8 +2,8 @@ import Dispatch
 import ServingAdvisor
 import Synchronization
 
-/// Runs trials on all cores. It occupies the threads that tasks run on, so a process that also serves requests must not
-/// use it.
+/// Runs trials on all cores. The trials block the threads that Swift tasks run on, so a process that also serves
+/// requests must not use this runner.
 struct ConcurrentTrialRunner: TrialRunner {
     /// Called after each trial, with the number of finished trials and of all trials.
     var progress: @Sendable (Int, Int) -> Void = { _, _ in }

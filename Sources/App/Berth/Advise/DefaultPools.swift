@@ -100,7 +100,8 @@ enum DefaultPools {
         return prices.isEmpty ? "" : "  prices:\n" + prices.joined()
     }
 
-    /// Recognizes the cloud by the type's name: Google's contain a hyphen, and Azure's begin with Standard.
+    /// A default zone in the cloud that sells the machine type. Azure's type names begin with `Standard_`; Google's
+    /// contain a hyphen and no dot; all others count as AWS.
     private static func zone(of machine: String) -> String {
         if machine.hasPrefix("Standard_") { return "eastus-1" }
         return machine.contains("-") && !machine.contains(".") ? "us-central1-a" : "us-east-1a"

@@ -19,7 +19,7 @@ enum JSONTraffic {
         return text.dropFirst(line.count).allSatisfy { $0 <= 0x20 } && JSONRows(tree).lines != nil
     }
 
-    /// Whether the text is a JSON list. Logs may also begin with a time in brackets.
+    /// Whether text that begins with `[` is a JSON array, and not a log line that begins with a time in brackets.
     private static func isList(_ start: [UInt8]) -> Bool {
         let inner = start.drop { $0 <= 0x20 }.dropFirst().drop { $0 <= 0x20 }
         guard let first = inner.first else { return true }
@@ -28,7 +28,7 @@ enum JSONTraffic {
         return next.map { $0 <= 0x20 || $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "]") } ?? true
     }
 
-    /// An array with one object per line is read line by line.
+    /// Whether the text is an array with one object per line. Such an array can be read line by line.
     private static func hasObjectPerLine(_ start: [UInt8]) -> Bool {
         let lines = start.split(separator: UInt8(ascii: "\n"), maxSplits: 2)
         guard lines.count > 1, lines[0].allSatisfy({ $0 <= 0x20 || $0 == UInt8(ascii: "[") }) else { return false }
@@ -137,7 +137,8 @@ struct JSONRows {
                 return row.text + "\n"
             }.joined()
         }
-        // If one series counts requests, the others are properties of these requests.
+        // If a series is named like a request count, use only such series. The others measure other things, such as
+        // latency.
         let counts = best.titles.indices.filter { best.titles[$0].map(Self.isCount) ?? false }
         let lists = counts.isEmpty ? Array(best.titles.indices) : counts
         let points = best.rows.filter { lists.contains($0.list) }.compactMap {

@@ -20,7 +20,7 @@ struct PrometheusTraffic {
 
     private struct Source {
         var title: String
-        /// The series of a counter; empty if `expression` is complete.
+        /// The PromQL selectors of a counter's series. Empty if `expression` already gives requests per second.
         var series: [String] = []
         var expression = ""
         var metric: RequestMetric?
@@ -32,7 +32,7 @@ struct PrometheusTraffic {
         let step: Int64 = self.days > 35 ? 300 : 60
         let end = self.endSeconds / step * step
         let times = (end - Int64(self.days) * 86_400 + step)...end
-        // As Grafana's `$__rate_interval`, so that every step has at least two samples.
+        // The window is computed like Grafana's `$__rate_interval`, so that it contains at least two samples.
         let window = max(step + scrapeSeconds, 4 * scrapeSeconds)
         let expression = source.series.isEmpty ? source.expression : Self.rate(source.series, window)
         let rates = try await self.values(expression, times, step, what: "requests")
@@ -61,7 +61,7 @@ struct PrometheusTraffic {
 
     // MARK: Which series
 
-    /// - Returns: The series, and the interval at which they are scraped.
+    /// - Returns: The first source that has series in Prometheus, and its estimated scrape interval.
     private func source() async throws -> (Source, scrapeSeconds: Int64) {
         let candidates: [Source]
         switch self.subject {
@@ -80,7 +80,7 @@ struct PrometheusTraffic {
                 Source(title: metric.name, series: metric.series(of: metric.name, service), metric: metric)
             }
         }
-        // The last day is tried first, because all days of a large service may exceed Prometheus' limits.
+        // Query the last day first: for a large service, a query over all days may exceed Prometheus' limits.
         for days in Set([1, self.days]).sorted() {
             for candidate in candidates {
                 let counts = candidate.series.map { "count_over_time(\($0)[10m])" }.joined(separator: " or ")

@@ -14,7 +14,7 @@ struct RequestMetric {
         var counter: String
         /// A histogram with the number of tokens per response.
         var lengths: String
-        /// Metrics with the time per token. Their names depend on the release.
+        /// Metrics with the time per token, tried in order. The metric's name depends on the model server's version.
         var times: [Time]
     }
 
@@ -29,7 +29,8 @@ struct RequestMetric {
         self.selectors.map { "\(counter){\(service.filled(into: $0))}" }
     }
 
-    /// Labels for the pod, as written by a ServiceMonitor, a PodMonitor, and discovery through annotations.
+    /// Matchers for metrics scraped from the service's own pods, with the labels that a ServiceMonitor, a PodMonitor or
+    /// annotation-based discovery adds.
     private static let ofPods = [
         #"namespace="NAMESPACE",service="NAME""#, #"namespace="NAMESPACE",pod=~"PODS""#,
         #"kubernetes_namespace="NAMESPACE",kubernetes_pod_name=~"PODS""#,

@@ -36,7 +36,7 @@ struct ServiceManifest {
             predictor?["containerConcurrency"]?.integer ?? template?["spec"]?["containerConcurrency"]?.integer
             ?? Self.batchSize(in: pod)
         if let concurrency, concurrency > 0 { self.values.append((.concurrency, Double(concurrency))) }
-        // A replica gets no request before its first probe.
+        // A replica gets no request before its first probe, so the probe's initial delay counts as startup time.
         let delays = template?["spec"]?["containers"]?.elements.flatMap { container in
             ["startupProbe", "readinessProbe"].compactMap { container[$0]?["initialDelaySeconds"]?.integer }
         }
@@ -91,7 +91,7 @@ struct ServiceManifest {
         return pod
     }
 
-    /// Requests are read as for any other pod.
+    /// Reads the replica's resource requests with the importer that reads the pods of a cluster.
     private mutating func readPod(_ spec: JSONTree) {
         let manifest: JSONTree = [
             "apiVersion": "v1", "kind": "Pod", "metadata": ["name": "replica", "namespace": "advise"], "spec": spec,

@@ -18,7 +18,7 @@ struct ServiceObject {
         (["ksvc", "kservice", "kservices"], "Service", "serving.knative.dev/v1", "services"),
     ]
 
-    /// Nil if this kind does not describe a service.
+    /// Nil unless the text is `KIND/NAME` with one of the supported kinds.
     init?(_ text: String, namespace: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 2, !parts[1].isEmpty,

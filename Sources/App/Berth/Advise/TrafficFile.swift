@@ -21,7 +21,7 @@ struct LoadedTraffic {
     /// Measured values of the service, such as its request time.
     var measured: [(value: Workload.Value, amount: Double)] = []
     var measuredBy = "its metrics"
-    /// The source of the traffic, if it differs from what the user named.
+    /// The Prometheus metric and server that the traffic was read from. Nil for a file.
     var source: String?
 }
 

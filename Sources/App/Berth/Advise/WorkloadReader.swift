@@ -5,7 +5,7 @@ import ServingAdvisor
 struct WorkloadReader {
     var workload = Workload()
     private(set) var training: [WeeklyTraining] = []
-    /// Values that were read from a Kubernetes object, with its name.
+    /// The values that were read from Kubernetes objects, one entry for each object.
     private(set) var sources: [ValueSource] = []
 
     /// Keys whose values are not numbers.
@@ -110,7 +110,7 @@ struct WorkloadReader {
     }
 }
 
-/// Values that were read from an object instead of being given by the user.
+/// Workload values that the user did not give, with the name of the object, file or metrics they were read from.
 struct ValueSource {
     var title: String
     var values: [(value: Workload.Value, amount: Double)]

@@ -1,6 +1,6 @@
 import CZlib
 
-/// Unpacks gzip data in parts. Several gzip files one after another, as written by `cat a.gz b.gz`, give one text.
+/// Unpacks gzip data in chunks. Concatenated gzip files, as written by `cat a.gz b.gz`, are unpacked as one stream.
 final class GzipInflater {
     private let path: String
     /// On the heap, because zlib's state contains a pointer to this value, which must not move.

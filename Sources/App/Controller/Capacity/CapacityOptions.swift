@@ -9,18 +9,18 @@ import SchedulingModel
 public struct CapacityOptions: Sendable {
     /// Buys the machines of the configured pools.
     public var provider: any NodePoolProvider
-    /// How long after its launch a machine may take to become a usable node. Then it is given up and deleted.
+    /// How long after its launch a machine may take to become a usable node. After that, Berth deletes the machine.
     public var joinTimeout = Duration.seconds(900)
     /// How long a bought node must have been empty before it is scaled down.
     public var idleDelay = Duration.seconds(300)
-    /// How long a bought node may be unreachable or not ready before it is given up.
+    /// How long a bought node may be unreachable or not ready before Berth gives up on it and removes it.
     public var unreadyDelay = Duration.seconds(1200)
-    /// How long the pods on a bought node must not have changed before they may be moved to save money.
+    /// How long the set of pods on a bought node must stay unchanged before the node may be consolidated.
     public var consolidationDelay = Duration.seconds(600)
     /// How long a node must stay empty after the watch shows its taint, before the node is deleted.
     public var settleDelay = Duration.seconds(10)
-    /// Open while this controller may act. A provider that writes to the cluster must use a client that is fenced by
-    /// it.
+    /// The fence is open while this controller holds the lease and may act. A provider that writes to the cluster must
+    /// use a client that checks this fence.
     public let fence: LeadershipFence
     /// When the controller starts, in milliseconds since 1970; nil to use the clock.
     var epochMillis: Int64?

@@ -27,7 +27,8 @@ extension Controller {
         return taken.isWithdrawn || taken.hasEnded || self.loop.isSettled(taken)
     }
 
-    /// Writes to the audit log what was decided between two cycles: notices, and the evictions that they cause.
+    /// Writes the interruption notices and the evictions that they cause to the audit log. These decisions are made
+    /// between scheduling cycles, so no plan records them.
     func auditNotices(_ actions: [Action]) {
         for record in self.loop.takeNoticeRecords() { self.journal.audit(record) }
         let evictions = actions.filter {
@@ -58,8 +59,8 @@ extension Controller {
             client: self.client.fenced(by: self.election.fence), fence: self.election.fence,
             provider: self.options.capacity?.provider,
             namespace: self.options.leaseNamespace, timestamp: { Timestamp.now() }, instance: self.options.identity)
-        // Only marks (checkpoint annotations) are queued: a large gang has thousands, which must not delay a purchase.
-        // The other actions are few and start at once.
+        // Only checkpoint annotations (`mark` actions) are queued, because a large gang needs thousands and they must
+        // not delay a purchase. The other actions are few and start at once.
         var next = actions.filter { !$0.kind.isMark }
         let free = max(0, self.options.parallelActions - self.runningPoolActions.count)
         next += self.marksInQueue.prefix(free)

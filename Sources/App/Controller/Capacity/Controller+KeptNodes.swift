@@ -4,14 +4,14 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// Limits the reports about an idle node: one when its reasons change, and one every hour, because events expire after
-/// an hour.
+/// Limits how often Berth reports why an idle node is not scaled down: when the reasons change, and once an hour,
+/// because Kubernetes events expire after an hour.
 struct KeptNodePace {
     private static let repeatMillis: Int64 = 3_600_000
 
     private var reported: [NodeName: (kept: KeptNode, atMillis: Int64)] = [:]
 
-    /// - Returns: The nodes to report now; they count as reported.
+    /// - Returns: The nodes to report now. The call records them as reported.
     mutating func news(_ nodes: [KeptNode], atMillis now: Int64) -> [KeptNode] {
         let before = self.reported
         self.reported = [:]

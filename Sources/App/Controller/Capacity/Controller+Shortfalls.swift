@@ -2,9 +2,10 @@ import ControlLoop
 import PlanReport
 import SchedulingModel
 
-/// Purchases that are not made because real nodes have less to offer than their pool's settings promise.
+/// Reports shortfalls: cases where Berth buys no node, because a pool's existing nodes lack something that the pool's
+/// settings declare and a pending pod needs.
 extension Controller {
-    /// Counts the pods that wait because of such shortfalls, and logs each shortfall when it is first found.
+    /// Counts the pods that stay pending because of a shortfall, and logs each shortfall when it is first found.
     func noteShortfalls(_ published: PublishedPlan, _ report: PlanReport) {
         guard self.loop.isLeader, published.purchases != nil || published.plan.pending.isEmpty else { return }
         let found = published.purchases?.unserved.compactMap(\.shortfall) ?? []

@@ -9,7 +9,7 @@ import SchedulingModel
 /// Performs the loop's pool actions. Launch claims, taints and checkpoint annotations are written to the API server.
 /// Launches, deletions and lists go to the provider.
 struct PoolActionPerformer: Sendable {
-    /// Fenced, so that nothing is written once another replica may lead.
+    /// A client that refuses writes as soon as this replica may have lost the lease.
     let client: KubernetesClient
     let fence: LeadershipFence
     /// Nil if this controller buys no nodes. Pods are then only notified about interruptions of their nodes.
@@ -20,7 +20,7 @@ struct PoolActionPerformer: Sendable {
     /// The name of this process in events.
     let instance: String
 
-    /// When the pod's node is reclaimed: `2026-11-26T10:00:00Z`, or `unknown`.
+    /// The pod annotation with the time at which the pod's node is reclaimed: `2026-11-26T10:00:00Z`, or `unknown`.
     static let checkpointAnnotation = "berth.dev/checkpoint-by"
 
     /// - Returns: The result, and the error message of the API server or the provider, if any.
@@ -105,7 +105,8 @@ struct PoolActionPerformer: Sendable {
         return .succeeded
     }
 
-    /// A merge patch replaces the whole list of taints, so the patch names the version that was read.
+    /// Adds or removes a taint. A merge patch replaces the whole list of taints, so the patch has the `resourceVersion`
+    /// that was read as a precondition.
     private func taint(_ name: NodeName, _ taint: Taint, isPresent: Bool) async throws(KubernetesError) -> PoolResult {
         let path = ResourcePath.node(name.rawValue)
         let node = JSONTree(try await self.client.get(path).root)
@@ -129,8 +130,8 @@ struct PoolActionPerformer: Sendable {
         let what =
             mark.comesBack
             ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
-        // The event is written first, because a pod that is evicted at the same time may be gone before it has its
-        // annotation. A lost event does no harm.
+        // Write the event first, because a pod that is being evicted may be gone before the annotation is written. A
+        // failure to write the event is ignored.
         let event = ClusterEvent(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
             reason: "NodeInterrupted", note: "node \(mark.node) \(what); checkpoint by \(time)",

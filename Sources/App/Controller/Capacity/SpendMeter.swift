@@ -1,8 +1,8 @@
 import ControlLoop
 import SchedulingModel
 
-/// Adds up the cost of bought machines: price multiplied by time, from the provider's answer to the launch until the
-/// machines are known to be gone.
+/// Adds up the cost of bought machines as price multiplied by time. A machine counts from the provider's response to
+/// its launch request until the machine is known to be gone.
 ///
 /// This is an estimate. It uses the prices on which purchases were based, and ignores discounts and minimum charges. It
 /// covers only the time in which this process was the leader.
@@ -12,7 +12,7 @@ struct SpendMeter {
 
     struct Spent {
         var machines: HeldMachines
-        /// The total time of all machines.
+        /// The running time, summed over the machines.
         var seconds: Double
         var usd: Double
     }

@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// The status that is written to a resource claim when its devices are allocated or when another pod may use them.
+/// Builds the status of a ResourceClaim when Berth allocates its devices or reserves it for one more pod.
 struct AllocatedStatus {
     private let claim: ResourceClaim
     private let classConfigurations: [(request: String, configuration: DeviceConfiguration)]
@@ -25,7 +25,8 @@ struct AllocatedStatus {
         }
     }
 
-    /// Nil if no further pod may use the claim.
+    /// The status that adds `user` to `reservedFor`, with the allocation if the claim has none yet. Nil if the claim is
+    /// already reserved for the maximum number of pods.
     func status(
         reservedFor user: ResourceClaim.Consumer, _ devices: [AllocatedDevice], _ reach: DeviceReach
     ) -> JSONTree? {

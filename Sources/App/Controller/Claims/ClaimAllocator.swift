@@ -5,9 +5,10 @@ import SchedulingModel
 
 /// Allocates a pod's resource claims and reserves them for it, as a scheduler must do before it binds the pod.
 ///
-/// Each claim is written at most twice: first the finalizer that keeps it while its devices are in use, then the
-/// allocation and the reservation together. Every write names the version that was read, so only one of two concurrent
-/// writers succeeds. A process that repeats the call after a crash continues from what was already written.
+/// Each claim is written at most twice. The first write adds the finalizer that protects the claim while its devices
+/// are in use. The second adds the allocation and the reservation. Every write has the `resourceVersion` as a
+/// precondition, so only one of two concurrent writers succeeds. After a crash, a new call continues from what was
+/// already written.
 struct ClaimAllocator: Sendable {
     let client: KubernetesClient
     let cache: ClusterCache
@@ -113,7 +114,7 @@ struct ClaimAllocator: Sendable {
         guard let claim = object.read(ResourceClaim.self, into: &findings), !claim.hasErrors else {
             return .rejected("\(object.title) cannot be read: \(findings.map(\.description).joined(separator: "; "))")
         }
-        // Another attempt would not help in any of these cases: the pod must be planned again.
+        // Retrying would not help with any of the rejections below: the pod must be planned again.
         if claim.metadata.isTerminating { return .rejected("\(object.title) is being deleted") }
         let status = AllocatedStatus(claim, self.configurations(for: claim, devices))
         if let allocation = claim.allocation {
@@ -161,7 +162,8 @@ struct ClaimAllocator: Sendable {
         _ = self.cache.take(.upserted(self.object(answer, path).trimmed()), of: self.collection)
     }
 
-    /// The slices that say which nodes reach these devices. Empty if one of the devices belongs to a single node.
+    /// The specs of the ResourceSlices that say which nodes can access these devices. Empty if one of the devices is
+    /// local to a single node.
     private func slices(of devices: [AllocatedDevice]) -> [JSONValue] {
         guard devices.allSatisfy(\.isReachedByOthers) else { return [] }
         var path = self.collection

@@ -5,8 +5,8 @@ import KubernetesClient
 import SchedulingModel
 
 extension Controller {
-    /// Deallocates the devices of pending pods that fit on no node with these devices, as kube-scheduler does. Such
-    /// devices are left over if a binding was refused, or if the process ended before the binding.
+    /// Deallocates the claims of pods that stay pending although devices are allocated to them, as kube-scheduler does.
+    /// Such allocations remain if a binding was refused, or if the process ended before the binding.
     func releaseClaims(of published: PublishedPlan) {
         guard !self.configuration.ownedDeviceDrivers.isEmpty, self.isLeader, !self.isStopping,
             self.claimRelease == nil, let claims = self.deviceClaims
@@ -31,7 +31,7 @@ extension Controller {
             for pod in pods {
                 let key = PodKey(namespace: pod.key.namespace, name: pod.key.name)
                 await self.beginTurn(key)
-                // Another decision may have been made on the pod meanwhile.
+                // The control loop may have made another decision about the pod during the wait.
                 let isWaiting = self.loop.pod(key).map { $0.uid == pod.uid && $0.state.node == nil } ?? false
                 if isWaiting, !self.loop.isActing(on: key), await !allocator.release(pod) { isDone = false }
                 self.endTurn(key)

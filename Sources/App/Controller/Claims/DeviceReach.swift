@@ -25,7 +25,7 @@ struct DeviceReach {
         self.term = members.isEmpty ? nil : .object(members)
     }
 
-    /// The one term of the device's node selector; empty for all nodes, and nil for a single node.
+    /// The terms of the device's node selector. Empty if all nodes can access the device; nil if only one node can.
     private static func terms(of device: AllocatedDevice, _ slices: [JSONValue]) -> [JSONTree]? {
         func generation(_ slice: JSONValue) -> Int64 { slice["pool"]?["generation"]?.integer ?? 0 }
         let pool = slices.filter { $0["driver"]?.string == device.driver && $0["pool"]?["name"]?.string == device.pool }

@@ -8,13 +8,13 @@ struct StatusReporting {
     fileprivate static let parallelCalls = 8
 
     fileprivate var updates = StatusUpdates()
-    /// The reports that are being written.
+    /// The task that writes the current batch of events and conditions; nil if none is running.
     fileprivate(set) var round: Task<Void, Never>?
     /// The last cycle whose plan has been reported.
     fileprivate var cycle: UInt64?
-    /// Events that wait for the next round.
+    /// Events to write with the next batch.
     var events: [ClusterEvent] = []
-    /// When the next status update for this plan is due.
+    /// When the next delayed status update is due; nil if none is waiting.
     var nextMillis: Int64? { self.updates.nextMillis }
 }
 
@@ -55,8 +55,8 @@ extension Controller {
         }
     }
 
-    /// Writes an update, unless the pod has been given a node meanwhile: the reason would be wrong, and the write could
-    /// delay the pod's release.
+    /// Writes an update after Berth's other calls about the same pod. A pending reason is skipped if an action on the
+    /// pod has started meanwhile: the reason would be outdated, and the write could delay the pod's release.
     private func writeInTurn(_ update: StatusUpdate, _ writer: StatusWriter) async {
         guard let pod = update.pod else { return await self.write(update, writer) }
         await self.beginTurn(pod)

@@ -2,7 +2,7 @@ import ControlLoop
 import SchedulingModel
 
 extension ClusterEvent {
-    /// The event that remains after an eviction and explains it.
+    /// The event that explains why Berth evicted a pod.
     ///
     /// - Parameter loss: What the eviction means for the pod's Job.
     init(evicted target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss? = nil) {

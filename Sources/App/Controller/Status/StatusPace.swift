@@ -1,12 +1,12 @@
 import SchedulingModel
 
-/// Decides when the reason is written on a pending object, so that people learn it soon and the API server is not
-/// flooded.
+/// Decides when to write the pending reason on a pod or pod group, so that users see the reason soon and the API server
+/// is not flooded.
 ///
-/// The first report comes after two seconds, which avoids reports for a gang whose pods are still being created, or for
-/// a pod whose capacity is about to become free. Later reports back off: each waits as long as the object had been
-/// pending at the previous report, because a plan's figures change with every pod that starts or ends. All times are
-/// milliseconds of one clock.
+/// The first report comes after two seconds. This avoids reports for a gang whose pods are still being created, and for
+/// a pod whose capacity is about to become free. Later reports back off, because a plan's figures change with every pod
+/// that starts or ends: each wait is as long as the object had been pending at the previous report. All times are in
+/// milliseconds on the same clock.
 struct StatusPace {
     private struct Reported: Hashable {
         var reason: ReasonCode
@@ -24,7 +24,7 @@ struct StatusPace {
 
     private static let firstMillis: Int64 = 2000
 
-    /// By the object's UID.
+    /// The state of each pending object, by UID.
     private var waits: [String: Wait] = [:]
     private var seen: Set<String> = []
     /// When the next delayed report is due; nil if no report is waiting.
@@ -40,9 +40,9 @@ struct StatusPace {
     /// Whether to write the pending reason on the object now. If so, the reason counts as reported.
     ///
     /// - Parameters:
-    ///   - newNode: The offering that is bought for it.
-    ///   - startingNode: The node that has joined for it and is not ready yet.
-    ///   - unserved: Why nothing is bought for it.
+    ///   - newNode: The offering that is being bought for the pod.
+    ///   - startingNode: The node that was bought for the pod and has joined, but is not ready yet.
+    ///   - unserved: Why no node is bought for the pod.
     mutating func isDue(
         _ uid: String, _ pending: PendingPod, newNode: OfferingKey? = nil, startingNode: NodeName? = nil,
         unserved: UnservedPod? = nil, at now: Int64
@@ -67,6 +67,6 @@ struct StatusPace {
 
     mutating func end() { self.waits = self.waits.filter { self.seen.contains($0.key) } }
 
-    /// A report that could not be written is due again after the same wait.
+    /// Marks the object's last report as not written, so that it is repeated when the current backoff ends.
     mutating func forget(_ uid: String) { self.waits[uid]?.reported = nil }
 }

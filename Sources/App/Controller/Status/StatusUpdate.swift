@@ -6,11 +6,11 @@ struct StatusUpdate: Sendable {
     /// The path of the object itself.
     let path: ResourcePath
     let object: ManifestObject
-    /// Whether the pod has a node; for a gang, whether at least its minimum has nodes.
+    /// Whether the pod has a node. For a gang, whether at least `minMember` pods have nodes.
     let isPlaced: Bool
     /// The reason code of pending pods, or `Placed`.
     let reason: String
-    /// The evidence and the smallest change that helps, in one sentence.
+    /// The message: why the pod is pending and the smallest fix, or where it is placed.
     let text: String
     /// Whether the pod fits on no offering of the pools in `berth.yaml`, so that another autoscaler may have to help.
     var isForOtherPools = false

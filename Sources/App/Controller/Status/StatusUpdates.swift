@@ -3,19 +3,20 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// The reports of a plan on pods and on the objects that declare gangs.
+/// Decides which status updates a plan causes on pods and on the objects that declare gangs, such as PodGroups.
 ///
 /// A pending object gets the reason (`StatusPace` decides when), and later a report that it is no longer pending. An
 /// object that was never reported as pending gets no report.
 struct StatusUpdates {
     private var pace = StatusPace()
-    /// UIDs of objects that were reported as placed, until the watch shows that, too.
+    /// The UIDs of objects that were reported as placed, but whose cached condition still says pending. They are not
+    /// reported again.
     private var released: Set<String> = []
 
-    /// When the next status update for this plan is due; nil if none is.
+    /// When the next delayed status update is due; nil if none is waiting.
     var nextMillis: Int64? { self.pace.nextMillis }
 
-    /// The reports to write now; they count as written.
+    /// The updates to write now. The call records them as written; call `forget` if a write fails.
     ///
     /// - Parameter reportedAsPending: Pods whose condition says that they are pending.
     mutating func due(

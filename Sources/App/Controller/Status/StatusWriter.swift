@@ -4,13 +4,13 @@ import KubernetesClient
 
 /// Writes reports to the object itself: an event, and a condition if the kind supports one from Berth.
 ///
-/// Pods and Kubernetes' own pod groups keep conditions by type, so Berth's condition can stand beside others. The
-/// groups of scheduler-plugins have no conditions. Those of Volcano and KAI are lists that their own controllers
-/// overwrite. On these objects Berth writes only the event.
+/// Pods and Kubernetes' own pod groups merge conditions by type, so Berth can add its condition. PodGroups of
+/// scheduler-plugins have no conditions. The Volcano and KAI controllers overwrite the whole list of conditions on
+/// their PodGroups. For these three kinds, Berth writes only the event.
 struct StatusWriter: Sendable {
     static let kubernetes = "scheduling.k8s.io"
 
-    /// Fenced, so that nothing is written once another replica may lead.
+    /// A client that refuses writes as soon as this replica may have lost the lease.
     let client: KubernetesClient
     let timestamp: @Sendable () -> String
     let instance: String

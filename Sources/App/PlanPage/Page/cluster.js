@@ -91,7 +91,8 @@ class Cluster {
       node.rack = racks.get(key);
       node.rack.nodes.push(node);
     }
-    // The label is `<cluster UUID>.<clique>`. Cliques with the same UUID are in one rack, and so are nodes without a clique.
+    // The NVLink label is `<cluster UUID>.<clique>`. Cliques with the same UUID are in one physical rack (`cabinet`).
+    // Nodes without a clique are in that rack too if they share a switch with one of its nodes.
     for (const rack of racks.values()) {
       if (rack.kind === 'nvlink') rack.cabinet = rack.name.replace(/\.\d+$/, '');
     }

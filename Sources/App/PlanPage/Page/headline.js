@@ -1,4 +1,4 @@
-// How well the cluster is used, in one sentence and a strip, which is also the legend of the map.
+// Shows the GPU allocation as one sentence and a stacked bar (the strip). The strip is also the legend of the map.
 
 function drawHeadline(cluster, headline, strip) {
   const { summary, purchases = [], bill } = cluster.plan;
@@ -85,7 +85,10 @@ function drawStrip(strip, { segments, total, wanted, wantedFrom }) {
   if (wanted > 0) dimensionLine(strip, width, wantedFrom * unit, wanted * unit, wantedText);
 }
 
-/** Draws the requested GPUs over the free ones. A longer line means that capacity is missing; otherwise it is fragmented. */
+/**
+ * Draws a line for the GPUs that waiting pods request, under the strip's free GPUs. If the line is longer than the
+ * free part, the cluster lacks capacity; otherwise the free capacity is fragmented.
+ */
 function dimensionLine(strip, width, x, length, text) {
   const label = element('div', { style: 'top:50px;color:var(--need);background:var(--page);padding:0 8px' }, text);
   strip.append(

@@ -92,7 +92,7 @@ function layOutAt([cellWidth, cellHeight], { bands, zones, longestName, width })
     rows: [],
     blocks: [],
     bands: [],
-    // On narrow screens, what is shown below each caption.
+    // On narrow screens, the caption of each model and zone, with its position and its number of free cells.
     captions: [],
     cellGap: cellWidth > 8 ? 1 : cellWidth > 4 ? 0.5 : 0,
     rowGap: cellHeight >= NAMED_HEIGHT ? 4 : cellHeight >= 7 ? 2 : 1,

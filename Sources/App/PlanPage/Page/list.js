@@ -282,7 +282,7 @@ class ListView {
         ([code, nodes], index) =>
           `${index ? number(nodes) : count(nodes, 'node')} ${NODES_BY_REASON[code] ?? inWords(code).toLowerCase()}`,
       );
-    // If some members fit, the counts describe the cluster with these placed, and would contradict the map.
+    // If some members fit, the node counts assume that those members are placed, and would contradict the map.
     if (byReason.length && !best?.fittingMembers) lines.push(element('p', {}, `${byReason.join(', ')}.`));
     lines.push(element('h3', {}, 'What would help'));
     for (const purchase of purchases) {

@@ -1,9 +1,9 @@
 // The map. It is drawn on one canvas, because thousands of page elements would be slow.
 
-/** The line below the map. */
+/** The height of the footer line below the map, in pixels. */
 const FOOTER_HEIGHT = 24;
 
-/** On narrow screens: a caption and the shape below it. */
+/** On narrow screens, the height in pixels of the chart for one model and zone, including its caption. */
 const SHAPE_HEIGHT = 92;
 
 /** The whole map: rows, captions, the ring of a gang, arrows, and the note beside a GPU. */
@@ -14,7 +14,7 @@ class MapView {
 
   /**
    * @param shown null for everything, or `{ model, zone }`.
-   * @param show called with the same when a caption is clicked.
+   * @param show called with the new value of `shown` when a caption is clicked.
    * @param clear called when the selection is to be dropped.
    */
   draw(cluster, marks, shown, show, clear) {

@@ -20,7 +20,7 @@ class Page {
     this.cluster = new Cluster(source);
     this.waiting = waitingItems(this.cluster);
     if (this.selection?.kind === 'waiting' && !this.waiting.some(item => item.key === this.selection.key)) {
-      // The pods wait for another reason, or no longer.
+      // The selected pods now wait for another reason, or no longer wait. Keep their workload selected if it exists.
       const [name] = this.selection.key.split(' ');
       const item = this.waiting.find(item => item.workload === name);
       const hasNode = this.cluster.pods.some(pod => pod.workload === name);

@@ -11,7 +11,7 @@ public struct ClaimWorldMaker {
     private static let root = "resource.kubernetes.io/pcieRoot"
     private static let side = "resource.kubernetes.io/numaNode"
 
-    /// Two or three nodes and five pending pods.
+    /// A random cluster with two or three nodes and five pending pods.
     public mutating func snapshot() -> ClusterSnapshot {
         let inventories = [self.wholeDevices(), self.parts(), self.sharedDevices()]
         let nodes = (0...self.generator.int(in: 1...2)).map { index in

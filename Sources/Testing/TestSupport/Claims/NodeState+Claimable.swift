@@ -1,12 +1,12 @@
 public import SchedulingModel
 
 extension DeviceSelection {
-    /// Matches the devices of `gpus`.
+    /// Matches the devices of `DeviceInventory.gpus(_:)`.
     public static let gpu = DeviceSelection(deviceClass: "gpu.nvidia.com")
 }
 
 extension DeviceInventory {
-    /// GPUs of which every two share a PCIe root, and every four a NUMA node.
+    /// An inventory of `count` GPUs. Each pair shares a PCIe root, and each group of four shares a NUMA node.
     public static func gpus(_ count: Int) -> DeviceInventory {
         let devices = (0..<count).map { index in
             var device = ClaimableDevice(driver: "gpu.nvidia.com", name: "gpu-\(index)")

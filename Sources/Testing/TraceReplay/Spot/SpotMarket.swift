@@ -33,7 +33,7 @@ public struct SpotJob: Hashable, Sendable {
     public let nodeCount: Int
     public let arrivalSeconds: Int64
     public let workSeconds: Int64
-    /// If a job would otherwise miss this time, its remaining work runs on demand.
+    /// The time by which the job must finish. If spot nodes would make it late, its remaining work runs on demand.
     public let deadlineSeconds: Int64
 
     public init(nodeCount: Int, arrivalSeconds: Int64, workSeconds: Int64, deadlineSeconds: Int64) {
@@ -63,8 +63,9 @@ public struct SpotTerms: Sendable {
 }
 
 extension SpotJob {
-    /// Random jobs that on average use half of the largest zone. Gangs have between one node and a whole zone, with 2
-    /// to 12 hours of work and twice that time until the deadline. The last deadline is before the end of the trace.
+    /// Random jobs that on average use half of the largest zone. Each gang has between one node and a whole zone, and 2
+    /// to 12 hours of work. Its deadline is twice the work plus one hour after its arrival. All deadlines are before
+    /// the end of the trace.
     public static func drawn(for market: SpotMarket, seed: UInt64) -> [SpotJob] {
         var generator = SeededGenerator(seed: seed)
         let largest = market.largestCapacity

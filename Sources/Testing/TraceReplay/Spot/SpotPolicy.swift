@@ -85,8 +85,8 @@ public struct OfferingCacheSpotPolicy: SpotPolicy {
 /// Berth's policy: launches whole gangs in one zone, prefers the zone with the fewest interruptions, and writes a
 /// checkpoint at each notice.
 ///
-/// The interruption rate of a zone is estimated from the time for which nodes were held there. One interruption and
-/// `priorSeconds` are added, so that an unknown zone ranks between good and bad ones.
+/// A zone's interruption rate is its interruptions divided by the time for which nodes were held there. Each zone
+/// starts with one interruption in `priorSeconds`, so that an untried zone ranks between good and bad zones.
 public struct BerthSpotPolicy: SpotPolicy {
     public let launchesWhole = true
     public let checkpointsOnNotice = true

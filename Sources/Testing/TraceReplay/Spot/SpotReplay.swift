@@ -125,7 +125,8 @@ public struct SpotReplay<Policy: SpotPolicy> {
 
     /// Takes the nodes of gangs with much more spare time. Those gangs write a checkpoint and then wait.
     ///
-    /// The additional nodes of the zone are requested first, all or none, so that no gang stops for a failed launch.
+    /// Gangs stop only if their nodes and the zone's free nodes together are enough, so no gang stops for a launch that
+    /// would fail.
     private mutating func takeOver(_ index: Int, _ tick: Int) {
         let need = self.gangs[index].job.nodeCount
         let limit = self.spareSeconds(index) + Self.takeOverMargin * self.interruptionSeconds(index)
@@ -178,14 +179,14 @@ public struct SpotReplay<Policy: SpotPolicy> {
         self.gangs[index].partialSince = nil
     }
 
-    /// By arrival, or by spare time if the policy weighs deadlines.
+    /// The order in which gangs get nodes: by arrival, or least spare time first if the policy weighs deadlines.
     private var order: [Int] {
         guard self.policy.weighsDeadlines else { return Array(self.gangs.indices) }
         return self.gangs.indices.map { ($0, self.spareSeconds($0)) }.sorted { ($0.1, $0.0) < ($1.1, $1.0) }.map(\.0)
     }
 
-    /// The spare time if the remaining work ran on demand from the next tick. Unsaved work of a running gang counts as
-    /// done.
+    /// The seconds left before the deadline if the remaining work ran on demand from the next tick. Work since the last
+    /// checkpoint counts as done if the gang is complete.
     private func spareSeconds(_ index: Int) -> Int64 {
         let gang = self.gangs[index]
         let done = gang.isWhole ? gang.doneSeconds : gang.savedSeconds
