@@ -1,6 +1,6 @@
 public import SchedulingModel
 
-/// A cloud's notice about a machine that it reclaims, stops or has ended.
+/// A cloud provider's notice that a machine is at risk, is about to be reclaimed or maintained, or has stopped.
 ///
 /// `takenAtSeconds` is set for interruptions and nil for rebalance recommendations. A machine with the kind `ended` is
 /// gone.

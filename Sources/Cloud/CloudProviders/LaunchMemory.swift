@@ -9,12 +9,12 @@ actor LaunchMemory {
         var refusal: NodePoolError?
     }
 
-    /// How many launches are remembered. An older token counts as a new one.
+    /// How many launches are remembered. The token of an older launch is treated as a new launch.
     private static let limit = 256
     private var launches: [String: Launch] = [:]
     private var order: [String] = []
 
-    /// - Parameter now: The start of the launch if it is not known yet.
+    /// Returns the launch with this token. An unknown token starts a new launch at `now`, in seconds since 1970.
     func launch(_ token: String, now: Int64) -> Launch {
         if let known = self.launches[token] { return known }
         let launch = Launch(sinceSeconds: now)

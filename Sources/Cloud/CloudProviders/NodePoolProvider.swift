@@ -4,14 +4,14 @@ public import SchedulingModel
 /// Buys and deletes machines. There is one provider per cloud or cluster-management project.
 ///
 /// How to use it:
-/// 1. Write down the request with a new client token.
+/// 1. Persist the request with a new client token.
 /// 2. Call `grow` with that token.
 /// 3. After a crash or a retryable error, call `grow` again with the same token; it never buys twice. After any other
 ///    error, a new launch needs a new token.
 /// 4. `delete` machines that are no longer needed.
 public protocol NodePoolProvider: Sendable {
-    /// Buys `request.count` machines in one zone. If fewer are available, it buys those. If even `request.minCount` are
-    /// not available, it buys none.
+    /// Buys up to `request.count` machines in one zone, as many as are available. If fewer than `request.minCount` are
+    /// available, it buys none.
     ///
     /// A launch with fewer than `minCount` machines is undone before this method throws an error that is not retryable.
     /// A provider that cannot undo it at once returns the machines instead, and the caller deletes them.
@@ -49,10 +49,10 @@ public struct LaunchRequest: Hashable, Sendable {
     public var pool: String
     public var offering: OfferingKey
     public var count: Int
-    /// With fewer machines the launch is useless. A gang needs the machines for its minimum; single pods can use even
-    /// one.
+    /// The smallest number of machines that is still useful. For a gang, this is the number that its minimum size
+    /// needs. For single pods, it is 1.
     public var minCount: Int
-    /// At most 64 characters, unique for each launch, and written down before the call.
+    /// The idempotency key: at most 64 characters, unique for each launch, and persisted before `grow` is called.
     public var clientToken: String
 
     /// - Parameter minCount: Nil if all machines are needed.
@@ -64,7 +64,7 @@ public struct LaunchRequest: Hashable, Sendable {
         self.clientToken = clientToken
     }
 
-    /// - Parameter longestToken: The most bytes that the provider allows in a token.
+    /// - Parameter longestToken: The maximum length of a client token for this provider, in bytes.
     func validate(longestToken: Int = 64) throws(NodePoolError) {
         guard self.count > 0 else { throw NodePoolError(.invalid, "found \(self.count) machines, expected at least 1") }
         guard (1...longestToken).contains(self.clientToken.utf8.count) else {
@@ -110,7 +110,7 @@ public struct NodePoolError: Error, Equatable, Sendable, CustomStringConvertible
     }
 
     public let code: Code
-    /// A description for people; the code never evaluates it.
+    /// A human-readable description. Callers branch on `code`, never on this text.
     public let detail: String
 
     public init(_ code: Code, _ detail: String = "") {

@@ -5,10 +5,10 @@ public import SchedulingModel
 /// What the providers need besides the configuration.
 public struct ProviderEnvironment: Sendable {
     public var aws: AWSEnvironment
-    /// A client for the cluster whose objects represent machines. It must be fenced, so that only the leader writes.
-    /// Nil if no pool needs it.
+    /// A client for the cluster whose objects represent machines. The client must be fenced, which means that it
+    /// refuses writes unless this process is the leader. Nil if no pool needs a client.
     public var kubernetes: KubernetesClient?
-    /// The cloud behind `simulated`; nil outside of demos and tests.
+    /// The cloud for pools whose provider is `simulated`; nil outside of demos and tests.
     public var simulated: (any NodePoolProvider)?
 
     public init(
@@ -25,14 +25,15 @@ public struct ProviderEnvironment: Sendable {
 ///
 /// If a provider could not be created, calls for its pool throw the reason, and the other pools are not affected.
 public struct NodePoolProviders: NodePoolProvider {
-    /// Each pool as its provider was configured, without its size.
+    /// The settings that each pool's provider was created with. `maxNodes` is set to 0, so that a change of that limit
+    /// does not replace the provider.
     private var described: [String: PoolSettings] = [:]
     private var byPool: [String: Result<any NodePoolProvider, NodePoolError>] = [:]
     /// The queue with AWS's interruption notices; nil if none is configured.
     public private(set) var notices: NoticeQueue?
     private var noticeProblem: NodePoolError?
 
-    /// Creates the providers. No provider is called; only AWS's region may be requested.
+    /// Creates the providers without calling them. The only possible request is a lookup of the AWS region.
     ///
     /// - Parameter last: The previous providers for the same cluster. Providers remember launches in progress, so a
     ///   pool keeps its provider if its settings are unchanged or if it is no longer in the configuration.
@@ -60,14 +61,14 @@ public struct NodePoolProviders: NodePoolProvider {
         }
     }
 
-    /// All problems that disable a part of the configuration, for people.
+    /// One human-readable message for each provider or notice queue that could not be created.
     public var problems: [String] {
         self.pools.compactMap { pool in pool.problem.map { "pool \(pool.name): \($0)" } }
             + (self.noticeProblem.map { ["aws.noticeQueueURL: \($0)"] } ?? [])
     }
 
-    /// The configuration with the data that the providers have about their pools. If a provider does not answer, its
-    /// pool stays as it is.
+    /// Completes the configuration with the machine shapes, prices and limits that the providers report. If a provider
+    /// fails and `last` does not contain its pool, the pool's settings stay unchanged.
     ///
     /// - Parameter last: The previous result, which is used for a pool whose provider does not answer now.
     /// - Returns: The configuration, and for each pool what could not be determined.

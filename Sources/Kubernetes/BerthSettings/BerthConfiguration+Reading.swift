@@ -129,7 +129,7 @@ extension BerthConfiguration.TopologySettings {
 }
 
 extension AllReduceModel {
-    /// The user's values come before the built-in ones, because the first match counts.
+    /// Reads the `allReduce` settings. The user's rates go before the built-in rates, because the first match is used.
     fileprivate init(reading fields: ObjectReader) {
         self.init()
         fields.refuseFields(besides: [

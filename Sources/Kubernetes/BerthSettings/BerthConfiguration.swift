@@ -2,7 +2,7 @@ public import SchedulingModel
 
 /// The contents of `berth.yaml`. Every field has a default, so an empty file is valid.
 public struct BerthConfiguration: Hashable, Sendable {
-    /// The scheduler name of pods that the controller binds by itself.
+    /// The `schedulerName` of pods that Berth's controller binds itself, without kube-scheduler.
     public static let bindingSchedulerName = "berth"
 
     /// Berth places pods whose `schedulerName` is one of these.
@@ -42,7 +42,8 @@ public struct BerthConfiguration: Hashable, Sendable {
         public var preset = TopologyPreset.auto
         /// Widest first. Nil: the levels of the preset.
         public var levels: [TopologyLevel]?
-        /// Most specific first. Only the first that any node carries is used.
+        /// The label keys that name an NVLink domain, most specific first. Only the first key that any node has is
+        /// used.
         public var nvlinkLabelKeys = TopologyPreset.nvlinkLabelKeys
 
         public init() {}
@@ -74,7 +75,7 @@ public struct BerthConfiguration: Hashable, Sendable {
     }
 
     /// Which pods get `status.nominatedNodeName`, so that kube-scheduler reserves their node against pods of the same
-    /// or lower priority. Each value includes those before it.
+    /// or lower priority. Each case also includes the pods of the cases above it.
     public enum Nominations: String, Hashable, Sendable, CaseIterable {
         /// Pods for which other pods are evicted.
         case preemptors
@@ -109,6 +110,6 @@ extension BerthConfiguration {
     /// Names of levels that every cluster has.
     package static let reservedLevelNames = ["host", "kubernetes.io/hostname", "nvlink"]
 
-    /// 1 EiB. Larger values are cut to this, so that sums over a thousand devices cannot overflow.
+    /// 1 EiB. Larger values are clamped to this limit, so that sums over a thousand devices cannot overflow.
     package static let deviceMemoryMiBLimit: Int64 = 1 << 40
 }

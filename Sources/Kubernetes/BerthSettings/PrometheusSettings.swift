@@ -8,7 +8,7 @@ public struct PrometheusSettings: Hashable, Sendable, ObjectReadable {
     public var tokenFile: String?
     public var user: String?
     public var passwordFile: String?
-    /// PEM text of the certificate authorities that are trusted for this server.
+    /// The path of a PEM file with the certificate authorities that are trusted for this server.
     public var authorityFile: String?
 
     public init(url: String) { self.url = url }

@@ -13,7 +13,7 @@ extension ResourceAmounts {
         self.init(amounts)
     }
 
-    /// The requests of a pod: rounded up, without negative amounts, which `ContainerDemand` reports.
+    /// The requests of a pod, rounded up. Negative amounts are skipped here, and `ContainerDemand` reports them.
     package init(asked quantities: [String: Quantity]) {
         if quantities.isEmpty {
             self.init()

@@ -18,9 +18,10 @@ public struct ClusterReader: Sendable {
 
     /// Reads everything that planning needs.
     ///
-    /// A collection that may not be read or does not exist becomes a finding. Nodes and pods are required.
+    /// A collection that is forbidden or does not exist becomes a finding. Nodes and pods are required.
     ///
-    /// - Parameter readsClaims: Whether the controller's launch claims are read too, in all namespaces.
+    /// - Parameter readsClaims: Whether to also read the launch claims in all namespaces. These are the ConfigMaps in
+    ///   which the controller records its purchases of machines.
     public func read(
         readsClaims: Bool = false, progress: @Sendable (String) -> Void
     ) async throws(KubernetesError) -> (objects: [ManifestObject], findings: [Finding]) {
@@ -28,7 +29,7 @@ public struct ClusterReader: Sendable {
         return (contents.objects, contents.findings)
     }
 
-    /// As `read`, with the names of the collections that were listed.
+    /// The same as `read`, but the result also has the names of the collections that were listed.
     public func contents(
         readsClaims: Bool = false, progress: @Sendable (String) -> Void
     ) async throws(KubernetesError) -> Contents {

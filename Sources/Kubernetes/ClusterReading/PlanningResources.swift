@@ -9,18 +9,18 @@ extension APIStatus {
 extension ResourcePath {
     /// Whether planning may continue without this collection after listing it failed with `status`.
     ///
-    /// Kinds of other projects can fail alone, for example if their conversion webhook is down. If a kind of Kubernetes
-    /// itself fails, the whole server has a problem.
+    /// Listing a custom resource can fail while the rest of the API works, for example if its conversion webhook is
+    /// down. If listing a built-in kind fails with a server error, the whole API server has a problem.
     package func isDispensable(after status: APIStatus?) -> Bool {
         guard let status, self != .pods, self != .nodes else { return false }
         let group = self.apiVersion.split(separator: "/").dropLast().first ?? ""
         let isCustom = group.contains(".") && !group.hasSuffix(".k8s.io")
-        // 429: the server's cache for the kind waits for a first list that never succeeds.
+        // The API server returns 429 while its watch cache for the kind waits for an initial list that never succeeds.
         return status.isFinal || isCustom && (status.code >= 500 || status.code == 429)
     }
 }
 
-/// The collections that planning needs, as far as the cluster serves them.
+/// The collections that planning needs and that the cluster serves.
 public struct PlanningResources: Sendable {
     /// In a fixed order. Nodes and pods come last, so that everything they refer to has been read before them.
     public let paths: [ResourcePath]
@@ -61,8 +61,8 @@ public struct PlanningResources: Sendable {
         let groups = try await client.send("GET", "/apis").root["groups"].map { Array($0.elements) } ?? []
         var paths: [ResourcePath] = []
         for (group, plurals) in Self.pluralsByGroup {
-            // A group's preferred version need not serve all of its kinds: scheduling.k8s.io/v1 has priorities and no
-            // pod groups.
+            // A group's preferred version need not serve all of its kinds: scheduling.k8s.io/v1 has PriorityClasses but
+            // no PodGroups.
             var missing = plurals
             for version in Self.versions(of: group, groups) where !missing.isEmpty {
                 let resources = try await client.send("GET", "/apis/\(version)").root["resources"]

@@ -7,8 +7,8 @@ public struct PoolSources: Sendable {
 
     public init(_ client: KubernetesClient) { self.client = client }
 
-    /// Kinds that the cluster does not serve or that may not be listed are left out, and so are those that cannot be
-    /// read now.
+    /// The Karpenter NodePools and the Cluster API MachineDeployments and MachinePools. A kind is left out if the
+    /// cluster does not serve it, if listing it is forbidden, or if the request fails.
     public func objects() async -> [ManifestObject] { await self.read().objects }
 
     /// - Returns: The objects, and whether they are complete. They are incomplete if a request failed that may succeed

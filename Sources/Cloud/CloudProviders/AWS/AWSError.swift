@@ -20,7 +20,7 @@ public enum AWSError: Error, Sendable, CustomStringConvertible {
         }
     }
 
-    /// The corresponding error for the caller that wanted machines.
+    /// The equivalent `NodePoolError`, for the callers of a `NodePoolProvider`.
     public var poolError: NodePoolError {
         switch self {
         case .refused(let code, _, let status):

@@ -9,7 +9,7 @@ struct AutoscaledNode {
     let providerID: String?
     let labels: [String: String]
     var isProtected: Bool
-    /// Whether the node is being deleted, or is about to be by cluster-autoscaler.
+    /// Whether the node is being deleted, or cluster-autoscaler has tainted it for deletion.
     let isLeaving: Bool
 
     var id: MachineID { self.providerID.flatMap(MachineID.init(providerID:)) ?? MachineID(self.name) }
@@ -33,7 +33,7 @@ struct AutoscaledNode {
     func has(_ labels: [String: String]) -> Bool { labels.allSatisfy { self.labels[$0.key] == $0.value } }
 }
 
-/// The calls about ProvisioningRequests, their pod templates, and the resulting nodes.
+/// The API calls for ProvisioningRequests, their pod templates, and the resulting nodes.
 struct AutoscalerObjects: Sendable {
     private static let group = "autoscaling.x-k8s.io"
     private static let scaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
@@ -75,7 +75,7 @@ struct AutoscalerObjects: Sendable {
         }
     }
 
-    /// Creates the pod template first, because a request without one fails for good.
+    /// Creates the pod template and then the request. A request whose template is missing fails permanently.
     func create(_ request: JSONTree, _ template: JSONTree) async throws(NodePoolError) {
         do throws(KubernetesError) {
             let path = try await self.requests()
@@ -89,8 +89,8 @@ struct AutoscalerObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
-    /// Deletes the request and its template. That cancels pending nodes and the booking of existing ones, but deletes
-    /// no node.
+    /// Deletes the request and its pod template. This cancels the nodes that are still pending and releases the
+    /// capacity that the request has booked on existing nodes. No node is deleted.
     func delete(_ name: String) async throws(NodePoolError) {
         do throws(KubernetesError) {
             for path in [try await self.requests(name), self.templates(name)] {
@@ -101,7 +101,8 @@ struct AutoscalerObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
-    /// The names of the nodes that existed before the request. Its pod template excludes them.
+    /// The names of the nodes that existed before the request was created. They are read from the node affinity of the
+    /// request's pod template, which excludes them.
     func nodesBefore(_ name: String) async throws(NodePoolError) -> Set<String> {
         do throws(KubernetesError) {
             let template = JSONTree(try await self.client.get(self.templates(name)).root)
@@ -123,8 +124,8 @@ struct AutoscalerObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
-    /// Labels the node with its launch and protects it from cluster-autoscaler. Both happen in one write, so that no
-    /// node of Berth is unprotected.
+    /// Labels the node with its launch and pool, and disables cluster-autoscaler's scale-down for it. Both changes are
+    /// in one patch, so that the node never belongs to Berth without being protected from scale-down.
     func take(_ node: AutoscaledNode, for request: LaunchRequest) async throws(NodePoolError) {
         let labels = JSONTree.object([
             .init(LaunchLabels.launch, .string(request.clientToken)), .init(LaunchLabels.pool, .string(request.pool)),
@@ -132,7 +133,7 @@ struct AutoscalerObjects: Sendable {
         try await self.patch(node, ["metadata": ["labels": labels, "annotations": Self.protection("true")]])
     }
 
-    /// Sets or removes the node's protection from cluster-autoscaler.
+    /// Sets or removes the annotations that stop cluster-autoscaler from scaling the node down.
     func protect(_ node: AutoscaledNode, _ isProtected: Bool) async throws(NodePoolError) {
         guard node.isProtected != isProtected else { return }
         try await self.patch(node, ["metadata": ["annotations": Self.protection(isProtected ? "true" : .null)]])

@@ -32,8 +32,8 @@ struct ProvisioningRequestObject {
         if conditions.isEmpty { return .ignored }
         for type in ["Failed", "CapacityRevoked"] where isTrue(type) { return .refused(text(condition(type))) }
         if isTrue("Provisioned") { return .promised }
-        // An unprovisioned atomic request counts as refused: cluster-autoscaler would retry later, but another offering
-        // may have capacity now. GKE keeps its requests in a queue, so those count as waiting.
+        // An atomic request whose `Provisioned` condition is not true counts as refused: cluster-autoscaler would retry
+        // later, but another offering may have capacity now. GKE queues its requests, so they count as waiting.
         if provisioningClass == .atomic, let provisioned = condition("Provisioned") {
             return .refused(text(provisioned))
         }
@@ -65,7 +65,7 @@ extension ProviderSetting.ProvisioningRequests {
         _ request: LaunchRequest, _ machine: PoolSettings.MachineSetting, besides nodes: [String]
     ) -> JSONTree {
         var amounts: JSONTree = [:]
-        // Nodes whose devices a DRA driver publishes do not offer the resource.
+        // If a DRA driver publishes the devices, the node has no extended resource for the pod to request.
         if machine.deviceCount > 0, machine.deviceDriver == nil {
             amounts[machine.deviceResource.rawValue] = .string(String(machine.deviceCount))
         } else {

@@ -14,8 +14,8 @@ public import SchedulingModel
 /// cluster-autoscaler cannot be ordered to remove a node. `delete` only removes the nodes' scale-down protection. The
 /// autoscaler then removes the nodes.
 public struct ProvisioningRequestProvider: NodePoolProvider {
-    /// How long a request may have no condition at all. An autoscaler that serves its class sets one within ten
-    /// seconds.
+    /// How long a request may have no condition at all. A cluster-autoscaler that handles the request's provisioning
+    /// class sets a condition within ten seconds.
     public static let acceptanceSeconds = ProvisioningOrder.acceptanceSeconds
 
     private let objects: AutoscalerObjects
@@ -67,7 +67,7 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
             wanted.contains($0.id.rawValue) && !$0.isLeaving
         }
         for node in nodes {
-            // A request that still exists keeps the node booked.
+            // cluster-autoscaler does not remove a node while a ProvisioningRequest books its capacity.
             if let token = node.labels[LaunchLabels.launch] { try await self.objects.delete(token) }
             try await self.objects.protect(node, false)
         }
@@ -80,12 +80,12 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
     public func machines(of pool: String) async throws(NodePoolError) -> [LaunchedMachine] {
         let nodes = try await self.objects.nodes(with: [LaunchLabels.pool: pool]).filter { !$0.isLeaving }
         var found = nodes.compactMap(self.machine)
-        // Nodes that are still pending get placeholder names, by which the request can be cancelled.
+        // Pending nodes are listed under placeholder IDs. Passing such an ID to `delete` cancels the request.
         for request in try await self.objects.requests(of: pool) {
             guard let offering = self.anyOffering else { continue }
             let known = nodes.count { $0.labels[LaunchLabels.launch] == request.name }
-            // GKE's requests stay as long as their nodes. Any other request that still exists must be deleted, even if
-            // all its nodes have joined, so it is listed with at least one placeholder machine.
+            // A GKE request exists for as long as its nodes do. An atomic request must be deleted even if all its nodes
+            // have joined, so it is listed with at least one placeholder machine.
             let leastCount = self.setting.provisioningClass == .atomic ? 1 : 0
             found += (0..<max(leastCount, request.count - known)).map { index in
                 LaunchedMachine(
@@ -171,14 +171,14 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         _ nodes: [AutoscaledNode], _ request: LaunchRequest
     ) async throws(NodePoolError) -> [LaunchedMachine] {
         for node in nodes { try await self.objects.protect(node, true) }
-        // The request is deleted, because the autoscaler would count the capacity that it books in addition to the pods
-        // on the nodes. GKE's nodes need their request.
+        // Delete an atomic request, or cluster-autoscaler would count its booked capacity in addition to the pods on
+        // the nodes. A GKE request must exist for as long as its nodes do.
         if self.setting.provisioningClass == .atomic { try await self.objects.delete(request.clientToken) }
         return nodes.map { self.machine($0, request) }
     }
 
-    /// Cancels the request. If fewer nodes than `minCount` have joined, they are still returned, so that the caller can
-    /// delete them.
+    /// Cancels the request and returns the nodes that have joined; throws `refusal` if there are none. The nodes are
+    /// returned even if there are fewer than `minCount`, so that the caller can delete them.
     private func end(
         _ request: LaunchRequest, _ nodes: [AutoscaledNode], because refusal: NodePoolError
     ) async throws(NodePoolError) -> [LaunchedMachine] {

@@ -84,7 +84,7 @@ struct ClusterAPIObjects: Sendable {
 }
 
 extension NodePoolError {
-    /// The error for the caller that wanted machines, from an error of the API server.
+    /// Converts an error of the Kubernetes API client.
     init(_ error: KubernetesError) {
         let code: Code =
             switch error {

@@ -4,8 +4,9 @@ import BerthSettings
 ///
 /// When the size of such a pool is reduced, the cloud chooses the machine, which may be one that runs a gang.
 extension ClusterAPIProvider {
-    /// Pools whose cloud group chooses the machine itself. cluster-api-provider-aws ignores `delete-machine` on its
-    /// pools, and the managed pools of other providers have no Machine objects.
+    /// The infrastructure kinds for which the cloud, not Berth, chooses the machine to delete on scale-down.
+    /// cluster-api-provider-aws ignores the `delete-machine` annotation on its pools, and the managed pools of other
+    /// providers have no Machine objects.
     private static let choosingKinds = [
         "AWSMachinePool", "AWSManagedMachinePool", "ROSAMachinePool", "AzureManagedMachinePool",
         "AzureASOManagedMachinePool", "GCPManagedMachinePool",

@@ -3,20 +3,20 @@ import KubernetesAPI
 public import KubernetesClient
 public import SchedulingModel
 
-/// Machines that Cluster API creates. A purchase raises the size of a MachineDeployment or MachinePool. A deletion
-/// marks its Machines and reduces the size.
+/// Buys machines through Cluster API by raising the replica count of a MachineDeployment or MachinePool. To delete
+/// machines, it sets the `delete-machine` annotation on their Machine objects and lowers the replica count.
 ///
 /// The size and the client token are written in one patch, which fails if the object has changed meanwhile. `grow`
 /// checks the state once and returns. While machines are being created it throws `inProgress`, and the caller repeats
 /// the call with the same token.
 ///
-/// A group handles one launch at a time; deleting one of the launch's machines ends it. If a machine is refused, or
-/// some are missing after `growthPatienceSeconds`, the size is reduced by the missing ones. If fewer than `minCount`
-/// remain, they are deleted, too.
+/// A group handles one launch at a time. Deleting a machine that belongs to the launch ends the launch. The launch also
+/// ends if a machine fails, or if machines are still missing after `growthPatienceSeconds`. The replica count is then
+/// lowered by the number of missing machines. If fewer than `minCount` machines remain, they are deleted too.
 public struct ClusterAPIProvider: NodePoolProvider {
     /// How long the machines of a launch may take before the launch ends.
     public static let growthPatienceSeconds: Int64 = 900
-    /// How often one call repeats a write that conflicts with another one.
+    /// The maximum number of attempts in one call if writes fail with a conflict.
     private static let attemptLimit = 5
 
     let objects: ClusterAPIObjects
@@ -134,7 +134,7 @@ public struct ClusterAPIProvider: NodePoolProvider {
         if let reason = self.reasonAgainstShrinking(group, machineCount: machines.count) {
             throw .failure(NodePoolError(.invalid, reason))
         }
-        // If the size rose before these Machines are deleted, they would be kept although they are marked.
+        // Wait until the Machines marked for deletion are terminating. Raising the replica count now would keep them.
         let going = machines.filter { record.removing.contains($0.name) && !$0.isTerminating }
         guard going.isEmpty else {
             throw .failure(
@@ -183,7 +183,8 @@ public struct ClusterAPIProvider: NodePoolProvider {
         return isLate ? "\(readyCount) of \(launch.count) machines after \(Self.growthPatienceSeconds) s" : nil
     }
 
-    /// The machines that are not kept are marked first, so that they are the ones deleted when the size is reduced.
+    /// Ends a launch and lowers the replica count. The new machines that are not in `kept` are marked for deletion
+    /// first, so that Cluster API deletes exactly those machines.
     private func end(
         _ launch: ScalingRecord.Launch, _ group: ScalableGroup, _ record: ScalingRecord, _ new: [ClusterMachine],
         keeping kept: [ClusterMachine], _ refusal: String

@@ -4,14 +4,14 @@ import KubernetesAPI
 /// crash between two calls cannot change the size twice.
 struct ScalingRecord: Equatable {
     static let annotation = "berth.dev/scaling"
-    /// How many finished launches are kept. A token older than these counts as a new one.
+    /// How many finished launches are kept. The token of an older launch is treated as a new launch.
     static let closedLimit = 32
 
     /// A launch whose machines do not all exist yet.
     struct Launch: Equatable {
         var token: String
         var count: Int
-        /// With fewer machines the launch is undone.
+        /// If fewer machines than this are created, the launch is undone.
         var minCount: Int
         /// When the launch was requested, in seconds since 1970.
         var sinceSeconds: Int64
@@ -31,7 +31,7 @@ struct ScalingRecord: Equatable {
     var launch: Launch?
     /// Oldest first.
     var closed: [ClosedLaunch] = []
-    /// Machines that the size no longer includes although their objects still exist.
+    /// Machines that are already subtracted from the replica count, although their objects still exist.
     var removing: Set<String> = []
 
     init() {}
@@ -43,7 +43,7 @@ struct ScalingRecord: Equatable {
         self.closed.removeFirst(max(0, self.closed.count - Self.closedLimit))
     }
 
-    /// The client token with which a machine was bought. During a launch, new machines belong to it.
+    /// The client token of the launch that bought the machine. New machines belong to the launch in progress.
     func token(of machine: String) -> String? {
         if let closed = self.closed.last(where: { $0.machines.contains(machine) }) { return closed.token }
         return self.launch.flatMap { $0.before.contains(machine) ? nil : $0.token }

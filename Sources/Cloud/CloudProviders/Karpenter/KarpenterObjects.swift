@@ -2,7 +2,7 @@ import BerthSettings
 import KubernetesAPI
 import KubernetesClient
 
-/// The calls about NodeClaims and their node class.
+/// The API calls for NodeClaims and their node class.
 struct KarpenterObjects: Sendable {
     private static let claims = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodeclaims")
 
@@ -15,7 +15,8 @@ struct KarpenterObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
-    /// Creates a NodeClaim. If it already exists, an earlier call created it and its answer was lost.
+    /// Creates a NodeClaim. `AlreadyExists` is not an error: an earlier call created the claim, and the response was
+    /// lost.
     func create(_ claim: JSONTree) async throws(NodePoolError) {
         do throws(KubernetesError) { try await self.client.create(claim, in: Self.claims) } catch {
             if error.status?.reason != "AlreadyExists" { throw NodePoolError(error) }
@@ -35,8 +36,8 @@ struct KarpenterObjects: Sendable {
 
     /// Why the node class cannot launch machines; nil if no problem is known.
     ///
-    /// Without this check, a claim with a class of a provider that is not installed would wait forever without any
-    /// message.
+    /// Without this check, a NodeClaim whose node class belongs to a Karpenter provider that is not installed would
+    /// stay pending forever, without any message.
     func refusal(of nodeClass: ProviderSetting.NodeClaims.NodeClass) async throws(NodePoolError) -> String? {
         let title = "\(nodeClass.kind) \(nodeClass.name) of \(nodeClass.group)"
         do throws(KubernetesError) {

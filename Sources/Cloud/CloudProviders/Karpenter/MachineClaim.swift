@@ -52,7 +52,8 @@ struct MachineClaim {
         return "\(reason): \(launched["message"]?.string ?? "")"
     }
 
-    /// The offering that Karpenter chose, from the labels, or else the one that the claim requires.
+    /// The offering that Karpenter chose, read from the labels. Without labels, the single offering that the claim's
+    /// requirements allow.
     private static func offering(_ labels: JSONValue?, _ requirements: JSONValue?) -> OfferingKey? {
         func value(_ key: String) -> String? {
             if let label = labels?[key]?.string { return label }
@@ -80,7 +81,7 @@ extension ProviderSetting.NodeClaims {
         var metadata: JSONTree = ["name": .string(name)]
         if let nodePool = self.nodePool {
             labels[MachineClaim.nodePool] = nodePool
-            // Karpenter removes empty nodes of its NodePools, but only Berth may scale these down.
+            // Karpenter removes empty nodes of its NodePools, but only Berth may scale down the nodes that it bought.
             metadata["annotations"] = .object([
                 .init("karpenter.sh/do-not-disrupt", "true"), .init(DisruptionOwner.annotation, "true"),
             ])

@@ -98,14 +98,15 @@ public struct NodeClaimProvider: NodePoolProvider {
         }
     }
 
-    /// Deletes all claims of the launch, then throws the reason. If a deletion fails, the next call continues.
+    /// Deletes all claims of the launch, then throws `refusal`. If a deletion fails, the next `grow` call deletes the
+    /// remaining claims.
     private func end(_ request: LaunchRequest, because refusal: NodePoolError) async throws(NodePoolError) -> Never {
         await self.memory.refuse(request.clientToken, because: refusal)
         do throws(NodePoolError) {
             for claim in try await self.objects.claims(LaunchLabels.launch, request.clientToken)
             where !claim.isTerminating { try await self.objects.delete(claim) }
         } catch {
-            // Claims still exist, so the error must be retryable: a final one would mean that none is left.
+            // Claims still exist, so the error must be retryable. A non-retryable error promises that no claim is left.
             throw error.isRetryable ? error : NodePoolError(.transient, error.detail)
         }
         throw refusal

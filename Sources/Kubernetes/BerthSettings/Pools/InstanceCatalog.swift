@@ -46,11 +46,11 @@ package struct MachineType: Hashable, Sendable {
         return amounts
     }
 
-    /// For machines without a known rate: the highest rate in the catalogue.
+    /// The monthly interruption rate assumed for machine types without a known rate: the highest rate in the catalogue.
     package static let unknownInterruptionPercent = 25.0
 
-    /// Interruptions expected per hour: -ln(1 - share) / 730. Computed as a series, so that every platform gets the
-    /// same bits.
+    /// Interruptions expected per hour: -ln(1 - share) / 730, where share is the monthly interruption rate. The
+    /// logarithm is computed as a series, so that the result is identical on every platform.
     package var interruptionsPerHour: Double {
         let share = min(max(self.monthlyInterruptionPercent / 100, 0), 0.9)
         var (power, sum) = (share, 0.0)

@@ -91,7 +91,8 @@ public struct PoolSettings: Hashable, Sendable {
     }
 }
 
-/// Settings for all pools: delays before nodes are removed, and how long nodes are used per week.
+/// Settings for all pools: estimates of lost work and restart time, delays before scale-down, and hours of use per
+/// week.
 public struct CapacitySettings: Hashable, Sendable {
     public var lostWorkHours = 0.25
     public var restartHours = 0.2

@@ -19,8 +19,9 @@ public struct PoolSupply: Hashable, Sendable {
 extension PoolSettings {
     /// The settings, completed with what the provider reports.
     ///
-    /// Prices come from the file, then the provider, then the catalogue. Machine shapes come from the file, then the
-    /// catalogue, then the provider. Labels come from the file first. Of two limits the lower one applies.
+    /// In order of precedence, prices come from `berth.yaml`, the provider, then the catalogue. Machine shapes come
+    /// from `berth.yaml`, the catalogue, then the provider. Labels in `berth.yaml` override the provider's labels. The
+    /// lower of the two `maxNodes` applies, and the higher of the two `minNodes`, up to `maxNodes`.
     public func completed(by supply: PoolSupply) -> PoolSettings {
         var settings = self
         settings.prices = supply.prices + self.prices

@@ -58,7 +58,7 @@ extension ProviderSetting.NodeClaims: ObjectReadable {
         self.startupTaints = fields.objects("startupTaints", as: Node.Taint.self).map(Taint.init)
     }
 
-    /// A duration in the form of Karpenter's schema, which has no days.
+    /// Reads a duration in Karpenter's format: hours, minutes and seconds, but no days. `word` is also accepted.
     private static func duration(_ key: String, or word: String? = nil, _ fields: ObjectReader) -> String? {
         guard fields.has(key) else { return nil }
         let text = fields.string(key) ?? ""

@@ -13,12 +13,12 @@ extension ProviderSetting {
         public var provisioningClass: Class
         /// The namespace of the requests and their pod templates.
         public var namespace: String
-        /// Labels that distinguish the node group from others with the same machines. The offering's own labels are
-        /// added.
+        /// Labels that distinguish the node group from other groups with the same machines. Berth adds the instance
+        /// type and zone labels to this selector.
         public var nodeSelector: [String: String] = [:]
         /// How long a launch may take, including the wait for capacity and the start of its nodes.
         public var waitSeconds: Int64 = 900
-        /// When GKE removes the nodes; nil for GKE's default of seven days.
+        /// How long the nodes may run before GKE removes them; nil for GKE's default of seven days.
         public var maxRunSeconds: Int64?
 
         public init(provisioningClass: Class, namespace: String) {

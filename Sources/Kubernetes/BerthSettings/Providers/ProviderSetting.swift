@@ -33,7 +33,7 @@ public enum ProviderSetting: Hashable, Sendable {
     /// A group of identical machines whose size another controller maintains, such as an Auto Scaling group.
     public struct MachineGroup: Hashable, Sendable {
         public var name: String
-        /// Nil means any. The same applies to zone and capacity type.
+        /// May be nil if the pool allows only one value. The same applies to `zone` and `capacityType`.
         public var instanceType: String?
         public var zone: String?
         public var capacityType: CapacityType?
@@ -54,7 +54,7 @@ public enum ProviderSetting: Hashable, Sendable {
         }
     }
 
-    /// Whether the group replaces lost machines by itself.
+    /// Whether the provider's machine groups replace lost machines automatically.
     public var replacesLostMachines: Bool {
         switch self {
         case .autoScalingGroups, .eksNodegroups, .clusterAPI: true

@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// The admission plugin LimitRanger: fills in missing requests and limits, and refuses pods outside the limits.
+/// Emulates the LimitRanger admission plugin: sets missing requests and limits, and rejects pods outside the limits.
 struct LimitRangeRule {
     private let range: LimitRange
 

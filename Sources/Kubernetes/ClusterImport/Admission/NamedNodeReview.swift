@@ -1,7 +1,8 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// Checks pods whose manifest sets `nodeName`. No scheduler checks them: the node's kubelet accepts or refuses them.
+/// Checks pods whose manifest sets `nodeName`. Such a pod bypasses the scheduler, so only the node's kubelet admits or
+/// rejects it.
 struct NamedNodeReview {
     private let nodes: [NodeName: NodeState]
     private var podsByNode: [NodeName: [PodState]] = [:]
@@ -10,7 +11,8 @@ struct NamedNodeReview {
         self.nodes = Dictionary(snapshot.nodes.map { ($0.name, $0) }) { $1 }
     }
 
-    /// Returns the snapshot in which pods that their node's kubelet would refuse are pending, each with the reason.
+    /// Returns a copy of the snapshot in which each pod that its kubelet would reject is marked invalid, with the
+    /// reason.
     ///
     /// - Parameter objects: The whole input. Pods in a `List` that also contains nodes come from an existing cluster
     ///   and are not checked.
@@ -67,7 +69,8 @@ struct NamedNodeReview {
         return pod
     }
 
-    /// What the kubelet checks: node selector and affinity, `NoExecute` taints, host ports and free resources.
+    /// Why the kubelet would reject the pod; nil if it admits the pod. Checks the node selector, node affinity,
+    /// `NoExecute` taints, host ports and free resources.
     private func lack(of node: NodeState, for pod: PodState) -> String? {
         let constraints = pod.constraints
         if !constraints.selects(node) { return "whose labels do not match the pod's node selector or affinity" }

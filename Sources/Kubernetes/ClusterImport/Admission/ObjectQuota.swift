@@ -4,10 +4,10 @@ import KubernetesAPI
 struct ObjectQuota {
     private var accounts: [(quota: ResourceQuota, used: [String: Quantity])]
 
-    /// - Parameter quotas: The namespace's quotas. Their `status.used` is taken as it is.
+    /// - Parameter quotas: The namespace's quotas. Counting starts from their `status.used`.
     init(_ quotas: [ResourceQuota]) { self.accounts = quotas.map { ($0, $0.used) } }
 
-    /// Refuses the new workload if a quota is exceeded; counts it otherwise.
+    /// Returns why the new workload is rejected if it exceeds an object count quota. Otherwise adds it to the usage.
     mutating func admit(_ workload: WorkloadObject) -> Pod.Refusal? {
         guard workload.object.uid.isEmpty, let kind = ObjectKind(workload.object), !self.accounts.isEmpty else {
             return nil
@@ -16,7 +16,8 @@ struct ObjectQuota {
         return self.take(["count/" + (kind.group.isEmpty ? plural : "\(plural).\(kind.group)"): .one])
     }
 
-    /// Refuses the volume claims that are created with the pod if a quota is exceeded; counts them otherwise.
+    /// Checks the PersistentVolumeClaims that are created with the pod. Returns why the pod is rejected if a claim
+    /// exceeds a quota, and otherwise adds the claims to the usage.
     mutating func admit(claimsOf pod: Pod) -> Pod.Refusal? {
         guard !self.accounts.isEmpty else { return nil }
         for case let claim? in pod.spec.volumes.map(\.claimTemplate) {

@@ -41,8 +41,8 @@ struct PodAdmission {
         return outcome
     }
 
-    /// Reports a class that the pod names and the cluster lacks. If the input has no class of that kind at all, nothing
-    /// is reported: the export may have left them out.
+    /// Reports a RuntimeClass or PriorityClass that the pod names and the cluster lacks. If the input has no object of
+    /// that kind at all, nothing is reported, because the export may have omitted the kind.
     private func missingClass(of spec: PodSpec) -> Problem? {
         if let name = spec.runtimeClassName, !self.objects.saysNothing(about: .runtimeClass),
             self.objects.entry(.runtimeClass, "", name) == nil
@@ -91,14 +91,14 @@ struct PodAdmission {
         pod.spec.tolerations += tolerations.filter { !pod.spec.tolerations.contains($0) }
     }
 
-    /// GKE lets pods that select a ComputeClass run on its nodes, which are tainted with the class.
+    /// The toleration that GKE adds to a pod that selects a ComputeClass, because the nodes of the class are tainted.
     private static func classToleration(of spec: PodSpec) -> [PodSpec.Toleration] {
         let key = "cloud.google.com/compute-class"
         return spec.nodeSelector[key].map { [PodSpec.Toleration(key: key, operator: .equal, value: $0)] } ?? []
     }
 
-    /// The plugin ExtendedResourceToleration: pods tolerate taints named after the resources that they request, which
-    /// GPU nodes often have.
+    /// The tolerations that the ExtendedResourceToleration admission plugin adds: one for each extended resource that
+    /// the pod requests. GPU nodes often have a taint with the name of their resource.
     private static func resourceTolerations(of spec: PodSpec) -> [PodSpec.Toleration] {
         let resources = (spec.containers + spec.initContainers).flatMap { container in
             Array(container.resources.requests.keys) + Array(container.resources.limits.keys)

@@ -1,6 +1,7 @@
 import KubernetesAPI
 
-/// The Pod Security Standard that a namespace enforces on new pods by its label.
+/// The Pod Security Standard that a namespace enforces on new pods, set by its label
+/// `pod-security.kubernetes.io/enforce`.
 struct PodSecurity {
     private enum Level: String {
         case baseline, restricted
@@ -63,7 +64,7 @@ struct PodSecurity {
         "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT",
     ]
 
-    /// The field that `restricted` requires in every container and that this one lacks; nil if it has all of them.
+    /// The first field that the `restricted` level requires and the container lacks; nil if no field is missing.
     private static func missing(_ container: JSONValue, _ spec: JSONValue) -> String? {
         let (own, shared) = (container["securityContext"], spec["securityContext"])
         if own?["allowPrivilegeEscalation"]?.boolean != false {

@@ -1,8 +1,8 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// What a pod adds to quotas, by their resource names: `requests.cpu`, `limits.memory`, `requests.nvidia.com/gpu`,
-/// `pods`.
+/// What a pod adds to the usage of a ResourceQuota, by quota resource name: `requests.cpu`, `limits.memory`,
+/// `requests.nvidia.com/gpu`, `pods`.
 struct PodUsage {
     private let amounts: [String: Int64]
     private let spec: PodSpec
@@ -28,7 +28,7 @@ struct PodUsage {
         return isShort ? "requests.\(resource)" : resource
     }
 
-    /// If a quota limits one of these, the API server refuses containers that do not set it.
+    /// If a quota limits one of these resources, the API server rejects a pod whose containers do not all set it.
     static let named = ["requests.cpu", "requests.memory", "limits.cpu", "limits.memory"]
 
     /// The first container that does not set the resource; nil if all do.

@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// The admission plugin ResourceQuota: refuses new pods that would exceed a quota of their namespace.
+/// Emulates the ResourceQuota admission plugin: rejects new pods that would exceed a quota of their namespace.
 struct QuotaReview {
     private struct Account {
         let quota: ResourceQuota
@@ -11,8 +11,8 @@ struct QuotaReview {
 
     private var accounts: [Account]
 
-    /// - Parameters:
-    ///   - existing: The namespace's pods that have not ended. If there are none, the quotas' `status.used` counts.
+    /// - Parameter existing: The namespace's pods that have not terminated. The initial usage is their sum, or each
+    ///   quota's `status.used` if there are no such pods.
     init(_ quotas: [ResourceQuota], existing: [Pod]) {
         let usages = existing.map(PodUsage.init)
         self.accounts = quotas.map { quota in
@@ -25,7 +25,7 @@ struct QuotaReview {
         }
     }
 
-    /// Refuses the pod if a quota is exceeded; counts it otherwise.
+    /// Rejects the pod if it would exceed a quota. Otherwise adds the pod to the usage of the quotas.
     ///
     /// - Returns: Why the pod is refused; nil if it is admitted.
     mutating func admit(_ pod: Pod) -> Problem? {
@@ -52,7 +52,7 @@ struct QuotaReview {
                     "resources of the container \(container)", found: "no amount for \(PodUsage.canonical(name))",
                     expected: "an amount, because \(title) limits it")
             }
-            // The API server accepts a limit for an extended resource, but never enforces it.
+            // The API server accepts a `limits.` quota for an extended resource, but never enforces it.
             if name.hasPrefix("limits."), name.contains("/") { continue }
             let (asked, used) = (usage[name], account.used[name] ?? 0)
             guard asked > 0, used.addingSaturated(asked) > Self.amount(most, of: name) else { continue }

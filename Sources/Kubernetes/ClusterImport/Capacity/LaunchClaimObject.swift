@@ -2,7 +2,8 @@ package import ControlLoop
 package import KubernetesAPI
 import SchedulingModel
 
-/// The API object of a launch claim: a ConfigMap in the lease's namespace, named after the launch's client token.
+/// Converts a `LaunchClaim`, the persistent record of one purchase of machines, to and from its API object. The object
+/// is a ConfigMap in the namespace of the leader election Lease, named after the launch's client token.
 package enum LaunchClaimObject {
     /// Distinguishes claims from other ConfigMaps in the namespace.
     package static let label = "berth.dev/launch-claim"

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Predicts the node that a machine becomes. It has only the labels that the cloud or an agent in the cluster will
-/// write.
+/// Predicts the node that a new machine will register as. The predicted node has only the labels that the cloud or an
+/// agent in the cluster will set.
 extension NodePoolBuilder {
     func template(
         _ machine: MachineType, zone: String, _ capacityType: CapacityType, _ settings: PoolSettings
@@ -86,9 +86,9 @@ extension NodePoolBuilder {
 
     // MARK: Amounts
 
-    /// Predicted allocatable resources: 92.5 % of the memory minus the kubelet's reserve for 110 pods, and the cores
-    /// minus EKS's reserve. A low estimate. `allocatable` in the pool's settings and running nodes of the pool take
-    /// precedence.
+    /// A low estimate of the allocatable resources: 92.5 % of the memory minus the kubelet's reserve for 110 pods, and
+    /// the cores minus EKS's reserve. The estimate is overridden by `allocatable` in the pool's settings and by the
+    /// values of the pool's running nodes.
     private static func allocatable(_ machine: MachineType) -> ResourceAmounts {
         let cores = machine.cpuCount
         let reservedMillis = 60 + (cores > 1 ? 10 : 0) + 5 * min(max(0, cores - 2), 2) + max(0, cores - 4) * 5 / 2

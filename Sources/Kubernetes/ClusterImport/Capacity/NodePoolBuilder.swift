@@ -4,7 +4,7 @@ public import SchedulingModel
 /// Makes node pools from the settings in `berth.yaml`, with one offering for each machine type, zone and capacity type
 /// that has a price.
 ///
-/// The node that an offering would become is imported like a real one, from the labels that it will have.
+/// For each offering, the builder predicts the labels of a new node and imports that node like a real one.
 public struct NodePoolBuilder: Sendable {
     let configuration: BerthConfiguration
     let topology: Topology
@@ -18,8 +18,8 @@ public struct NodePoolBuilder: Sendable {
         self.surroundings = surroundings
     }
 
-    /// - Returns: The pools in the order of the file. A machine type with unknown shape or without any price is a
-    ///   finding.
+    /// - Returns: The pools in the order of `berth.yaml`, and a finding for each machine type that is unknown or has no
+    ///   price.
     public func pools() -> (pools: [NodePool], findings: [Finding]) {
         var findings: [Finding] = []
         let pools = self.configuration.pools.map { settings in
@@ -38,7 +38,7 @@ public struct NodePoolBuilder: Sendable {
                     findings.append(
                         Self.finding(settings, "prices", "\(name) without a price", "a price for it in prices"))
                 }
-                // A node pool of GKE is one TPU slice and cannot grow beyond it.
+                // A GKE node pool with a multi-host TPU topology is one TPU slice and cannot grow beyond that slice.
                 if let slice = TPUSlice(labels: settings.labels, chipsPerHost: machine.deviceCount) {
                     maxNodes = min(maxNodes, slice.hostCount)
                 }

@@ -2,7 +2,7 @@ public import SchedulingModel
 
 /// What the cluster adds to every new node: DaemonSet pods, and labels that agents write.
 public struct NodeSurroundings: Hashable, Sendable {
-    /// One pod per DaemonSet, without a node, sorted by key. Its constraints decide which nodes it runs on.
+    /// One pod per DaemonSet, without a node, sorted by key. Each pod's constraints decide which nodes it runs on.
     public var daemons: [PodState] = []
     /// Whether GPU feature discovery labels new nodes. Assumed to be true if the input says nothing about DaemonSets
     /// and has no node with NVIDIA GPUs.

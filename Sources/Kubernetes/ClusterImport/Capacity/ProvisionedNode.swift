@@ -1,6 +1,7 @@
 public import KubernetesAPI
 
-/// The labels, tolerations and annotations of pods that run on a node bought through a ProvisioningRequest.
+/// A node bought through a ProvisioningRequest, with the data for the labels, tolerations and annotations of the pods
+/// that run on it.
 ///
 /// The annotations stop cluster-autoscaler from adding nodes for these pods. GKE also requires the label and the
 /// toleration.
@@ -11,7 +12,7 @@ public struct ProvisionedNode: Hashable, Sendable {
     /// The request's name; nil if the node has just registered and does not have the label yet.
     public var request: String?
     public var provisioningClass: ProviderSetting.ProvisioningRequests.Class
-    /// The value of `label`; nil on other clouds.
+    /// The node's value for `ProvisionedNode.label`; nil outside of GKE.
     public var resizeRequest: String?
 
     /// Nil for a node that was not bought through a ProvisioningRequest.

@@ -4,7 +4,7 @@ import SchedulingModel
 /// Translates a claim's allocation to positions in a node's device inventory. Devices that the node no longer has are
 /// skipped.
 extension DeviceAllocation {
-    /// The one node on which the devices can be used; nil if there are several.
+    /// The only node on which the allocated devices can be used; nil if they can be used on several nodes.
     var onlyNode: NodeName? { self.nodes.flatMap { NodeSelector($0).onlyNode } }
 
     /// - Parameter claim: The claim's position in the pod's list of claims.

@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// Finds the ComputeDomain for which NVIDIA's driver creates a ResourceClaimTemplate.
 struct ComputeDomainIndex {
-    /// Names of ComputeDomains by template. If several name the same template, the driver creates it for one only; the
-    /// first by name is assumed.
+    /// Names of ComputeDomains by ResourceClaimTemplate. If several domains name the same template, the driver creates
+    /// the template for only one of them. Berth assumes that this is the first domain by name.
     private var domainsByTemplate: [ObjectKey: Set<String>] = [:]
     private var templates: [ObjectKey: ObjectKey] = [:]
 
@@ -29,7 +29,7 @@ struct ComputeDomainIndex {
 
 /// A ComputeDomain that a pod claims a channel of.
 struct ComputeDomainClaim: Hashable {
-    /// Its UID; its name if the pod's claim does not contain the UID.
+    /// The ComputeDomain's UID, or its name if the pod's claim does not contain the UID.
     var id: String
     /// The ComputeDomain object; nil if it is not in the input.
     var object: ObjectKey?

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// The devices that DRA drivers publish, and which claims hold them, by node.
 ///
-/// Use: call `note` and `noteUses` for changed objects, then `refresh`, which names the nodes to import again.
+/// Call `note` and `noteUses` for changed objects. Then call `refresh`, which returns the nodes to import again.
 final class DeviceCatalog {
     private let objects: ObjectDirectory
     private var poolBySlice: [String: PublishedPool.ID] = [:]
@@ -44,8 +44,8 @@ final class DeviceCatalog {
         }
     }
 
-    /// A claim's devices count for the pod that uses them, or for the claim itself if no pod with a node does. So a
-    /// changed pod affects its claims.
+    /// Marks the claims of a changed pod as changed. A claim's devices are counted for the bound pod that uses the
+    /// claim, or for the claim itself if there is no such pod, so a change of the pod can affect its claims.
     func noteUses(of pod: Pod?) {
         guard let pod else { return }
         let namespace = pod.metadata.planNamespace
@@ -138,8 +138,8 @@ final class DeviceCatalog {
         }
     }
 
-    /// The devices of this node that are allocated to claims in use which more pods can share. Those pods have to run
-    /// on this node, even if its driver no longer publishes the devices.
+    /// The node's devices that are allocated to shared claims that are in use. Further pods that use such a claim have
+    /// to run on this node, even if the driver no longer publishes the devices.
     private func sharedDevices(on node: NodeName) -> [DeviceAllocation.Result] {
         (self.claimsByNode[node.rawValue] ?? []).flatMap { key -> [DeviceAllocation.Result] in
             guard let claim: ResourceClaim = self.objects.stored(.resourceClaim, key.namespace, key.name),
@@ -178,7 +178,7 @@ final class DeviceCatalog {
         return pools.isEmpty ? nil : self.withBuilder { $0.inventory(of: node, [:], pools) }
     }
 
-    /// The driver's version attributes, taken from any node.
+    /// The version attributes that NVIDIA's DRA driver publishes, taken from any node.
     private var versions: [String: DeviceAttribute] {
         let pool = self.pools.filter { $0.key.driver == MachineType.nvidiaDriver }.min { $0.key < $1.key }?.value
         return pool?.devices.first?.published.attributes.filter { $0.key.hasSuffix("riverVersion") } ?? [:]
@@ -238,7 +238,7 @@ final class DeviceCatalog {
         self.usersByClaim[key] = users.isEmpty ? nil : users
     }
 
-    /// Claims that hold devices of the node although no pod with a node uses them.
+    /// The claims that hold devices of the node although no bound pod uses these claims.
     ///
     /// - Parameter pod: Finds any pod by namespace and name.
     func heldClaims(
@@ -251,7 +251,7 @@ final class DeviceCatalog {
                 return nil
             }
             let devices = allocation.devices(in: inventory, on: node, of: claim.spec, claim: 0)
-            // A claim that has lost one of the node's devices still holds the others.
+            // If a device of the claim is no longer published, the claim still holds its other devices on this node.
             let isLocal = devices.contains { !inventory.devices[$0.device].isReachedByOthers }
             guard isLocal || devices.count == allocation.results.count, !devices.isEmpty else { return nil }
             var held = HeldClaim(name: "\(key.namespace)/\(key.name)", devices: devices)
@@ -264,8 +264,8 @@ final class DeviceCatalog {
 }
 
 extension ResourceClaim {
-    /// Whether the claim holds its devices although no pod with a node uses it. This includes claims whose pods are
-    /// gone: until Kubernetes deallocates them, kube-scheduler gives their devices to no other claim.
+    /// Whether the claim holds its devices although no bound pod uses it. This includes a claim whose pods are gone:
+    /// kube-scheduler gives its devices to no other claim until the claim is deallocated.
     fileprivate func holdsDevicesWithoutPod(pod: (String, String) -> Pod?) -> Bool {
         !self.reservedFor.contains { user in
             guard user.resource == "pods", let pod = pod(self.metadata.planNamespace, user.name), !pod.isTerminal,

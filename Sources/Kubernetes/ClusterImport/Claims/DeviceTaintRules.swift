@@ -27,7 +27,8 @@ struct DeviceTaintRules {
         }
     }
 
-    /// The device's taints in the order of the rules. A condition that fails on the device does not select it.
+    /// The taints that the rules add to the device, in the order of the rules. A rule does not apply if one of its CEL
+    /// conditions fails to evaluate on the device.
     func taints(of device: PublishedDevice, in pool: PublishedPool.ID) -> [Taint] {
         self.rules.filter { rule in
             guard rule.selector.driver ?? pool.driver == pool.driver, rule.selector.pool ?? pool.name == pool.name,

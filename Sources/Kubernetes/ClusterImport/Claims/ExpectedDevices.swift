@@ -25,7 +25,7 @@ extension MachineType {
         guard self.deviceDriver != nil || !isNVIDIA || model != nil && self.memoryMiBPerDevice != nil else {
             return nil
         }
-        // The driver publishes what the card reports, which can be less than the catalogue's round number.
+        // The driver publishes the memory that the GPU reports, which can be less than the catalogue's round number.
         let reported = product.flatMap(DeviceMemoryTable.memoryMiB(product:)) ?? .max
         let memory = self.memoryMiBPerDevice.map { "memory: {value: \(min($0, reported))Mi}" } ?? ""
         // The PCIe layout is unknown until the first node has joined. Assume one PCIe root, so that claims for devices
@@ -39,7 +39,7 @@ extension MachineType {
         return Self.pool(of: driver, on: node, devices, adding: isNVIDIA ? known : [:])
     }
 
-    /// The one channel of ComputeDomains that NVIDIA's driver publishes on each node.
+    /// The pool with the single ComputeDomain channel that NVIDIA's driver publishes on each node.
     static func channelPool(on node: NodeName) -> PublishedPool? {
         Self.pool(
             of: Self.channelDriver, on: node, ["{name: channel-0, attributes: {type: {string: channel}, id: {int: 0}}}"]

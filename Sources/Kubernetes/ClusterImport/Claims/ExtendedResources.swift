@@ -8,8 +8,8 @@ extension ObjectDirectory {
         return deviceClass != nil
     }
 
-    /// The device class of each extended resource. Of several classes the newest counts; of equally old ones the first
-    /// by name.
+    /// The name of the DeviceClass that serves each extended resource. If several classes name the same resource, the
+    /// newest class is used, and ties go to the first class by name.
     var extendedResources: [ResourceName: String] {
         self.note(Dependency(ObjectKind.deviceClass))
         if let known = self.knownExtendedResources { return known }

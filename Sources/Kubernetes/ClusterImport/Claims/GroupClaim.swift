@@ -1,8 +1,9 @@
 import KubernetesAPI
 
-/// A claim that all pods of a Kubernetes PodGroup share. Each pod lists it with the same entry as the group.
+/// A ResourceClaim that all pods of a Kubernetes PodGroup share. A pod uses it if an entry in the pod's
+/// `resourceClaims` has the same name and template as an entry in the PodGroup's.
 struct GroupClaim {
-    /// Identifies the claim for the group's pods until Kubernetes creates it.
+    /// A placeholder name that identifies the claim across the group's pods until Kubernetes creates the claim.
     let sharedName: String
     /// The name of the ResourceClaim created from the template; nil before that.
     let claimName: String?

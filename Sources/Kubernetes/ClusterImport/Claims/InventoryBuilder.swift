@@ -130,10 +130,11 @@ struct InventoryBuilder {
     /// What an attribute is used for.
     private struct AttributeRole {
         let fullName: String
-        /// Its values are compared: by constraints, or to keep neighbouring devices together.
+        /// Whether the attribute's values are compared, either by claim constraints or to keep neighbouring devices
+        /// together. Such values are encoded as numbers.
         let isNumbered: Bool
-        /// A selector mentions it. Other attributes are dropped, because serial numbers would make every machine
-        /// different.
+        /// Whether a selector mentions the attribute. Selectors do not see other attributes, because values such as
+        /// serial numbers would give every node a different inventory.
         let isMentioned: Bool
     }
 
@@ -162,7 +163,7 @@ struct InventoryBuilder {
         return role
     }
 
-    /// Whether the attribute tells where in the machine the device is.
+    /// Whether the attribute describes the device's location in the machine.
     private static func isPlace(_ id: String) -> Bool {
         ["pcieRoot", "pciRoot", "numaNode", "parentUUID"].contains(id)
     }

@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// Reads what a pod claims through ResourceClaims, and which devices these have allocated.
+/// Reads a pod's ResourceClaims and the devices that are allocated to them.
 struct PodClaims {
     let objects: ObjectDirectory
 
@@ -116,9 +116,10 @@ struct PodClaims {
         return nil
     }
 
-    // MARK: Resources that a class stands for
+    // MARK: Extended resources served by a DeviceClass
 
-    /// On nodes without a device plugin for the resource, kube-scheduler creates a claim for it.
+    /// Adds a claim for an extended resource that a DeviceClass serves. kube-scheduler creates such a claim on nodes
+    /// that have no device plugin for the resource.
     private func add(
         _ resource: ResourceName, servedBy deviceClass: String, of pod: Pod, on node: ImportedNode?, _ amount: Int64,
         to result: inout Result

@@ -23,7 +23,7 @@ struct PublishedPool {
     let isComplete: Bool
     /// Whether some devices have to be prepared before a pod is bound. kube-scheduler tries such pools last.
     let hasBindingConditions: Bool
-    /// Nodes that the slices name one by one.
+    /// The nodes that the slices name explicitly with `nodeName`.
     let nodeNames: Set<String>
     /// Whether several nodes can use some of the devices.
     let reachesSeveralNodes: Bool

@@ -2,7 +2,7 @@ import CEL
 import KubernetesAPI
 import SchedulingModel
 
-/// The part of a device that selectors can see. Equal contents give equal results.
+/// The fields of a device that CEL selectors can read. Devices with equal contents match the same selectors.
 struct DeviceContent: Hashable {
     let driver: String
     let device: PublishedDevice
@@ -36,7 +36,7 @@ struct SelectorJudge {
         self.looksAtAll = expressions.keys.contains { text in Self.mapUses.contains { text.contains($0) } }
     }
 
-    /// Text that shows that an expression may iterate over a map, count its entries or compare it as a whole.
+    /// Substrings that indicate that an expression may iterate over a map, count its entries or compare it as a whole.
     private static let mapUses = [
         ".all(", ".exists", ".filter(", ".map(", ".transform", "size(", "== device", "!= device", "]==", "] ==", "]!=",
         "] !=",
@@ -57,7 +57,7 @@ struct SelectorJudge {
         self.looksAtAll || self.expressions.keys.contains { $0.contains(attribute) }
     }
 
-    /// The devices that match the class's conditions and all further ones.
+    /// The devices that match both the selectors of the DeviceClass and the selection's own conditions.
     func select(_ selection: DeviceSelection, among devices: [CELValue]) -> SelectedDevices {
         var selected = SelectedDevices(matching: [])
         guard let conditions = self.conditionsByClass[selection.deviceClass] else { return selected }

@@ -18,7 +18,8 @@ enum DeviceMemoryTable {
         ("t4g", 15_360), ("t4", 15_360), ("m60", 7_680), ("k80", 11_441),
     ]
 
-    /// The part has to be a whole word: `L4` does not match `L40S`, nor `A2` match `A2000`.
+    /// The memory of the first table entry that occurs in `product` as a whole word: `L4` does not match `L40S`, and
+    /// `A2` does not match `A2000`.
     static func memoryMiB(product: String) -> Int64? {
         let words = product.lowercased()
         return self.products.first { Self.contains($0.part, in: words) }?.memoryMiB
@@ -38,9 +39,9 @@ enum DeviceMemoryTable {
         (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
     }
 
-    /// The least memory of a MIG slice with this profile: 900 MiB for each GB in the profile's name.
+    /// A lower bound for the memory of a MIG slice with this profile: 900 MiB for each GB in the profile's name.
     ///
-    /// Real slices have 910 (`1g.18gb`) to 1,005 (`3g.40gb`) MiB per GB. Used only if no label tells.
+    /// Real slices have 910 (`1g.18gb`) to 1,005 (`3g.40gb`) MiB per GB. Used only if no node label gives the memory.
     static func memoryMiB(migProfile: String) -> Int64? {
         guard let part = migProfile.split(separator: ".").first(where: { $0.hasSuffix("gb") }),
             let gigabytes = Int64(part.dropLast(2)), (1...1024).contains(gigabytes)

@@ -37,10 +37,10 @@ public struct DeviceOffers: Sendable {
     }
 
     struct Summary: Hashable, Sendable {
-        /// Resources for which every node shares its GPUs by the amount that each pod declares. A request that gives
-        /// only a count gets whole GPUs.
+        /// Resources whose GPUs are shared on every node, by the amount that each pod declares. A pod that requests
+        /// only a count of such a resource gets whole GPUs.
         var onlyInParts: Set<ResourceName> = []
-        /// Resources whose plain name means a slot on a shared GPU, or a MIG slice, on some node.
+        /// Resources for which, on some node, one unit is a slot on a shared GPU or a MIG slice instead of a whole GPU.
         var slotResources: Set<ResourceName> = []
         /// CSI drivers that on some node can attach a limited number of volumes.
         var limitedDrivers: Set<String> = []

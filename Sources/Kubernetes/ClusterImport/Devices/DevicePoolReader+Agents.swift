@@ -9,7 +9,7 @@ struct RegisteredDevice: Hashable, Sendable {
     var product: String?
     var isHealthy: Bool
     var numaNode: Int64?
-    /// Takes no new pods; running pods stay.
+    /// Whether the GPU accepts no new pods. Running pods stay.
     var isCordoned = false
 
     /// Nil if the id, the number of clients or the memory is missing.
@@ -27,11 +27,11 @@ extension DevicePoolReader {
     // MARK: HAMi
 
     static let hamiRegister = "hami.io/node-nvidia-register"
-    /// Ids of GPUs that take no new pods.
+    /// The node annotation with the IDs of GPUs that accept no new pods.
     private static let hamiCordon = "hami.io/device-cordon"
 
-    /// HAMi's agent uses the plain resource name and limits memory per client. An annotation on the node lists its
-    /// GPUs.
+    /// Reads the GPUs that HAMi's agent lists in a node annotation. HAMi shares them under the usual resource name,
+    /// `nvidia.com/gpu`, and limits the memory of each client.
     mutating func readHAMi() {
         guard let text = self.facts.annotations[Self.hamiRegister] else { return }
         var registered = self.registered(text, annotation: Self.hamiRegister, healthField: 6, productField: 4)

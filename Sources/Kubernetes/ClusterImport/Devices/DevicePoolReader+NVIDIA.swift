@@ -4,9 +4,9 @@ import SchedulingModel
 struct GPUSharing: Hashable, Sendable {
     /// Nil if each device has one client.
     var isolation: DevicePool.Isolation?
-    /// Clients per device; nil if no label tells.
+    /// Clients per device; nil if no node label gives the number.
     var replicas: Int64?
-    /// Physical GPUs, or MIG slices under the single strategy; nil if no label tells.
+    /// The number of physical GPUs, or of MIG slices with the MIG strategy `single`; nil if no node label gives it.
     var deviceCount: Int64?
 }
 
@@ -38,7 +38,8 @@ extension DevicePoolReader {
         return String(profile.hasSuffix(".shared") ? profile.dropLast(".shared".count) : profile)
     }
 
-    /// The product by its own label, else by GKE's or Karpenter's label, else by the machine type.
+    /// The GPU product from the label `nvidia.com/gpu.product`, else from GKE's or Karpenter's label, else from the
+    /// machine type.
     private var nvidiaProduct: String? {
         if let product = self.label("nvidia.com/gpu.product") { return product }
         if let accelerator = self.label("cloud.google.com/gke-accelerator") {
@@ -102,8 +103,8 @@ extension DevicePoolReader {
             replicas: self.number("nvidia.com/gpu.replicas"), deviceCount: self.number("nvidia.com/gpu.count"))
     }
 
-    /// The number of GPUs in a machine that reports more allocatable units than it has GPUs, without a label that
-    /// explains it; otherwise nil.
+    /// The number of physical GPUs in the machine, if that is less than the allocatable `amount` and MIG does not
+    /// explain the difference; otherwise nil.
     private func cardCount(below amount: Int64, product: String?) -> Int64? {
         let isSliced =
             product.flatMap(Self.migProfile(product:)) != nil
@@ -145,8 +146,8 @@ extension DevicePoolReader {
         self.devices.add(pool, healthyDevices: healthy)
     }
 
-    /// Clients per device. If no label tells, the units are assumed to be on as few GPUs as the labels allow, so that
-    /// memory is never overestimated.
+    /// Clients per device. If no node label gives the number, the allocatable units are assumed to be on as few GPUs as
+    /// the labels allow, so that memory is never overestimated.
     private mutating func replicas(of resource: ResourceName, sharing: GPUSharing, amount: Int64) -> Int64 {
         if let replicas = sharing.replicas, replicas > 1 { return replicas }
         let cards = max(1, sharing.deviceCount ?? 1)

@@ -2,9 +2,9 @@ import SchedulingModel
 
 /// Derives a node's device pools from its labels, annotations and allocatable resources.
 ///
-/// Agents that share GPUs by declared memory are read first, because they redefine the plain resource name. NVIDIA's
-/// plugin with its sharing and MIG modes comes next, then whole devices of other vendors. Each pool has its own
-/// resource name, and no physical device is in two pools.
+/// Agents that share GPUs by declared memory are read first, because they can change the meaning of `nvidia.com/gpu`.
+/// NVIDIA's device plugin with its sharing and MIG modes comes next, then whole devices of other vendors. Each pool has
+/// its own resource name, and no physical device is in two pools.
 struct DevicePoolReader {
     let facts: DeviceFacts
     let rules: DeviceRules
@@ -27,7 +27,7 @@ struct DevicePoolReader {
     /// The label's value; nil if it is missing or empty.
     func label(_ key: String) -> String? { self.facts.labels[key].flatMap { $0.isEmpty ? nil : $0 } }
 
-    /// A whole number from 0 in a label. Anything else is reported and ignored.
+    /// The label's value as a non-negative integer. Any other value is reported as a problem and ignored.
     mutating func number(_ key: String) -> Int64? {
         guard let text = self.label(key) else { return nil }
         guard let number = Int64(text), number >= 0 else {
@@ -65,7 +65,8 @@ struct DevicePoolReader {
             && !name.rawValue.hasSuffix(".vmemory")
     }
 
-    /// Two names for the same chips. Their cores (`neuroncore`) are only counted as amounts: see `HeldDevices`.
+    /// Two resource names for the same AWS Neuron chips. The cores of these chips (`neuroncore`) get no device pool and
+    /// are only counted as a resource amount; see `HeldDevices`.
     private static let neuronNames = ["aws.amazon.com/neuron", "aws.amazon.com/neurondevice"]
 
     private mutating func readOtherVendors() {

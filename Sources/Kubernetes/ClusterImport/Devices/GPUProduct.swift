@@ -3,6 +3,6 @@ public enum GPUProduct {
     /// Nil for an unknown product.
     public static func memoryMiB(_ name: String) -> Int64? { DeviceMemoryTable.memoryMiB(product: name) }
 
-    /// The least memory of a MIG slice; nil if the profile does not contain a size.
+    /// A lower bound for the memory of a MIG slice; nil if the profile does not contain a size.
     public static func memoryMiB(migProfile: String) -> Int64? { DeviceMemoryTable.memoryMiB(migProfile: migProfile) }
 }

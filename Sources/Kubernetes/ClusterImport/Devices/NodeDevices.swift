@@ -10,18 +10,18 @@ struct DeviceFacts: Hashable, Sendable {
 /// A node's devices, as read from `DeviceFacts`.
 struct NodeDevices: Hashable, Sendable {
     var pools: [DevicePool] = []
-    /// The position in its pool of each device that the node's agent names.
+    /// For each device that the node's agent registers, by UUID: the device's index in its pool.
     var indexByUUID: [String: Int] = [:]
     /// The healthy GPUs that the node's agent registered.
     var cards: [RegisteredDevice] = []
-    /// Resources that an agent hands out although the node does not list them as allocatable.
+    /// Resources that a GPU sharing agent provides although the node does not list them as allocatable.
     var agentAllocatable = ResourceAmounts()
     var problems: [Problem] = []
 
-    /// A larger number of devices under one name is taken for a mistake.
+    /// The maximum number of devices per resource name. A larger count is reported as an error and clamped.
     static let deviceCountLimit: Int64 = 1024
 
-    /// The number of clients per device, cut to the largest that any agent or plugin supports.
+    /// The number of clients per device, clamped to the range from 1 to the maximum that any agent or plugin supports.
     static func slots(_ count: Int64) -> Int { Int(min(max(count, 1), 1 << 16)) }
 
     mutating func add(_ pool: DevicePool, healthyDevices: Int64) {
@@ -49,7 +49,7 @@ struct DeviceRules: Hashable, Sendable {
 
     init(_ configuration: BerthConfiguration) {
         self.sharedChooser = configuration.sharedDevicesAllocationPolicy.chooser
-        // Pools name the product without the suffix for shared GPUs.
+        // Device pools store the product name without the `-SHARED` suffix.
         for (product, memory) in configuration.deviceMemoryMiB.sorted(by: { $0.key < $1.key }) {
             let suffix = DevicePoolReader.sharedSuffix
             let bare = product.hasSuffix(suffix) ? String(product.dropLast(suffix.count)) : product

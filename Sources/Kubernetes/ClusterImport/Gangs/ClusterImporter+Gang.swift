@@ -2,8 +2,8 @@ public import KubernetesAPI
 public import SchedulingModel
 
 extension ClusterImporter {
-    /// The gang that the pod names or that its workload implies. The objects that decide whether it really is a gang,
-    /// such as its Job, are not looked at.
+    /// The gang that the pod names or that its workload implies. Only the pod is read. Other objects, such as its Job,
+    /// may still show that the pod is not in a gang.
     public func gang(claimedBy pod: ManifestObject) -> PodGroupKey? {
         var findings: [Finding] = []
         guard let pod = pod.read(Pod.self, into: &findings) else { return nil }

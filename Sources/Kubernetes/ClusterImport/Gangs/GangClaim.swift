@@ -17,9 +17,9 @@ struct GangClaim: Hashable {
     var path: [String] = []
 }
 
-/// What a convention says about one group of a gang.
+/// What one gang convention, such as Volcano's PodGroup, declares about a gang or one of its subgroups.
 struct GangDeclaration {
-    /// Nil if unknown: then all members in the input are needed.
+    /// Nil if unknown. All members in the input are then required.
     var minMember: Int?
     var desiredMembers: Int?
     /// For a group with subgroups: the minimum number of pods in all of them together, including pods without GPU
@@ -28,9 +28,9 @@ struct GangDeclaration {
     var topology: [TopologyConstraint] = []
     var exclusiveAxis: TopologyAxis?
     var problem: String?
-    /// The kind of the object that the pods name and that is not in the input.
+    /// The kind of the object, such as `PodGroup`, that the pods refer to but the input lacks; nil if none is missing.
     var missingObject: String?
-    /// The tier that Volcano requires, if nothing in the input describes the network.
+    /// The network tier that a Volcano gang requires. Set only if the input has no HyperNodes and no topology levels.
     var unknownTier: Int?
     /// Whether members that have succeeded count towards `minMember`.
     var countsFinished = true
@@ -44,9 +44,9 @@ struct GangDeclaration {
 struct GangChunks {
     /// Pods per subgroup; at least 1.
     var size: Int
-    /// The subgroups' name; their number is appended.
+    /// The name prefix of the subgroups. Each subgroup's index is appended.
     var name: String
-    /// The number of subgroups that have to run; nil for as many as the group's `minMember` fills.
+    /// The number of subgroups that have to run; nil for as many as are needed to reach the group's `minMember`.
     var minCount: Int?
     var topology: [TopologyConstraint] = []
 }

@@ -5,7 +5,8 @@ extension GangConventions {
     /// Subgroups nested deeper than this are merged into one.
     static let maximumDepth = 8
 
-    /// `trainer` names a gang, `trainer/prefill` a subgroup of it.
+    /// Parses the value of `berth.dev/pod-group`: `trainer` names a gang, and `trainer/prefill` a subgroup of that
+    /// gang.
     static func ownClaim(_ name: String, _ pod: Pod) -> GangClaim {
         let parts = name.split(separator: "/").map(String.init)
         return GangClaim(
@@ -27,8 +28,8 @@ extension GangConventions {
         return declaration
     }
 
-    /// For a gang whose object is not in the input: its size comes from the members' workload, else from the number of
-    /// members.
+    /// The declaration for a gang whose defining object, such as its PodGroup, is not in the input. The size comes from
+    /// the members' workload, or else from the number of members.
     func missingObject(_ kind: String, _ group: GangGroup) -> GangDeclaration {
         var declaration = self.workloadDeclaration(of: group.members) ?? GangDeclaration()
         declaration.isGang = true
@@ -86,8 +87,8 @@ extension GangConventions {
         return declaration
     }
 
-    /// Why KAI would not start the gang: it names a Topology that does not exist. Nil if the input has no Topology at
-    /// all, because the export may have left them out.
+    /// Why KAI would not start the gang: the gang names a Topology that does not exist. Nil if the input has no
+    /// Topology at all, because the export may have omitted that kind.
     func problem(ofTopology name: String?) -> String? {
         guard let name, !self.catalog.objects.isEmpty(.kaiTopology),
             self.catalog.objects.entry(.kaiTopology, "", name) == nil

@@ -44,7 +44,7 @@ extension GangConventions {
 }
 
 extension Pod {
-    /// Checks the labels and annotations in Koordinator's order.
+    /// The name of the pod's Koordinator gang. Labels and annotations are checked in the same order as in Koordinator.
     var koordinatorGroupName: String? {
         let labels = self.metadata.labels
         return labels[GangKeys.Koordinator.podGroup]?.nonEmpty ?? labels[GangKeys.Koordinator.formerName]?.nonEmpty

@@ -36,8 +36,8 @@ extension GangConventions {
         return self.declaration(declared.policy, keys: declared.topologyKeys, isUnreadable: false, of: group)
     }
 
-    /// A group with the basic policy is no gang. If it has a topology constraint, its pods share a domain, but one pod
-    /// is enough to start.
+    /// A PodGroup with the `basic` policy is not a gang. If such a group has a topology constraint, its pods share a
+    /// topology domain, but each pod may start on its own.
     private func declaration(
         _ policy: GangPolicy, keys: [String], isUnreadable: Bool, of group: GangGroup
     ) -> GangDeclaration {

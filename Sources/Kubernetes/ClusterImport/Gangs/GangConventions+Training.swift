@@ -48,7 +48,8 @@ extension GangConventions {
         return GangClaim(identity: pod.identity(.ray, cluster), path: [group] + (replica.map { [$0] } ?? []))
     }
 
-    /// A worker group needs `minReplicas` to start; with the label for gang scheduling it needs all replicas.
+    /// A worker group needs `minReplicas` replicas to start, or all replicas if the RayCluster has the label
+    /// `ray.io/gang-scheduling-enabled`.
     func ray(_ group: GangGroup) -> GangDeclaration {
         let cluster = self.catalog.rayCluster(group.key)
         guard let name = group.path.first, name != RayKeys.headGroup,

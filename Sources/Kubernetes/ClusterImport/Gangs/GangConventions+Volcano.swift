@@ -77,9 +77,11 @@ extension GangConventions {
         return declaration
     }
 
-    /// The path `[policy]` is a group of subgroups, by label value or by rank; `[policy, values]` is a group of pods.
-    /// If the policy has no subgroup size, one pod is enough for each subgroup. If it has no number of subgroups, none
-    /// is required, and `minMember` alone decides how many pods have to run.
+    /// The declaration for a group under a Volcano subgroup policy. The group at path `[policy]` contains subgroups,
+    /// formed by label value or by rank. The group at `[policy, values]` contains pods.
+    ///
+    /// If the policy sets no subgroup size, one pod is enough for each subgroup. If it sets no minimum number of
+    /// subgroups, no subgroup is required, and `minMember` alone decides how many pods have to run.
     private func volcanoSubgroup(_ policy: VolcanoPodGroup.SubgroupPolicy, _ group: GangGroup) -> GangDeclaration {
         let constraints = self.catalog.constraints(policy.networkTopology, self.topology)
         if group.path.count > 1 { return GangDeclaration(minMember: policy.size ?? 1, topology: constraints) }
@@ -125,7 +127,7 @@ extension VolcanoPodGroup.SubgroupPolicy {
 }
 
 extension Pod {
-    /// The name of the pod's PodGroup, from the labels and annotations in Volcano's order.
+    /// The name of the pod's Volcano PodGroup. Annotations and labels are checked in the same order as in Volcano.
     var volcanoGroupName: String? {
         let (labels, annotations) = (self.metadata.labels, self.metadata.annotations)
         return annotations[VolcanoKeys.groupName]?.nonEmpty ?? annotations[VolcanoKeys.ownGroupName]?.nonEmpty

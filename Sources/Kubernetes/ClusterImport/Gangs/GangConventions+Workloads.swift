@@ -55,8 +55,8 @@ extension GangConventions {
         if let together = pod.metadata.annotations[GangKeys.Kueue.podSetGroup]?.nonEmpty {
             return GangClaim(identity: pod.identity(.jobSet, "\(set)-\(together)"), path: [name])
         }
-        // For Kueue, all Jobs of one template are one pod set. If it requires a topology, they all have to share one
-        // domain.
+        // For Kueue, all Jobs of one template are one pod set. If the pod set requires a topology level, all these Jobs
+        // have to share one domain.
         let labels = pod.metadata.labels
         if pod.metadata.annotations[GangKeys.Kueue.topologyRequired]?.nonEmpty != nil,
             let template = labels[JobSetKeys.replicatedJobName], labels[JobSetKeys.replicas] != "1"
@@ -87,7 +87,8 @@ extension GangConventions {
 
     // MARK: Job
 
-    /// An indexed Job whose pods request accelerators, or any Job whose pods request to be placed together.
+    /// The gang of a Job's pod. A Job is a gang if it is indexed and its pods request accelerators, or if its pods
+    /// request a topology or claim a ComputeDomain.
     func jobClaim(_ pod: Pod) -> GangClaim? {
         guard let name = pod.jobName else { return nil }
         let isIndexed = pod.completionIndex != nil && pod.requestsAccelerator
@@ -115,7 +116,7 @@ extension GangConventions {
 }
 
 extension Job {
-    /// The number of pods that run at a time; nil for a finished job, whose size is the number of its pods.
+    /// The number of pods that run at a time. Nil for a finished Job; the gang's size is then its number of pods.
     fileprivate var gangSize: Int? { self.activeCount > 0 ? self.activeCount : nil }
 }
 

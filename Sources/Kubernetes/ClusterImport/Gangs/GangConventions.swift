@@ -3,8 +3,9 @@ import SchedulingModel
 
 /// All conventions by which pods name their gang, in order of precedence.
 ///
-/// A pod often follows several conventions: pods of a PyTorchJob may also have a PodGroup's label. The first one
-/// decides which gang the pod belongs to. If it does not give the size, later ones that describe a workload may.
+/// A pod often follows several conventions: pods of a PyTorchJob may also have a PodGroup's label. The first matching
+/// convention decides which gang the pod belongs to. If that convention does not give the gang's size, the size may
+/// come from the pod's workload.
 struct GangConventions {
     let catalog: GangCatalog
     let topology: Topology
@@ -71,7 +72,7 @@ struct GangConventions {
         }
     }
 
-    /// The size according to the members' workload; nil if they belong to different ones.
+    /// The gang's size according to the members' workload; nil if the members belong to different workloads.
     func workloadDeclaration(of members: [Pod]) -> GangDeclaration? {
         var identity: GangIdentity?
         for member in members {

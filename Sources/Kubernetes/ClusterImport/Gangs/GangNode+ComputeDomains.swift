@@ -4,8 +4,8 @@ import SchedulingModel
 /// Pods of one ComputeDomain share GPU memory, which only works within one NVLink domain. NVIDIA's driver does not
 /// choose nodes: it connects those that the pods run on.
 extension GangNode {
-    /// Keeps the members of each ComputeDomain in one NVLink domain. If only some pods of a group claim it, they become
-    /// a subgroup.
+    /// Keeps the members of each ComputeDomain in one NVLink domain. If only some pods of a group claim a
+    /// ComputeDomain, these pods become a subgroup.
     ///
     /// An NVLink requirement that the pods state themselves takes precedence.
     ///

@@ -31,7 +31,8 @@ struct GangNode {
     /// The first problem of the group or its subgroups. A gang does not start as long as any part of it has one.
     var anyProblem: String? { self.problem ?? self.children.lazy.compactMap(\.anyProblem).first }
 
-    /// Whether some nodes are excluded for the members, so that even a single pod has to be treated as a gang.
+    /// Whether a problem or a topology constraint excludes nodes for the members. Even a single pod then has to be
+    /// treated as a gang.
     var isBoundToDomain: Bool {
         self.problem != nil || self.exclusiveAxis != nil || self.topology.contains(where: \.isRequired)
     }
@@ -58,7 +59,7 @@ struct GangNode {
 
     // MARK: Shape
 
-    /// Merges a group with its subgroup if it has only one and requires it. The group's name is kept.
+    /// Merges each group with its only subgroup if that subgroup is required. The outer group's name is kept.
     mutating func collapse() {
         for index in self.children.indices { self.children[index].collapse() }
         guard self.children.count == 1, self.minMember == 1 else { return }
@@ -105,10 +106,10 @@ struct GangNode {
         return max(self.minPods, least)
     }
 
-    // MARK: Wishes
+    // MARK: Topology requests
 
-    /// Adds the topology that the pods request. If all request the same, it applies to the whole gang; otherwise to
-    /// each group of pods by itself.
+    /// Adds the topology constraints that the pods request. If all pods request the same constraints, they apply to the
+    /// whole gang. Otherwise each innermost group gets the constraints of its own pods.
     mutating func addWishes(_ topology: Topology) {
         let wishes = self.allMembers.map(\.wish.levels)
         guard let first = wishes.first, wishes.allSatisfy({ $0 == first }) else {
@@ -117,8 +118,8 @@ struct GangNode {
         self.topology.add(first.constraints(topology))
     }
 
-    /// For each required label, also requires the labels above it in its `Topology` object. This matters if the cluster
-    /// has several such objects, because only one of them defines Berth's levels.
+    /// For each required topology label, also requires the wider labels of the `Topology` object that lists it. This
+    /// matters if the cluster has several `Topology` objects, because only one of them defines Berth's levels.
     mutating func requireWiderLevels(_ declared: DeclaredTopology, _ topology: Topology) {
         for index in self.children.indices { self.children[index].requireWiderLevels(declared, topology) }
         for constraint in self.topology where constraint.isRequired {

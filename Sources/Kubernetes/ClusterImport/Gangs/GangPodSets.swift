@@ -11,7 +11,8 @@ extension GangNode {
         var members: [Member]
     }
 
-    /// Divides the members as Kueue's annotations require: into pod sets with a domain each, and these into slices.
+    /// Divides the members as Kueue's annotations require: into pod sets, each with its own topology domain, and each
+    /// pod set into slices.
     mutating func dividePodSets(_ conventions: GangConventions) {
         guard self.members.contains(where: { $0.wish.isKueue }) else { return }
         var sets: [PodSet] = []
@@ -34,7 +35,7 @@ extension GangNode {
         }
         if standTogether, layers.allSatisfy(\.isEmpty) { return }
         let children = zip(sets, layers).map { set, layers in
-            // Members of one pod set with different topology requests: the leader has its own template.
+            // If the pods of one pod set differ in their topology requests, the single differing pod is the leader.
             let isLeader = set.members.count == 1 && sets.count { $0.name == set.name } > 1
             return self.child(
                 set, named: isLeader ? "leader" : set.name, layers, takesWish: !standTogether, conventions.topology)
@@ -71,7 +72,7 @@ extension GangNode {
             child.topology = set.wish.levels.constraints(topology)
             for index in child.members.indices { child.members[index].wish.levels = TopologyWish.Levels() }
         }
-        // Ranks count through the whole gang, and slices start at the pod set's first pod.
+        // Ranks are numbered across the whole gang, but slices are counted from the pod set's first pod.
         let own = Set(set.members.map(\.pod.key))
         let before = self.members.count { !own.contains($0.pod.key) && $0.rank < set.members[0].rank }
         child.divide(layers[...], from: before)

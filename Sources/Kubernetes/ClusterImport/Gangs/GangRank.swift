@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// A pod's position in its gang, as far as its labels and annotations tell. Ordered by rank.
+/// A pod's position in its gang, derived from its labels, annotations or environment variables. Ordered by rank.
 struct RankHint: Hashable, Comparable {
     /// Coordinators such as a master come before workers.
     var role = 0
@@ -9,7 +9,7 @@ struct RankHint: Hashable, Comparable {
     var job = 0
     var index: Int
 
-    /// Nil if the pod has no such label or annotation.
+    /// Nil if no label, annotation or environment variable gives the pod's position.
     init?(_ pod: Pod) {
         let labels = pod.metadata.labels
         func number(_ key: String) -> Int? { labels[key].flatMap(Int.init(index:)) }

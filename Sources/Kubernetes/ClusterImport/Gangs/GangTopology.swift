@@ -28,17 +28,19 @@ struct TopologyWish: Hashable {
     enum Naming { case berth, kueue, kai }
 
     var levels = Levels()
-    /// Kueue's slices: groups of pods that share one domain of a level. Each may be divided into smaller ones; widest
-    /// first.
+    /// Kueue's pod set slices, widest first. A slice is a group of pods that share one topology domain, and each entry
+    /// subdivides the slices of the previous entry.
     var slices: [TopologySlice] = []
-    /// Pod sets with the same group name share one domain. Other pod sets of the workload have one each.
+    /// Kueue's pod set group name. Pod sets with the same group name share one topology domain. Every other pod set of
+    /// the workload gets its own domain.
     var podSetGroup: String?
     /// The KAI Topology that the levels refer to.
     var kaiTopology: String?
     /// Why Kueue would not admit the pods.
     var problem: String?
 
-    /// Berth's own annotations take precedence and replace all others, then Kueue's, then KAI's.
+    /// Reads the topology annotations. If Berth's own annotations are present, all others are ignored. Otherwise
+    /// Kueue's annotations are read first, then KAI's.
     ///
     /// - Parameter isOfJobSet: Whether a JobSet created the pod. A slice without a size is then one Job.
     init(_ annotations: [String: String], isOfJobSet: Bool = false) {
@@ -71,7 +73,7 @@ struct TopologyWish: Hashable {
 
     var isEmpty: Bool { self.levels.isEmpty && self.slices.isEmpty && self.problem == nil }
 
-    /// Whether the request also matters for a single pod.
+    /// Whether the request can exclude nodes, so that it matters even for a single pod.
     var isBinding: Bool { !self.levels.required.isEmpty || !self.slices.isEmpty || self.problem != nil }
 
     /// Level names or label keys, separated by commas.
@@ -110,7 +112,7 @@ struct TopologySlice: Hashable {
     /// At least 1.
     var size: Int
 
-    /// Stands for "all pods of the Job": no Job has more.
+    /// A slice size that means "all pods of the Job", because no Job can have more pods.
     private static let wholeJob = Int(Int32.max)
 
     /// The slices of one pod set, or why Kueue refuses them.

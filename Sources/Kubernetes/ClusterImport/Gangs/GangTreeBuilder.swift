@@ -113,7 +113,8 @@ struct GangTreeBuilder {
         pods.lazy.compactMap { $0.metadata.annotations[annotation].flatMap(Int.init(index:)) }.max()
     }
 
-    /// A gang whose size cannot be read must not start with a guessed one.
+    /// The problem if a pod's `min-member` or `group-size` annotation is not a number. Such a gang must not start with
+    /// a guessed size.
     private static func problem(ofNumbersOn pods: [Pod]) -> String? {
         for key in [GangKeys.Berth.minMember, GangKeys.Berth.groupSize] {
             let texts = pods.lazy.compactMap { $0.metadata.annotations[key] }
@@ -163,7 +164,7 @@ extension PodGroup.Source {
         }
     }
 
-    /// If two gangs have the same name, the one with the lower number keeps it.
+    /// If two gangs have the same name, the gang whose source has the lower number keeps the name.
     var precedence: Int {
         switch self {
         case .berth: 0
@@ -185,7 +186,7 @@ extension PodGroup.Source {
 }
 
 extension GangConventions {
-    /// The topology that the pod's annotations request, else that of the object that created it.
+    /// The topology that the pod's annotations request, or else the topology that its workload's annotations request.
     func wish(of pod: Pod) -> TopologyWish {
         let own = TopologyWish(
             pod.metadata.annotations, isOfJobSet: pod.metadata.labels[JobSetKeys.jobSetName] != nil)
@@ -209,7 +210,8 @@ extension GangConventions {
         ("RayCluster", RayKeys.cluster),
     ]
 
-    /// Kueue reads its annotations from pod templates only.
+    /// The topology request in a workload's annotations. Kueue's annotations are ignored here, because Kueue reads them
+    /// only from pod templates.
     private func wish(ofA kind: String, named name: String, of pod: Pod) -> TopologyWish {
         let workload = WorkloadID(namespace: pod.metadata.planNamespace, kind: kind, name: name)
         return TopologyWish(self.catalog.annotations(of: workload).filter { !$0.key.hasPrefix("kueue.x-k8s.io/") })

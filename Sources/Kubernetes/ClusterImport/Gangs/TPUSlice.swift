@@ -16,7 +16,8 @@ struct TPUSlice: Equatable {
     let hostCount: Int
     let chipsPerHost: Int
 
-    /// Nil if one host has the whole slice, or if the numbers do not match.
+    /// Nil if the slice has only one host, if `topology` is invalid, or if its chip count is not a multiple of
+    /// `chipsPerHost`.
     init?(topology: String, chipsPerHost: Int) {
         let sides = topology.split(separator: "x", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
         guard (2...3).contains(sides.count), sides.allSatisfy({ (1...1024).contains($0) }), chipsPerHost > 0 else {
@@ -54,7 +55,7 @@ struct TPUSlice: Equatable {
         return first[0]
     }
 
-    /// The node's labels, with one added for the slice that the node is in.
+    /// Returns the node's labels, with `NodeState.sliceLabel` added if the node is a host of a multi-host TPU slice.
     static func naming(_ labels: [String: String], _ amounts: ResourceAmounts) -> [String: String] {
         guard let topology = labels[Self.topologyLabel], let pool = labels[Self.nodePoolLabel] else { return labels }
         // A host that is still starting has no chips yet.

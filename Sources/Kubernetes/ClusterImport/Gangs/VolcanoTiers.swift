@@ -3,9 +3,10 @@ import SchedulingModel
 
 /// Translates Volcano's network tiers to topology levels of this cluster.
 extension GangCatalog {
-    /// If HyperNodes list their members, they are the domains. Otherwise tiers are matched to the cluster's levels from
-    /// the narrowest up: the lowest tier of any HyperNode, or tier 1, is the narrowest level. A tier above the widest
-    /// level requires nothing.
+    /// The constraints for a Volcano network topology request. If the HyperNodes list their members, the HyperNodes are
+    /// the topology domains. Otherwise tiers are matched to the cluster's levels, starting at the narrowest level. That
+    /// level corresponds to the lowest tier of any HyperNode, or to tier 1 if there are no HyperNodes. A tier above the
+    /// widest level adds no constraint.
     func constraints(_ wish: VolcanoNetworkTopology?, _ topology: Topology) -> [TopologyConstraint] {
         guard let wish else { return [] }
         self.objects.note(Dependency(ObjectKind.hyperNode))
@@ -22,7 +23,7 @@ extension GangCatalog {
         return [TopologyConstraint(axis: .level(topology.levels.count - stepsUp), isRequired: wish.isHard)]
     }
 
-    /// As in Volcano, a tier above all existing ones, or an unknown name, requires nothing.
+    /// As in Volcano, a required tier adds no constraint if it is above all existing tiers or if its name is unknown.
     private func hyperNodeConstraints(
         _ wish: VolcanoNetworkTopology, _ topology: Topology
     ) -> [TopologyConstraint] {

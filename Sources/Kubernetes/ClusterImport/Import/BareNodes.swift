@@ -1,7 +1,8 @@
 import KubernetesAPI
 
-/// Finds nodes that probably have pods which the input lacks: a DaemonSet of the input would run there. This happens if
-/// only some nodes' pods were exported, as by `kubectl get pods -A --field-selector spec.nodeName=a`.
+/// Finds nodes whose pods are probably missing from the input: the node has no pods, although a DaemonSet in the input
+/// would run on it. This happens if only some nodes' pods were exported, for example with
+/// `kubectl get pods -A --field-selector spec.nodeName=a`.
 enum BareNodes {
     /// - Parameters:
     ///   - nodes: All nodes of the input.

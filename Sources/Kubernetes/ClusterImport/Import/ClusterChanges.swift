@@ -12,7 +12,7 @@ public struct ClusterChanges: Sendable {
     /// New and changed nodes.
     public var nodes: [NodeState] = []
     public var removedNodes: [NodeName] = []
-    /// New and changed pods. A pod also counts as changed if only its object did.
+    /// New and changed pods. A pod is also listed if its API object changed but its `PodState` did not.
     public var pods: [Pod] = []
     public var removedPods: [(key: PodKey, uid: String)] = []
     public var groups: [PodGroup] = []

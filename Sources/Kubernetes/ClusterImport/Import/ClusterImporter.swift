@@ -32,7 +32,7 @@ public struct ClusterImporter: Sendable {
         var nameless: [Finding] = []
         for object in inventory.nameless {
             let found = ObjectDirectory.findings(about: object)
-            // Workloads are not decoded before they are expanded.
+            // Workloads are not decoded until they are expanded, so a missing name may not have a finding yet.
             nameless +=
                 found.isEmpty
                 ? [

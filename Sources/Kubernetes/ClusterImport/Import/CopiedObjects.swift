@@ -1,19 +1,19 @@
 import KubernetesAPI
 
-/// Finds manifests that were written from an exported object under another name, as by `kubectl get pod a -o yaml >
-/// b.yaml` and an editor.
+/// Finds manifests that are renamed copies of an exported object, for example the output of `kubectl get pod a -o yaml`
+/// edited by hand.
 ///
-/// They still have the UID and status of the original. The API server would ignore both, so they are planned as new
-/// objects.
+/// Such a copy still has the UID and status of the original. The API server would ignore both fields, so the copy is
+/// planned as a new object.
 struct CopiedObjects {
     /// All objects, in the order of the input.
     private(set) var objects: [ManifestObject]
     private(set) var findings: [Finding] = []
 
-    /// - Parameter objects: Each name once.
+    /// - Parameter objects: The objects of the input, without duplicate names.
     init(_ objects: [ManifestObject]) {
         self.objects = objects
-        // Copies are in a file of their own, and most inputs have only one file.
+        // A copy is in a different file than its original, and most inputs have only one file.
         guard Set(objects.lazy.map(\.origin.file)).count > 1 else { return }
         var indicesByUID: [String: [Int]] = [:]
         for (index, object) in objects.enumerated() where !object.uid.isEmpty {

@@ -1,15 +1,14 @@
-/// Something that the import of a pod or gang depends on: one object (`ObjectKey`), whether it exists or not, or all
-/// objects of a kind.
+/// Something that the import of a pod or gang depends on: one object (`ObjectKey`), even if that object does not exist,
+/// or all objects of a kind.
 ///
-/// Only the hash is stored. If two dependencies have the same hash, some objects are imported again without need, but
-/// none is missed.
+/// Only the hash is stored. A hash collision causes some unnecessary imports, but never a missed import.
 struct Dependency: Hashable {
     private let number: Int
 
     init(_ dependency: some Hashable) { self.number = dependency.hashValue }
 }
 
-/// Records which pods or gangs depend on which objects, so that exactly these are imported again after a change.
+/// Records which pods or gangs depend on which objects, so that a change imports only its dependents again.
 struct DependencyTracker<Dependent: AnyObject> {
     private var dependents: [Dependency: [ObjectIdentifier: Dependent]] = [:]
 

@@ -1,4 +1,4 @@
-/// Annotations that forbid autoscalers to evict a pod or to remove a node for lower costs.
+/// Annotations that forbid autoscalers to evict a pod or to scale down a node.
 enum DisruptionMarks {
     /// Karpenter also accepts a duration as the value, after which the pod may be evicted. To be safe, Berth treats a
     /// duration as `true`.

@@ -2,7 +2,7 @@ public import KubernetesAPI
 
 /// Checks whether exported files contain what a plan needs.
 public enum ExportReview {
-    /// What the input seems to lack, judged by the objects that it has.
+    /// Reports objects that seem to be missing from the input, judging by the objects that are present.
     ///
     /// - Parameters:
     ///   - objects: All objects read from files. An export of a whole cluster includes pods of `kube-system`.
@@ -72,8 +72,8 @@ public enum ExportReview {
                 + "so the resources that they use seem free; \(advice)", objects: short, isLoss: true)
     }
 
-    /// Reports pods in a file of their own that run on unknown nodes: the user probably wants to know where they would
-    /// run in this cluster.
+    /// Reports pods in a separate file that are bound to nodes outside the input. The user probably wants to know where
+    /// these pods would run in this cluster.
     private static func doubtOfForeignPods(
         _ running: [ManifestObject], _ nodes: [ManifestObject], _ objects: [ManifestObject]
     ) -> InputDoubt? {
@@ -110,7 +110,7 @@ public enum ExportReview {
                 + "would be created", objects: homeless.map(\.title).sorted())
     }
 
-    /// Reports running pods without containers, which were removed from the export. Such pods seem to use no resources.
+    /// Reports running pods whose containers were stripped from the export. Such pods seem to request no resources.
     private static func doubtOfContent(_ running: [ManifestObject]) -> InputDoubt? {
         let bare = running.filter { $0.value["spec"]?["containers"]?.elements.contains { _ in true } != true }
         guard !bare.isEmpty else { return nil }
@@ -146,7 +146,7 @@ public enum ExportReview {
                 + "export them with kubectl get resourceclaims -A -o yaml", objects: names, isLoss: true)
     }
 
-    /// Reports pods of a cluster without a status: the file was probably cut off.
+    /// Reports exported pods that have a UID but no status and no node. The file was probably truncated.
     private static func doubtOfCutPods(_ pods: [ManifestObject]) -> InputDoubt? {
         let cut = pods.filter { pod in
             !pod.uid.isEmpty && pod.value["status"] == nil && pod.value["spec"]?["nodeName"] == nil
@@ -159,7 +159,8 @@ public enum ExportReview {
                 + "incomplete, export it again", objects: names, isLoss: true)
     }
 
-    /// Reports running pods on unknown nodes: nodes and pods are from different clusters or times.
+    /// Reports if most running pods are bound to nodes outside the input. The nodes and the pods were then probably
+    /// exported from different clusters or at different times.
     private static func doubtOfNodes(_ running: [ManifestObject], _ nodes: [ManifestObject]) -> InputDoubt? {
         let names = Set(nodes.map(\.key.name))
         let elsewhere = running.count { !names.contains($0.value["spec"]?["nodeName"]?.string ?? "") }
@@ -179,7 +180,7 @@ public enum ExportReview {
         let system = pods.contains { pod in
             pod.value["metadata"]?["ownerReferences"]?.elements.contains { $0["kind"]?.string == "DaemonSet" } ?? false
         }
-        // An export that includes namespaces probably covers all of them.
+        // An export of several namespaces probably covers all namespaces if it has DaemonSet pods or Namespace objects.
         let hasAll = exported.count > 1 && (system || objects.contains { $0.kind == "Namespace" })
         guard !hasAll else { return nil }
         let names = exported.sorted()

@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// Finds exports of one cluster that were written at different times. Pods that ended in between are only in the older
-/// one, and seem to run.
+/// Finds exports of one cluster that were written at different times. A pod that terminated in between is only in the
+/// older export, and would be counted as still running.
 enum ExportTimes {
     private struct Export {
         let name: String
@@ -17,8 +17,8 @@ enum ExportTimes {
         }
     }
 
-    /// - Parameter objects: All nodes and pods, with duplicates from several files. The resourceVersion of the nodes
-    ///   tells which file is older, because kubelets update their nodes every few minutes.
+    /// - Parameter objects: All nodes and pods, including duplicates from several files. The highest resourceVersion in
+    ///   each file shows which file is older, because kubelets update their nodes every few minutes.
     static func doubt(_ objects: [ManifestObject]) -> InputDoubt? {
         var exports: [String: Export] = [:]
         for object in objects where !object.uid.isEmpty && object.origin.itemIndex != nil {

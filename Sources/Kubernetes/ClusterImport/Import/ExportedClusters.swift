@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// Finds exports of different clusters whose nodes have different names.
+/// Detects that the input has exports of different clusters, even if no node name occurs twice.
 ///
 /// One cluster can have nodes of several clouds, so only whole exports are compared, never nodes of one export.
 enum ExportedClusters {

@@ -8,7 +8,7 @@ public struct ImportedCluster: Sendable {
     public var findings: [Finding]
     /// The number of objects of each kind that plans do not need, by `Kind` or `Kind.group`.
     public var ignoredKinds: [String: Int] = [:]
-    /// What every new node will find in the cluster: DaemonSet pods and agents that label nodes.
+    /// What the cluster adds to every new node: DaemonSet pods, and labels that agents set.
     public var surroundings = NodeSurroundings()
     /// Facts about the input that can make the plan wrong.
     public var doubts: [InputDoubt] = []

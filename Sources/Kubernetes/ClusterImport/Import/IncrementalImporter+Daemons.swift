@@ -73,9 +73,9 @@ extension IncrementalImporter {
         return (ends + starts).map { Toleration(key: "node.kubernetes.io/\($0.0)", effect: $0.1) }
     }()
 
-    /// DaemonSets that are only known by their pods. The DaemonSet controller replaces each pod's node affinity with
-    /// the name of its node, so the original affinity is unknown. A DaemonSet is therefore included only if it runs on
-    /// every node that its pods' other constraints allow.
+    /// One predicted pod for each DaemonSet that is known only from its running pods. The DaemonSet controller replaces
+    /// each pod's node affinity with the name of the pod's node, so the original affinity is unknown. A DaemonSet is
+    /// therefore included only if it runs on every node that its pods' other constraints allow.
     private func daemonsByTheirPods() -> [PodState] {
         var pods: [PodKey: [PodState]] = [:]
         for pod in self.pods.values.flatMap(\.values) {

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// Reports pending pods that Berth does not plan.
 extension IncrementalImporter {
-    /// One message for each other scheduler and each other scheduling gate that holds pods, sorted by name.
+    /// One message for each scheduler or scheduling gate, other than Berth's, that has pending pods. Sorted by message.
     func unplannedPods() -> [InputDoubt] {
         var held: [PodState.SchedulingPhase: [TrackedPod]] = [:]
         for pod in self.pods.values.flatMap(\.values) {
@@ -34,16 +34,18 @@ extension IncrementalImporter {
         }
     }
 
-    /// Whether neither the pod nor its workload exists yet: the user wants its manifest planned.
+    /// Whether neither the pod nor its workload exists in the cluster yet, which means that the user passed the
+    /// manifest in order to have it planned.
     private func isNewManifest(_ pod: TrackedPod) -> Bool {
         if let object = pod.object { return object.uid.isEmpty }
         return pod.wire?.metadata.controller?.uid == nil
     }
 
-    /// Findings about objects that could not be read, so that the plan ignores them or resources that they hold.
+    /// The findings about unreadable objects that make the plan ignore an object or the resources that it holds.
     ///
-    /// Findings about pending pods are left out: they are already among the pods' reasons. A running pod that is partly
-    /// read may hold more than is counted, and a node that is partly read takes no new pods.
+    /// Findings about pending pods are left out, because the plan already gives them as the reason why the pod is
+    /// pending. Partly readable running pods are included, because they may hold more resources than are counted.
+    /// Partly readable nodes are included, because they accept no new pods.
     func lostObjects(_ findings: [Finding]) -> [Finding] {
         let errors = findings.filter { $0.severity == .error && $0.object != nil }
         guard !errors.isEmpty else { return [] }

@@ -3,8 +3,9 @@ import SchedulingModel
 
 /// Finds out which pods form gangs, by all supported conventions, and what each group requires.
 ///
-/// The first convention that a pod follows decides (see `GangConventions`). Members are running and pending pods,
-/// including those held by another scheduler or gate: a gang must not start without the part that is held elsewhere.
+/// The first convention that a pod follows decides its gang (see `GangConventions`). Members are running and pending
+/// pods. This includes pods that wait for another scheduler or scheduling gate, because the gang must not start without
+/// these pods.
 extension IncrementalImporter {
     var conventions: GangConventions {
         GangConventions(
@@ -74,8 +75,8 @@ extension IncrementalImporter {
 
     // MARK: Names
 
-    /// Names each gang as its members do. If several gangs have the same name, all but the first also get their source
-    /// in the name.
+    /// Gives each gang the name that its members use. If several gangs have the same name, the first keeps it, and the
+    /// others get their source appended, as in `trainer (volcano)`.
     ///
     /// - Returns: Gangs that are not among `stale` and have a different name than before.
     private func nameGangs(_ stale: [TrackedGang]) -> [TrackedGang] {
@@ -105,7 +106,8 @@ extension IncrementalImporter {
 
     // MARK: Reporting
 
-    /// Sets each member's group and rank. Groups without any member that counts for Berth are left out.
+    /// Sets each member's group and rank, and adds changed groups to `changes`. A group is left out if none of its
+    /// members is bound or planned by Berth.
     private func report(_ gang: TrackedGang, _ changes: inout ClusterChanges) {
         var resolution = GangResolution()
         if let root = gang.root, let key = gang.key {
@@ -134,7 +136,7 @@ extension IncrementalImporter {
 }
 
 extension PodState.SchedulingPhase {
-    /// Whether the pod counts as a member: Berth plans it, or it runs.
+    /// Whether the pod is assigned to its gang's group in the model: the pod is bound, or Berth plans it.
     fileprivate var countsForGangs: Bool {
         switch self {
         case .bound, .pending, .invalid: true

@@ -16,8 +16,8 @@ extension IncrementalImporter {
         guard !self.staleNamespaces.isEmpty else { return }
         self.expandWorkloads(in: self.staleNamespaces)
         self.staleNamespaces = []
-        // If the limit for all workloads is exceeded, start again, so that the result does not depend on which
-        // namespace changed first.
+        // If the pod limit for all workloads is exceeded, expand all namespaces again, so that the result does not
+        // depend on which namespace changed first.
         if self.expansions.values.contains(where: \.isCut) { self.expandWorkloads(in: Set(self.expansions.keys)) }
     }
 

@@ -7,8 +7,8 @@ import SchedulingModel
 ///     let all = importer.take(objects)                       // first call: everything is new
 ///     let changes = importer.take(changed, removed: gone)    // later calls: only what changed
 ///
-/// The result after any changes equals a fresh import of the same objects. `ClusterImporter` is such a fresh import, so
-/// there is only one way to import. A node, pod or gang is imported again only if its object changed, or an object that
+/// The result after any changes equals a fresh import of the same objects. `ClusterImporter` uses this class too, so
+/// there is only one import path. A node, pod or gang is imported again only if its object changed, or an object that
 /// it depends on (`DependencyTracker`). So the cost of a change does not grow with the cluster.
 ///
 /// Not safe for concurrent use.
@@ -25,7 +25,7 @@ public final class IncrementalImporter {
     /// By namespace and name.
     private(set) var pods: [String: [String: TrackedPod]] = [:]
     var gangs: [GangIdentity: TrackedGang] = [:]
-    /// Gangs by the name that each has if the name is unique.
+    /// Gangs by `plainKey`, the key that a gang gets if no other gang has the same name.
     var namesakes: [PodGroupKey: [TrackedGang]] = [:]
 
     private var podDependencies = DependencyTracker<TrackedPod>()
@@ -42,7 +42,7 @@ public final class IncrementalImporter {
     var staleNamespaces: Set<String> = []
     /// Namespaces whose new pods were checked against quotas.
     var reviewedNamespaces: Set<String> = []
-    /// The limit for all workloads together, because the pods take memory.
+    /// The maximum number of pods to generate for all workloads together. It limits memory use.
     var maximumExpandedPods = 400_000
 
     /// The number of nodes that GPU feature discovery has labelled.
@@ -65,9 +65,9 @@ public final class IncrementalImporter {
         self.offers = offers ?? DeviceOffers(configuration)
     }
 
-    /// Sets which collections of a running cluster were listed, for example `persistentvolumeclaims`: if one of them is
-    /// empty, the cluster has no such object. Without this call the objects are taken to come from files, which may
-    /// lack whole kinds.
+    /// Sets which collections of a running cluster were listed, for example `persistentvolumeclaims`. If a listed
+    /// collection is empty, the cluster has no such object. Without this call the objects are assumed to come from
+    /// files, which may omit whole kinds.
     public func setListed(_ plurals: Set<String>) {
         let kinds = ObjectKind.allCases.filter { $0.storagePlural.map(plurals.contains) ?? false }
         self.objects.put(listedKinds: Set(kinds)).forEach(self.markDependentsStale)
@@ -112,7 +112,7 @@ public final class IncrementalImporter {
 
     /// Replaces the configured pools, for pools that were discovered or updated after startup.
     ///
-    /// - Returns: What the cluster adds to their nodes.
+    /// - Returns: What the cluster adds to new nodes of these pools.
     package func use(_ pools: [PoolSettings]) -> NodeSurroundings {
         self.configuration.pools = pools
         let surroundings = self.makeSurroundings()
@@ -142,7 +142,8 @@ public final class IncrementalImporter {
         let dependencies = self.objects.put(object, key)
         self.setFindings(self.objects.findings(about: key), about: key)
         if key.kind == .node || key.kind == .csiNode {
-            // Most updates of a node change nothing for its pods, so only the node itself is imported again for now.
+            // Most node updates do not affect the node's pods. `importNodes` marks the pods stale if the imported node
+            // has really changed.
             self.staleNodes.insert(key.name)
         } else {
             dependencies.forEach(self.markDependentsStale)
@@ -152,7 +153,7 @@ public final class IncrementalImporter {
                 self.staleNamespaces.insert(key.namespace)
             }
         }
-        // A marker: the budgets are filled in after all objects are stored.
+        // The empty list only marks the budgets as changed. `update` fills them in after all objects are stored.
         if key.kind == .budget { changes.budgets = [] }
         if key.kind == .daemonSet { self.surroundings = nil }
     }
@@ -292,7 +293,8 @@ public final class IncrementalImporter {
         }
     }
 
-    /// A claim's volume is counted differently if several pods use it.
+    /// Updates the number of pods that use each of this pod's PersistentVolumeClaims. A volume is counted differently
+    /// if several pods use its claim.
     private func countClaims(of pod: TrackedPod) {
         let claims = pod.wire.map { $0.isTerminal ? [] : Set(VolumeIndex.claims(of: $0)).sorted() } ?? []
         guard claims != pod.countedClaims else { return }

@@ -1,6 +1,6 @@
 public import KubernetesAPI
 
-/// A fact about the input that can make the plan wrong although every object is readable. Plans show it at the top.
+/// A warning about the input as a whole that can make the plan wrong or incomplete. Plans show it at the top.
 public struct InputDoubt: Hashable, Sendable {
     public enum Code: String, Hashable, Sendable {
         /// Part of the input could not be read.

@@ -3,7 +3,7 @@ import KubernetesAPI
 /// Recognizes misspelt kinds: wrong letter case, plural, or the API group of another kind. The API server refuses such
 /// objects.
 enum KindSpelling {
-    /// All kinds of some API groups. Any other kind in one of these groups is a mistake.
+    /// The complete list of kinds for some built-in API groups. Any other kind in one of these groups is a mistake.
     private static let kindsByGroup: [String: Set<String>] = [
         "": [
             "Binding", "ComponentStatus", "ConfigMap", "Endpoints", "Event", "LimitRange", "Namespace", "Node",
@@ -27,7 +27,7 @@ enum KindSpelling {
         case foreign
     }
 
-    /// The kind that was meant; nil if plans do not need it.
+    /// The object's kind, after correcting a misspelling; nil if plans do not need that kind.
     static func kind(of object: ManifestObject) -> ObjectKind? {
         if let kind = ObjectKind(object) { return kind }
         guard case .corrected(let corrected, _) = self.read(object) else { return nil }

@@ -47,7 +47,7 @@ final class ObjectDirectory {
     private var jobs = JobEvictionIndex()
     private var computeDomains = ComputeDomainIndex()
 
-    // MARK: Looking
+    // MARK: Look-ups
 
     /// Runs `body`, and also returns everything that it looked up.
     func recordingDependencies<Result>(_ body: () -> Result) -> (result: Result, dependencies: [Dependency]) {
@@ -91,14 +91,14 @@ final class ObjectDirectory {
         return self.jobs.rules(of: key, self)?.retries(of: pod)
     }
 
-    /// The ComputeDomain for which NVIDIA's driver creates the template.
+    /// The ComputeDomain for which NVIDIA's driver creates this ResourceClaimTemplate.
     func computeDomain(ofTemplate name: String, in namespace: String) -> ComputeDomain? {
         let template = ObjectKey(.resourceClaimTemplate, namespace, name)
         self.note(ComputeDomainIndex.dependency(template))
         return self.computeDomains.domain(of: template).flatMap { self.read(.computeDomain, namespace, $0) }
     }
 
-    /// Why a selector cannot be evaluated on any device; nil if it can.
+    /// The syntax error in a CEL device selector; nil if the selector can be parsed. The result is cached.
     func problem(ofSelector text: String) -> DeviceClaim.Problem? {
         if let known = self.knownSelectors[text] { return known }
         let problem = SelectorJudge.problem(of: text)
@@ -163,14 +163,14 @@ final class ObjectDirectory {
         return self.cardsByNode
     }
 
-    /// As `registeredCards`, but only nodes with a GPU that takes no new pods.
+    /// The same as `registeredCards`, but only for nodes that have a cordoned GPU.
     var cordonedCards: [String: [RegisteredDevice]] {
         self.note(Self.cardsDependency)
         return self.cordonedCardsByNode
     }
 
-    /// Whether the objects come from a running cluster. If it has no object of a kind, that is a fact; in files the
-    /// kind may just be missing.
+    /// Whether the objects come from a running cluster. An empty list from a cluster proves that no such object exists,
+    /// while files may simply omit the kind.
     var isLive: Bool { self.listedKinds != nil }
 
     /// Whether nothing is known about a kind: the files have no object of it, or the cluster did not permit listing it.
@@ -223,8 +223,8 @@ final class ObjectDirectory {
         return self.computeDomains.put(self.stored(key.kind, key.namespace, key.name), key)
     }
 
-    /// Findings about an object that others refer to. Those about workloads are reported when the workloads are
-    /// expanded.
+    /// The findings from decoding the object. Workloads have none here: their findings are reported when their pods are
+    /// generated.
     func findings(about key: ObjectKey) -> [Finding] {
         self.entries[key.kind]?[key.namespace]?[key.name].map { Self.findings(in: $0) } ?? []
     }
@@ -277,7 +277,7 @@ final class ObjectDirectory {
         return true
     }
 
-    /// - Returns: What changed besides the node itself.
+    /// - Returns: The dependency on registered GPUs if the node's registered GPUs changed; otherwise nil.
     func put(_ node: ImportedNode?, named name: String) -> Dependency? {
         let cards = self.cardsByNode[name]
         self.nodes[name] = node

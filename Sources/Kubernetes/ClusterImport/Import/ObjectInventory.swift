@@ -1,6 +1,6 @@
 import KubernetesAPI
 
-/// Sorts the objects of an input: removes duplicates, and separates what plans do not need.
+/// Prepares the objects of an input for import: removes duplicates, and sets aside objects that plans do not need.
 struct ObjectInventory {
     /// The objects to import, each once.
     private(set) var objects: [ManifestObject] = []
@@ -69,8 +69,8 @@ struct ObjectInventory {
 
     // MARK: Names
 
-    /// Names manifests that have only `generateName`, as the API server might: the prefix and a number, in the order of
-    /// their content.
+    /// Gives a name to each manifest that has only `generateName`: the prefix and a number. The manifests are numbered
+    /// in the order of their content, so that the order of the files does not matter.
     private mutating func nameGenerated(besides names: Set<ObjectKey>) {
         let generated = self.nameless.filter { $0.namePrefix != nil }
         guard !generated.isEmpty else { return }
@@ -90,13 +90,12 @@ struct ObjectInventory {
 
     // MARK: Duplicates
 
-    /// Chooses one of several objects with the same name. Of objects from a cluster, the one with the highest
-    /// resourceVersion is used, or else the one with the largest canonical JSON, so that the order of the files does
-    /// not matter. Equal objects count as one, and so does a manifest that says nothing beyond the existing object,
-    /// such as a Namespace in a job's file.
+    /// Chooses one of several objects with the same name. Among exported objects, the highest resourceVersion wins.
+    /// Ties go to the largest canonical JSON, so that the order of the files does not matter. Equal objects are not a
+    /// conflict. Neither is a manifest that adds nothing to the existing object, such as a Namespace in a job's file.
     ///
-    /// A manifest that differs from the existing object is a change to plan, so it replaces the object. Pods cannot be
-    /// changed, so for them the existing pod is used.
+    /// A manifest that differs from the existing object is a change to plan, so it is merged into that object. Pods and
+    /// nodes are the exception: the existing object is used unchanged.
     private mutating func chosen(_ all: [ManifestObject]) -> ManifestObject {
         let typed = all.filter { $0.uid.isEmpty && $0.resourceVersion.isEmpty }
         let live = all.filter { !$0.uid.isEmpty }
@@ -144,7 +143,8 @@ struct ObjectInventory {
         return self.claims(wanted) == self.claims(present) ? nil : "spec.volumeClaimTemplates"
     }
 
-    /// Compares only names and sizes, because the API server adds defaults to the other fields.
+    /// The sizes of a StatefulSet's volume claim templates, by name. Other fields are not compared, because the API
+    /// server adds defaults to them.
     private static func claims(_ spec: JSONValue?) -> [String: Quantity] {
         let templates = spec?["volumeClaimTemplates"]?.elements.map(\.self) ?? []
         let claims = templates.compactMap { template -> (String, Quantity)? in
@@ -233,7 +233,7 @@ extension ManifestObject {
             apiVersion: self.apiVersion, kind: self.kind, value: document.root, origin: manifest.origin)
     }
 
-    /// Whether its controller replaces the pods if the template changes.
+    /// Whether the object is a workload whose controller replaces the pods when the template changes.
     fileprivate var isReplaceable: Bool { [.deployment, .statefulSet].contains(ObjectKind(self)) }
 
     fileprivate var namePrefix: String? {

@@ -74,7 +74,8 @@ enum ObjectKind: String, Hashable, Sendable, CaseIterable {
     /// Without the API group, as in owner references.
     var name: Substring { self.rawValue.prefix { $0 != "." } }
 
-    /// The plural resource name, only for kinds for which an empty list has to be distinguished from a missing one.
+    /// The plural resource name. Nil unless the import has to distinguish an empty list of this kind from a list that
+    /// was not read.
     var storagePlural: String? {
         switch self {
         case .volume: "persistentvolumes"
@@ -97,7 +98,7 @@ enum ObjectKind: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// Whether the kind concerns devices that pods claim. Such objects create no pods.
+    /// Whether the kind belongs to dynamic resource allocation (DRA). Such objects create no pods.
     var isAboutClaims: Bool {
         switch self {
         case .resourceSlice, .deviceClass, .deviceTaintRule, .resourceClaim, .resourceClaimTemplate, .computeDomain:

@@ -12,7 +12,7 @@ final class TrackedPod {
     var readFindings: [Finding] = []
     /// Why a quota prevents the pod from being created.
     var refusal: Problem?
-    /// Nil for a pod that needs no resources or is ignored.
+    /// Nil for a pod that has terminated, was deleted or is ignored.
     var state: PodState?
     var gang: TrackedGang?
     /// The names of the subgroups that the pod is in, outermost first.
@@ -24,8 +24,9 @@ final class TrackedPod {
     /// Whether the pod is included in its namespace's pod count.
     var isCounted = false
     var isStale = false
-    /// Whether the pod has changes to report, and whether it was ever reported.
+    /// Whether the pod has changes that were not reported in a `ClusterChanges` yet.
     var isChanged = false
+    /// Whether the pod had a state when it was last reported, so that its removal has to be reported too.
     var isReported = false
 
     init(_ key: PodKey) { self.key = key }
@@ -37,11 +38,11 @@ final class TrackedPod {
 final class TrackedGang {
     let identity: GangIdentity
     var members: [TrackedPod] = []
-    /// Set between import and report; nil if the members turned out not to be a gang.
+    /// The gang's tree of groups, kept only from `importGang` until `report`; nil if the members are not a gang.
     var root: GangNode?
-    /// Whether a pending member is to be placed by Berth.
+    /// Whether the gang has a pending member that Berth plans.
     var hasDemand = false
-    /// The number of nodes that its pods bring into each ComputeDomain.
+    /// The number of nodes that the gang's pods add to each ComputeDomain.
     var nodeCountsByDomain: [ObjectKey: Int] = [:]
     /// Nil if the members are not a gang.
     var key: PodGroupKey?

@@ -1,8 +1,8 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// A node in the planner's model, and what is only needed to import its pods. A class, because each pod on the node
-/// refers to it.
+/// A node in the planner's model, plus the data that is needed only to import the node's pods. It is a class, because
+/// all pods on the node share it.
 final class ImportedNode: Equatable, Sendable {
     let state: NodeState
     let deviceIndexByUUID: [String: Int]
@@ -81,8 +81,9 @@ struct NodeImport {
     /// Added to a node that could not be read completely: the unreadable part may have been a taint.
     static let unreadable = Taint(key: "berth.dev/unreadable", effect: .noSchedule)
 
-    /// The node's taints, and those that Kubernetes derives from its state. The taint for a cordoned node comes first,
-    /// as in kube-scheduler: the first taint that a pod does not tolerate is reported as the reason.
+    /// The node's taints, plus the taints that Kubernetes derives from the node's state. The taint for a cordoned node
+    /// comes first, as in kube-scheduler, because the first taint that a pod does not tolerate is reported as the
+    /// reason.
     static func taints(of node: Node) -> [Taint] {
         var taints = node.taints.map(Taint.init)
         if node.hasErrors { taints.append(Self.unreadable) }

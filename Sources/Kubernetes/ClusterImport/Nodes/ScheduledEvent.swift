@@ -1,13 +1,14 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// Reads node conditions by which agents announce that the cloud will take the machine away.
+/// Reads the node conditions by which agents announce that the cloud will preempt, terminate or restart the machine.
 enum ScheduledEvent {
-    /// Azure's events that end all pods on the node. `Freeze` is not among them: it only pauses the machine for
-    /// seconds.
+    /// Azure's scheduled events that terminate all pods on the node. `Freeze` is not included, because it only pauses
+    /// the machine for a few seconds.
     private static let takingKinds = ["Preempt", "Terminate", "Redeploy", "Reboot"]
 
-    /// Nil if nothing is announced. Of several events, the earliest known one counts.
+    /// The taint that represents the announced event; nil if there is no event. Of several events, the earliest is
+    /// used.
     static func taint(of conditions: [Condition]) -> Taint? {
         let found = conditions.compactMap(Self.taint)
         return found.min { ($0.scheduledEvent?.atSeconds ?? .max) < ($1.scheduledEvent?.atSeconds ?? .max) }

@@ -16,13 +16,13 @@ struct DeclaredTopology: Equatable {
         self.hyperNodes = HyperNodeTree(objects.all(.hyperNode))
     }
 
-    /// The labels that stand for the HyperNode tiers, widest first.
+    /// The synthetic node label keys that represent the HyperNode tiers, widest first.
     var hyperNodeLadder: [String] {
         self.hyperNodes.hasMembers ? self.hyperNodes.tiers.reversed().map(HyperNodeTree.label) : []
     }
 
-    /// The labels above this one in every `Topology` that has it, widest first. They are needed to identify a domain:
-    /// two racks with the same name in different blocks are different racks.
+    /// The label keys that are wider than `key` in every `Topology` that lists `key`, widest first. They are needed to
+    /// identify a domain: two racks with the same name in different blocks are different racks.
     func labels(above key: String) -> [String] {
         let above = self.ladders.filter { $0.contains(key) }.map { $0.prefix { $0 != key } }
         return above.first?.filter { label in above.allSatisfy { $0.contains(label) } } ?? []
@@ -34,7 +34,7 @@ struct DeclaredTopology: Equatable {
             ?? key.split(separator: "/").last.map(String.init) ?? key
     }
 
-    /// The node's labels, and additional ones that stand for its HyperNodes.
+    /// The node's labels, plus synthetic labels that name its HyperNodes.
     func labels(of node: Node) -> [String: String] {
         let labels = node.metadata.labels
         let further = self.hyperNodes.labels(ofNode: node.metadata.name, labels)

@@ -2,10 +2,10 @@ import KubernetesAPI
 import SchedulingModel
 import Synchronization
 
-/// Volcano's HyperNodes, and which of them each node is in.
+/// Volcano's HyperNodes, and the HyperNodes that each node belongs to.
 ///
-/// Each node gets one label per tier, under a key that cannot exist in the API. Code that groups nodes by label then
-/// also groups them by HyperNode.
+/// Each node gets one synthetic label per tier, with a key that is not a valid Kubernetes label key. Code that groups
+/// nodes by label then also groups them by HyperNode.
 struct HyperNodeTree: Equatable {
     /// How a HyperNode selects its nodes.
     private enum Selector {
@@ -71,8 +71,8 @@ struct HyperNodeTree: Equatable {
     /// The label key that stands for the HyperNodes of a tier.
     static func label(of tier: Int) -> String { "HyperNode tier \(tier)" }
 
-    /// For each tier, the widest HyperNode at or below that tier that contains the node. Tiers without one are left
-    /// out.
+    /// The node's synthetic labels. For each tier, the value is the widest HyperNode at or below that tier that
+    /// contains the node. Tiers without such a HyperNode are left out.
     func labels(ofNode name: String, _ labels: [String: String]) -> [String: String] {
         guard !self.tiers.isEmpty else { return [:] }
         let around = self.hyperNodes(around: name, labels)

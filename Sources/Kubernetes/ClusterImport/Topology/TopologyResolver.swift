@@ -5,7 +5,7 @@ import SchedulingModel
 /// An empty label value counts as a missing label. The order of the nodes does not matter.
 struct TopologyResolver {
     private let settings: BerthConfiguration.TopologySettings
-    /// The levels that objects of the cluster declare; empty if the configuration already decides.
+    /// The levels that objects of the cluster declare; empty if `berth.yaml` sets the levels or a preset.
     private let declared: DeclaredTopology
     /// All label keys that are counted, each with the presets that have it as a fabric level.
     private var presetsByKey: [String: [TopologyPreset]] = [:]
@@ -62,7 +62,7 @@ struct TopologyResolver {
     func levels(of preset: TopologyPreset) -> [TopologyLevel] {
         let preset = preset == .auto ? self.detectedPreset : preset
         return ([TopologyPreset.zone] + preset.fabricLevels).compactMap { level in
-            // `max` returns the first of equals, which is the current spelling.
+            // On a tie `max` returns the first key, which is the current spelling of the label.
             let key = level.labelKeys.max {
                 self.nodeCountByKey[$0, default: 0] < self.nodeCountByKey[$1, default: 0]
             }
@@ -103,10 +103,10 @@ struct TopologyResolver {
 
     private func nodeCount(_ key: String) -> Int { self.nodeCountByKey[key, default: 0] }
 
-    /// The label that identifies NVLink domains in this cluster: the first that any node carries.
+    /// The label key that identifies NVLink domains in this cluster: the first of `keys` that any node has.
     ///
-    /// Nodes without that label have no known NVLink domain, even if they carry a less specific one. If no node has
-    /// such a label, all keys are returned. A pod that names one of them then still requests an NVLink domain.
+    /// Nodes without that label have no known NVLink domain, even if they have a less specific label. If no node has
+    /// any of the keys, all keys are returned, so that a pod that names one of them still requests an NVLink domain.
     func nvlinkLabelKeys(among keys: [String]) -> [String] {
         keys.first { self.isOnSomeNode($0) }.map { [$0] } ?? keys
     }

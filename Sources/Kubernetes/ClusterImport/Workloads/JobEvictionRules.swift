@@ -13,12 +13,12 @@ struct JobEvictionRules: Equatable {
     private let outcome: Outcome
     private let backoffLimitPerIndex: Int?
     private let isRestartedWhole: Bool
-    /// The retries that all pods share, unless they are counted for each index.
+    /// The retries that all pods of the Job share. Not used for pods whose retries are counted per index.
     private let shared: JobRetries
     /// The JobSet that created the Job.
     let jobSet: String?
 
-    /// Nil if another controller than Kubernetes' own runs the Job, because its rules are unknown.
+    /// Nil if `managedBy` names a controller other than the built-in Job controller, because its rules are unknown.
     ///
     /// - Parameter set: The JobSet that created the Job.
     init?(_ job: Job, of set: JobSet?) {

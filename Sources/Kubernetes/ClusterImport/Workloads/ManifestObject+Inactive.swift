@@ -5,16 +5,16 @@ extension ManifestObject {
     /// Whether the object is deleted and only kept by a finalizer. Controllers create no pods for it.
     var isBeingDeleted: Bool { self.value["metadata"]?["deletionTimestamp"]?.string != nil }
 
-    /// The controller that `managedBy` names, unless it is the kind's usual one. Kueue's MultiKueue uses this to run
-    /// workloads in another cluster.
+    /// The controller that `managedBy` names; nil if that is the default controller of the kind. Kueue's MultiKueue
+    /// sets this field to run workloads in another cluster.
     var foreignManager: String? {
         let spec = self.value["spec"]
         let manager = spec?["managedBy"]?.string ?? spec?["runPolicy"]?["managedBy"]?.string
         return manager?.nonEmpty.flatMap { Self.ownManagers.contains($0) ? nil : $0 }
     }
 
-    /// Whether the object is a hook of Helm or Argo CD that is only applied for a test, after a failure or at the end.
-    /// `helm template` prints such hooks together with all other manifests.
+    /// Whether the object is a Helm or Argo CD hook that an installation does not apply, such as a hook for tests,
+    /// failures, rollbacks or deletion. `helm template` prints such hooks together with all other manifests.
     var isLaterHook: Bool {
         guard let annotations = self.value["metadata"]?["annotations"], self.uid.isEmpty else { return false }
         let texts = ["helm.sh/hook", "argocd.argoproj.io/hook"].compactMap { annotations[$0]?.string }

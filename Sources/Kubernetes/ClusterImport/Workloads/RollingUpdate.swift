@@ -41,9 +41,9 @@ struct RollingUpdate {
             objects: names)
     }
 
-    // MARK: Which pods go
+    // MARK: Pods to remove
 
-    /// Sorted by name.
+    /// The workload's pods that the rollout replaces or scales down, sorted by name.
     private static func leaving(_ pods: [ManifestObject], of workload: ManifestObject) -> [ManifestObject] {
         let running = pods.filter { !["Succeeded", "Failed"].contains($0.value["status"]?["phase"]?.string) }
             .sorted { $0.key < $1.key }
@@ -90,7 +90,7 @@ struct RollingUpdate {
 
     // MARK: Owners
 
-    /// Relies on ReplicaSets being named `<deployment>-<hash>`.
+    /// The Deployment or StatefulSet that owns the pod. Relies on ReplicaSets being named `<deployment>-<hash>`.
     private static func owner(of pod: ManifestObject) -> ObjectKey? {
         let metadata = pod.value["metadata"]
         let namespace = pod.key.namespace.isEmpty ? "default" : pod.key.namespace

@@ -1,6 +1,7 @@
 import KubernetesAPI
 
-/// Compares a pod with a pod template. The API server adds fields to pods, so these are allowed to have more.
+/// Checks whether a pod was created from a pod template. The pod may have extra fields, because the API server adds
+/// some.
 enum TemplateComparison {
     static func isMade(_ pod: ManifestObject, from template: JSONValue) -> Bool {
         let metadata = ["labels", "annotations"].allSatisfy { key in
@@ -32,8 +33,8 @@ enum TemplateComparison {
         value.string ?? String(decoding: value.text, as: UTF8.self)
     }
 
-    /// The limits for extended resources, by container. These have to equal the template's, because admission does not
-    /// add any.
+    /// The limits for extended resources, by container. A pod's limits have to equal its template's exactly, because
+    /// admission does not add such limits.
     private static func devices(_ spec: JSONValue?) -> [String: String] {
         var devices: [String: String] = [:]
         for container in spec?["containers"]?.elements.map(\.self) ?? [] {

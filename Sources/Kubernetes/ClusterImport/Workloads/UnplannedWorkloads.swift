@@ -55,7 +55,7 @@ struct UnplannedWorkloads {
                 isLoss: isLoss && objects.contains { $0.uid.isEmpty }))
     }
 
-    // MARK: What an object says
+    // MARK: Object properties
 
     private static func isWorkload(_ object: ManifestObject) -> Bool {
         ObjectKind(object).map { WorkloadObject.kindsByName[String($0.name)] != nil } ?? false
@@ -89,7 +89,8 @@ struct UnplannedWorkloads {
 
     /// Whether the object is only a template, a copy or a limit, so that it creates no pods itself.
     private static func isDeclaration(_ object: ManifestObject) -> Bool {
-        // An OpenShift Template contains the objects to apply, and a Kueue Workload stands for a job.
+        // These kinds look like declarations but lead to pods: an OpenShift Template contains objects to apply, and a
+        // Kueue Workload that is not admitted yet represents a waiting job.
         if object.group == "template.openshift.io" { return false }
         if object.group == "kueue.x-k8s.io", object.kind == "Workload" { return self.isAdmitted(object) }
         let endings = [
@@ -102,14 +103,15 @@ struct UnplannedWorkloads {
                 object.kind)
     }
 
-    /// Whether Kueue has already released the Workload's pods, or they have finished.
+    /// Whether the Kueue Workload is admitted or finished.
     private static func isAdmitted(_ workload: ManifestObject) -> Bool {
         workload.value["status"]?["conditions"]?.elements.contains { condition in
             ["Admitted", "Finished"].contains(condition["type"]?.string) && condition["status"]?.string == "True"
         } ?? false
     }
 
-    /// KAITO chooses machines by their type, so its objects name no GPU resource.
+    /// Whether the object needs accelerators. KAITO objects always do, but name a machine type instead of a GPU
+    /// resource.
     private static func runsOnAccelerators(_ object: ManifestObject) -> Bool {
         object.group == "kaito.sh" || self.requestsAccelerator(object.value)
     }

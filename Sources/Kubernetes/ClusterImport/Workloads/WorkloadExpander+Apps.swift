@@ -9,7 +9,8 @@ extension WorkloadExpander {
         self.fill(set, of: workload, made: self.existing.pods(madeBy: workload.id))
     }
 
-    /// Counts the pods of all its ReplicaSets: during a rollout, old pods run until new ones are ready.
+    /// Adds the Deployment's missing pods. Pods of all its ReplicaSets count as existing, because old pods run during a
+    /// rollout until new pods are ready.
     mutating func expandDeployment(_ workload: WorkloadObject) {
         guard let deployment = workload.object.read(ReplicaWorkload.self, into: &self.findings),
             !workload.object.isPausedBeforeItsStart
@@ -43,8 +44,8 @@ extension WorkloadExpander {
 
     private static let templateHash = "pod-template-hash"
 
-    /// The number of replicas, raised to the autoscaler's minimum for a new workload. Existing workloads have been
-    /// scaled already, and autoscalers ignore workloads with 0 replicas.
+    /// The number of replicas. For a new workload it is raised to the HorizontalPodAutoscaler's `minReplicas`. Existing
+    /// workloads have already been scaled, and the autoscaler ignores workloads with 0 replicas.
     private func replicas(_ count: Int, of workload: WorkloadObject) -> Int {
         guard workload.object.uid.isEmpty, count > 0, let minimum = self.minimums[workload.id] else { return count }
         return max(count, minimum)
@@ -67,7 +68,8 @@ extension WorkloadExpander {
         }
     }
 
-    /// Kueue treats all replicas as one pod set. If their template requests a topology, they share one domain.
+    /// The Kueue pod group of the StatefulSet's pods; nil unless the StatefulSet is in a Kueue queue and its template
+    /// requests a topology. Kueue treats all replicas as one pod set, so they share one topology domain.
     private func kueueGroup(of set: StatefulSet, _ workload: WorkloadObject) -> String? {
         guard set.metadata.labels[GangKeys.Kueue.queue]?.nonEmpty != nil,
             TopologyWish(set.template.metadata.annotations).isKueue

@@ -6,7 +6,8 @@ extension WorkloadExpander {
         self.expand(job, of: workload)
     }
 
-    /// - Parameter workload: The object that findings name. A Job that a JobSet would create is not in the input.
+    /// - Parameter workload: The object that findings refer to. For a Job that a JobSet has yet to create, this is the
+    ///   JobSet.
     mutating func expand(_ job: Job, of workload: WorkloadObject, labels: [String: String] = [:]) {
         guard !job.spec.isSuspended, !job.status.isFinished else { return }
         let id = WorkloadID(
@@ -65,7 +66,7 @@ extension Job {
         return pod
     }
 
-    /// Kubernetes names it `<job>-<index>-<random>`.
+    /// The pod for one index, named `<job>-<index>`. Kubernetes would also append a random suffix.
     fileprivate func pod(index: Int, labels: [String: String]) -> Pod {
         var pod = self.pod(named: "\(self.metadata.name)-\(index)", labels: labels)
         pod.setLabels(["batch.kubernetes.io/job-completion-index": "\(index)"])
@@ -84,7 +85,7 @@ extension Pod {
 }
 
 extension Int {
-    /// Parses an index from a label; nil if it is negative or too large to be one.
+    /// Parses an index from a label or annotation; nil unless the text is a whole number from 0 to `Int32.max`.
     init?(index text: String) {
         guard let number = Int32(text), number >= 0 else { return nil }
         self = Int(number)

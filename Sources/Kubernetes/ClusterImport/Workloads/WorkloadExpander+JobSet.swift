@@ -14,7 +14,7 @@ enum JobSetKeys {
 }
 
 extension WorkloadExpander {
-    /// Adds the pods of Jobs that the JobSet has yet to create. Its existing Jobs are expanded by themselves.
+    /// Adds the pods of Jobs that the JobSet has yet to create. Its existing Jobs are expanded separately, as Jobs.
     mutating func expandJobSet(_ workload: WorkloadObject) {
         guard let set = workload.object.read(JobSet.self, into: &self.findings), !set.isSuspended, !set.isFinished
         else { return }
@@ -36,7 +36,8 @@ extension WorkloadExpander {
         }
     }
 
-    /// A TrainJob becomes a JobSet with the same name, built from a training runtime, which is not read.
+    /// Reports a TrainJob whose JobSet is not in the input. Kubeflow Trainer builds a JobSet with the same name from a
+    /// training runtime. Berth does not read training runtimes, so it cannot derive the pods.
     mutating func reportUnlessResolved(trainJob workload: WorkloadObject) {
         let jobSet = WorkloadID(namespace: workload.namespace, kind: "JobSet", name: workload.name)
         guard !self.present.contains(jobSet) else { return }
@@ -75,7 +76,8 @@ extension JobSet {
         return Job(metadata: metadata, spec: spec)
     }
 
-    /// In a cluster, the job key is a hash. Here it is the Job's name, which is also unique.
+    /// The labels that JobSet sets on the pods of one Job. In a cluster, `job-key` is a hash. Here it is the Job's
+    /// name, which is also unique.
     fileprivate func labels(of replicated: ReplicatedJob, index: Int, globalIndex: Int) -> [String: String] {
         let prefix = "jobset.sigs.k8s.io/"
         let jobCount = self.replicatedJobs.reduce(0) { $0.addingSaturated($1.replicas) }

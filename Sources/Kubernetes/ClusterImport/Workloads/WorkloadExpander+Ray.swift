@@ -73,7 +73,7 @@ extension RayCluster {
             named: "\(self.metadata.name)-head", group: RayKeys.headGroup, type: "head", from: self.headTemplate)
     }
 
-    /// Labels that the operator does not set if the template has them.
+    /// Labels that the KubeRay operator sets unless the pod template already has them.
     private static let defaultLabels = [
         "app.kubernetes.io/name": "kuberay", "app.kubernetes.io/created-by": "kuberay-operator",
     ]

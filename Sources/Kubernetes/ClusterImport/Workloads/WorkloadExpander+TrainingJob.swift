@@ -41,7 +41,8 @@ extension TrainingJob.Replicas {
 }
 
 extension TrainingJob {
-    /// An MPI launcher is created by a Job, which appends random letters to its name.
+    /// The pod for one replica. An MPI launcher pod is named `<job>-launcher`, without the random suffix that its Job
+    /// would append.
     fileprivate func pod(_ replicas: Replicas, index: Int, of workload: WorkloadObject) -> Pod {
         let isFromMPIOperator = workload.object.version == "v2beta1"
         let launcherName = "\(self.metadata.name)-launcher"

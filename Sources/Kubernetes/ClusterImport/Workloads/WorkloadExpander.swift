@@ -10,14 +10,14 @@ struct WorkloadExpander {
     let children: [WorkloadID: [WorkloadID]]
     /// Volume claims of the input. A StatefulSet's pods use existing claims and create missing ones.
     let claims: Set<PodKey>
-    /// The minimum number of pods that autoscalers keep for their workloads.
+    /// The `minReplicas` of each HorizontalPodAutoscaler, by the workload that it scales.
     let minimums: [WorkloadID: Int]
     /// The maximum number of pods to add for all workloads of this namespace.
     private let podLimit: Int
     private let security: PodSecurity?
     private var quota: ObjectQuota
     private(set) var pods: [Pod] = []
-    /// Whether a workload was left out only because other workloads have used up the limit.
+    /// Whether a workload was left out only because other workloads have used up `podLimit`.
     private(set) var isCut = false
     var findings: [Finding] = []
     private var taken: Set<PodKey>

@@ -13,7 +13,7 @@ struct WorkloadExpansion {
     /// Each pod once.
     private(set) var pods: [Pod] = []
     private(set) var findings: [Finding] = []
-    /// Whether a workload was left out only because other workloads have used up the limit.
+    /// Whether a workload was left out only because other workloads have used up `podLimit`.
     private(set) var isCut = false
 
     /// - Parameters:
@@ -37,7 +37,7 @@ struct WorkloadExpansion {
     }
 
     private static func quotas(_ objects: [ManifestObject]) -> [ResourceQuota] {
-        // Findings about quotas are reported where pods are checked against them.
+        // Findings about quotas are discarded here, because the importer reports them when it stores the quotas.
         var findings: [Finding] = []
         return objects.filter { ObjectKind($0) == .resourceQuota }
             .compactMap { $0.read(ResourceQuota.self, into: &findings) }

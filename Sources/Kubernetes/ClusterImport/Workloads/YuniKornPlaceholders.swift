@@ -1,7 +1,7 @@
 import KubernetesAPI
 
-/// Finds the placeholder pods by which YuniKorn reserves capacity for a gang. Each is replaced by a real pod of the
-/// gang.
+/// Finds the placeholder pods with which YuniKorn reserves capacity for a gang. YuniKorn replaces each placeholder with
+/// a real pod of the gang.
 struct YuniKornPlaceholders {
     /// All objects, without placeholders whose real pods exist and are pending.
     private(set) var objects: [ManifestObject]

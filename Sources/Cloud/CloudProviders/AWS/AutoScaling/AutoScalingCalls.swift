@@ -1,11 +1,11 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// The calls to Auto Scaling, EKS and EC2 that groups of machines need.
+/// The API calls to Auto Scaling, EKS and EC2 that `AutoScalingProvider` makes.
 struct AutoScalingCalls: Sendable {
-    /// The most machines that are tagged in one call. EC2 accepts up to 1000.
+    /// The maximum number of machines in one CreateTags call. EC2 accepts up to 1000.
     private static let tagLimit = 500
-    /// The most machines in the filter of one DescribeInstances call.
+    /// The maximum number of machines in the filter of one DescribeInstances call.
     private static let filterLimit = 150
 
     let groups: AWSServiceClient
@@ -31,7 +31,8 @@ struct AutoScalingCalls: Sendable {
         return group
     }
 
-    /// The name of the Auto Scaling group. A managed node group keeps its machines in one.
+    /// The name of the Auto Scaling group: `name` itself, or for an EKS managed node group, the Auto Scaling group that
+    /// contains its machines.
     private func autoScalingName(_ name: String) async throws(NodePoolError) -> String {
         guard self.nodegroups != nil else { return name }
         let nodegroup = try await self.nodegroup(name)

@@ -1,8 +1,8 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// The last launch that Berth requested from a group, stored in a tag of the group. It replaces client tokens, which
-/// Auto Scaling does not have.
+/// The last launch that Berth requested from a group, stored in a tag of the group. Auto Scaling has no client tokens,
+/// so this tag is what makes a repeated request idempotent.
 struct AutoScalingLaunch: Equatable {
     enum State: String {
         /// More machines may still join.
@@ -65,7 +65,7 @@ struct AutoScalingGroup {
     let minSize: Int
     let maxSize: Int
     let desired: Int
-    /// Without machines that are leaving.
+    /// The group's machines, sorted by ID, except those that are being terminated or detached.
     let instances: [Instance]
     let launch: AutoScalingLaunch?
 

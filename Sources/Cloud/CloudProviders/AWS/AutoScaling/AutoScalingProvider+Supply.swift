@@ -3,8 +3,8 @@ import KubernetesAPI
 import SchedulingModel
 
 extension AutoScalingProvider {
-    /// Machine shapes and prices from EC2, and the limits of the groups. For managed node groups also the labels that
-    /// all groups share, and the taints that any group has.
+    /// Returns machine shapes and prices from EC2, and the size limits of the groups. For EKS managed node groups, the
+    /// result also has the labels that all groups share and the taints that any group has.
     public func supply(of pool: PoolSettings) async throws(NodePoolError) -> PoolSupply {
         var supply = await EC2Offerings(client: self.calls.machines).supply(of: pool)
         var (minNodes, maxNodes) = (0, 0)

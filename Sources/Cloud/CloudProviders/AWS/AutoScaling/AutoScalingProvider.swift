@@ -9,12 +9,14 @@ public import SchedulingModel
 /// returns. While machines are being launched it throws `inProgress`, and the caller repeats the call with the same
 /// token.
 ///
-/// A launch ends when an activity fails or after `growthPatienceSeconds`, with the machines that have joined. If these
-/// are fewer than `minCount`, it is undone. A group handles one launch at a time. Until that launch ends, none of the
-/// group's older machines can be deleted; deleting one of its own machines ends it.
+/// A launch ends early if a scaling activity fails or `growthPatienceSeconds` pass, and keeps the machines that are in
+/// service by then. If there are fewer than `minCount`, the launch is undone.
+///
+/// A group handles one launch at a time. Until that launch ends, the group's older machines cannot be deleted. Deleting
+/// a machine that belongs to the launch ends the launch.
 public struct AutoScalingProvider: NodePoolProvider {
     public static let growthPatienceSeconds: Int64 = 900
-    /// The launch tag of machines that existed before Berth's first launch.
+    /// The value of the launch tag on machines that Berth did not launch.
     private static let noLaunch = "none"
 
     let calls: AutoScalingCalls
@@ -67,7 +69,7 @@ public struct AutoScalingProvider: NodePoolProvider {
         for resolved in self.groups {
             let group = try await self.calls.group(resolved.name)
             let launches = try await self.calls.launches(of: group.instances.map(\.id))
-            // During a launch, machines without a tag belong to it.
+            // While a launch is in progress, untagged machines belong to that launch.
             let current = group.launch.flatMap { $0.isOver ? nil : $0.token } ?? Self.noLaunch
             found += group.instances.map { instance in
                 let token = launches[instance.id] ?? current
@@ -152,7 +154,7 @@ public struct AutoScalingProvider: NodePoolProvider {
         // After a failure, wait for the machines that are still starting if the caller accepts a partial launch.
         let isOpen = failure == nil || minCount < launch.count && new.count > ready.count
         guard !isOpen || self.isLate(launch) else {
-            // An earlier call wrote the tag but not the capacity.
+            // Set the desired capacity in case an earlier call wrote the launch tag but failed before setting it.
             if group.desired < launch.target { try await self.calls.set(desired: launch.target, of: group.name) }
             throw NodePoolError(.inProgress, "\(group.name): \(count) are ready")
         }
@@ -166,12 +168,15 @@ public struct AutoScalingProvider: NodePoolProvider {
         _ = try await self.end(launch, of: resolved, minCount: .max)
     }
 
-    /// Ends a launch in three steps. First the group stops launching machines, so that the state that is read stays
-    /// true. Then the desired capacity is reduced by the machines that did not come. Then the machines that are not
-    /// kept are terminated by ID, which reduces the capacity further. Without the first step, a machine that joins
-    /// meanwhile would make the group terminate one of its own choice.
+    /// Ends a launch in three steps:
     ///
-    /// - Parameter minCount: With fewer machines in service, none is kept.
+    /// 1. Suspend the group's Launch process, so that the list of machines does not change after it is read.
+    /// 2. Reduce the desired capacity by the number of machines that were never launched.
+    /// 3. Terminate the machines that are not kept by ID, which reduces the desired capacity further.
+    ///
+    /// Without step 1, a machine could join meanwhile, and the group would then terminate a machine of its own choice.
+    ///
+    /// - Parameter minCount: If fewer machines of the launch are in service, no machine is kept.
     /// - Returns: The machines that are kept.
     private func end(
         _ launch: AutoScalingLaunch, of resolved: ResolvedGroup, minCount: Int
@@ -195,9 +200,9 @@ public struct AutoScalingProvider: NodePoolProvider {
         return kept
     }
 
-    /// Whether a launch in progress may be ended so that these machines can be deleted. True if the launch has failed
-    /// or timed out, or if some of the machines belong to it: a caller that deletes a part of a launch does not need
-    /// the rest.
+    /// Whether the launch in progress may be ended so that the machines in `wanted` can be deleted. True if the launch
+    /// has failed or timed out. Also true if one of these machines belongs to the launch, because a caller that deletes
+    /// part of a launch does not need the missing machines.
     private func mayUndo(
         _ launch: AutoScalingLaunch, of group: AutoScalingGroup, without wanted: Set<String>
     ) async throws(NodePoolError) -> Bool {

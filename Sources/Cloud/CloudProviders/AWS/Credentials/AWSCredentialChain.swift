@@ -6,8 +6,8 @@
 /// 4. the container's endpoint in `AWS_CONTAINER_CREDENTIALS_FULL_URI` or `…_RELATIVE_URI` (EKS Pod Identity, ECS);
 /// 5. the role of the EC2 instance that this process runs on, by IMDSv2.
 ///
-/// The first one that is configured is used. If it fails, that is an error: Berth never falls back to another identity
-/// than the configured one.
+/// The first source that is configured is used. If that source fails, the error is reported: Berth never falls back to
+/// a different identity.
 ///
 /// - SeeAlso: "Standardized credential providers" in the AWS SDKs and Tools Reference Guide.
 public enum AWSCredentialChain {

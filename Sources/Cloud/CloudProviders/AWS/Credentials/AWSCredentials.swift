@@ -24,7 +24,7 @@ public protocol AWSCredentialSource: Sendable {
     /// Credentials that are valid now. Called before every request.
     func credentials() async throws(AWSError) -> AWSCredentials
 
-    /// Called when AWS reports that the credentials have expired. Cached ones are not used again.
+    /// Discards cached credentials. Called when AWS reports that they have expired.
     func forget() async
 }
 

@@ -70,8 +70,8 @@ struct AWSProfiles: Sendable {
 
     // MARK: Sources
 
-    /// The credentials of the selected profile. Nil if none was selected and the default profile is missing or contains
-    /// no credentials.
+    /// The credentials of the selected profile, which is `default` unless `AWS_PROFILE` is set. Nil if that profile
+    /// contains no credentials, or if `AWS_PROFILE` is not set and there is no default profile.
     func source(region: String) throws(AWSError) -> (any AWSCredentialSource)? {
         guard self.profiles[self.chosenName] != nil else {
             if self.isNamed { throw .noCredentials("found no profile \(self.chosenName) in the shared files") }
@@ -86,7 +86,7 @@ struct AWSProfiles: Sendable {
         guard let profile = self.profiles[name] else {
             throw .noCredentials("profile \(seen.last ?? name): found no source_profile \(name)")
         }
-        // A profile may name itself as its source. Its own keys then assume its role.
+        // A profile may name itself as `source_profile`. The profile's own keys are then used to assume its role.
         if let role = profile["role_arn"], seen.last != name {
             guard !seen.contains(name), seen.count < Self.chainLimit else {
                 throw .noCredentials(

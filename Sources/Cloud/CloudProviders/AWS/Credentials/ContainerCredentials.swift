@@ -65,7 +65,7 @@ struct ContainerCredentials: TemporaryCredentials {
     }
 }
 
-/// Reads the answers of the credential endpoints inside a machine.
+/// Reads responses from the local credential endpoints: the container endpoint and instance metadata.
 enum MetadataAnswer {
     static func credentials(
         _ request: HTTPRequest, from server: String, environment: AWSEnvironment

@@ -1,7 +1,7 @@
 import HTTPTransport
 
-/// The credentials and region of the EC2 instance that this process runs on, by IMDSv2: it requests a session token
-/// first, then the data.
+/// Reads the credentials and region of the EC2 instance that this process runs on. Uses IMDSv2, so each read requests a
+/// session token first.
 struct InstanceMetadata: TemporaryCredentials {
     private static let credentialsPath = "/latest/meta-data/iam/security-credentials/"
 
@@ -57,6 +57,6 @@ struct InstanceMetadata: TemporaryCredentials {
         HTTPRequest(target: path, headers: ["x-aws-ec2-metadata-token": token], limits: Self.limits)
     }
 
-    /// Short limits, because outside of EC2 this address does not answer.
+    /// The timeouts are short, because the metadata address does not respond outside of EC2.
     private static let limits = HTTPTimeLimits(connect: .seconds(2), total: .seconds(5))
 }

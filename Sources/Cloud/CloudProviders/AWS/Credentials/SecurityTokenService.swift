@@ -8,7 +8,8 @@ struct SecurityTokenService: Sendable {
     let environment: AWSEnvironment
     let region: String
 
-    /// - Parameter signer: Nil for calls that are not signed because they contain their own proof.
+    /// - Parameter signer: The credentials that sign the call. Nil for AssumeRoleWithWebIdentity, which is
+    ///   authenticated by its token.
     func assume(
         _ action: String, _ parameters: [(key: String, value: String)], signer: (any AWSCredentialSource)?
     ) async throws(AWSError) -> AWSCredentials {

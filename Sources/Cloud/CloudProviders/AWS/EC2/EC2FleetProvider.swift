@@ -1,8 +1,7 @@
 public import BerthSettings
 public import SchedulingModel
 
-/// Buys EC2 machines by instant fleets, each with one instance type, in one zone, and with at least `minCount`
-/// machines.
+/// Buys EC2 machines with instant fleets. Each fleet has one instance type, one zone, and at least `minCount` machines.
 ///
 /// Every machine has the tags of `EC2Tag`. So machines that were bought before a crash are found again, and two
 /// clusters in one account may have pools with the same name.
@@ -111,8 +110,8 @@ public struct EC2FleetProvider: NodePoolProvider {
         return Self.query("CreateFleet", parameters)
     }
 
-    /// Terminates the machines of a partial launch. If that fails, the outcome is unknown. The next call with the same
-    /// token gets the same machines from EC2 and terminates them then.
+    /// Terminates the machines of a partial launch. If that fails, the error is `transient`: the caller repeats `grow`
+    /// with the same token, EC2 returns the same machines, and the termination is tried again.
     private func undo(_ machines: [MachineID]) async throws(NodePoolError) {
         do throws(NodePoolError) {
             try await EC2Termination(client: self.client).terminate(machines, areNew: true)
@@ -122,8 +121,8 @@ public struct EC2FleetProvider: NodePoolProvider {
         }
     }
 
-    /// Why a fleet has too few machines. EC2 gives the same answer for the same token, so a retryable code is never
-    /// used: the default is that there was no capacity.
+    /// The error for a fleet with too few machines; `noCapacity` by default. The error is never retryable, because EC2
+    /// gives the same response for the same token.
     private static func refusal(of request: LaunchRequest, launched: Int, _ answer: XMLElement) -> NodePoolError {
         let errors = answer.list("errorSet").map {
             (code: $0.text("errorCode") ?? "", message: $0.text("errorMessage") ?? "")

@@ -1,8 +1,8 @@
 import BerthSettings
 import SchedulingModel
 
-/// Machine types and spot prices from EC2. On-demand prices come from the catalogue or the user, because they would
-/// need another API.
+/// Machine types and spot prices from EC2. The EC2 API has no on-demand prices, so those come from the catalogue or the
+/// user's settings.
 struct EC2Offerings: Sendable {
     let client: AWSServiceClient
 

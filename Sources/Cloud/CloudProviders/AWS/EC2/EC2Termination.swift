@@ -2,12 +2,13 @@ import SchedulingModel
 
 /// Terminates EC2 machines independently of each other.
 ///
-/// TerminateInstances terminates none of its machines if one is not found. One machine with termination protection
-/// blocks all machines in its zone. The call is then repeated for each half until only the blocked machines are left.
+/// TerminateInstances terminates no machine at all if one ID is not found. One machine with termination protection
+/// blocks the termination of all requested machines in its zone. In both cases the list is split in half and each half
+/// is retried, until only the machines that cause the error are left.
 struct EC2Termination: Sendable {
-    /// The most machines in one call. EC2 accepts up to 1000.
+    /// The maximum number of machines in one call. EC2 accepts up to 1000.
     private static let callLimit = 500
-    /// The most values in one filter.
+    /// The maximum number of values in one filter.
     private static let filterLimit = 150
 
     let client: AWSServiceClient

@@ -3,7 +3,7 @@ import SchedulingModel
 /// The positions of machines in AWS's network, from DescribeInstanceTopology. AWS's cloud controller writes the same
 /// labels on nodes.
 struct EC2Topology: Sendable {
-    /// The most machines in one call. EC2 accepts up to 100.
+    /// The maximum number of machines in one call. EC2 accepts up to 100.
     private static let callLimit = 100
 
     let client: AWSServiceClient

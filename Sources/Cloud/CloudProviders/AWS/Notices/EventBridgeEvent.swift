@@ -80,7 +80,7 @@ enum EventBridgeEvent {
             throw Problem(text: "\(type): found startTime \(start), expected a time")
         }
         let comesBack = detail["eventTypeCode"]?.string.map(Self.comesBack) ?? false
-        // Affected entities may include other things than machines.
+        // An affected entity is not always an instance. Instance IDs start with `i-`.
         return (detail["affectedEntities"]?.elements ?? []).compactMap { $0["entityValue"]?.string }
             .filter { $0.hasPrefix("i-") }
             .map {

@@ -2,11 +2,15 @@ import KubernetesAPI
 
 /// The SQS queue to which EventBridge writes EC2's warnings.
 ///
-/// How to use it: 1. Call `receive` repeatedly; it waits by itself. 2. Act on the notices. 3. `acknowledge` the batch,
-/// except for notices that could not be handled yet. Messages that are not acknowledged are delivered again after the
-/// queue's visibility timeout. So a crash between 1 and 3 loses nothing, and a notice may arrive twice.
+/// How to use it:
+/// 1. Call `receive` in a loop. It uses long polling, so no delay is needed between calls.
+/// 2. Act on the notices.
+/// 3. `acknowledge` the batch, except for notices that could not be handled yet.
+///
+/// Messages that are not acknowledged are delivered again after the queue's visibility timeout. So a crash between
+/// steps 1 and 3 loses nothing, and a notice may arrive twice.
 public struct NoticeQueue: Sendable {
-    /// The result of one call.
+    /// The result of one `receive` call.
     public struct Batch: Sendable {
         /// In the order of the messages.
         public var notices: [CloudNotice] = []
@@ -59,7 +63,7 @@ public struct NoticeQueue: Sendable {
     /// Removes the messages of a batch from the queue.
     ///
     /// - Parameter unsettled: Notices that must be delivered again. Their messages stay in the queue.
-    /// - Throws: The first error, after all messages were tried. The remaining ones are delivered again.
+    /// - Throws: The first error, after all messages were tried. Messages that were not removed are delivered again.
     public func acknowledge(_ batch: Batch, except unsettled: Set<CloudNotice> = []) async throws(AWSError) {
         var failure: AWSError?
         for message in batch.messages where unsettled.isDisjoint(with: message.notices) {

@@ -111,7 +111,8 @@ struct AWSServiceClient: Sendable {
         return (code, error.text("Message") ?? "")
     }
 
-    /// The code may have a namespace before it or an address after it: `com.amazonaws.sqs#QueueDoesNotExist`.
+    /// Reads the error code and message from a JSON response. A namespace before the code, as in
+    /// `com.amazonaws.sqs#QueueDoesNotExist`, and a URL after it are removed.
     private static func errorInJSON(_ bytes: [UInt8], _ headers: HTTPHeaders) -> (code: String, message: String)? {
         let document = bytes.withUnsafeBytes { try? JSONDocument(parsing: $0) }
         let root = document.map { JSONTree($0.root) }

@@ -1,13 +1,12 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// Reads pools from MachineDeployments and MachinePools that describe their machines by cluster-autoscaler's
-/// annotations.
+/// Derives pools from MachineDeployments and MachinePools that have cluster-autoscaler's capacity annotations.
 enum ClusterAPIGroup {
     private static let prefix = "capacity.cluster-autoscaler.kubernetes.io/"
     private static let maxSize = "cluster.x-k8s.io/cluster-api-autoscaler-node-group-max-size"
 
-    /// Nil if the group has no accelerators or its machines are unknown.
+    /// Nil if the group has no accelerators, or if its annotations do not give the CPU and memory of its machines.
     static func pool(_ object: ManifestObject, besides nodes: [FoundNode]) -> FoundPool? {
         guard let kind = ProviderSetting.ClusterAPIGroups.Kind(rawValue: object.kind) else { return nil }
         let annotations = object.value["metadata"]?["annotations"]
@@ -27,7 +26,7 @@ enum ClusterAPIGroup {
         var settings = PoolSettings(name: name, instanceTypes: [type], zones: [zone])
         settings.capacityTypes = [.onDemand]
         if let most = annotations?[Self.maxSize]?.string.flatMap({ Int($0) }) {
-            // Nodes that Berth bought count towards Berth's own limit for the pool, not towards the group's size.
+            // Subtract only the nodes that Berth did not buy. Berth already counts its own nodes against `maxNodes`.
             let bought = nodes.count { $0.labels[NodePool.label] == name }
             let present = Int(clamping: object.value["spec"]?["replicas"]?.integer ?? 1) - bought
             settings.maxNodes = max(0, most - max(0, present))

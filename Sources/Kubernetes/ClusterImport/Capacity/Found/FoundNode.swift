@@ -67,7 +67,8 @@ struct FoundNode {
         ].contains { labels[$0.key] == $0.value }
     }
 
-    /// The machine's name in the catalogue. GPUs of Google's N1 machines are ordered separately: `n1-standard-8+1xT4`.
+    /// The machine type's name in the catalogue. GPUs are attached separately to Google's N1 machines, so the name
+    /// includes the GPUs: `n1-standard-8+1xT4`.
     private static func catalogued(_ type: String, _ labels: [String: String], _ count: Int64?) -> String {
         guard type.hasPrefix("n1-"), let count, let accelerator = labels["cloud.google.com/gke-accelerator"] else {
             return type

@@ -37,7 +37,8 @@ struct FoundNodeGroup {
         "cloud.google.com/gke-preemptible", "kubernetes.azure.com/scalesetpriority", "kubernetes.azure.com/accelerator",
     ]
 
-    /// - Parameter known: Karpenter NodePools that the input has as objects.
+    /// - Parameter known: The names of the Karpenter NodePools in the input. Their nodes are skipped, because those
+    ///   pools are derived from the NodePool objects.
     static func pools(of nodes: [FoundNode], besides known: Set<String>) -> [FoundPool] {
         Platform.allCases.flatMap { platform in
             let own = nodes.filter { $0.machine != nil && $0.labels[platform.label] != nil }
@@ -76,7 +77,7 @@ struct FoundNodeGroup {
         return pool
     }
 
-    /// Labels without a domain are taken to be the user's own.
+    /// Whether a pool copies this label from its nodes. A label without a domain prefix is assumed to be user-defined.
     private static func isSelected(_ key: String) -> Bool {
         Self.selected.contains(key) || !key.contains("/")
     }

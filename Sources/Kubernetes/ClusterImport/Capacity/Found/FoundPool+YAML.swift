@@ -1,7 +1,7 @@
 import SchedulingModel
 
 extension FoundPool {
-    /// The pools as a `berth.yaml`. Comments name what is assumed.
+    /// The pools as the text of a `berth.yaml` file, with the assumptions about each pool in YAML comments.
     public static func yaml(_ pools: [FoundPool]) -> String {
         let head = "apiVersion: \(BerthConfiguration.apiVersion)\nkind: \(BerthConfiguration.kind)\n"
         guard !pools.isEmpty else { return head + "# No pool with accelerators was found.\npools: []\n" }
@@ -48,7 +48,7 @@ extension FoundPool {
 }
 
 extension ProviderSetting {
-    /// The YAML lines of this provider's settings. Only for providers that found pools can have.
+    /// The YAML lines of this provider's settings. Empty for providers that a `FoundPool` never uses.
     fileprivate var yaml: [String] {
         switch self {
         case .nodeClaims(let claims):

@@ -13,7 +13,7 @@ public struct FoundPool: Hashable, Sendable {
     /// The date of the list prices; nil if none are used.
     public var priceDate: String?
 
-    /// The largest size of a node group that was found by its nodes only; otherwise nil.
+    /// The maximum size of a node group that was derived from node labels alone; nil for other pools.
     var mostNodes: Int?
 
     init(_ settings: PoolSettings, source: String) {
@@ -26,8 +26,8 @@ public struct FoundPool: Hashable, Sendable {
     ///
     /// - Parameters:
     ///   - objects: All objects of one cluster.
-    ///   - isRepeated: Whether nodes are bought between one search and the next. Machine types that currently exceed a
-    ///     pool's limits are then kept.
+    ///   - isRepeated: True if the caller repeats this search and buys nodes in between. Machine types that currently
+    ///     exceed a pool's limits are then kept, because nodes of these types may be starting.
     public static func all(in objects: [ManifestObject], isRepeated: Bool = false) -> [FoundPool] {
         let nodes = objects.filter { $0.kind == "Node" && $0.apiVersion == "v1" }.map(FoundNode.init)
         let karpenter = objects.filter { $0.kind == "NodePool" && Self.isSource($0) }
@@ -56,10 +56,10 @@ public struct FoundPool: Hashable, Sendable {
             || ["MachineDeployment", "MachinePool"].contains(object.kind) && object.group == "cluster.x-k8s.io"
     }
 
-    /// Tells readers of a plan which found pools it buys from, and what was assumed about them.
+    /// A notice for the plan's output: which derived pools the plan buys from, and what was assumed about them.
     ///
     /// - Parameter names: The pools that the plan buys from.
-    /// - Returns: Nil if none of them is a found pool.
+    /// - Returns: Nil if the plan buys from none of `pools`.
     public static func doubt(_ pools: [FoundPool], _ names: Set<String>) -> InputDoubt? {
         let used = pools.filter { names.contains($0.settings.name) }
         guard !used.isEmpty else { return nil }
@@ -83,7 +83,7 @@ public struct FoundPool: Hashable, Sendable {
         return InputDoubt(.foundPools, Set(closed).sorted().joined(separator: "; "))
     }
 
-    /// Adds an assumed price, on the high side, and a note for each offering without a known price.
+    /// For each offering without a known price, adds a deliberately high estimate and a note.
     private mutating func completePrices() {
         for type in self.settings.instanceTypes {
             let known = InstanceCatalog.machines[type]
@@ -106,7 +106,8 @@ public struct FoundPool: Hashable, Sendable {
 }
 
 extension [FoundPool] {
-    /// These pools, plus the node groups, zones and machine types from an earlier search that no longer have any node.
+    /// Returns these pools, plus the node groups, zones and machine types in `before` that no longer have any node. A
+    /// node group that has scaled to zero therefore stays known.
     public func keeping(_ before: [FoundPool]) -> [FoundPool] {
         let groups = Dictionary(before.filter { $0.mostNodes != nil }.map { ($0.settings.name, $0) }) { first, _ in
             first

@@ -50,7 +50,7 @@ struct KarpenterNodePool {
         }
     }
 
-    /// The largest number of values of one label for which pools are made.
+    /// The maximum number of values of one label for which separate pools are made.
     private static let mostValues = 8
 
     private static func requirements(of spec: JSONValue?) -> [MachineRequirement] {
@@ -77,7 +77,7 @@ struct KarpenterNodePool {
         var machines = InstanceCatalog.machines.values.filter { machine in
             machine.cloud == cloud && requirements.allSatisfy { $0.admits(machine) ?? true }
         }
-        // Nodes that Berth bought count towards Berth's own limit for the pool.
+        // Berth already counts the nodes that it bought against the pool's limits, so only other nodes are subtracted.
         let (most, limits) = self.limit(&machines, counting: nodes)
         guard cloud != nil, !machines.isEmpty else { return nil }
 
@@ -96,8 +96,8 @@ struct KarpenterNodePool {
             for (key, value) in labels.members { settings.labels[key] = value.string ?? "" }
         }
         settings.taints = Self.taints(template?["spec"]?["taints"])
-        // The NodeClaims name the NodePool: their nodes then have its label, which pods select, and count towards its
-        // limits.
+        // The NodeClaims name the NodePool. Their nodes then have the NodePool's label, which pods may select, and
+        // count towards the NodePool's limits.
         var claims = ProviderSetting.NodeClaims(nodeClass: nodeClass, nodePool: self.name)
         claims.startupTaints = Self.taints(template?["spec"]?["startupTaints"])
         settings.provider = .nodeClaims(claims)
@@ -146,7 +146,8 @@ struct KarpenterNodePool {
     /// Removes machine types that exceed what is left of the NodePool's limits.
     ///
     /// - Parameter nodes: All nodes. Those that Berth bought do not count towards the limits here.
-    /// - Returns: How many nodes fit if that does not depend on their type, and what is left of each limit.
+    /// - Returns: The number of nodes that still fit, and the remaining amount of each limit. The number is `Int.max`
+    ///   if there is no limit or if it depends on the machine type.
     private func limit(
         _ machines: inout [MachineType], counting nodes: [FoundNode]
     ) -> (most: Int, left: [ResourceName: Int64]) {
@@ -157,7 +158,7 @@ struct KarpenterNodePool {
         for (key, value) in limits.members {
             guard let limit = Self.amount(value) else { continue }
             func total(_ nodes: [FoundNode]) -> Int64 { nodes.reduce(0) { $0.addingSaturated($1.amount(key)) } }
-            // A manifest has no status that says what the NodePool's nodes have.
+            // Without `status.resources`, as in a manifest, the usage is the sum over the NodePool's nodes.
             let used = max(0, self.used?[key].flatMap(Self.amount) ?? total(members))
             let usedByOthers = max(0, used - total(bought))
             let rest = max(limit, usedByOthers) - usedByOthers

@@ -29,7 +29,7 @@ struct MachineRequirement {
     /// Whether the machine type meets the requirement; nil if Berth cannot evaluate it.
     func admits(_ machine: MachineType) -> Bool? {
         guard let known = machine.karpenterLabels[self.key] else {
-            // A machine whose GPU has no known name is not bought for a NodePool that names its GPUs.
+            // If the NodePool lists GPU names, a machine type whose GPU name is unknown does not match.
             if self.operation == "In", self.key.hasSuffix("-gpu-name") { return false }
             // Machines with other accelerators, such as Trainium, have no labels about GPUs.
             let hasGPUs = machine.deviceResource?.rawValue.hasSuffix("/gpu") ?? false
