@@ -172,7 +172,7 @@ public struct AutoScalingProvider: NodePoolProvider {
     ///
     /// 1. Suspend the group's Launch process, so that the list of machines does not change after it is read.
     /// 2. Reduce the desired capacity by the number of machines that were never launched.
-    /// 3. Terminate the machines that are not kept by ID, which reduces the desired capacity further.
+    /// 3. Terminate each unwanted machine by its ID, which reduces the desired capacity further.
     ///
     /// Without step 1, a machine could join meanwhile, and the group would then terminate a machine of its own choice.
     ///
