@@ -6,10 +6,10 @@ struct AvailableOfferings {
     /// In the order of the pools.
     let offerings: [NodeOffering]
     let poolByOffering: [Int]
-    /// The pools with the nodes that are about to be bought.
+    /// The pools, with counts that include the nodes that are about to be bought.
     private var grown: [NodePool]
     private let blocked: Set<OfferingKey>
-    /// If set, only pools of this priority are open.
+    /// If set, only pools of this priority may be bought from.
     private var onlyPriority: Int?
     private var terms = DeadlineTerms.cheapest
 
@@ -70,7 +70,8 @@ struct AvailableOfferings {
         return min(self.grown[pool].headroom, self.grown[pool].countWithinLimits(self.offerings[offering]))
     }
 
-    /// Lowers the numbers of nodes, by offering, until they fit the pools' limits together. The cheapest nodes stay.
+    /// Lowers the node count of each offering until all counts together fit the pools' limits. The cheapest nodes are
+    /// kept.
     ///
     /// - Returns: Whether a number was lowered.
     func trim(_ counts: inout [Int: Int]) -> Bool {
@@ -120,7 +121,8 @@ struct AvailableOfferings {
         }?.pricePerHourMicroUSD
     }
 
-    /// Whether `count` nodes of one launch are guaranteed to share a domain of the axis.
+    /// Whether `count` nodes of one launch are guaranteed to share one topology domain (such as a rack or an NVLink
+    /// domain) on the axis.
     func promises(_ axis: TopologyAxis, _ offering: Int, count: Int) -> Bool {
         if count == 1 { return true }
         let pool = self.pools[self.poolByOffering[offering]]

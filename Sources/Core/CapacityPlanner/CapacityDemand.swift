@@ -6,9 +6,9 @@ struct CapacityDemand {
         var key: PodGroupKey
         /// Pending members, as positions in the snapshot.
         var pods: [Int]
-        /// The axes on which all members must share one domain.
+        /// The topology axes (such as rack or NVLink domain) on which all members must share one domain.
         var requiredAxes: [TopologyAxis]
-        /// The zones in which members already run. The other members should join them there.
+        /// The zones in which members already run. The pending members should go to the same zones.
         var zones: Set<String> = []
         /// Whether the gang can run with fewer members than it has.
         var isElastic = false
@@ -23,10 +23,10 @@ struct CapacityDemand {
 
     /// Highest priority first, then by key.
     private(set) var gangs: [Gang] = []
-    /// Ascending positions in the snapshot.
+    /// The pending pods without a gang, as ascending positions in the snapshot.
     private(set) var singles: [Int] = []
     private(set) var notForLackOfNodes: Set<PodKey> = []
-    /// By position in the snapshot.
+    /// Whether each pod is pending, by its position in the snapshot.
     private(set) var isPending: [Bool]
 
     /// - Parameter terms: Returns the deadline terms for pods that share a purchase, given their positions in the
@@ -90,8 +90,8 @@ struct CapacityDemand {
         return group.topology.filter(\.isRequired).map(\.axis) + (group.exclusiveAxis.map { [$0] } ?? [])
     }
 
-    /// Whether new nodes could remove the reason. They cannot provide a missing claim, correct a declaration or create
-    /// missing members.
+    /// Whether new nodes could remove the reason. New nodes cannot provide a missing claim, correct an invalid spec or
+    /// create missing members.
     static func isForLackOfNodes(_ reason: ReasonCode) -> Bool {
         switch reason {
         case .volumeUnavailable, .volumeInUse, .tooFewMembers, .groupInvalid, .invalidRequest, .pinnedNodeUnavailable,

@@ -3,8 +3,9 @@ import SchedulingModel
 
 /// Buys nodes for pods that do not belong to a gang.
 extension CapacityPlanner {
-    /// Buys nodes for single pods with the same deadline terms. Urgent pods use spot if nothing else is available.
-    /// Patient pods do not wait for spot if no spot offering fits them, or if on-demand is cheaper.
+    /// Buys nodes for single pods with the same deadline terms. Pods close to their deadline (`urgent`) use spot only
+    /// if nothing else is available. Pods with time to spare (`patient`) wait for spot, unless no spot offering fits
+    /// them or on-demand is cheaper.
     ///
     /// - Returns: A lower bound for the cost of nodes for these pods.
     func buySingles(
@@ -27,8 +28,8 @@ extension CapacityPlanner {
         return max(bound, try self.buySingles(rest.sorted(), &available, &trial, &refusals))
     }
 
-    /// The expected cost of the cheapest node that runs the pod on the wanted capacity types, whether or not it is
-    /// available now. Infinite if there is none.
+    /// The expected cost of the cheapest node that runs the pod on the wanted capacity types, whether or not that node
+    /// is available now. Infinite if there is no such node.
     private func leastCost(
         of pod: PodState, _ available: AvailableOfferings, on isWanted: (CapacityType) -> Bool
     ) -> Double {
@@ -45,7 +46,8 @@ extension CapacityPlanner {
         guard !first.isEmpty else { return 0 }
         let whole = self.choice(for: first, in: trial.original, available, &refusals)
         for priority in available.priorities {
-            // Pools of lower priority may still hold the pods, so a refusal does not count yet.
+            // Pools of lower priority may still fit the pods, so with several priorities a failure in this round is not
+            // reported.
             let isOnly = available.priorities.count == 1
             for round in 0..<Self.coverRounds {
                 let waiting = singles.filter { trial.isPending($0) }
@@ -71,14 +73,14 @@ extension CapacityPlanner {
         return self.choice(for: served, in: trial.original, before, &ignored).lowerBound
     }
 
-    /// The planner may pack pods differently from `CoverSearch`. The search is repeated for the pods that are left
-    /// over.
+    /// The maximum number of searches for each pool priority. The planner may pack pods differently from `CoverSearch`.
+    /// The search is repeated for the pods that are left over.
     private static let coverRounds = 3
     /// The maximum number of trials in `buyZoneByZone`.
     private static let zoneTrialLimit = 12
 
-    /// A pod with pod affinity, anti-affinity or topology spread may not fit on the cheapest node, but fit on one in
-    /// another zone. So the cheapest offering of each zone is tried.
+    /// Tries the cheapest offering of each zone for pending pods with pod affinity, anti-affinity or topology spread.
+    /// Such a pod may not fit on the cheapest node, but may fit on a node in another zone.
     private func buyZoneByZone(
         _ pods: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {

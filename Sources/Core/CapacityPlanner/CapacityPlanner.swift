@@ -1,8 +1,8 @@
 public import SchedulingCycle
 public import SchedulingModel
 
-/// Decides which nodes to buy for pending pods: for each gang as a whole in one launch, and for single pods the
-/// cheapest set of nodes that holds them.
+/// Decides which nodes to buy for pending pods: one launch for each gang as a whole, and the cheapest set of nodes that
+/// holds the single pods.
 ///
 /// Nodes that could be bought are added to the snapshot like real ones. The usual planner places pods on them, and the
 /// verifier checks the result. Nodes that remain empty are not bought, and neither are nodes for pods that could not
@@ -10,7 +10,7 @@ public import SchedulingModel
 public struct CapacityPlanner: Sendable {
     public var interruptions: InterruptionModel
     public var configuration: PlannerConfiguration
-    /// The most launches that are tried for one gang, cheapest first, until the planner places it.
+    /// The maximum number of launches that are tried for one gang, cheapest first, until the planner places the gang.
     public var launchTrialLimit = 4
 
     public init(
@@ -32,8 +32,8 @@ public struct CapacityPlanner: Sendable {
     ///
     /// - Parameters:
     ///   - blocked: Offerings that are in back-off.
-    ///   - now: Seconds since 1970. If it is given, deadlines count: pods with time to spare wait for spot, and urgent
-    ///     pods avoid it.
+    ///   - now: Seconds since 1970. If set, the pods' deadlines are considered: pods with time to spare wait for spot,
+    ///     and urgent pods avoid it.
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     public func plan(
         _ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool], blocked: Set<OfferingKey> = [],
@@ -69,15 +69,15 @@ public struct CapacityPlanner: Sendable {
             demand: demand, available: available, interruptions: self.interruptions, refusals: refusals, bound: bound)
     }
 
-    /// Tries the cheapest launch for every gang in one common trial. Most gangs need no second one.
+    /// Tries the cheapest launch for every gang in one common trial. Most gangs need no further trial.
     private func buyAtOnce(
         _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {
         var (reserved, counts) = (available, [Int: Int]())
         let fitting = try trial.membersThatFit(gangs, self.configuration)
         for gang in gangs {
-            // If some members fit on existing nodes, only the others need new ones. If that turns out too few, the gang
-            // is tried again alone.
+            // Unless the gang must share a topology domain, buy only for the members that do not fit on existing nodes.
+            // If these new nodes turn out to be too few, the gang is tried again alone.
             var rest = gang
             rest.pods = gang.requiredAxes.isEmpty ? gang.pods.filter { !fitting.contains($0) } : gang.pods
             let launches = GangLaunches(
@@ -93,7 +93,7 @@ public struct CapacityPlanner: Sendable {
         available.take(used: trial.usedNodes)
     }
 
-    /// A lower bound for the cost of nodes for everything that was served: the largest of the bounds for all pods
+    /// A lower bound for the cost of nodes for all pods that got a node: the largest of the bounds for all pods
     /// together and for each gang.
     private func lowerBound(
         _ demand: CapacityDemand, _ plan: Plan, _ available: AvailableOfferings, _ trial: PurchaseTrial
@@ -163,7 +163,7 @@ public struct CapacityPlanner: Sendable {
         return (launches, cover.lowerBound)
     }
 
-    /// The shapes that some open offering can run. For the others the reason is noted.
+    /// The pod shapes that fit on at least one available offering. For the other shapes, records why no node is bought.
     private func runnable(
         _ shapes: [DemandShape], _ available: AvailableOfferings, _ open: [Int], _ refusals: inout UnservedReasons
     ) -> [DemandShape] {
@@ -180,7 +180,7 @@ public struct CapacityPlanner: Sendable {
     }
 }
 
-/// Why no nodes were bought for pods. The first reason for a pod counts.
+/// Why no nodes were bought for pods. Only the first reason recorded for each pod is kept.
 struct UnservedReasons {
     private var reasons: [Int: UnservedPod.Reason] = [:]
     /// Pools whose limit allows some of a gang's nodes but not enough.
@@ -193,7 +193,7 @@ struct UnservedReasons {
         }
     }
 
-    /// For each of these unserved pods, the pools that could run it if they were allowed more nodes.
+    /// For each of these unserved pods, the pools that could run the pod if their limits were higher.
     func fullPools(of pods: [Int], _ available: AvailableOfferings, _ snapshot: ClusterSnapshot) -> [Int: [FullPool]] {
         let exhausted = pods.filter { self.reason(of: $0) == .offeringsExhausted }
         guard !exhausted.isEmpty, available.offerings.indices.contains(where: available.isFull) else {

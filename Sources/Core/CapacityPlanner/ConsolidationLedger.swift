@@ -66,9 +66,9 @@ struct ConsolidationLedger {
 
     // MARK: Trials
 
-    /// New places for all of these pods in a cluster without the node; nil if there are none. The trial includes
-    /// `limits.closedNodes`, because they will exist when the pods are placed. If the planner prefers one of them, the
-    /// move is rejected.
+    /// New assignments for all of these pods in a cluster without the node; nil if any pod does not fit. The trial
+    /// includes `limits.closedNodes`, because those nodes will exist when the pods are placed. If the planner chooses
+    /// one of those nodes, the result is nil.
     func moves(
         of pods: [Int], awayFrom node: NodeName, _ configuration: PlannerConfiguration
     ) throws(RefusedPlan) -> [Assignment]? {

@@ -14,7 +14,7 @@ public struct ConsolidationPlanner: Sendable {
     public var savingHours = 4.0
     /// The work that a moved pod loses, in hours.
     public var lostWorkHours = 0.25
-    /// The most under-used nodes that are tried in one call, those with the highest savings first.
+    /// The maximum number of under-used nodes that are tried in one call, highest savings first.
     public var trialLimit = 16
     public var configuration: PlannerConfiguration
 
@@ -28,12 +28,12 @@ public struct ConsolidationPlanner: Sendable {
     /// A node that a pool bought.
     public struct OwnedNode: Hashable, Sendable {
         public var name: NodeName
-        /// Name of its `NodePool`.
+        /// The name of the node's `NodePool`.
         public var pool: String
         public var pricePerHourMicroUSD: Int64
         /// When the last pod left; nil while there are pods.
         public var emptySinceSeconds: Int64?
-        /// Whether the node refuses disruption, by `karpenter.sh/do-not-disrupt`,
+        /// Whether the node is protected from disruption by `karpenter.sh/do-not-disrupt`,
         /// `cluster-autoscaler.kubernetes.io/scale-down-disabled` or similar.
         public var mustStay: Bool
 
@@ -53,7 +53,7 @@ public struct ConsolidationPlanner: Sendable {
     public struct Limits: Hashable, Sendable {
         /// Pods marked `do-not-disrupt` or `safe-to-evict: "false"`, and pods that no controller would create again.
         public var protectedPods: Set<PodKey> = []
-        /// Pod disruption budgets: the pods each selects, and how many evictions it allows now.
+        /// Pod disruption budgets: the pods that each budget selects, and how many evictions it allows now.
         public var podBudgets: [PodBudget] = []
         /// How many nodes may still be disrupted now, per pool. A pool that is not listed has no limit.
         public var nodeBudgets: [String: Int] = [:]
@@ -79,13 +79,13 @@ public struct ConsolidationPlanner: Sendable {
     /// One node to scale down.
     public struct ScaleDown: Hashable, Sendable {
         public var node: NodeName
-        /// The new places of its pods and of the other members of their gangs; empty for an empty node.
+        /// The new assignments of the node's pods and of the other members of their gangs; empty for an empty node.
         public var moves: [Assignment]
         public var savedPerHourMicroUSD: Int64
     }
 
-    /// Chooses empty nodes first, then under-used ones, each group by price, highest first, then by name. Each choice
-    /// takes the earlier ones into account.
+    /// Chooses empty nodes first, then under-used nodes. Within each kind, the most expensive node comes first, and
+    /// ties are broken by name. Each choice takes the earlier ones into account.
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     public func plan(
@@ -122,8 +122,8 @@ public struct ConsolidationPlanner: Sendable {
         return self.savingHours > (self.lostWorkHours + waitHours) * Self.share(of: moved, on: pools)
     }
 
-    /// The share of a node's devices that the pods hold, with at least one device counted. It exceeds 1 if they also
-    /// hold devices on other nodes.
+    /// The share of a node's devices that the pods hold, with at least one device counted. The share can exceed 1 if
+    /// the pods also hold devices on other nodes.
     static func share(of pods: [PodState], on pools: [DevicePool]) -> Double {
         let held = pods.reduce(0) { sum, pod in sum + pod.deviceRequests.reduce(0) { $0 + $1.count } }
         let all = pools.reduce(0) { $0 + $1.deviceCount * $1.slotsPerDevice }

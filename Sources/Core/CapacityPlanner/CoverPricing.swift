@@ -1,9 +1,11 @@
-/// Finds the most valuable filling of one node of an offering, if each pod is worth the price of its shape.
+/// Finds the most valuable filling (set of pods) for one node of an offering. Each pod is worth the price of its shape
+/// in `prices`. This is the pricing step of column generation.
 struct CoverPricing {
     let problem: CoverProblem
     let prices: [Double]
 
-    /// The better of two greedy fillings: by price per largest resource share, and by largest resource share.
+    /// The better of two greedy fillings. One orders the pod shapes by price divided by their largest resource share,
+    /// the other by their largest resource share alone.
     func greedy(_ offering: Int, left: [Int]) -> (pattern: CoverProblem.Pattern, worth: Double) {
         let shapes = (0..<self.problem.shapeCount).filter {
             left[$0] > 0 && self.prices[$0] > 0 && self.problem.mostAlone($0, on: offering) > 0
@@ -27,8 +29,8 @@ struct CoverPricing {
     /// An upper bound for the value of any filling of the offering, and a filling with that value if the search found
     /// one.
     ///
-    /// Searches depth first with a bound per resource. Devices are counted together, so a filling may not fit on the
-    /// single devices. If the search reaches the step limit, the result is the bound at its root.
+    /// Searches depth first with a bound per resource. The node's devices are treated as one sum, so a filling may not
+    /// fit on the individual devices. If the search reaches the step limit, the result is the bound at its root.
     func ceiling(_ offering: Int, stepLimit: Int) -> (value: Double, pattern: CoverProblem.Pattern?) {
         var search = FillingSearch(self.problem, self.prices, offering, stepLimit: stepLimit)
         search.run()
@@ -43,18 +45,18 @@ private struct FillingSearch {
     private let shapes: [Int]
     private let worths: [Double]
     private let limits: [Int]
-    /// `item * width + resource`.
+    /// The share of each node resource that one pod of each item uses, at `item * width + resource`.
     private let shares: [Double]
     private let width: Int
-    /// `item * width + resource`: the highest worth per share from this item on; infinite if an item does not use the
-    /// resource.
+    /// The highest worth per share among this item and all later items, at `item * width + resource`. Infinite if one
+    /// of these items does not use the resource.
     private let densities: [Double]
     private var left: [Double]
     private var counts: [Int]
     private var stepsLeft: Int
     private(set) var best = 0.0
     private var bestItemCounts: [Int]
-    /// See `surrogate`.
+    /// A weight for each resource, used for upper bounds. See `surrogate`.
     private let weights: [Double]
 
     init(_ problem: CoverProblem, _ prices: [Double], _ offering: Int, stepLimit: Int) {
@@ -84,7 +86,8 @@ private struct FillingSearch {
         self.weights = Self.surrogate(self.worths, self.shares, width: width)
     }
 
-    /// Slightly above the sum, so that rounding cannot make the bound too low.
+    /// An upper bound for any filling: slightly above the sum of `weights`, so that rounding cannot make the bound too
+    /// low.
     var rootBound: Double { self.shapes.isEmpty ? 0 : self.weights.reduce(0, +) * (1 + 1e-9) }
 
     var limitReached: Bool { self.stepsLeft <= 0 }
@@ -127,8 +130,8 @@ private struct FillingSearch {
         return min(bound, weighed)
     }
 
-    /// Resource weights of a whole node at which no shape is worth more than the resources it uses. Their sum is
-    /// therefore an upper bound.
+    /// Computes a weight for each resource of a node, such that no pod is worth more than the weighted shares that it
+    /// uses. The sum of the weights is therefore an upper bound for the worth of any filling.
     ///
     /// Solves the dual of the fractional filling by multiplicative weights (Young 1995): each step raises the weights
     /// of the resources that the most profitable shape uses. The weights with the smallest sum are kept.

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// The problem of covering all pods with the cheapest nodes, with shapes and offerings as flat arrays.
+/// The problem of finding the cheapest nodes that hold (cover) all pods, stored as flat arrays. A shape is a set of
+/// pods with equal requirements.
 ///
 /// A pattern is the content of one node of one offering: a pod count for each shape.
 struct CoverProblem {
@@ -15,7 +16,8 @@ struct CoverProblem {
     let poolByOffering: [Int]
 
     private let resourceCount: Int
-    /// `shape * resourceCount + resource`, and `offering * resourceCount + resource`.
+    /// `requests` is indexed by `shape * resourceCount + resource`, and `capacities` by `offering * resourceCount +
+    /// resource`.
     private let requests: [Int64]
     private let capacities: [Int64]
     private let deviceCounts: [Int]
@@ -23,7 +25,7 @@ struct CoverProblem {
     private let takes: [DeviceTake?]
     /// The largest share of any resource of the node that one pod uses; 0 if it cannot run there.
     private var shares: [Double]
-    /// The most pods of a single shape that fit on an empty node.
+    /// The maximum number of pods of a single shape that fit on an empty node.
     private var mostAlone: [Int]
 
     struct Pattern: Hashable {
@@ -112,12 +114,12 @@ struct CoverProblem {
             largest = max(largest, capacity > 0 ? Double(request) / Double(capacity) : .infinity)
         }
         guard take.deviceCount > 0 else { return largest }
-        // A device holds only whole shares: three of 333 thousandths, but two of 400.
+        // Only whole requests fit on a device: three pods that each need 333 thousandths, but only two that need 400.
         let perDevice = 1000 / take.thousandths
         return max(largest, Double(take.deviceCount) / Double(perDevice * self.deviceCounts[offering]))
     }
 
-    /// The most pods of the shape that fit on an empty node; 0 if it cannot run there.
+    /// The maximum number of pods of the shape that fit on an empty node; 0 if the shape cannot run there.
     func mostAlone(_ shape: Int, on offering: Int) -> Int { self.mostAlone[offering * self.shapeCount + shape] }
 
     func share(_ shape: Int, of offering: Int) -> Double { self.shares[offering * self.shapeCount + shape] }
@@ -176,7 +178,7 @@ struct FreeCapacity {
         self.devices = Array(repeating: 1000, count: deviceCount)
     }
 
-    /// Adds up to `limit` pods of one shape, whose requests begin at `start`.
+    /// Adds up to `limit` pods of one shape, whose requests begin at index `start` of `requests`.
     ///
     /// - Returns: How many pods fit.
     mutating func add(_ limit: Int, _ requests: [Int64], from start: Int, _ take: DeviceTake) -> Int {
@@ -193,7 +195,7 @@ struct FreeCapacity {
         return count
     }
 
-    /// Uses the devices with the least free capacity that still fit.
+    /// Allocates devices for one pod, choosing the devices with the least free capacity that is still enough.
     private mutating func occupy(_ take: DeviceTake) -> Bool {
         if take.thousandths == 1000 {
             let idle = self.devices.indices.filter { self.devices[$0] == 1000 }

@@ -1,4 +1,5 @@
-/// The fractional cover: the cheapest patterns that together hold every pod, found by the revised simplex method.
+/// The linear relaxation of `CoverProblem`: the cheapest mix of patterns (contents of one node) that holds every pod,
+/// if fractions of nodes are allowed. Solved by the revised simplex method.
 ///
 /// Minimises *c·x* subject to *P x ≥ d*, *x ≥ 0*. The first basis consists of one pattern for each shape. New columns
 /// can be added between two calls of `solve`. `prices` is the cost of one more pod of each shape.

@@ -1,4 +1,4 @@
-/// Turns a fractional cover into whole nodes.
+/// Rounds the solution of `CoverProgram`, which may use fractions of nodes, to whole nodes.
 struct CoverRounding {
     let problem: CoverProblem
     let prices: [Double]
@@ -9,10 +9,10 @@ struct CoverRounding {
         var left: [Int]
     }
 
-    /// The best of several roundings, each completed greedily and then improved: the fewest pods left over, then the
-    /// lowest cost.
+    /// Tries several roundings, completes each greedily, and improves the best two. Returns the result with the fewest
+    /// pods left over; ties go to the lowest cost.
     func best(of solution: [(pattern: CoverProblem.Pattern, nodes: Double)]) -> Cover {
-        // The least fraction of a node that is rounded up. Above 1, none is.
+        // The smallest fraction of a node that is rounded up. With a threshold above 1, nothing is rounded up.
         let thresholds = [1.01, 0.75, 0.4]
         let stocks = thresholds.map { self.completed(solution, threshold: $0) } + [self.completed([], threshold: 1)]
         let ranked = stocks.map { ($0.left.reduce(0, +), $0.cost(self.problem), $0) }
@@ -45,9 +45,10 @@ struct CoverRounding {
         return stock
     }
 
-    /// The filling of the remaining pods with the highest value per cost, and how often it can be repeated.
+    /// The pattern of remaining pods with the highest value per cost, and how many nodes can be filled with that
+    /// pattern.
     private func bestValue(_ stock: Stock) -> (pattern: CoverProblem.Pattern, count: Int)? {
-        // Pods with a marginal price of 0 still need a place.
+        // Pods with a marginal price of 0 still need a node.
         let floor = (self.prices.max() ?? 1) * 1e-6
         let pricing = CoverPricing(problem: self.problem, prices: self.prices.map { max($0, floor) })
         var best: (pattern: CoverProblem.Pattern, value: Double)?
@@ -85,7 +86,8 @@ struct Stock {
         self.nodes.reduce(0) { $0 + problem.costs[$1.pattern.offering] * Double($1.count) }
     }
 
-    /// Buys as many nodes as the pool's limit allows, full ones first. The last one may hold less than its pattern.
+    /// Buys up to `count` nodes with this pattern, within the pool's limit. The last node may hold fewer pods than the
+    /// pattern, if too few are left.
     mutating func buy(_ pattern: CoverProblem.Pattern, count: Int) {
         let pool = self.poolByOffering[pattern.offering]
         let whole = min(count, self.headroom[pool], pattern.counts.map { self.left[$0.shape] / $0.pods }.min() ?? 0)
@@ -118,7 +120,7 @@ struct Stock {
 struct CoverImprovement {
     let problem: CoverProblem
     var stock: Stock
-    /// The most pairs of entries that are tried.
+    /// The maximum number of pairs of entries that are tried.
     private static let pairLimit = 400
 
     init(problem: CoverProblem, stock: Stock) {

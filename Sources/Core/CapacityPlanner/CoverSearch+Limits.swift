@@ -1,11 +1,11 @@
-/// Covers that respect the limits of pools.
+/// Searches for the cheapest nodes within the node limits of the pools.
 extension CoverSearch {
-    /// Calls `run`. If pods remain and some pools are full, repeats the search with a surcharge on each of their nodes.
-    /// The surcharge favours larger machines, which hold more pods. Returns the result that leaves the fewest pods;
-    /// ties go to the cheapest.
+    /// Calls `run`. If pods remain and some pools are full, repeats the search with a surcharge on each node of the
+    /// full pools. The surcharge favours larger machines, which hold more pods. Returns the result that leaves the
+    /// fewest pods; ties go to the cheapest.
     ///
-    /// The linear program does not know the limits. The surcharge acts as the multiplier of a binding limit; two values
-    /// are tried instead of a search for the best one.
+    /// The linear program does not know the limits. The surcharge acts as the Lagrange multiplier of a limit that is
+    /// reached. Two fixed values are tried instead of searching for the best value.
     func runWithinLimits() -> Result {
         let first = self.run()
         let full = self.fullPools(first)

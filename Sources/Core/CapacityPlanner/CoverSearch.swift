@@ -13,7 +13,7 @@ struct CoverSearch {
         /// The content of the bought nodes, and how many nodes have the same content. Each pod is counted once.
         var nodes: [(pattern: CoverProblem.Pattern, count: Int)]
         var cost: Double
-        /// No cover costs less than this.
+        /// No set of nodes that holds all pods costs less than this.
         var lowerBound: Double
         /// The number of pods of each shape for which no node could be bought.
         var left: [Int]
@@ -46,10 +46,11 @@ struct CoverSearch {
         }
     }
 
-    /// Adds columns as long as some filling is worth more than its node costs.
+    /// Column generation: adds patterns to the program as long as the pods on some node are worth more than that node
+    /// costs.
     ///
-    /// - Returns: The best lower bound. Prices at which no filling is worth more than its node are a solution of the
-    ///   dual program; other prices are scaled down until they are (Farley 1990).
+    /// - Returns: The best lower bound. Pod prices solve the dual program if no node's pods are worth more than the
+    ///   node costs. Other prices are scaled down until that holds (Farley 1990).
     private func improve(_ program: inout CoverProgram) -> Double {
         var (bound, proofs) = (0.0, 0)
         for round in 0..<self.roundLimit {

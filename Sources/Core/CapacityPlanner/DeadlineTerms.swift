@@ -10,8 +10,8 @@ enum DeadlineTerms: Int, CaseIterable {
     case patient
 
     /// - Parameters:
-    ///   - pods: Positions in the snapshot. The earliest deadline counts for all.
-    ///   - now: Seconds since 1970; nil if unknown, and then deadlines do not count.
+    ///   - pods: Positions in the snapshot. The earliest deadline applies to all of these pods.
+    ///   - now: Seconds since 1970; if nil, deadlines are ignored.
     init(of pods: [Int], in snapshot: ClusterSnapshot, interruptions: InterruptionModel, atSeconds now: Int64?) {
         let starts = pods.compactMap { snapshot.pods[$0].deadline?.latestStartSeconds }
         guard let now, let start = starts.min() else {
@@ -31,7 +31,7 @@ enum DeadlineTerms: Int, CaseIterable {
 }
 
 extension InterruptionModel {
-    /// The time that must remain before the latest start if pods are started on spot: enough for two interruptions,
-    /// each with the lost work and the time until the restart.
+    /// The slack that pods need before their latest possible start time in order to run on spot. It covers two
+    /// interruptions, each with its lost work and its time to restart.
     public var reserveSeconds: Int64 { Int64((2 * (self.lostWorkHours + self.restartHours) * 3600).rounded()) }
 }

@@ -54,7 +54,7 @@ struct DeviceTake: Hashable {
             var take = takes[request.resource] ?? .nothing
             take.deviceCount += request.count
             take.thousandths = max(take.thousandths, share)
-            // Slots for several containers may be on the same device.
+            // On a shared device, the requests of several containers may be served by the same device.
             if pool.kind != .exclusive {
                 take.deviceCount = min(take.deviceCount, max(request.count, pool.deviceCount))
             }

@@ -1,11 +1,11 @@
 import SchedulingModel
 
 extension DeviceTake {
-    /// The part of the node's physical devices that the pod's claims use. Nil if the node cannot serve them, even when
-    /// all devices are free.
+    /// The part of the node's physical devices that the pod's claims use. Nil if the node cannot serve the claims, even
+    /// when all devices are free.
     ///
-    /// The first alternative that the node can serve counts. Constraints between devices are checked only by the
-    /// planner.
+    /// For each request, the first alternative that the node can serve is used. Constraints between devices are checked
+    /// only by the planner.
     static func claimed(by pod: PodState, on node: NodeState) -> DeviceTake? {
         var take = DeviceTake.nothing
         for claim in pod.constraints.deviceClaims {

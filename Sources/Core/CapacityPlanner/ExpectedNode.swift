@@ -1,8 +1,9 @@
 public import SchedulingModel
 
 extension NodeState {
-    /// The node that a machine with this template will become, with the given name. On topology levels without a known
-    /// domain it shares a domain with its launch if the pool promises that; otherwise it gets a domain of its own.
+    /// The node that a machine with this template will become, with the given name. If the template has no domain for a
+    /// topology level, the node gets a placeholder domain. The nodes of one launch share that domain if the pool
+    /// guarantees it; otherwise each node gets its own.
     ///
     /// - Parameter launch: Identifies the launch.
     func expected(as name: NodeName, launch: String, sharedLevel: Int?, sharesNVLink: Bool) -> NodeState {

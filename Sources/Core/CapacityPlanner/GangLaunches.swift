@@ -3,10 +3,14 @@ import SchedulingModel
 /// The launches that could hold a whole gang, each of one offering.
 struct GangLaunches {
     let gang: CapacityDemand.Gang
-    /// The launches to try, best first. They are compared by these rules, in this order: the zone already has members
-    /// of the gang; all members of an elastic gang fit; the pool has a higher priority; the expected cost is lower; the
-    /// pool comes first. A gang with a deadline may need spot or on-demand nodes: the other kind is left out or comes
-    /// last.
+    /// The launches to try, best first. They are compared by these rules, in order:
+    /// 1. The zone already has members of the gang.
+    /// 2. All members of an elastic gang fit.
+    /// 3. The pool has a higher priority.
+    /// 4. The expected cost is lower.
+    /// 5. The offering comes first in the order of the pools.
+    ///
+    /// If the gang's deadline calls for spot or for on-demand nodes, the other capacity type is left out or comes last.
     private(set) var candidates: [Launch] = []
     /// Why there are no candidates; nil if there are some.
     private(set) var refusal: UnservedPod.Reason?
@@ -25,8 +29,8 @@ struct GangLaunches {
             pools: (available.poolByOffering, available.headroom))
         var found: [(launch: Launch, cost: Double, isPart: Bool)] = []
         var worst = UnservedPod.Reason.noOfferingFits
-        // The lowest cost of nodes for the whole gang, on the preferred capacity types and on the others, whether or
-        // not they are available now.
+        // The lowest cost of nodes for the whole gang, once for the capacity types that its deadline prefers and once
+        // for the other types. Offerings that are unavailable now count, too.
         var (wantedCost, otherCost) = (Double.infinity, Double.infinity)
         let nodeCounts = NodeCounts(gang, in: snapshot)
         for offering in available.offerings.indices {
@@ -99,7 +103,7 @@ private struct NodeCounts {
     ///   - headroom: How many more nodes the pool may have. An elastic gang uses what is available.
     func tried(_ needed: Int, headroom: Int) -> [(wanted: Int, count: Int)] {
         let least = max(needed, self.apartCount)
-        // The planner decides between these; nodes that remain empty are not bought.
+        // Both counts are tried. Nodes that the planner leaves empty are not bought.
         let wanted = self.mayNeedMore && least < self.memberCount ? [least, self.memberCount] : [least]
         var tried: [(wanted: Int, count: Int)] = []
         for wanted in wanted {

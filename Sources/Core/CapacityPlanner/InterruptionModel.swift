@@ -12,7 +12,8 @@ public struct InterruptionModel: Hashable, Sendable {
     /// The expected cost per hour of `count` nodes, in millionths of a dollar. If the nodes work together, all of them
     /// lose their work when one is interrupted.
     ///
-    /// price · count · (1 + count · rate · (lost + restart))
+    /// The formula is price · count · (1 + *n* · interruptions per hour · (`lostWorkHours` + `restartHours`)), where
+    /// *n* is `count` if the nodes work together and 1 otherwise.
     public func expectedCostPerHour(_ offering: NodeOffering, count: Int, together: Bool) -> Double {
         let price = Double(offering.pricePerHourMicroUSD) * Double(count)
         let witnesses = together ? Double(count) : 1

@@ -8,7 +8,8 @@ public struct LaunchBackoff: Sendable {
     /// The first wait, doubled with each further failure.
     public var firstWaitSeconds: Int64 = 60
     public var longestWaitSeconds: Int64 = 1800
-    /// What happened to machines after their launch. A successful launch does not reset it.
+    /// The failures of machines after their launch: reclaimed, or never joined. A successful launch does not reset
+    /// them.
     public var setbacks = MachineSetbacks()
 
     private struct Entry: Hashable {
@@ -52,8 +53,7 @@ public struct LaunchBackoff: Sendable {
     /// Notes that no machine of a launch has become a usable node in time.
     public mutating func machineNeverJoined(_ key: OfferingKey, atSeconds now: Int64) {
         var setbacks = self.setbacks
-        // The first wait is longer, because a machine that never joins is paid for during the whole time that it may
-        // take to join.
+        // Start with a longer back-off, because a machine that never joins is paid for until its join timeout.
         setbacks.machineNeverJoined(key, atSeconds: now) { self.wait(after: $0 + 4) }
         self.setbacks = setbacks
     }

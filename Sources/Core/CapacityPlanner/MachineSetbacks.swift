@@ -4,7 +4,7 @@ public import SchedulingModel
 ///
 /// Each such failure (a setback) excludes the offering from all purchases for a while, longer each time. For
 /// `savingSeconds` the offering is also not bought as a cheaper replacement for a node: a machine that is lost within
-/// that time does not pay for the move.
+/// that time saves less than moving the pods costs.
 public struct MachineSetbacks: Sendable {
     /// The period over which savings are counted. Setbacks are forgotten after this time. Losing a machine that ran at
     /// least this long restarts the count of setbacks.
@@ -63,7 +63,7 @@ public struct MachineSetbacks: Sendable {
 
     /// Offerings that are in back-off now.
     ///
-    /// - Parameter leastCount: The least number of setbacks in a row.
+    /// - Parameter leastCount: Offerings with fewer setbacks in a row are left out.
     func blocked(atSeconds now: Int64, leastCount: Int) -> Set<OfferingKey> {
         self.keys { now < $0.untilSeconds && $0.count >= leastCount }
     }
@@ -71,7 +71,7 @@ public struct MachineSetbacks: Sendable {
     /// Offerings that consolidation must not buy now as a cheaper replacement for a node.
     public func notForSavings(atSeconds now: Int64) -> Set<OfferingKey> { self.keys { now < $0.notForSavingsUntil } }
 
-    /// Offerings whose last machine did not start. Others are tried first.
+    /// Offerings whose last machine did not start. Other offerings are tried first.
     public func broken(atSeconds now: Int64) -> Set<OfferingKey> {
         self.keys { $0.isBroken && now < $0.notForSavingsUntil }
     }

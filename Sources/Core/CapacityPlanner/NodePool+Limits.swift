@@ -4,8 +4,8 @@ extension NodePool {
     /// How many more machines of the offering the pool's limits on resources allow.
     package func countWithinLimits(_ offering: NodeOffering) -> Int { self.tightestLimit(offering)?.count ?? .max }
 
-    /// The limit that allows the fewest machines of the offering; of equal ones the first by name. An exceeded limit
-    /// allows none.
+    /// The limit that allows the fewest machines of the offering; ties go to the first resource name. A limit that is
+    /// already exceeded allows no machine.
     func tightestLimit(_ offering: NodeOffering) -> (count: Int, resource: ResourceName)? {
         if self.limits.isEmpty { return nil }
         func size(_ name: ResourceName) -> Int64 { name == .nodes ? 1 : offering.capacity[name] }

@@ -18,11 +18,12 @@ struct PurchaseBound {
         self.snapshot = snapshot
         self.unused = UnusedCapacity(snapshot, with: plan)
         self.offerings = available.offerings
-        // Price the nodes as independent. Nodes of a gang have a higher expected cost, so this is a lower bound.
+        // Price each node as if an interruption affected only that node. A gang's nodes have a higher expected cost, so
+        // this is a lower bound.
         self.costs = available.offerings.map { interruptions.expectedCostPerHour($0, count: 1, together: false) }
     }
 
-    /// Members of a gang that cannot fit into the free capacity, however it is used.
+    /// Members of a gang that cannot fit into the free capacity, however the pods are arranged.
     func mustBeBoughtFor(_ members: [Int]) -> [Int] {
         DemandShape.shapes(of: members, in: self.snapshot).flatMap { shape in
             shape.pods.dropFirst(self.unused.most(shape.pod, atMost: shape.pods.count))

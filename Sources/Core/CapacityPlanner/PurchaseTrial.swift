@@ -1,7 +1,8 @@
 import SchedulingCycle
 import SchedulingModel
 
-/// A snapshot with additional nodes that could be bought. Pods that are placed on them stay there.
+/// A snapshot with additional nodes that could be bought. A pod that the trial has placed stays on its node in later
+/// steps.
 ///
 /// How to use it: 1. `add` nodes. 2. `replan` places the pending pods and verifies the result. 3. `dropUnusedNodes`.
 /// Then continue with 1, or finish with `purchasePlan`. A copy of the value is a separate trial.
@@ -12,7 +13,8 @@ struct PurchaseTrial {
     private var bought: [BoughtNode] = []
     private var launchCount = 0
     private var nodeCount = 0
-    /// Node labels of this cluster on which gang members must agree. New nodes get their own values.
+    /// The keys of node labels whose value must be the same for all members of a gang. A new node without such a label
+    /// gets a unique value.
     private let domainLabels: [String]
 
     private struct BoughtNode {
@@ -110,8 +112,8 @@ struct PurchaseTrial {
         return Set(plan.assignments.compactMap { self.original.podIndex(of: $0.pod) })
     }
 
-    /// Assigns each bought node to the gang that uses it alone, because equal nodes may have been exchanged between
-    /// gangs.
+    /// If exactly one gang uses a bought node, attributes the node to that gang. The planner may have placed a gang on
+    /// an identical node that was added for another gang.
     mutating func attributeNodes(to gangs: [CapacityDemand.Gang]) {
         var holders: [NodeName: Set<PodGroupKey>] = [:]
         for gang in gangs {

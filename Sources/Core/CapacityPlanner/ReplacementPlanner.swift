@@ -4,13 +4,13 @@ public import SchedulingModel
 /// Decides whether to replace a bought node by a cheaper one: spot by cheaper spot, or on-demand by spot that is
 /// available again.
 ///
-/// Only nodes whose pods and gangs run entirely there are replaced, because all members of a larger gang would lose
-/// their work for one node. The proof is a plan for the cluster with the new node instead of the old one.
+/// A node is replaced only if no gang on it has members on other nodes. Otherwise all members would lose their work for
+/// the savings of one node. A plan for the cluster with the new node instead of the old one proves that the pods fit.
 public struct ReplacementPlanner: Sendable {
     public var interruptions: InterruptionModel
     /// The period over which savings are counted, in hours.
     public var savingHours = 4.0
-    /// The most offerings that are tried for one node, cheapest first.
+    /// The maximum number of offerings that are tried for one node, cheapest first.
     public var trialLimit = 2
     public var configuration: PlannerConfiguration
 
@@ -27,7 +27,7 @@ public struct ReplacementPlanner: Sendable {
     ///
     /// - Parameters:
     ///   - node: A node with pods.
-    ///   - offering: The offering as which the node was bought.
+    ///   - offering: The offering from which the node was bought.
     ///   - blocked: Offerings that are in back-off.
     ///   - now: Seconds since 1970. Urgent pods are not moved to spot.
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
@@ -76,8 +76,8 @@ public struct ReplacementPlanner: Sendable {
         return try ledger.moves(of: pods, awayFrom: node.name, self.configuration) != nil
     }
 
-    /// Whether the savings over `savingHours` exceed the cost of the lost work, at the old price, and of the time in
-    /// which both nodes are paid for.
+    /// Whether the savings over `savingHours` exceed the cost of the replacement. That cost is the lost work at the old
+    /// price, plus the time in which both nodes are paid for.
     private func pays(_ candidate: NodeOffering, over offering: NodeOffering, moving pods: [PodState]) -> Bool {
         let share = ConsolidationPlanner.share(of: pods, on: offering.template.devicePools)
         let lost = self.cost(offering) * share * (self.interruptions.lostWorkHours + self.interruptions.restartHours)

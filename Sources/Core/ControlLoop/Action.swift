@@ -1,6 +1,6 @@
 public import SchedulingModel
 
-/// Identifies one action of one control loop. An ID is never reused while the loop lives, and means nothing outside it.
+/// Identifies one action of one control loop. An ID is unique within that loop only, and is never reused.
 public struct ActionID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
@@ -16,14 +16,14 @@ public struct ActionID: Hashable, Comparable, Sendable, CustomStringConvertible 
 public struct Action: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         /// One patch that removes Berth's scheduling gate and pins the pod by `matchFields: metadata.name`.
-        /// Precondition: UID and version.
+        /// Precondition: the pod's UID and `resourceVersion`.
         case release(PodTarget, Assignment)
-        /// One binding, with the UID as precondition. If the pod is already bound to this node, the action has
-        /// succeeded.
+        /// Binds the pod to its node, with the pod's UID as precondition. If the pod is already bound to this node, the
+        /// action has succeeded.
         case bind(PodTarget, Assignment)
         /// An eviction through the Eviction API, so that PodDisruptionBudgets apply. Precondition: UID.
         case evict(PodTarget, EvictionReason)
-        /// Writes or removes `status.nominatedNodeName`: the node whose capacity is kept for the pod. Precondition:
+        /// Writes or removes `status.nominatedNodeName`: the node whose capacity is reserved for the pod. Precondition:
         /// UID.
         case nominate(PodTarget, NodeName?)
         /// Reads the pod from the API server itself, not from a cache; answered with `.found` or `.notFound`.
@@ -61,9 +61,9 @@ public struct PodTarget: Hashable, Sendable {
 }
 
 public enum EvictionReason: Hashable, Sendable {
-    /// The pod was pinned to a node that no longer exists; a pin cannot be changed.
+    /// The pod's node affinity pins it to a node that no longer exists. That affinity cannot be changed.
     case pinnedToLostNode(NodeName)
-    /// The pod was pinned to a node that can no longer take it.
+    /// The pod's node affinity pins it to a node on which the pod no longer fits.
     case pinnedWithoutRoom(NodeName)
     /// The pod's gang holds capacity with fewer members than its minimum, and the missing members fit nowhere. The
     /// whole gang is restarted.
@@ -71,11 +71,11 @@ public enum EvictionReason: Hashable, Sendable {
     /// The pod's gang has fewer members than its minimum and can never be complete: a member cannot be bound to the
     /// node that it is pinned to, and no controller would replace that member.
     case gangBroken(PodGroupKey)
-    /// The pod's capacity goes to a pod of higher priority, or to the gang whose first member is named here.
+    /// The pod is preempted. The value is the preemptor or, if a gang preempts, the gang's first member.
     case preempted(for: PodKey)
     /// The cloud is about to reclaim or stop the pod's node.
     case interrupted(NodeName)
-    /// The pod, or another member of its gang, runs on an under-used node; all of them fit elsewhere.
+    /// The pod, or another member of its gang, runs on this under-used node. All pods that must move fit elsewhere.
     case consolidated(NodeName)
     /// The pod's gang has members on that interrupted node, and is restarted as a whole.
     case gangMoves(PodGroupKey, from: NodeName)

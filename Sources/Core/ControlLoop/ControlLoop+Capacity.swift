@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// Manages the nodes that Berth buys. Called after each event, when leadership changes, and when a deadline passes.
 extension ControlLoop {
-    /// Advances scale-downs, interruptions, launches, taints and checkpoint marks. Each has at most one action in
-    /// progress.
+    /// Advances the scale-downs, interruptions, launches, taint writes and checkpoint marks. Each of these operations
+    /// has at most one action in progress.
     mutating func stepCapacity(_ now: Int64) {
         guard self.isLeader, self.hasSynced else { return }
         self.settleScaleDowns(now)
@@ -35,7 +35,7 @@ extension ControlLoop {
         }
     }
 
-    /// Whether there is a pool, a launch or an interruption notice.
+    /// Whether the loop has any nodes to manage: there is a pool, a launch or an interruption notice.
     var managesNodes: Bool { self.hasPools || !self.launches.all.isEmpty || !self.interruptions.isEmpty }
 
     /// On becoming leader: adopts the launch claims, requests the provider's machine lists, and reads the interruption
@@ -66,7 +66,7 @@ extension ControlLoop {
         return deadlines
     }
 
-    /// The times at which `stepCapacity` has work to do. These need no cycle.
+    /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.
     var capacityDeadlines: [Int64] {
         guard
             self.managesNodes || !self.checkpointMarks.isEmpty
@@ -85,7 +85,7 @@ extension ControlLoop {
             deadlines.append(self.liftDeadline(notice))
         }
         deadlines += self.announcementDeadlines
-        // The last event has handled everything that was due by then.
+        // Deadlines up to the time of the last event were already handled with that event.
         return deadlines.filter { $0 > self.lastMillis }
     }
 

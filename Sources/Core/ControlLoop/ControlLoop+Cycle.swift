@@ -34,7 +34,7 @@ extension ControlLoop {
         } catch {
             violations = error.violations
         }
-        // Most cycles decide nothing and need no digest.
+        // The snapshot's digest is only needed to record actions, and most cycles request none.
         let digest = asked < self.outbox.podActions.count ? SnapshotDigest.text(of: snapshot) : ""
         if !digest.isEmpty { self.decisions.noteDigest(digest, of: self.cycleCount) }
         let decisions = self.outbox.podActions[asked...].map {

@@ -20,8 +20,8 @@ public struct ControlLoop: Sendable {
     public internal(set) var published: PublishedPlan?
     public internal(set) var isLeader = false
 
-    // The loop's components. Only a component's own methods change its state. The `ControlLoop` extensions in its
-    // folder connect it to the others.
+    // The loop's components. Only a component's own methods change its state. The `ControlLoop` extensions in a
+    // component's folder connect that component to the others.
     var cluster = ObservedState()
     var outbox: Outbox
     var decisions: PodDecisions
@@ -44,7 +44,7 @@ public struct ControlLoop: Sendable {
     private(set) var cycleMillis = Int64.min
     var cycleCount: UInt64 = 0
     var kept = KeptSnapshot()
-    /// The planner's compiled cluster from the last cycle.
+    /// The planner's indexed form of the cluster, kept from the last cycle for reuse.
     var compiled = CompiledCluster()
     /// The time of the last event.
     private(set) var lastMillis: Int64 = .min
@@ -65,7 +65,7 @@ public struct ControlLoop: Sendable {
     /// The node as last seen by the watch.
     public func node(_ name: NodeName) -> NodeState? { self.nodes[name] }
 
-    /// Whether a decision on the pod is in progress that the watch has not shown yet.
+    /// Whether Berth has decided to place or evict the pod, and the watch has not shown the result yet.
     public func isActing(on key: PodKey) -> Bool { self.decisions[key] != nil }
 
     /// The UIDs of all pods.
@@ -85,9 +85,10 @@ public struct ControlLoop: Sendable {
 
     /// Takes events that arrived together, in their order.
     ///
-    /// A time before that of the last event is replaced by that time.
+    /// If `time` is earlier than the time of the last event, the time of the last event is used.
     ///
-    /// - Complexity: A cycle runs the planner over the whole cluster; every other event is a dictionary write.
+    /// - Complexity: A cycle runs the planner over the whole cluster. Recording one watch event is mostly a dictionary
+    ///   write.
     public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
         let now = max(time, self.lastMillis)
         self.lastMillis = now
@@ -108,7 +109,8 @@ public struct ControlLoop: Sendable {
     /// The actions to perform now for bought nodes. Call it after every `apply`.
     public mutating func takePoolActions() -> [PoolAction] { self.outbox.takePoolActions() }
 
-    /// The releases that an earlier cycle decided and that were requested since the last call.
+    /// Audit records of the pod releases that were requested since the last call. An earlier cycle decided each
+    /// release, which then waited for nominations.
     public mutating func takeReleaseRecords() -> [DecisionRecord] { self.outbox.takeReleaseRecords() }
 
     /// What happened to interruption notices since the last call. Call it after every `apply`.
@@ -117,7 +119,8 @@ public struct ControlLoop: Sendable {
     /// What happened to bought machines since the last call. Call it after every `apply`.
     public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.takeMachineEvents() }
 
-    /// The nodes of failed orders that have registered since the last call. Call it after every `apply`.
+    /// Nodes that registered since the last call, although their order to the autoscaler had already failed. Call it
+    /// after every `apply`.
     package mutating func takeLeftOverNodes() -> [LeftOverNode] { self.outbox.takeLeftOverNodes() }
 
     private mutating func note(_ event: Event, _ now: Int64) {
@@ -170,7 +173,7 @@ public struct ControlLoop: Sendable {
 
     // MARK: Time
 
-    /// The time in milliseconds since 1970.
+    /// Converts an event time to milliseconds since 1970.
     func wallMillis(_ now: Int64) -> Int64 { self.configuration.epochMillis + now }
 
     /// The wall-clock time of the last event, in seconds since 1970.
@@ -201,7 +204,7 @@ public struct ControlLoop: Sendable {
         return deadlines.filter { $0 > self.cycleMillis && $0 < .max }
     }
 
-    /// Events that arrive close together share a cycle; the first of them sets its time.
+    /// Schedules a requested cycle for `debounceMillis` from now. Events that arrive until then share that cycle.
     private mutating func scheduleCycle(_ now: Int64) {
         guard self.outbox.takeCycleRequest(), self.hasSynced, self.cycleDueMillis == nil else { return }
         self.cycleDueMillis = now + self.configuration.debounceMillis

@@ -22,15 +22,16 @@ public enum Event: Hashable, Sendable {
     /// Ignored if a later version of the claim is known.
     case claimChanged(LaunchClaim)
     case claimRemoved(token: String)
-    /// The cloud announces that it reclaims or stops a machine, or withdraws that.
+    /// The cloud announces that it will reclaim or stop a machine, or withdraws such a notice.
     case noticed(InterruptionNotice)
-    /// From now on the loop returns actions.
+    /// This process has become the leader. From now on the loop returns actions.
     case leadershipGained
-    /// From now on the loop returns no actions. Actions without a result are forgotten.
+    /// This process is no longer the leader. The loop returns no more actions, and forgets those that have no result
+    /// yet.
     case leadershipLost
-    /// The result of an action. Every action gets exactly one; the result of an unknown action is ignored.
+    /// The result of an action. Report exactly one result for each action. A result with an unknown ID is ignored.
     case finished(ActionID, ActionResult)
-    /// The result of a pool action. Every pool action gets exactly one, too.
+    /// The result of a pool action. Report exactly one result for each pool action.
     case poolFinished(ActionID, PoolResult)
     /// Time has passed and nothing else happened.
     case tick
@@ -55,13 +56,14 @@ public struct ObservedPod: Hashable, Sendable {
     public var mechanism: PlacementMechanism
     /// The node named by a required affinity on `metadata.name`, for a pod that a kube-scheduler is to bind there.
     public var pinnedNode: NodeName?
-    /// Whether Berth set that affinity when it released the pod. A re-created pod will not carry it.
+    /// Whether Berth set the affinity to `pinnedNode` when it released the pod. A re-created pod will not have that
+    /// affinity.
     public var isPinnedByUs = false
     /// Whether the kube-scheduler that places the pod asks Berth's extender.
     public var asksExtender = false
     /// Whether a controller creates the pod again when it is deleted.
     public var isRecreated: Bool
-    /// Whether its gang cannot continue with a re-created member and must start again as a whole.
+    /// Whether the pod's gang cannot continue with a re-created member and must start again as a whole.
     public var restartsWithGang = false
     /// Until when a terminating pod may still run (`metadata.deletionTimestamp`), in seconds since 1970; nil if
     /// unknown.
@@ -103,7 +105,7 @@ public struct ObservedCluster: Hashable, Sendable {
     public var budgets: [DisruptionBudget]
     /// The pools from which nodes may be bought. Without any, nothing is bought.
     public var pools: [NodePool]
-    /// The launches that have been bought.
+    /// The stored records of Berth's launches (purchases of machines).
     public var claims: [LaunchClaim]
 
     public init(

@@ -46,7 +46,7 @@ struct Outbox: Sendable {
     mutating func requestCycle() { self.wantsCycle = true }
 
     /// How long to wait before an action is repeated. The wait doubles with each failure. It is randomized between half
-    /// and all of that, so that replicas and pods do not retry in step.
+    /// and all of that value, so that retries by different replicas or for different pods do not coincide.
     mutating func waitMillis(after failures: Int) -> Int64 {
         let wait = min(self.waitsMillis.upperBound, self.waitsMillis.lowerBound << Int64(min(failures, 16)))
         return wait / 2 + Int64(self.generator.int(in: 0...Int(max(0, wait - wait / 2))))
@@ -81,8 +81,8 @@ struct Outbox: Sendable {
         self.poolCalls.removeValue(forKey: id)
     }
 
-    /// Forgets the actions in progress, so that their results are ignored, and the pool actions and node records that
-    /// the caller has not collected.
+    /// Forgets the actions in progress, so that their results are ignored. Also discards the pool actions and the
+    /// records about nodes that the caller has not collected.
     mutating func stepDown() {
         self.podCalls = [:]
         self.poolCalls = [:]

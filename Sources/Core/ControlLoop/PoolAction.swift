@@ -7,7 +7,7 @@ public struct PoolAction: Hashable, Sendable {
         /// Writes the claim: creates it if its version is 0, otherwise replaces that version. Answered with
         /// `.recorded`.
         case record(LaunchClaim)
-        /// Buys the machines of the claim, with its token. Answered with `.launched` or `.refused`.
+        /// Buys the machines of the claim, with its token. Answered with `.launched`, `.underWay` or `.refused`.
         case launch(LaunchClaim)
         /// Removes the claim. Precondition: its version.
         case forget(LaunchClaim)
@@ -17,8 +17,8 @@ public struct PoolAction: Hashable, Sendable {
         case list(pool: String)
         /// Adds the taint to the node, replacing one with the same key, or removes it.
         case taint(NodeName, Taint, isPresent: Bool)
-        /// Notifies a pod that its gang loses a node, by the annotation `berth.dev/checkpoint-by` and an event.
-        /// Precondition: UID.
+        /// Notifies a pod that its node, or a node of its gang, will be interrupted. Writes the annotation
+        /// `berth.dev/checkpoint-by` and an event. Precondition: UID.
         case mark(PodTarget, CheckpointMark)
     }
 
@@ -31,13 +31,15 @@ public struct PoolAction: Hashable, Sendable {
     }
 }
 
-/// Tells a training pod that a node will be interrupted, so that the pod can write a checkpoint in time.
+/// Notifies a training pod that a node will be interrupted, so that the pod can write a checkpoint in time.
 public struct CheckpointMark: Hashable, Sendable {
     /// The node that is reclaimed or stopped.
     public var node: NodeName
-    /// When its pods are evicted, in milliseconds since 1970; nil if unknown.
+    /// When the node's pods are evicted or, if `comesBack` is set, when the machine stops. In milliseconds since 1970;
+    /// nil if unknown.
     public var byMillis: Int64?
-    /// Whether the node comes back. Its pods are then not evicted; they end when the machine stops.
+    /// Whether the stop is temporary (a reboot or maintenance). The node's pods are then not evicted; they end when the
+    /// machine stops.
     public var comesBack: Bool
 
     public init(node: NodeName, byMillis: Int64?, comesBack: Bool = false) {
@@ -58,7 +60,7 @@ public enum PoolResult: Hashable, Sendable {
     /// Sorted by ID, without machines that are being deleted.
     case machines([ListedMachine])
     case notFound
-    /// Something else has written the object meanwhile.
+    /// Another client has changed the object since it was read.
     case conflict
     /// The server refused the request.
     case rejected(String)
@@ -82,7 +84,8 @@ public enum LaunchRefusal: String, Hashable, CaseIterable, Sendable {
 public struct ListedMachine: Hashable, Sendable {
     public var id: MachineID
     public var offering: OfferingKey
-    /// The token of the launch; nil if the machine's buyer is unknown. Berth does not touch such a machine.
+    /// The client token of the launch that created the machine; nil if the launch is unknown. Berth leaves a machine
+    /// without a token alone, unless a node group created it to replace one of Berth's machines.
     public var token: String?
 
     public init(id: MachineID, offering: OfferingKey, token: String?) {
@@ -95,11 +98,11 @@ public struct ListedMachine: Hashable, Sendable {
 /// What happened to bought machines, for metrics. A process reports only what it has seen itself.
 public struct MachineEvent: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
-        /// The provider has created the machines. Also reported if there are too few and the launch is undone.
+        /// The provider has created the machines. Also reported if the machines are too few and the launch is undone.
         case launched
         /// The node is usable, this long after its launch.
         case joined(afterMillis: Int64)
-        /// The first notice that the node is reclaimed.
+        /// The first interruption notice for the node has arrived.
         case interrupted
         case givenBack
         /// The machine is gone, and Berth did not delete it.
@@ -117,7 +120,8 @@ public struct HeldMachines: Hashable, Sendable {
     public var pool: String
     public var capacityType: CapacityType
     public var count = 0
-    /// At current prices; an offering that the pool no longer has counts as 0. In millionths of a dollar.
+    /// The total price of the machines at current prices, in millionths of a dollar. A machine whose offering the pool
+    /// no longer has counts as 0.
     public var pricePerHourMicroUSD: Int64 = 0
 
     public init(pool: String, capacityType: CapacityType) {
@@ -127,10 +131,12 @@ public struct HeldMachines: Hashable, Sendable {
 }
 
 extension Taint {
-    /// Marks a node that is scaled down: no new pod goes there, and its machine is deleted once the node is empty.
+    /// Marks a node that is being scaled down: no new pod is scheduled there, and the machine is deleted once the node
+    /// is empty.
     public static let scaleDown = Taint(key: "berth.dev/giving-back", effect: .noSchedule)
 
-    /// Marks a node that its cloud reclaims. The value is the time in seconds since 1970, or empty.
+    /// Marks a node that the cloud is about to reclaim. The value is the interruption time in seconds since 1970, or
+    /// empty.
     public static func interruption(atSeconds seconds: Int64?) -> Taint {
         Taint(key: Self.interruptionKey, value: seconds.map(String.init) ?? "", effect: .noSchedule)
     }

@@ -16,25 +16,26 @@ public struct PublishedPlan: Sendable {
     public var snapshot: ClusterSnapshot
     public var plan: Plan
     public var verdict: Verdict
-    /// What this cycle buys, and the pods for which it buys nothing. On a replica that does not lead: what it would
-    /// buy. Nil if there was nothing to decide.
+    /// What this cycle buys, and the pods for which it buys nothing. On a replica that does not lead: what the cycle
+    /// would buy. Nil if there was nothing to decide.
     public var purchases: PurchasePlan?
-    /// The offerings that are bought or being launched for pending pods.
+    /// For each pending pod that waits for a new node, the offering that is being bought or launched.
     public var newNodes: [PodKey: OfferingKey] = [:]
     /// Bought nodes that no workload uses and that are not scaled down. Empty on a replica that does not lead.
     public var keptNodes: [KeptNode] = []
-    /// Nodes that have joined and are still starting, for the pods that wait for them.
+    /// For each pod that waits for a node that has joined but is still starting, that node.
     public var startingNodes: [PodKey: NodeName] = [:]
     /// Pods with a node in the snapshot that are not bound yet.
     public var unbound: Set<PodKey> = []
-    /// Why a trial of the capacity planner was refused. That is a bug in Berth, and nothing is bought.
+    /// Why the verifier rejected a trial plan of the capacity planner. A violation is a bug in Berth; nothing is then
+    /// bought.
     public var purchaseViolations: [Violation] = []
     /// One record for each action that this cycle requested.
     public var decisions: [DecisionRecord]
 
-    /// Equal snapshots have equal digests, on every machine.
+    /// A hash of `snapshot`. Equal snapshots have equal digests, on every machine.
     ///
-    /// - Complexity: O(*n*), *n* nodes and pods, each time.
+    /// - Complexity: O(*n*) on each access, *n* nodes and pods.
     public var snapshotDigest: String { SnapshotDigest.text(of: self.snapshot) }
 
     public var isAccepted: Bool { if case .accepted = self.verdict { true } else { false } }

@@ -1,6 +1,6 @@
 /// Results of earlier extender calls. They can be reused as long as the view's pods do not change.
 struct AnswerCache {
-    /// The verdicts on every node for pods of the same shape.
+    /// The filter result for every node, by pod shape. Pods of one shape have the same requirements.
     private(set) var verdictsByShape: [Int: [ExtenderView.Verdict]] = [:]
     /// The number of idle devices on each node; empty until first requested.
     var idleDevicesByNode: [Int] = []

@@ -10,8 +10,8 @@ extension ExtenderView {
         case refused(String)
     }
 
-    /// Decides on a binding and, unlike a filter call, remembers it. If the pod goes to another node than the planned
-    /// one, the view counts it there until the next plan.
+    /// Decides whether the pod may be bound to the node. Unlike a filter call, this changes the view: if the node is
+    /// not the planned one, the view counts the pod on that node until the next plan.
     package mutating func bind(_ pod: Int, to name: NodeName) -> BindingVerdict {
         let state = self.state.snapshot.pods[pod]
         let isFact = self.isFactByPod[pod]
@@ -25,8 +25,8 @@ extension ExtenderView {
         return self.move(pod, state, to: name)
     }
 
-    /// Decides on the binding of a pod that the snapshot does not contain. The view does not remember it; the next plan
-    /// will include it.
+    /// Decides on the binding of a pod that the snapshot does not contain. The view does not record the binding; the
+    /// next plan will include the pod.
     package mutating func bindUnknownPod(_ subject: Subject, to name: NodeName) -> BindingVerdict {
         switch subject {
         case .pod(let pod) where pod != Self.guest: return self.bind(pod, to: name)
@@ -47,7 +47,8 @@ extension ExtenderView {
     private static let noCapacity = "not enough capacity left after reserving it for planned pods"
 
     private mutating func move(_ pod: Int, _ state: PodState, to name: NodeName) -> BindingVerdict {
-        // Choose the devices with a pending copy of the pod, because the devices of a placed pod may only be assumed.
+        // Choose the devices with a pending copy of the pod, because for a placed pod the solver may only have guessed
+        // which devices it uses.
         var guest = state
         guest.schedulingPhase = .pending
         guest.dropDevices()

@@ -12,19 +12,19 @@ public struct PodRecall: Hashable, Sendable {
 /// Finds pods that kube-scheduler should retry (recalls): the extender refused them on all nodes, and a plan now has a
 /// node for them.
 ///
-/// kube-scheduler keeps such a pod in its unschedulable queue for up to five minutes, unless a cluster event may help
-/// it. A new plan is not such an event. The event that led to the plan did cause a retry, but too early: the extender
-/// still answered from the older plan.
+/// kube-scheduler keeps such a pod in its unschedulable queue for up to five minutes, unless a cluster event may make
+/// it schedulable. A new plan is not such an event. The event that led to the plan did cause a retry, but too early:
+/// the extender still answered from the older plan.
 extension ExtenderView {
     package struct Refusal: Sendable {
         let pod: PodKey
-        /// The planned node at the last recall.
+        /// The pod's planned node when kube-scheduler was last asked to retry the pod.
         var recalledTo: NodeName?
-        /// How many plans since then did not contain the pod.
+        /// How many plans since the refusal did not contain the pod.
         var unseenCount = 0
     }
 
-    /// After this many plans without the pod, it is considered gone.
+    /// After this many plans without a pod, the pod is considered gone.
     private static let patience = 20
 
     /// Records whether the extender rejected all nodes for the pod. If so, kube-scheduler is asked to retry the pod
@@ -33,10 +33,10 @@ extension ExtenderView {
         self.refusals[uid] = isRefused ? Refusal(pod: pod) : nil
     }
 
-    /// Takes over the refusals of the previous view.
+    /// Takes over the pods that the previous view rejected on all nodes.
     ///
-    /// - Returns: The pods to recall, sorted by key. Only the first member of each gang is included, because
-    ///   kube-scheduler tries the others again when that one is bound.
+    /// - Returns: The pods that kube-scheduler should retry, sorted by key. Only the first member of each gang is
+    ///   included, because kube-scheduler retries the other members when the first is bound.
     package mutating func recalls(refused: [String: Refusal]) -> [PodRecall] {
         var gangs: Set<Int> = []
         var recalls: [PodRecall] = []

@@ -13,19 +13,21 @@ package struct ExtenderView: Sendable {
     private let podByUID: [String: Int]
     private let keys: Set<PodKey>
     let nodeTable: NodeNameTable
-    /// Whether the pod had its node before the plan.
+    /// For each pod, whether it already had a node in the snapshot, before the plan's assignments were applied.
     let isFactByPod: [Bool]
     /// Preemptors that wait for their victims to terminate, each with its preemption.
     private var preemptionByPod: [Int: Preemption] = [:]
-    /// By UID: the pods that were refused on all nodes since their last recall (`ExtenderView+Recall.swift`).
+    /// By UID: the pods that the extender rejected on all nodes, and that kube-scheduler may have to retry
+    /// (`ExtenderView+Recall.swift`).
     package internal(set) var refusals: [String: Refusal] = [:]
     /// Results that can be reused for later calls.
     var cache = AnswerCache()
-    /// The first position, which is reserved for a pod that the plan does not contain.
+    /// The position in the snapshot that is reserved for the pod of an extender call if the plan does not contain that
+    /// pod.
     static let guest = 0
 
     /// - Parameter uids: The UIDs of the snapshot's pods.
-    /// - Complexity: That of compiling the snapshot.
+    /// - Complexity: The same as creating a `SolverState` for the snapshot.
     package init(_ published: PublishedPlan, uids: [PodKey: String]) {
         self.cycle = published.cycle
         let snapshot = published.snapshot
@@ -67,7 +69,7 @@ package struct ExtenderView: Sendable {
     private static func placeForGuests(on nodes: [NodeState]) -> PodState {
         var place = PodState(key: PodKey(namespace: "", name: ""))
         var last = ResourceAmounts()
-        // Nodes of one kind have equal amounts and are mostly neighbours.
+        // Nodes of one type have equal allocatable amounts and are mostly adjacent, so repeats are skipped.
         for node in nodes where node.allocatable != last {
             last = node.allocatable
             place.requests.formMaximum(last)
@@ -111,7 +113,8 @@ package struct ExtenderView: Sendable {
         case never(Cause)
     }
 
-    /// The text of a cause does not contain the node's name, so that the scheduler can count equal causes.
+    /// Why a node is filtered out. The text does not contain the node's name, so that kube-scheduler can count equal
+    /// causes.
     package enum Cause: Hashable {
         case gangWaits
         case gangElsewhere
@@ -166,8 +169,8 @@ package struct ExtenderView: Sendable {
         } else {
             verdicts = self.ownVerdicts(of: pod, on: nodes)
         }
-        // The pod always fits on its planned node, even beside capacity that is kept for others there. Capacity that is
-        // kept for the pod itself is not included: a later plan places the pod when that capacity is free.
+        // The pod always fits on its planned node, even if capacity there is reserved for other pods. A preemptor's
+        // reserved node does not count as planned: a later plan places the preemptor once its victims are gone.
         if let planned = self.plannedPosition(of: pod), let position = nodes.firstIndex(of: planned) {
             verdicts[position] = .fits
         }
@@ -214,7 +217,7 @@ package struct ExtenderView: Sendable {
         if self.preemptionByPod[pod] != nil { self.state.expectLater([pod], true) }
     }
 
-    /// Notes that the pod now has a node, so no capacity is kept for it any longer.
+    /// Notes that the pod now has a node, so no capacity is reserved for it any longer.
     mutating func forgetReservation(of pod: Int) { self.preemptionByPod[pod] = nil }
 
     // MARK: Prioritize
@@ -247,8 +250,8 @@ package struct ExtenderView: Sendable {
 
     // MARK: Preempt
 
-    /// The planned victims for a single pod. Nil if there are none, or if they run on other nodes: kube-scheduler
-    /// cannot evict those, so the controller does.
+    /// The planned victims for a single pod. Nil if there are none, or if any victim runs on a node other than the
+    /// pod's reserved node. kube-scheduler cannot evict such a victim, so Berth's controller does.
     package func plannedVictims(of pod: Int) -> (node: NodeName, uids: [String])? {
         guard let preemption = self.preemptionByPod[pod], preemption.group == nil,
             let node = preemption.reservations.first?.node

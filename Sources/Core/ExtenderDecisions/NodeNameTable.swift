@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Finds the positions of nodes by the bytes of their names. A request contains thousands of names. Each is found by
-/// one pass over its words and one comparison, without creating a string.
+/// Finds the positions of nodes by the bytes of their names. A request contains thousands of names. Each name is found
+/// by hashing it eight bytes at a time and comparing it, without creating a string.
 ///
 /// Uses open addressing, with at most half of the slots occupied. The names are those of the cluster's own nodes, so
 /// they are not chosen to collide.

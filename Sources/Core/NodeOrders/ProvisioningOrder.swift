@@ -3,8 +3,8 @@
 ///
 /// The autoscaler only promises capacity. A launch is complete when all its nodes have registered.
 public struct ProvisioningOrder: Hashable, Sendable {
-    /// How long a request may have no condition at all. An autoscaler that serves its class sets one within ten
-    /// seconds.
+    /// How long a request may have no condition at all. An autoscaler that serves the request's class sets a condition
+    /// within ten seconds.
     public static let acceptanceSeconds: Int64 = 60
 
     /// The state of the request according to its conditions.
@@ -12,14 +12,14 @@ public struct ProvisioningOrder: Hashable, Sendable {
         /// No autoscaler has set any condition.
         case ignored
         case waiting
-        /// The autoscaler has ordered more nodes. That is only a promise: none of them may exist yet.
+        /// The autoscaler has ordered more nodes. That is only a promise: the nodes may not exist yet.
         case promised
         case refused(String)
     }
 
     /// Why the request must be deleted before it is fulfilled. Nodes that have joined anyway remain.
     public enum End: Hashable, Sendable {
-        /// The request was deleted by something else.
+        /// The request was deleted by another client.
         case cancelled
         case refused(String)
         /// No autoscaler serves the request's class.

@@ -19,7 +19,7 @@ extension ControlLoop {
             if self.forget(key, uid: pod.uid) { isNews = true }
         }
         for pod in listed.values { if self.see(pod, now) { isNews = true } }
-        // The first list contains every existing pod, so it does not show when members were created.
+        // The first list delivers all existing pods at once, so it does not show which groups got a member recently.
         if !before.hasSynced { self.gathering.forgetAll() }
         for node in cluster.nodes { self.noteNode(node, now) }
         return isNews
@@ -49,7 +49,7 @@ extension ControlLoop {
         {
             self.gathering.noteMember(of: group, now)
         }
-        // The decision has taken effect or is obsolete. An eviction ends only when the pod is gone.
+        // A placement ends here: it has taken effect or is obsolete. An eviction ends only when the pod is gone.
         let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
         self.preemptions.noteShown(pod.state.nominatedNode, of: key)

@@ -5,10 +5,10 @@ extension ControlLoop {
     /// The cluster as if all decisions in progress had been carried out, and the changes since the last cycle's
     /// snapshot. The changes are nil if there is no earlier snapshot.
     ///
-    /// Most of a large cluster does not change between two cycles. Only two kinds of objects are compared again: those
-    /// that the watch has reported since the last cycle, and those affected by a decision in that cycle or this one.
+    /// Most of a large cluster does not change between two cycles. An object is compared again only if the watch has
+    /// reported it since the last cycle, or if a decision affects it in the last cycle or the current one.
     ///
-    /// - Complexity: O(*k* log *n*), *k* objects compared of *n*, and a pass over the pods.
+    /// - Complexity: O(*k* log *n*) for *k* compared objects out of *n*, plus one pass over the pods.
     mutating func takeSnapshot(_ now: Int64) -> (snapshot: ClusterSnapshot, changes: SnapshotChanges?) {
         let decided = self.decidedFacts(now)
         var changes = self.kept.snapshot.map { self.changes(to: $0, decided, now) }
@@ -127,7 +127,7 @@ extension ControlLoop {
     private func plannedState(_ pod: ObservedPod, _ now: Int64) -> PodState? {
         var state = pod.state
         if self.isLeaving(pod) {
-            // The pod still holds its capacity but is no longer a member: no other member may start because of it.
+            // The pod still holds its capacity, but must no longer count towards its gang's minimum.
             state.group = nil
             if state.node == nil, !state.isTerminating, let pinned = pod.pinnedNode, self.nodes[pinned] != nil {
                 state.schedulingPhase = .bound(pinned)
@@ -153,11 +153,12 @@ extension ControlLoop {
         return state
     }
 
-    /// The positions of the chosen devices in what the node publishes now, because drivers may change the order.
-    /// Devices that are gone are left out.
+    /// The assignment's DRA devices, with their positions in the node's current device list. Positions are looked up by
+    /// name, because a driver may reorder its devices. Devices that no longer exist are left out.
     func claimedDevices(of assignment: Assignment) -> [ClaimedDevice] {
         let (claimed, names) = (assignment.claimedDevices, assignment.allocatedDevices)
-        // Without names kube-scheduler allocates the devices, and Berth only assumes which ones.
+        // An assignment has no device names if kube-scheduler allocates the devices. Berth then only assumes which
+        // devices the pod gets.
         guard names.count == claimed.count else { return claimed }
         let devices = self.nodes[assignment.node]?.claimableDevices?.devices ?? []
         return zip(claimed, names).compactMap { claimed, name in

@@ -14,7 +14,7 @@ struct ObservedState: Sendable {
     /// Since when each terminating pod has been terminating.
     private(set) var terminatingSince: [PodKey: Int64] = [:]
 
-    /// The nodes whose machines are known.
+    /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]
 
     func node(of machine: MachineID) -> NodeState? { self.nodeByMachine[machine].flatMap { self.nodes[$0] } }
@@ -27,7 +27,7 @@ struct ObservedState: Sendable {
         self.nodeByMachine = self.nodeByMachine.filter { $0.value != node }
     }
 
-    /// Takes everything from a list except the pods, which are compared one by one.
+    /// Replaces the nodes, groups and topology with those of a full list. The caller updates the pods and budgets.
     mutating func replace(by cluster: ObservedCluster) {
         self.nodes = Dictionary(cluster.nodes.map { ($0.name, $0) }) { $1 }
         self.groups = Dictionary(cluster.groups.map { ($0.key, $0) }) { $1 }

@@ -2,7 +2,8 @@ import SchedulingModel
 
 /// A digest of what a plan depends on: nodes, pods, groups, budgets and the topology.
 ///
-/// Most of the work is for pods. The constraints that consecutive pods of one template share are digested once.
+/// Hashing the pods takes most of the time. Constraints that consecutive pods of one template share are therefore
+/// hashed only once.
 struct SnapshotDigest {
     private var state: UInt64 = 0xCBF2_9CE4_8422_2325
     private var lastConstraints: (pod: PodState, digest: UInt64)?
@@ -173,7 +174,7 @@ struct SnapshotDigest {
         }
     }
 
-    /// A sum does not depend on the order of the labels.
+    /// Adds up the hashes of the labels, so that the result does not depend on their order.
     private mutating func mix(_ labels: [String: String]) {
         var sum = UInt64(labels.count)
         for (key, value) in labels {

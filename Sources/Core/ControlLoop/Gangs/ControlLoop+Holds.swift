@@ -4,8 +4,8 @@ import SchedulingModel
 /// Finds pods that hold capacity without using it: pods pinned to nodes that cannot take them, and gangs below their
 /// minimum.
 extension ControlLoop {
-    /// Evicts pods that hold capacity without using it, if a controller replaces them or their gang can never be
-    /// complete.
+    /// Evicts pods that hold capacity without using it. A pod is evicted only if a controller will replace it, or if
+    /// its gang can never be complete.
     ///
     /// - Parameter isNews: Whether the cluster may have changed since the last cycle.
     mutating func evictFromUselessCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Int64) {
@@ -18,7 +18,8 @@ extension ControlLoop {
             let brokenMillis = comeBack ? now : self.brokenMillis(group, snapshot)
             if !comeBack { members.removeAll { self.pods[$0]?.state.node == nil } }
             if brokenMillis > now {
-                // An eviction would end a gang that can still become complete.
+                // Not all members would be re-created, so evicting them would end a gang that can still become
+                // complete.
                 self.partialGangs.leave(group, untilMillis: brokenMillis, isFutile: true)
             } else if !self.budgetsAllow(members) {
                 // A PodDisruptionBudget forbids the eviction. Check again when the budgets change.
@@ -40,8 +41,9 @@ extension ControlLoop {
 
     // MARK: Pins
 
-    /// Pins that cannot be honoured. A pin can never be changed, so if its node is gone or full, only a new pod helps.
-    /// Pods that no controller replaces stay pending and report the reason (`addingStuckPods`).
+    /// The pods to evict because they are pinned to a node that is gone or full. A pin (a required node affinity to one
+    /// node) cannot be changed, so only a new pod helps. Pods that no controller would replace are not returned: they
+    /// stay pending and report the reason (`addingStuckPods`).
     private mutating func uselessPins(isNews: Bool, _ now: Int64) -> [(PodKey, EvictionReason)] {
         if isNews { self.pinned.lookAtStuck(now) }
         let useless = self.uselessPinsOfAll(now)
@@ -69,8 +71,8 @@ extension ControlLoop {
             }
         }
         guard !looks.isEmpty else { return useless }
-        // For the first four checks, assume that terminating pods free their capacity soon. After that, count it as
-        // occupied.
+        // For the first four checks, assume that terminating pods free their capacity soon. After that, count their
+        // capacity as occupied.
         let patient = looks.filter { pod in
             self.pinned.holds[pod.state.key].map { now - $0.sinceMillis < 4 * self.configuration.pinMillis } ?? true
         }
@@ -85,8 +87,8 @@ extension ControlLoop {
         return useless
     }
 
-    /// The pods that no scheduler could bind to their nodes now, ignoring other pins. Capacity that is nominated to
-    /// pods of equal or higher priority is not available.
+    /// The pods among `pinned` that no scheduler could bind to their pinned nodes now. Other pinned pods are ignored,
+    /// but capacity that is nominated to pods of equal or higher priority counts as occupied.
     private func stuckPins(_ pinned: [ObservedPod], countingTerminating: Bool) -> Set<PodKey> {
         guard !pinned.isEmpty else { return [] }
         let keys = Set(pinned.map(\.state.key))

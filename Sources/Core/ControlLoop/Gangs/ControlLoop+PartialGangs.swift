@@ -4,8 +4,8 @@ import SchedulingModel
 /// Gangs that hold capacity with fewer members than their minimum. Berth restarts such a gang if that helps a pending
 /// pod or saves money.
 extension ControlLoop {
-    /// Chooses a gang to restart: the lowest priority first, then the youngest, then the last by key. Only one at a
-    /// time, because its capacity may complete another gang.
+    /// Chooses a gang to restart: the lowest priority first, then the youngest, then the last by key. Only one gang is
+    /// restarted at a time, because its freed capacity may complete another gang.
     mutating func gangToHoldAgain(_ snapshot: ClusterSnapshot, _ now: Int64) -> PodGroupKey? {
         let due = self.partialGangs.takeDue(now)
         let hierarchy = GroupHierarchy(snapshot.groups)
@@ -29,8 +29,8 @@ extension ControlLoop {
         }
     }
 
-    /// Incomplete gangs that a restart could complete: enough member pods exist, and Berth placed those that have
-    /// nodes. Gangs that are incomplete only because their minimum was raised are left out.
+    /// Incomplete gangs that a restart could complete: enough member pods exist, and Berth placed all members that have
+    /// a node. Gangs that are incomplete only because their minimum was raised are left out.
     private func gangsToMend(_ status: GangStatus, _ snapshot: ClusterSnapshot) -> [PodGroupKey] {
         let all = GangStatus(snapshot.groups, members: snapshot.pods) { !$0.isTerminating }
         let before = snapshot.groups.map { group in
@@ -78,8 +78,8 @@ extension ControlLoop {
 
     // MARK: Gangs whose members are created one by one
 
-    /// Leaf groups without a declared minimum that may still get members: one was created recently, and none has a node
-    /// yet.
+    /// Leaf groups without a declared minimum that may still get members: a member was created recently, and no member
+    /// has a node yet.
     mutating func gatheringGroups(_ now: Int64) -> Set<PodGroupKey> {
         let open = self.gathering.open(among: self.groups, now)
         guard !open.isEmpty else { return [] }
@@ -91,7 +91,7 @@ extension ControlLoop {
 
     // MARK: Members
 
-    /// All members that hold capacity; none if a placement of any member is in progress.
+    /// The gang's members that are bound or pinned to a node. Empty while the placement of any member is in progress.
     func evictableMembers(of group: PodGroupKey, _ snapshot: ClusterSnapshot) -> [PodKey] {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let members = self.pods.values.filter { hierarchy.gang(of: $0.state) == group && !$0.state.isTerminating }

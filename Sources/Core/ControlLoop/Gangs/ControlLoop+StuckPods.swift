@@ -1,19 +1,19 @@
 import SchedulingModel
 
-/// Pods that were released to a node and cannot be bound there, and that no controller replaces.
+/// Stuck pods: pods that are pinned to a node and cannot be bound there.
 ///
-/// A pod cannot change the node that it was released to. If its controller creates another pod, the stuck one is
-/// evicted. Otherwise it stays pending and reports the reason and a fix. As long as its gang can still become complete,
-/// the other members keep their nodes.
+/// The node that a pod is pinned to cannot be changed. A stuck pod is therefore evicted if its controller will create a
+/// new pod. Otherwise the stuck pod stays pending and reports the reason and a fix. As long as its gang can still
+/// become complete, the other members keep their nodes.
 extension ControlLoop {
     /// Pods that a decision has given a node, and that are not bound yet.
     var unboundPods: Set<PodKey> {
         Set(self.pinned.holds.keys).union(self.decisions.byPod.keys.filter { self.decisions.assignment(of: $0) != nil })
     }
 
-    /// The time from which the gang can no longer become complete: a member that no controller replaces is pinned to a
-    /// node that is gone, or that has had no capacity for it for `leavingMillis`. `Int64.max` if there is no such
-    /// member.
+    /// The time from which the gang can no longer become complete, because of a member that no controller replaces.
+    /// That member is pinned to a node that is gone, or it has waited `leavingMillis` for a node on which it does not
+    /// fit. `Int64.max` if there is no such member.
     func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot) -> Int64 {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let losses = self.jobLosses
@@ -27,14 +27,14 @@ extension ControlLoop {
         .min() ?? .max
     }
 
-    /// Whether the pod's controller creates another one if only this pod is evicted.
+    /// Whether the pod's controller would create a replacement if this pod alone were evicted.
     private static func isReplaced(_ pod: ObservedPod, _ losses: JobLosses) -> Bool {
         pod.isRecreated && losses.spared([pod.state]) == [true]
     }
 
     // MARK: Reasons
 
-    /// The data needed to explain why pods are stuck, gathered once for all of them.
+    /// The data needed to explain why pods are stuck. It is collected once for all stuck pods.
     private struct Surroundings {
         let hierarchy: GroupHierarchy
         let losses: JobLosses

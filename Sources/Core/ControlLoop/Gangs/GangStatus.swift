@@ -20,11 +20,11 @@ struct GangStatus {
         self.incompleteTopGroups = Self.incompleteTopGroups(in: self.hierarchy, counts)
     }
 
-    /// The state after the plan has been carried out.
+    /// The status of the gangs after the plan has been carried out.
     ///
     /// - Parameters:
     ///   - refused: Pods whose placement the API server has refused.
-    ///   - stuck: Pods that were released to nodes that cannot take them.
+    ///   - stuck: Pods that are pinned to nodes on which they do not fit.
     init(
         _ snapshot: ClusterSnapshot, _ plan: Plan, besides refused: some Sequence<PodKey> = [],
         stuck: Set<PodKey> = []
@@ -35,7 +35,7 @@ struct GangStatus {
         }
     }
 
-    /// Evaluates the same members against other minimums.
+    /// The top-level groups that would be incomplete with the same members, but with the minimums in `groups`.
     func incompleteTopGroups(of groups: [PodGroup]) -> [PodGroupKey] {
         Self.incompleteTopGroups(in: GroupHierarchy(groups), self.counts)
     }

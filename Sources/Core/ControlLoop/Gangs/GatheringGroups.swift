@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Leaf groups without a declared minimum whose members are still being created.
+/// Tracks leaf groups (groups without subgroups) that declare no minimum and whose members are still being created.
 struct GatheringGroups: Sendable {
     /// When each group counts as complete, unless it gets another member.
     private var completeMillis: [PodGroupKey: Int64] = [:]

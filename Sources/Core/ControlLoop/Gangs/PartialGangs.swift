@@ -40,16 +40,17 @@ struct PartialGangs: Sendable {
         return due
     }
 
-    /// Leaves the gang as it is until a time, or until something changes.
+    /// Postpones the next check of the gang until `time`, or until something changes.
     ///
-    /// - Parameter isFutile: Whether evicting its members would help no other pod. Then any change of the cluster
+    /// - Parameter isFutile: Whether evicting its members would help no other pod. If true, any change of the cluster
     ///   causes a new check; otherwise only a changed budget does.
     mutating func leave(_ gang: PodGroupKey, untilMillis time: Int64 = .max, isFutile: Bool) {
         self.holds[gang]?.lookMillis = time
         if isFutile { self.holds[gang]?.isFutile = true }
     }
 
-    /// Gangs that a budget protected from eviction are checked again.
+    /// Schedules a new check of the gangs that were postponed indefinitely, such as those that a PodDisruptionBudget
+    /// protected from eviction.
     mutating func budgetsChanged(_ now: Int64) {
         for (gang, hold) in self.holds where hold.lookMillis == .max {
             self.holds[gang]?.lookMillis = now + self.patienceMillis
@@ -69,7 +70,7 @@ struct PartialGangs: Sendable {
         self.onTheirWay.contains(gang) && self.holds[gang].map { now - $0.sinceMillis < joinMillis } ?? false
     }
 
-    /// A controller that does not lead evicts no pods.
+    /// Forgets the incomplete gangs, because only the leader evicts pods.
     mutating func stepDown() {
         self.holds = [:]
         self.onTheirWay = []

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Pods that were released to one node and are not bound yet.
+/// Pods that their node affinity pins to one node, and that are not bound yet.
 struct PinnedPods: Sendable {
     private(set) var holds: [PodKey: Hold] = [:]
     /// How long a pod may wait for its binding before its node is checked, and the time between two checks.
@@ -31,14 +31,15 @@ struct PinnedPods: Sendable {
 
     mutating func noteLook(at pod: PodKey, isStuck: Bool) { self.holds[pod]?.isFutile = isStuck }
 
-    /// After a change of the cluster the nodes of stuck pods may have capacity again.
+    /// Brings forward the next check of stuck pods. Called after the cluster has changed, because their nodes may have
+    /// capacity again.
     mutating func lookAtStuck(_ now: Int64) {
         for (pod, hold) in self.holds where hold.isFutile {
             self.holds[pod]?.lookMillis = min(hold.lookMillis, now + self.lookMillis)
         }
     }
 
-    /// Postpones the next check of a stuck pod that cannot be evicted, until its gang stops waiting for it or the
+    /// Postpones the next check of a stuck pod that cannot be evicted, until its gang stops waiting for the pod or the
     /// cluster changes.
     ///
     /// - Parameter patience: How long the gang waits for the pod.
@@ -55,7 +56,7 @@ struct PinnedPods: Sendable {
 struct Hold: Hashable {
     var sinceMillis: Int64
     var lookMillis: Int64
-    /// The result of the last check. For a gang: evicting it would not help. For a pinned pod: its node had no capacity
-    /// for it.
+    /// The result of the last check. For a gang, true means that evicting its members would not help. For a pinned pod,
+    /// true means that the pod did not fit on its node.
     var isFutile = false
 }

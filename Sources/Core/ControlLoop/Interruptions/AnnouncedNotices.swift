@@ -9,8 +9,8 @@ struct AnnouncedNotices: Hashable, Sendable {
     struct Announcement: Hashable {
         /// When the cloud reclaims or stops the machine.
         var atMillis: Int64
-        /// Whether the machine comes back: a reboot, or maintenance. Its pods are notified in time, and nothing else is
-        /// done.
+        /// Whether the machine comes back: a reboot, or maintenance. Berth then only notifies the node's pods in time,
+        /// and does not evict them.
         var comesBack: Bool
         /// The origin of the notice: the cloud, or the key of a signal on the node.
         var source: String
@@ -58,10 +58,9 @@ struct AnnouncedNotices: Hashable, Sendable {
 extension Taint {
     private static let pausePrefix = "maintenance-"
 
-    /// Marks a node that its cloud will reclaim or stop at a time that is still far away. New pods avoid the node if
-    /// they can.
+    /// Marks a node that the cloud will reclaim much later, or will stop temporarily. The effect is `PreferNoSchedule`.
     ///
-    /// - Parameter seconds: Since 1970.
+    /// - Parameter seconds: The time of the interruption, in seconds since 1970.
     static func announcement(atSeconds seconds: Int64, comesBack: Bool) -> Taint {
         Taint(
             key: Self.interruptionKey, value: (comesBack ? Self.pausePrefix : "") + String(seconds),

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// The checkpoint marks that are written on pods whose nodes are reclaimed or stopped, and the state of these writes.
+/// Tracks the writes of checkpoint marks. A mark (the annotation `berth.dev/checkpoint-by`) notifies a pod that a node
+/// is about to be reclaimed or stopped.
 struct CheckpointMarks: Sendable {
     private struct Write {
         var target: PodTarget
@@ -15,7 +16,8 @@ struct CheckpointMarks: Sendable {
 
     var deadlines: [Int64] { self.writes.values.filter { !$0.isDone }.compactMap(\.call.deadline) }
 
-    /// Replaces the pod's mark only if the new time is earlier.
+    /// Schedules writing the mark on the pod. If the pod already has a mark, only a mark with an earlier time replaces
+    /// it.
     mutating func tell(_ target: PodTarget, _ mark: CheckpointMark) {
         if let known = self.writes[target.key], known.target.uid == target.uid,
             (known.mark.byMillis ?? .max) <= (mark.byMillis ?? .max)
@@ -27,8 +29,8 @@ struct CheckpointMarks: Sendable {
 
     mutating func podRemoved(_ pod: PodKey) { self.writes[pod] = nil }
 
-    /// The node is gone, or is not reclaimed after all. Forgets its marks, so that a later notice is written whatever
-    /// its time.
+    /// Forgets the marks for a node that is gone or is not reclaimed after all. The marks of a later notice are then
+    /// written even if their time is not earlier.
     mutating func noticeEnded(of node: NodeName) {
         if !self.writes.isEmpty { self.writes = self.writes.filter { $0.value.mark.node != node } }
     }
@@ -41,7 +43,7 @@ struct CheckpointMarks: Sendable {
         }
     }
 
-    /// The result is ignored if the pod has got another mark meanwhile.
+    /// Handles the result of writing a mark. The result is ignored if the pod has a different mark by now.
     mutating func finish(
         _ target: PodTarget, _ mark: CheckpointMark, _ result: PoolResult, _ outbox: inout Outbox, _ now: Int64
     ) {

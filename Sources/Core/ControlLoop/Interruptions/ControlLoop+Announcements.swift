@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Interruption notices that are not acted on at once: Berth keeps them, writes them on their node, and acts when the
-/// time is near.
+/// Announcements: interruption notices that Berth does not act on at once. Berth keeps each notice, records it as a
+/// taint on the node, and acts when the interruption is near.
 extension ControlLoop {
     /// How long before an announced interruption Berth starts to replace the node: the time for a new node to join,
     /// plus the time for the pods to terminate.
@@ -27,7 +27,7 @@ extension ControlLoop {
             return self.markInterruptedPods()
         }
         let time = wallTime - self.configuration.epochMillis
-        // The time is long past and the node still exists: it was not reclaimed.
+        // The announced time is long past and the node still exists, so the node was not reclaimed.
         guard time > now - Self.liftMillis else { return }
         guard notice.comesBack || self.isFarAway(time, now) else {
             return self.takeNotice(name, atMillis: time, from: Self.cloud, now)
@@ -57,7 +57,7 @@ extension ControlLoop {
     }
 
     /// Handles a notice that was cancelled, or whose maintenance is over. A notice that Berth already acts on is not
-    /// withdrawn; it expires.
+    /// withdrawn, but expires later.
     private mutating func withdraw(_ notice: InterruptionNotice, _ now: Int64) {
         self.interruptions.forget(notice.machine)
         guard let name = self.cluster.nodeByMachine[notice.machine],
@@ -90,11 +90,11 @@ extension ControlLoop {
         return isRecent || self.launches.isExpected(notice.machine)
     }
 
-    /// Whether the cloud's queue may delete a notice: Berth acted on it, wrote it on its node, or found that it
-    /// concerns no node of this cluster.
+    /// Whether a notice may be deleted from the cloud's queue: Berth has acted on the notice, has recorded it as a
+    /// taint on the node, or has found that it concerns no node of this cluster.
     ///
-    /// Call it after the notice was applied. Leave a notice in the queue if it is not settled: this process may end
-    /// before it can act.
+    /// Call this after applying the notice. Leave an unsettled notice in the queue, because this process may exit
+    /// before it can act on the notice.
     public func isSettled(_ notice: InterruptionNotice) -> Bool {
         guard self.isLeader else { return false }
         guard let name = self.cluster.nodeByMachine[notice.machine], let node = self.nodes[name] else {
@@ -116,7 +116,7 @@ extension ControlLoop {
             .mapValues(\.atMillis)
     }
 
-    /// Acts on announcements whose time is near, and on those of idle nodes.
+    /// Acts on announcements whose time is near, and on announcements for idle nodes.
     mutating func stepAnnouncements(_ now: Int64) {
         guard !self.interruptions.announced.isEmpty else { return }
         for notice in self.interruptions.announced.byMachine.values where !self.mayJoin(notice, now) {
@@ -129,7 +129,7 @@ extension ControlLoop {
             }
             let isNear = !self.isFarAway(announcement.atMillis, now)
             if !announcement.comesBack {
-                // An idle node would have to be scaled down before that time in any case.
+                // Act early on an idle node: it would have to be scaled down before the interruption anyway.
                 guard isNear || self.scaleDowns.idleSince[name] != nil else { continue }
                 self.interruptions.cancelAnnouncement(of: name)
                 self.beginTaking(name, atMillis: announcement.atMillis, from: announcement.source, now)

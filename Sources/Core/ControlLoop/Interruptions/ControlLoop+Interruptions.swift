@@ -4,7 +4,8 @@ package import SchedulingModel
 
 /// Gangs that lose members to an interruption: they shrink, get replacements, or move as a whole.
 extension ControlLoop {
-    /// Decides what each gang with members on an interrupted node does. A decision to move is final.
+    /// Decides for each gang with members on an interrupted node whether it shrinks, gets replacements or moves as a
+    /// whole. A decision to move is final.
     mutating func answerInterruptions(_ snapshot: ClusterSnapshot, _ now: Int64) {
         let taken = Set(self.interruptions.notices.keys)
         let gangs =
@@ -38,7 +39,7 @@ extension ControlLoop {
         return Set(moving.map(\.node))
     }
 
-    /// Members that are on a node and are not about to leave it.
+    /// The gang's members that are bound to a node, and are neither terminating nor being evicted.
     private func holders(of gang: PodGroupKey) -> [ObservedPod] {
         let hierarchy = GroupHierarchy(self.groups.values)
         return self.pods.values.filter { pod in
@@ -48,7 +49,8 @@ extension ControlLoop {
         .sorted { $0.state.key < $1.state.key }
     }
 
-    /// Evicts the gangs that move as a whole: the members on this node, and those elsewhere.
+    /// Evicts each gang that moves as a whole and has a member on this node. The gang's members on other nodes are
+    /// evicted, too.
     mutating func evictMovingGangs(from name: NodeName) {
         for gang in self.interruptions.answers.keys.sorted() where self.interruptions.answers[gang] == .move {
             let members = self.holders(of: gang)
@@ -63,7 +65,7 @@ extension ControlLoop {
 
     /// If the members that a gang loses cannot be replaced, plans purchases for moving the whole gang instead.
     /// Replacement is impossible if the gang's topology domain has no capacity and no launch is sure to be in that
-    /// domain. The result is used only if it serves the whole gang and leaves fewer pods unserved.
+    /// domain. The result is used only if the whole gang gets nodes and fewer pods are left without a node.
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     mutating func moveInstead(
@@ -92,7 +94,7 @@ extension ControlLoop {
         return nil
     }
 
-    /// Gangs that leave all of their nodes because the cloud reclaims one.
+    /// Gangs that leave all of their nodes because the cloud reclaims one of those nodes.
     package var movingGangs: Set<PodGroupKey> { Set(self.interruptions.answers.filter { $0.value == .move }.keys) }
 
     /// Notes which gangs below their minimum will be complete once the bought nodes have joined and terminating pods

@@ -1,16 +1,16 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// Nodes that their cloud reclaims: Berth taints them, notifies their pods, buys replacements, and evicts the pods in
-/// time.
+/// Handles nodes that the cloud is about to reclaim: Berth taints the nodes, notifies their pods, buys replacements,
+/// and evicts the pods in time.
 extension ControlLoop {
-    /// Acts on the interruption signals in the node's own taints. If a signal gives only a duration, that counts from
-    /// when the signal is first seen.
+    /// Acts on the interruption signals in the node's own taints. If a signal gives only a duration, the duration
+    /// counts from when the signal is first seen.
     mutating func takeSignals(of node: NodeState, _ now: Int64) {
         self.rememberNotice(node, now)
         let signals = NodeSignal.all(of: node)
-        // A missing signal does not mean a withdrawal if the node is not ready or unreachable, or if Berth is scaling
-        // it down: Karpenter's taint is ignored on such a node.
+        // A missing signal does not count as a withdrawn notice if the node is not ready, unreachable or being scaled
+        // down. During a scale-down, `NodeSignal.all` ignores Karpenter's taint.
         let isSilent = node.taints.contains {
             [Taint.notReady.key, Taint.unreachableKey, Taint.scaleDown.key].contains($0.key)
         }
@@ -77,7 +77,8 @@ extension ControlLoop {
     mutating func beginTaking(_ name: NodeName, atMillis time: Int64, from source: String, _ now: Int64) {
         var notice = self.interruptions.notices[name] ?? Interruptions.Notice(sinceMillis: now)
         notice.groups.formUnion(self.groups(on: name))
-        // After a restart the source of a remembered notice is known again once its signal is seen.
+        // A notice that was restored from Berth's taint after a restart gets its original source back here, when that
+        // signal is seen.
         notice.sources.insert(source)
         // A taint stores whole seconds, so differences below one second are ignored.
         guard time < notice.takenMillis - 1000 else {
@@ -120,7 +121,7 @@ extension ControlLoop {
         )
     }
 
-    /// Restores a notice from Berth's taint on the node: an earlier leader knew of it.
+    /// Restores a notice from the interruption taint that an earlier leader put on the node.
     private mutating func rememberNotice(_ node: NodeState, _ now: Int64) {
         guard !self.interruptions.lifted.contains(node.name), self.interruptions.notices[node.name] == nil,
             let taint = node.taints.first(where: { $0.key == Taint.interruptionKey }),
@@ -149,10 +150,11 @@ extension ControlLoop {
             })
     }
 
-    /// Notifies all pods on nodes that are or may be interrupted, and all members of their gangs on any node.
+    /// Writes a checkpoint mark on every pod on a node that will or may be interrupted, and on the other members of
+    /// those pods' gangs, on any node.
     ///
-    /// Runs in each cycle and before evictions: a pod that was being bound when the notice came appears on the node
-    /// later.
+    /// Runs in each cycle and before evictions, because a pod that was being bound when the notice came appears on the
+    /// node later.
     mutating func markInterruptedPods() {
         let pausing = self.pausingNodes(self.lastMillis)
         let names = self.interruptions.recommended.union(self.interruptions.notices.keys).union(pausing.keys)
@@ -207,7 +209,7 @@ extension ControlLoop {
         pod.state.node == name && !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod)
     }
 
-    /// Deletes the machine if no pod uses the node and none can still be bound to it.
+    /// Deletes the machine if no pod uses the node and no binding to the node can still be in progress.
     private mutating func endIfUnused(_ name: NodeName, _ notice: Interruptions.Notice, _ now: Int64) {
         guard now >= notice.sinceMillis + self.configuration.settleMillis, let node = self.nodes[name],
             node.taints.contains(where: { $0.key == Taint.interruptionKey && $0.isHard }), let machine = node.machine,
@@ -219,7 +221,10 @@ extension ControlLoop {
     /// How long after the announced time a node must still exist before its notice expires.
     static let liftMillis: Int64 = 300_000
 
-    /// A machine that was not reclaimed after all, or that came back after a redeployment, is used again.
+    /// Ends the notice if the node is still healthy `liftMillis` after the announced time. The machine was then not
+    /// reclaimed after all, or came back after a redeployment.
+    ///
+    /// - Returns: Whether the notice was ended.
     private mutating func liftIfOver(_ name: NodeName, _ notice: Interruptions.Notice, _ now: Int64) -> Bool {
         guard let node = self.nodes[name], self.isOver(notice.takenMillis, node, now) else { return false }
         self.record(name, notice, .lifted, now)
@@ -227,8 +232,8 @@ extension ControlLoop {
         return true
     }
 
-    /// Turns a notice for a distant time back into an announcement if its node is in use again. Berth had acted early
-    /// only because the node was idle.
+    /// Postpones acting on notices whose time is still far away, if their nodes are in use again. Berth had acted early
+    /// only because the nodes were idle.
     mutating func postponeNotices(_ now: Int64) {
         let early = self.interruptions.notices.filter { self.isFarAway($0.value.takenMillis, now) }
         guard !early.isEmpty else { return }

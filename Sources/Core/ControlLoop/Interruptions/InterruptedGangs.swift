@@ -2,17 +2,18 @@ import SchedulingModel
 
 /// What happens to a gang that loses members because their node is interrupted.
 public enum InterruptionAnswer: String, Hashable, Sendable {
-    /// The gang continues with at least its minimum. The lost members are pending like any members above the minimum.
+    /// The gang continues with at least its minimum. The lost members are pending, like any other members above the
+    /// minimum.
     case shrink
-    /// The remaining members stay where they are and wait for the replacement.
+    /// The remaining members stay on their nodes and wait until the lost members are replaced.
     case replace
-    /// The whole gang is evicted before the node is reclaimed, and starts again where all of it fits.
+    /// The whole gang is evicted before the node is reclaimed, and starts again where all of its members fit.
     case move
 }
 
 /// The gangs with members on interrupted nodes, and what happens to each.
 struct InterruptedGangs {
-    /// By top-level group.
+    /// What happens to each affected gang, by its top-level group.
     private(set) var answers: [PodGroupKey: InterruptionAnswer] = [:]
 
     /// - Parameter restartsWithGang: Whether the pod declares that its gang cannot continue with a re-created member.

@@ -1,13 +1,13 @@
 import SchedulingModel
 
-/// Nodes that their cloud reclaims or stops, from the first notice until they are gone or used normally again.
+/// Nodes that the cloud reclaims or stops, from the first notice until they are gone or used normally again.
 struct Interruptions: Sendable {
     /// Notices that Berth acts on: no pod is placed on these nodes.
     private(set) var notices: [NodeName: Notice] = [:]
     /// Notices that Berth acts on later, or only reports to the pods.
     private(set) var announced = AnnouncedNotices()
-    /// Nodes with a higher risk of being reclaimed. That does not justify paying for a replacement, so only their pods
-    /// are notified.
+    /// Nodes with a higher risk of being reclaimed. The risk does not justify paying for a replacement, so Berth only
+    /// notifies their pods.
     private(set) var recommended: Set<NodeName> = []
     /// Nodes whose notice is over and whose interruption taint may still have to be removed.
     private(set) var lifted: Set<NodeName> = []
@@ -21,12 +21,12 @@ struct Interruptions: Sendable {
         var sinceMillis: Int64
         /// Groups with members on the node, now or at any time since the notice.
         var groups: Set<PodGroupKey> = []
-        /// The sources of the notice.
+        /// Where the notice came from: `cloud`, or the keys of taints on the node.
         var sources: Set<String> = []
         var isEvicting = false
 
-        /// The most time that pods get to terminate before the node is reclaimed. If the notice is short, half of it is
-        /// left for checkpointing and half for termination.
+        /// The most time that pods get to terminate before the node is reclaimed. If the notice period is short, half
+        /// of the period is for checkpointing and half for termination.
         static let longestLeadMillis: Int64 = 30_000
 
         /// When the remaining pods are evicted. Until then a trainer may write its checkpoint.
@@ -38,7 +38,7 @@ struct Interruptions: Sendable {
 
     var isEmpty: Bool { self.notices.isEmpty && self.announced.isEmpty }
 
-    /// Nodes that have, should have, or had Berth's taint.
+    /// Nodes on which Berth's interruption taint may have to be written or removed.
     var taintedNodes: Set<NodeName> {
         Set(self.notices.keys).union(self.announced.byNode.keys).union(self.lifted)
     }
@@ -60,7 +60,7 @@ struct Interruptions: Sendable {
 
     mutating func recommend(_ name: NodeName) { self.recommended.insert(name) }
 
-    /// The reason for the recommendation may be gone, so it is read from the node again.
+    /// Removes the node from `recommended`. The higher risk may be over, so the caller reads the node's signals again.
     mutating func forgetRecommendation(of name: NodeName) { self.recommended.remove(name) }
 
     // MARK: Notices
@@ -89,7 +89,7 @@ struct Interruptions: Sendable {
         return true
     }
 
-    /// The node is not reclaimed after all, or is back.
+    /// Ends the node's notice, because the node was not reclaimed after all or is running again.
     mutating func lift(_ name: NodeName) {
         self.notices[name] = nil
         self.announced.remove(name)
@@ -107,7 +107,7 @@ struct Interruptions: Sendable {
 
     // MARK: Gangs
 
-    /// Replaces the answers. A decision to move a gang is final.
+    /// Replaces the decisions on what happens to each gang. An earlier decision to move a gang is kept.
     ///
     /// - Returns: The gangs whose answer changed, sorted.
     mutating func answer(_ answers: [PodGroupKey: InterruptionAnswer]) -> [PodGroupKey] {
@@ -118,6 +118,6 @@ struct Interruptions: Sendable {
 
     mutating func decide(_ answer: InterruptionAnswer, for gang: PodGroupKey) { self.answers[gang] = answer }
 
-    /// The gang has been evicted.
+    /// Forgets the decision for a gang whose members have been evicted.
     mutating func moved(_ gang: PodGroupKey) { self.answers[gang] = nil }
 }

@@ -1,9 +1,9 @@
 public import SchedulingModel
 
-/// One line of the audit log about a node that its cloud reclaims or stops. All times are in milliseconds since 1970.
+/// One line of the audit log about a node that the cloud reclaims or stops. All times are in milliseconds since 1970.
 public struct NoticeRecord: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
-        /// The first notice, or one with an earlier time.
+        /// Berth acts on a notice: the first for the node, or a further notice with an earlier time.
         case noticed(takenMillis: Int64, evictMillis: Int64)
         /// A notice that Berth acts on later, or only reports to the pods because the machine comes back.
         case announced(takenMillis: Int64)

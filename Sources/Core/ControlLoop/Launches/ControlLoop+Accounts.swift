@@ -3,8 +3,8 @@ import SchedulingModel
 /// The machines that Berth pays for, for cost accounting.
 extension ControlLoop {
 
-    /// Machines in claims, from the provider's answer until they are known to be gone, by pool and capacity type. Empty
-    /// on a replica that does not lead.
+    /// The machines that Berth pays for, by pool and capacity type. A machine counts from the provider's reply to its
+    /// launch until it is known to be gone. Empty on a replica that is not the leader.
     public var heldMachines: [HeldMachines] {
         struct Key: Hashable {
             var pool: String

@@ -19,14 +19,16 @@ extension ControlLoop {
             .expectedNode(claim.offering, as: name, launch: claim.token)
     }
 
-    /// Whether this process leads and has the machine in a claim, or has listed it without a claim.
+    /// Whether this process is the leader and tracks the machine: a launch claim contains the machine, or the provider
+    /// lists it with a launch token that has no claim.
     package func knows(_ machine: MachineID) -> Bool {
         self.isLeader
             && (self.launches.token(of: machine) != nil
                 || self.launches.unclaimed.orphans.values.contains { $0.machines.contains { $0.id == machine } })
     }
 
-    /// Updates the machines from their nodes, and scales down nodes that are dead or did not become usable.
+    /// Updates the phases of the machines from their nodes. Scales down nodes that have been not ready for too long or
+    /// did not become usable in time.
     mutating func noteMachines(_ now: Int64) {
         guard !self.launches.all.isEmpty else { return }
         for machine in self.launches.all.flatMap({ $0.claim.machines(.joined) }) {
@@ -47,7 +49,8 @@ extension ControlLoop {
         self.launches.stepLists(of: self.templates.pools, &self.outbox, now)
     }
 
-    /// Machines to delete now. A node that joined late is tainted first, and pods that are already on it may finish.
+    /// The claim's machines that may be deleted now. A machine with a node, such as a machine that joined late, is
+    /// deleted only once that node is tainted and empty.
     private func deletable(_ claim: LaunchClaim) -> [MachineID] {
         let leaving = claim.machines(.leaving)
         guard leaving.contains(where: { self.cluster.node(of: $0) != nil }) else { return leaving }

@@ -1,7 +1,7 @@
 package import SchedulingModel
 
-/// A node that registered after its order had failed. It belongs to the autoscaler, which removes it if it stays
-/// unneeded.
+/// A node that registered after its order had failed. An order is a launch through another autoscaler. That autoscaler
+/// owns the node, and removes the node if it stays unneeded.
 package struct LeftOverNode: Hashable, Sendable {
     package var node: NodeName
     package var launch: String
@@ -9,7 +9,8 @@ package struct LeftOverNode: Hashable, Sendable {
     package var offering: OfferingKey
 }
 
-/// Orders that ended with too few nodes. The cloud may have started more of their machines, whose nodes register later.
+/// Orders (launches through another autoscaler) that ended with too few nodes. The cloud may have started more of their
+/// machines, whose nodes register later.
 struct FailedOrders: Sendable {
     private struct Order {
         let claim: LaunchClaim
@@ -35,7 +36,7 @@ struct FailedOrders: Sendable {
     /// Returns the node as left over if it is new and matches a failed order that is still missing nodes. Each node is
     /// returned only once.
     ///
-    /// - Parameter launching: Orders in progress. They get the new nodes of their offering first.
+    /// - Parameter launching: Orders in progress. A node that matches one of these orders is not left over.
     mutating func takeLeftOver(_ node: NodeState, besides launching: [LaunchClaim], _ view: PoolView) -> LeftOverNode? {
         self.orders.removeAll { $0.untilMillis < view.now || $0.missingCount == 0 }
         guard !launching.contains(where: { Self.matches(node, $0, view) }),

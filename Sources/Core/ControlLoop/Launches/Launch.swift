@@ -5,7 +5,8 @@ struct Launch: Hashable {
     var claim: LaunchClaim
     /// The claim as the API server has it; nil if it is not known to be there.
     var written: LaunchClaim?
-    /// Whether the watch showed the claim's removal during a write: the write's answer may be older than the removal.
+    /// Whether the watch showed the claim's deletion while a write was in progress. The reply to that write may then be
+    /// older than the deletion.
     var wasRemovedMeanwhile = false
     var call = RetryState()
     /// When this process first saw the launch.
@@ -18,9 +19,9 @@ struct Launch: Hashable {
     var isOrdered = false
     /// Until when a call whose reply was lost may still buy machines.
     var uncertainUntil = Int64.min
-    /// When the newest list that has been answered was requested.
+    /// When Berth requested the most recent machine list that the provider has returned for the pool.
     var listedMillis = Int64.min
-    /// Whether pending pods would run on its nodes; nil before the first cycle that includes the launch.
+    /// Whether pending pods would run on the launch's nodes; nil before the first cycle that includes the launch.
     var isWanted: Bool?
     var isBlamed = false
     /// Whether the machines that have not joined yet are deleted when too few machines remain for the gang.
@@ -31,12 +32,13 @@ struct Launch: Hashable {
     var machineSeen: [MachineID: Int64] = [:]
     /// Machines whose node no longer exists, and since when.
     var missingSince: [MachineID: Int64] = [:]
-    /// Machines whose end was announced long before. Losing them does not mean that spot capacity is short.
+    /// Machines whose interruption was announced long in advance. Losing them does not mean that spot capacity is
+    /// short.
     var retiring: Set<MachineID> = []
     /// Machines that were certainly still running when Berth deleted them. Their node group does not replace them.
     var closedFirst: Set<MachineID> = []
-    /// Machines that Berth did not buy, from the newest list that had all machines of this launch; nil before there was
-    /// such a list.
+    /// The pool's machines that Berth did not buy, according to the newest list that contained all machines of this
+    /// launch. Nil until there is such a list.
     var unrelatedMachines: Set<MachineID>?
 
     init(_ claim: LaunchClaim, _ now: Int64) {
@@ -45,8 +47,8 @@ struct Launch: Hashable {
         for machine in claim.machines { self.machineSeen[machine.id] = now }
     }
 
-    /// Berth abandons the launch without a final answer from the provider. A new list shows which machines of the order
-    /// exist.
+    /// Notes that Berth abandons a confirmed order without a final reply from the provider. Only a new machine list can
+    /// show which of the ordered machines exist.
     mutating func doubtOrder(_ now: Int64) {
         if self.isOrdered { self.uncertainUntil = max(self.uncertainUntil, now) }
     }
@@ -54,7 +56,7 @@ struct Launch: Hashable {
     var isDirty: Bool { self.written.map { !$0.says(theSameAs: self.claim) } ?? true }
     /// Whether the launch has no machines and none can still appear.
     var isOver: Bool { self.isSettled && self.claim.machines.isEmpty && !self.awaitsSuccessors }
-    /// Whether no further machine can appear under the token.
+    /// Whether no further machine can appear with this launch's client token.
     var isSettled: Bool { self.claim.phase != .launching && self.listedMillis >= self.uncertainUntil }
 
     var awaitsSuccessors: Bool { !self.claim.lost.isEmpty || !(self.successors?.perhapsLost.isEmpty ?? true) }
@@ -79,8 +81,9 @@ struct Launch: Hashable {
 
     // MARK: Successors
 
-    /// Notes that a machine is gone. Its node group creates a successor, unless Berth deleted the machine while it was
-    /// still running. Berth cannot be sure of that if the machine had no node or was about to be reclaimed.
+    /// Notes that a machine is gone, and starts to search for its successor: the replacement that its node group
+    /// creates. There is no successor if Berth deleted the machine while it was still running. A deleted machine that
+    /// had no node, or was about to be reclaimed, may have been lost first and so may have a successor.
     mutating func expectSuccessor(of machine: LaunchClaim.Machine, _ now: Int64) {
         var search = SuccessorSearch(sinceMillis: now)
         search.perhapsLost = self.successors?.perhapsLost ?? []
@@ -94,7 +97,8 @@ struct Launch: Hashable {
         // If a group replaces a machine that never joined, the time to join still counts from the first launch.
         search.launchedMillis = machine.phase == .joined ? nil : self.claim.sinceMillis
         self.successors = search
-        // The successor may have been listed before the loss was certain.
+        // The successor may have been listed before the loss was certain. Use the older list, so that the successor
+        // does not count as an unrelated machine.
         self.claim.unrelatedMachines = self.unrelatedMachines ?? self.claim.unrelatedMachines
     }
 
@@ -106,7 +110,7 @@ struct Launch: Hashable {
         self.claim.lost.subtract(succeeded)
         search.perhapsLost.subtract(succeeded)
         if search.isOver(atMillis: now) { self.claim.lost = [] }
-        // The last check needs a list that is new enough.
+        // Stop expecting uncertain successors only if a list that was requested late enough does not show them.
         if search.isUnlikely(atMillis: max(self.listedMillis, search.sinceMillis)) { search.perhapsLost = [] }
         return search.isDue(atMillis: now)
     }

@@ -12,7 +12,8 @@ public struct LaunchClaim: Hashable, Sendable {
         case launching
         /// The machines are known.
         case launched
-        /// No more machines are expected. A machine that still appears under the token is deleted unless it is in use.
+        /// No more machines are expected. A machine that still appears with this claim's token is deleted unless it is
+        /// in use.
         case closing
 
         public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rank < rhs.rank }
@@ -49,14 +50,14 @@ public struct LaunchClaim: Hashable, Sendable {
     public var offering: OfferingKey
     public var count: Int
     /// With fewer machines the launch is useless and is undone. A gang needs the machines for its minimum; single pods
-    /// can use even one.
+    /// can use even one machine.
     public var minCount: Int
     /// The gang that the nodes are for; nil for single pods.
     public var group: PodGroupKey?
-    /// Since when the machines are expected, in milliseconds since 1970.
+    /// When the wait for the machines to join began, in milliseconds since 1970.
     public var sinceMillis: Int64
     public var phase: Phase
-    /// The node that this launch replaces: its pods are moved to the new one. Nil for other launches.
+    /// The node that this launch replaces: that node's pods are moved to the new node. Nil for other launches.
     public var replaces: NodeName?
     /// Pods that consolidation moved to the launch's nodes are not moved again until this time, in milliseconds since
     /// 1970; 0 if none were moved.
@@ -66,10 +67,11 @@ public struct LaunchClaim: Hashable, Sendable {
     public var lost: Set<MachineID> = []
     /// The lost machine that this claim's machine replaces, if a group created it as a successor.
     public var succeeds: MachineID?
-    /// Machines of the pool that existed before and that Berth did not buy, so none of them is a successor. Nil if
-    /// unknown.
+    /// Machines that Berth did not buy and that were already in the pool before a machine was lost. None of them can be
+    /// the replacement (successor) of a lost machine. Nil if unknown.
     public var unrelatedMachines: Set<MachineID>?
-    /// A digest of the pool's node template at the launch; empty in claims written by releases without this field.
+    /// A digest of the pool's node template at the launch; empty in claims written by versions of Berth without this
+    /// field.
     public var template = ""
     /// Taints that the nodes kept after they had started. The pool's next nodes will have them, too.
     public var taints: [Taint] = []
@@ -94,7 +96,7 @@ public struct LaunchClaim: Hashable, Sendable {
         self.version = version
     }
 
-    /// Machines that count against the pool's limit. During the launch that is every machine that it may create.
+    /// The number of machines that count against the pool's limit. While launching, every requested machine counts.
     public var nodeCount: Int { self.phase == .launching ? self.count : self.machines.count }
 
     public func machines(_ phase: Machine.Phase) -> [MachineID] { self.machines.filter { $0.phase == phase }.map(\.id) }

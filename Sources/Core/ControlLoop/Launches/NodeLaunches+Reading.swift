@@ -13,7 +13,7 @@ extension NodeLaunches {
         self.all.contains { $0.claim.machines(.expected).contains(machine) }
     }
 
-    /// The launch that the machine belongs to.
+    /// The client token of the launch that the machine belongs to.
     func token(of machine: MachineID) -> String? {
         self.byToken.first { $0.value.claim.machines.contains { $0.id == machine } }?.key
     }
@@ -62,7 +62,7 @@ extension NodeLaunches {
         }
     }
 
-    /// Claims that were discovered late may exceed the pool's limit together with what was bought meanwhile.
+    /// Whether the pool exceeds its limits. That can happen if Berth bought machines before it discovered older claims.
     func isOverLimit(_ pool: String, _ view: PoolView) -> Bool {
         self.countedPools(view).contains { $0.name == pool && $0.exceedsLimits }
     }
@@ -78,7 +78,7 @@ extension NodeLaunches {
         min(launch.claim.sinceMillis - self.configuration.epochMillis, launch.seenMillis)
     }
 
-    /// When a machine that has no usable node is given up.
+    /// When Berth stops waiting for the launch's machines to become usable nodes.
     func joinDeadline(_ launch: Launch) -> Int64 {
         self.since(launch) + self.configuration.joinMillis
     }

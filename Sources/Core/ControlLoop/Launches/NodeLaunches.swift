@@ -1,8 +1,8 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// Launches, from the decision to buy until the last machine is deleted. Each has one action in progress at a time, and
-/// its claim determines the next one.
+/// Tracks launches (purchases of machines), from the decision to buy until the last machine is deleted. Each launch has
+/// at most one action in progress, and its claim determines the next action.
 ///
 /// Only the leader has launches. A new leader restores them from the claims and the provider's lists.
 struct NodeLaunches: Sendable {
@@ -15,7 +15,7 @@ struct NodeLaunches: Sendable {
     private(set) var unclaimed = UnclaimedMachines()
     private(set) var tombstones = Tombstones()
     private var failedOrders = FailedOrders()
-    /// How many tokens this process has made.
+    /// How many client tokens this process has generated.
     private(set) var tokenCount = 0
     /// Whether the claims are taken as the complete list of machines.
     private(set) var trustsClaims: Bool
@@ -47,7 +47,8 @@ struct NodeLaunches: Sendable {
         self.failedOrders = FailedOrders()
     }
 
-    /// For a replica that only shows what it would buy, and does not ask the provider.
+    /// Takes the claims as the complete list of machines. For a replica that only shows what it would buy and does not
+    /// query the provider.
     mutating func trustClaims() { self.trustsClaims = true }
 
     // MARK: Decisions of other parts
@@ -73,10 +74,11 @@ struct NodeLaunches: Sendable {
         return "\(self.configuration.tokenPrefix)-\(self.tokenCount)"
     }
 
-    /// A launch that is no longer wanted is dropped, if the provider has not been called yet.
+    /// Records whether the launch is still needed. An unneeded launch is dropped if the provider has not been called
+    /// yet.
     mutating func note(_ token: String, isWanted: Bool) { self.byToken[token]?.isWanted = isWanted }
 
-    /// The machine is deleted once its node is tainted and empty.
+    /// Marks the machine for deletion. If it has a node, the machine is deleted once that node is tainted and empty.
     mutating func delete(_ machine: MachineID, of token: String) {
         self.byToken[token]?.claim.set(machine, to: .leaving)
     }
@@ -86,7 +88,8 @@ struct NodeLaunches: Sendable {
 
     mutating func noteRetiring(_ machine: MachineID, of token: String) { self.byToken[token]?.retiring.insert(machine) }
 
-    /// Notes that a spot machine is lost or will be. The loss of an on-demand machine says nothing about the next one.
+    /// Backs off from a spot offering because one of its machines was or will be lost. On-demand machines are ignored:
+    /// losing one says nothing about the offering's capacity.
     mutating func noteTaken(_ claim: LaunchClaim, _ now: Int64) {
         guard claim.offering.capacityType == .spot, let launch = self.byToken[claim.token] else { return }
         self.backoff[claim.pool].machineTaken(
@@ -108,7 +111,7 @@ struct NodeLaunches: Sendable {
         guard self.isLeader else { return }
         if let version = self.tombstones.lastVersion(ofClaim: claim.token) {
             guard claim.version > version else { return }
-            // A write that Berth had given up on has arrived after all. Its claim is no longer wanted.
+            // A write that Berth had abandoned has re-created the claim. The claim is no longer needed, so close it.
             self.tombstones.remove(claim: claim.token)
             self.adopt(claim, view, &outbox)
             self.byToken[claim.token]?.claim.phase = .closing
@@ -140,8 +143,8 @@ struct NodeLaunches: Sendable {
         self.observed[token] = nil
         guard var launch = self.byToken[token] else { return }
         self.lists.request(launch.claim.pool, atMillis: now + self.configuration.doubtMillis)
-        // Something else removed the claim. Its machines still need one, and a launch may be in progress, perhaps by an
-        // earlier process.
+        // Another client deleted the claim. Write the claim again if the launch has machines or may still get some,
+        // perhaps from a call by an earlier process.
         let wasNeverLaunched = launch.tries == 0 && launch.uncertainUntil <= now
         let isNothing = launch.isOver || wasNeverLaunched && launch.claim.machines.isEmpty && !launch.awaitsSuccessors
         guard !isNothing else { return self.drop(token, now) }
@@ -156,7 +159,7 @@ struct NodeLaunches: Sendable {
         self.tombstones.add(claim: token, version: self.byToken.removeValue(forKey: token)?.claim.version ?? 0, now)
     }
 
-    /// Records the node if it is left over from an order that failed.
+    /// Records the node if it registered after its order to the autoscaler had failed.
     mutating func noteIfLeftOver(_ node: NodeState, _ view: PoolView, _ outbox: inout Outbox) {
         guard !self.failedOrders.isEmpty else { return }
         let launching = self.all.map(\.claim).filter { $0.phase == .launching }
@@ -165,11 +168,11 @@ struct NodeLaunches: Sendable {
 
     // MARK: Next steps
 
-    /// Requests the next action of a launch that has none in progress.
+    /// Requests the launch's next action, unless an action is in progress or waits for its retry.
     ///
     /// - Parameters:
     ///   - deletable: The launch's machines that may be deleted now.
-    ///   - running: Those of them that certainly still run.
+    ///   - running: The machines in `deletable` that are certainly still running.
     mutating func step(
         _ token: String, deletable: [MachineID] = [], running: [MachineID] = [], _ view: PoolView,
         _ outbox: inout Outbox
@@ -177,7 +180,8 @@ struct NodeLaunches: Sendable {
         let now = view.now
         guard var launch = self.byToken[token], launch.call.isFree(now) else { return }
         let isNew = launch.claim.phase == .launching && launch.tries == 0
-        // Only a list shows whether an earlier leader has already placed the order.
+        // Wait for the provider's machine list: only that list shows whether an earlier leader has already placed the
+        // order.
         if isNew, view.takesOrders(launch.claim.pool), !self.lists.has(launch.claim.pool), !self.trustsClaims { return }
         if isNew, launch.isWanted == false || self.isOverLimit(launch.claim.pool, view) {
             launch.claim.phase = .closing
@@ -204,13 +208,13 @@ struct NodeLaunches: Sendable {
         self.byToken[token] = launch
     }
 
-    /// Requests the lists that are due.
+    /// Requests the provider's machine lists that are due.
     mutating func stepLists(of pools: [NodePool], _ outbox: inout Outbox, _ now: Int64) {
         self.lists.requestFirst(of: pools, now)
         for pool in self.lists.due(now) { self.lists.begin(outbox.ask(.list(pool: pool), now), of: pool) }
     }
 
-    /// Schedules lists of the pools in which successors are expected.
+    /// Schedules machine lists for the pools whose node groups are expected to replace lost machines.
     mutating func searchSuccessors(_ now: Int64) {
         guard self.all.contains(where: \.awaitsSuccessors) else { return }
         // Only a written claim ends the search: after a crash before the write, the successor would have no claim.
@@ -272,8 +276,8 @@ struct NodeLaunches: Sendable {
         self.backoff[launch.claim.pool].machineNeverJoined(launch.claim.offering, atSeconds: view.now / 1000)
         guard let shortfall = node.flatMap({ view.templates.shortfall(of: $0, launch.claim) }) else { return }
         let count = self.unusable.note(shortfall, revision: view.templates.revisions[shortfall.pool] ?? 0)
-        // One failure may be a bad machine; two in a row suggest a fault in the pool. The pause is limited because
-        // Berth may not see the fix, such as a new image.
+        // One failure may be a bad machine; two in a row suggest a fault in the pool. The offering is paused only for a
+        // limited time, because Berth may not notice a fix such as a new image.
         guard count > 1 else { return }
         let pauseMillis = self.configuration.restMillis << min(count - 2, 3)
         self.backoff[shortfall.pool].pause(shortfall.offering, untilSeconds: (view.now + pauseMillis) / 1000)
@@ -304,7 +308,7 @@ struct NodeLaunches: Sendable {
 
     // MARK: Answers
 
-    /// Frees the launch for its next step, after a wait if the last step failed.
+    /// Ends the launch's current call. If the call failed, the next step waits for a back-off.
     private mutating func endCall(_ token: String, failed: Bool, _ outbox: inout Outbox, _ now: Int64) {
         guard var call = self.byToken[token]?.call else { return }
         if failed {
@@ -395,8 +399,8 @@ struct NodeLaunches: Sendable {
         outbox.requestCycle()
     }
 
-    /// Asks the provider again soon. The provider itself cancels an order that takes too long; Berth abandons the
-    /// launch some time after that.
+    /// Schedules the next status call for a launch in progress. The provider itself cancels an order that takes too
+    /// long. If there is still no final reply `doubtMillis` after that deadline, Berth abandons the launch.
     private mutating func waitForLaunch(_ launch: Launch, _ view: PoolView, _ outbox: inout Outbox) {
         let now = view.now
         var launch = launch
@@ -425,7 +429,8 @@ struct NodeLaunches: Sendable {
     mutating func forgot(
         _ claim: LaunchClaim, _ result: PoolResult, _ id: ActionID, _ outbox: inout Outbox, _ now: Int64
     ) {
-        // A delayed write may have created the claim again meanwhile. That new claim still exists.
+        // A delayed write may have created the claim again meanwhile. This reply is then about the old claim, so the
+        // launch must be kept.
         guard self.byToken[claim.token]?.call.busy == id else { return }
         switch result {
         case .succeeded, .notFound:
@@ -507,7 +512,8 @@ struct NodeLaunches: Sendable {
         outbox.requestCycle()
     }
 
-    /// Removes machines that are gone from the claim, and marks machines of a closed launch for deletion.
+    /// Reconciles the claim with the provider's list: removes machines that no longer exist, and adds unexpected ones.
+    /// In a closing launch, an unexpected machine without a node is marked for deletion.
     ///
     /// - Parameter present: All machines of the pool. A provider may forget which launch a machine belongs to.
     private mutating func compare(
@@ -537,7 +543,8 @@ struct NodeLaunches: Sendable {
             launch.add(returned.sorted(), as: .joined, now)
         }
         self.byToken[token] = launch
-        // A list may be older than the answer to a launch.
+        // The list may be older than the reply to the launch, so a new machine that is missing is not yet considered
+        // lost.
         for machine in launch.claim.machines where !present.contains(machine.id) {
             let seen = launch.machineSeen[machine.id] ?? now
             if machine.phase == .joined || askedAt >= seen + self.listMillis(launch) {
@@ -568,8 +575,8 @@ struct NodeLaunches: Sendable {
         }
     }
 
-    /// Creates a claim for orphaned machines. Their nodes are scaled down when they are empty. Machines that have
-    /// disappeared meanwhile may have successors.
+    /// Creates a claim for machines that have a launch token but no claim. Their nodes are scaled down when they are
+    /// empty. Machines that have disappeared meanwhile may have successors.
     private mutating func adopt(
         _ orphan: UnclaimedMachines.Orphan, as token: String, _ view: PoolView, _ outbox: inout Outbox
     ) {

@@ -1,10 +1,10 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// The offerings that are in back-off, per pool. Two pools may buy the same machines in different ways, so one may fail
-/// while the other works.
+/// The offerings that are in back-off, per pool. Two pools may buy the same machines in different ways, so one pool may
+/// fail while the other works.
 struct PoolBackoffs: Sendable {
-    /// The settings, and the state of a pool without any failure.
+    /// The initial back-off of each pool: the configured settings, and no failures.
     private let new: LaunchBackoff
     private var byPool: [String: LaunchBackoff] = [:]
 
@@ -21,7 +21,7 @@ struct PoolBackoffs: Sendable {
         set { self.byPool[pool] = newValue }
     }
 
-    /// Backs off from the offering, and from the others that would be refused for the same reason.
+    /// Backs off from the offering, and from the pool's other offerings that would be refused for the same reason.
     mutating func block(_ claim: LaunchClaim, because refusal: LaunchRefusal, _ view: PoolView) {
         let offerings = view.templates.pool(named: claim.pool)?.offerings.map(\.key) ?? []
         let others = offerings.filter { key in
@@ -42,7 +42,7 @@ struct PoolBackoffs: Sendable {
         self.offerings { $0.blocked(atSeconds: now, forgivesFirst: forgivesFirst) }
     }
 
-    /// Offerings whose last machine did not start. Others are tried first.
+    /// Offerings whose last machine did not start. Other offerings are tried first.
     func broken(atSeconds now: Int64) -> Set<NodeOffering.ID> {
         self.offerings { $0.setbacks.broken(atSeconds: now) }
     }
@@ -65,7 +65,7 @@ struct PoolBackoffs: Sendable {
 }
 
 extension NodeOffering {
-    /// An offering among those of all pools.
+    /// Identifies an offering across all pools.
     struct ID: Hashable {
         var pool: String
         var key: OfferingKey
@@ -75,7 +75,7 @@ extension NodeOffering {
 }
 
 extension [NodePool] {
-    /// The same pools, in which these offerings are not bought now.
+    /// A copy of the pools in which these offerings are blocked from purchase.
     func blocking(_ offerings: Set<NodeOffering.ID>) -> [NodePool] {
         self.map { pool in
             var pool = pool

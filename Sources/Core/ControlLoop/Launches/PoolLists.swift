@@ -11,15 +11,15 @@ struct PoolLists: Sendable {
     private var queries: [String: Query] = [:]
     private var answered: Set<String> = []
 
-    /// After this many failed lists, a pool no longer delays purchases for other pools. It may name a node group that
-    /// does not exist.
+    /// After this many failed lists, a pool no longer delays purchases for other pools. The pool may refer to a node
+    /// group that does not exist.
     private static let attempts = 3
 
     /// Whether the provider has listed the pool since this process became leader. Until then nothing is bought for the
     /// pool.
     func has(_ pool: String) -> Bool { self.answered.contains(pool) }
 
-    /// Whether every pool has been listed, or cannot be.
+    /// Whether every pool has been listed, or has failed to be listed `attempts` times.
     func isComplete(for pools: [NodePool]) -> Bool {
         pools.allSatisfy { self.has($0.name) || self.queries[$0.name]?.call.failures ?? 0 >= Self.attempts }
     }

@@ -17,8 +17,8 @@ struct PoolView {
         claim.minCount > 1 && self.templates.pool(named: claim.pool)?.launchesFailLate ?? false
     }
 
-    /// The phase for a machine that no launch expects. Without a node it is deleted. With a node it may have pods, so
-    /// it goes through normal scale-down.
+    /// The phase for a machine that no launch expects. A machine without a node is deleted. A machine with a node may
+    /// have pods, so it goes through normal scale-down.
     func phase(ofUnexpected machine: MachineID) -> LaunchClaim.Machine.Phase {
         self.cluster.node(of: machine) == nil ? .leaving : .joined
     }

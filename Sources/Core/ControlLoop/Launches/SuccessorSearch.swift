@@ -2,12 +2,12 @@ import SchedulingModel
 
 /// How long, and how often, Berth looks for the successors of lost machines.
 ///
-/// Auto Scaling groups and Cluster API keep their size: they replace a lost machine by themselves. Berth did not buy
-/// this successor, but it costs the same. So it gets a claim of its own, and then serves pending pods or is scaled down
-/// like any other machine.
+/// Auto Scaling groups and Cluster API keep their size: they replace a lost machine by themselves. The replacement is
+/// called a successor. Berth did not buy the successor, but pays for it. So the successor gets its own claim, and then
+/// runs pending pods or is scaled down like any other machine.
 struct SuccessorSearch: Hashable {
     var sinceMillis: Int64
-    /// Machines that were deleted, and may have been lost before that.
+    /// Machines that Berth deleted, but that the cloud may have reclaimed first. They may or may not get successors.
     var perhapsLost: Set<MachineID> = []
     /// When the lost machine was launched, in milliseconds since 1970; nil if it had joined.
     var launchedMillis: Int64?
@@ -20,8 +20,8 @@ struct SuccessorSearch: Hashable {
         self.nextMillis = sinceMillis + 10_000
     }
 
-    /// For a claim without machines that an earlier leader left behind. Its machines may have been lost before they
-    /// were written down, or while they were deleted. Their names are unknown, so placeholders are made from the
+    /// For a claim without machines that an earlier leader left behind. Its machines may have been lost before the
+    /// claim recorded them, or during their deletion. Their names are unknown, so placeholders are made from the
     /// claim's token.
     init(ofUnknownMachinesOf claim: LaunchClaim, sinceMillis: Int64) {
         self.init(sinceMillis: sinceMillis)

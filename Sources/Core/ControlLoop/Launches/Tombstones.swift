@@ -6,12 +6,12 @@ struct Tombstones: Sendable {
     private var claims: [String: (version: UInt64, sinceMillis: Int64)] = [:]
     /// Since when each machine is gone.
     private(set) var machines: [MachineID: Int64] = [:]
-    /// How long they are remembered. No answer or event arrives later than that.
+    /// How long a tombstone is kept. No reply or event is delayed for longer than this.
     private static let memoryMillis: Int64 = 86_400_000
 
     func isGone(_ machine: MachineID) -> Bool { self.machines[machine] != nil }
 
-    /// Nil if the claim was not removed.
+    /// The last known version of a removed claim; nil if the claim was not removed.
     func lastVersion(ofClaim token: String) -> UInt64? { self.claims[token]?.version }
 
     mutating func add(_ machine: MachineID, _ now: Int64) { self.machines[machine] = now }
@@ -21,7 +21,7 @@ struct Tombstones: Sendable {
         self.claims[token] = (max(version, self.claims[token]?.version ?? 0), now)
     }
 
-    /// A claim with this token exists again.
+    /// Removes the claim's tombstone, because a claim with this token exists again.
     mutating func remove(claim token: String) { self.claims[token] = nil }
 
     /// Removes the tombstones of machines that the provider still lists `doubt` after they were considered gone. Such a

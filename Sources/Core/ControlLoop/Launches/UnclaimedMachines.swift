@@ -1,7 +1,8 @@
 import SchedulingModel
 
-/// Machines that the provider lists but no `LaunchClaim` records: those that Berth launched but has no record of
-/// (orphans), replacements that a node group created (successors), and those that Berth did not buy.
+/// Machines that the provider lists but no `LaunchClaim` records. There are three kinds: orphans, which Berth launched
+/// but has no record of; successors, which a node group created to replace lost machines; and unrelated machines, which
+/// Berth did not buy.
 struct UnclaimedMachines: Sendable {
     /// Machines that carry one of Berth's tokens but have no claim.
     struct Orphan: Hashable {
@@ -23,13 +24,13 @@ struct UnclaimedMachines: Sendable {
         var launch: Launch
     }
 
-    /// By token.
+    /// The orphans, by launch token.
     private(set) var orphans: [String: Orphan] = [:]
     /// For each pool, the machines in the newest list that Berth did not buy.
     private(set) var unrelated: [String: Set<MachineID>] = [:]
 
-    /// Finds one unclaimed machine for each lost one, preferring empty machines. A machine that existed before the loss
-    /// is not a successor.
+    /// Picks an unclaimed machine as the successor (replacement) of each lost machine, preferring machines without
+    /// pods. A machine that existed before the loss is not a successor.
     ///
     /// - Parameter used: Machines with pods.
     mutating func takeSuccessors(
@@ -83,6 +84,6 @@ struct UnclaimedMachines: Sendable {
         return self.orphans.filter { $0.value.pool == pool }.sorted { $0.key < $1.key }
     }
 
-    /// The orphan has a claim again.
+    /// Forgets the orphan, because it has a claim again.
     mutating func adopted(_ token: String) { self.orphans[token] = nil }
 }

@@ -4,7 +4,7 @@ import SchedulingModel
 struct UnusableOfferings: Sendable {
     private struct Finding {
         var shortfall: OfferingShortfall
-        /// The pool's revision at that time.
+        /// The revision of the pool's settings and DaemonSets when the shortfall was found.
         var revision: Int
         /// How many launches in a row have had this shortfall.
         var launchCount: Int

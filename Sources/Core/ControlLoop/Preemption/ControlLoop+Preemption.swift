@@ -3,11 +3,13 @@ package import SchedulingModel
 
 /// Evicts pods for pods of higher priority.
 ///
-/// A victim is evicted once and holds its capacity until it is gone. That capacity is kept for the preemptor by a
-/// nomination: in memory from the moment of the decision, and in `status.nominatedNodeName`, where a restarted process
-/// finds it. A later plan places the preemptor as soon as it fits.
+/// A victim is evicted once and holds its capacity until it is gone. A nomination reserves that capacity for the
+/// preemptor. Berth keeps the nomination in memory from the moment of the decision, and also writes it to
+/// `status.nominatedNodeName`, where a restarted process finds it. A later plan places the preemptor as soon as it
+/// fits.
 extension ControlLoop {
-    /// Carries out the plan's preemptions: writes changed nominations, and evicts victims that are not leaving yet.
+    /// Carries out the plan's preemptions: writes changed nominations, and evicts victims that are not already
+    /// terminating or being evicted.
     mutating func preempt(_ plan: Plan, _ now: Int64) {
         let configuration = self.configuration
         // Needed without preemption, too: an abandoned release may have left nominations.
@@ -29,7 +31,7 @@ extension ControlLoop {
     /// devices, so Berth handles those cases.
     ///
     /// Berth preempts for gangs, unless a kube-scheduler that does not ask the extender places a member. That scheduler
-    /// would choose its own victims for each member, and both would evict.
+    /// would choose its own victims for each member, so both schedulers would evict pods.
     private func isCarriedOutByBerth(_ preemption: Preemption) -> Bool {
         if preemption.group != nil {
             return preemption.reservations.allSatisfy { reservation in
@@ -43,8 +45,8 @@ extension ControlLoop {
         return preemption.victims.contains { self.pods[$0]?.state.node != reservation.node }
     }
 
-    /// Single pods without a gate that kube-scheduler places. It tries the nominated node first, and no other node if
-    /// the pod fits there.
+    /// The planned nodes of single pods without a gate, which kube-scheduler places. If such a pod is nominated to a
+    /// node and fits there, kube-scheduler tries no other node.
     private func plannedForOthers(_ plan: Plan) -> [Assignment] {
         guard self.configuration.nominatesPlannedPods else { return [] }
         return plan.assignments.filter {
@@ -66,7 +68,8 @@ extension ControlLoop {
         }
     }
 
-    /// Whatever the answer is, the nomination is written again if the watch does not show it soon.
+    /// Handles the reply to a nomination write. Whatever the reply is, the nomination is written again if the watch
+    /// does not show it soon.
     mutating func settleNomination(_ key: PodKey, _ id: ActionID, _ now: Int64) {
         guard let failures = self.preemptions.failures(ofWrite: id, of: key) else { return }
         self.preemptions.endWrite(
@@ -96,14 +99,16 @@ extension ControlLoop {
 
     // MARK: Budgets
 
-    /// Takes new budgets. Gangs below their minimum that a budget protected from eviction are checked again.
+    /// Stores new PodDisruptionBudgets. Gangs below their minimum that a budget protected from eviction are checked
+    /// again.
     mutating func take(_ budgets: [DisruptionBudget], _ now: Int64) {
         guard self.budgets != budgets else { return }
         self.cluster.take(budgets)
         self.partialGangs.budgetsChanged(now)
     }
 
-    /// Whether the PodDisruptionBudgets allow evicting all these pods. A pod without a node is under no budget.
+    /// Whether the PodDisruptionBudgets allow evicting all these pods. Pods without a node do not count against any
+    /// budget.
     func budgetsAllow(_ keys: [PodKey]) -> Bool {
         let running = keys.compactMap { self.pods[$0]?.state }.filter { $0.node != nil }
         return self.budgets.allSatisfy { budget in
@@ -129,7 +134,8 @@ extension ControlLoop {
     ) -> PodState {
         var state = state
         if state.isTerminating { state.isTerminationOverdue = self.isTerminationOverdue(state.key, now) }
-        // Only running pods are evicted for others: a binding in progress may still succeed.
+        // A pod is not a victim while its binding is in progress, because the binding may still succeed. Neither is a
+        // pod on which the API server recently rejected an action.
         if state.node != nil, pod.state.node == nil || self.decisions.isLeftAlone(state.key, now) {
             state.isProtected = true
         }

@@ -3,17 +3,17 @@ import SchedulingModel
 /// The capacity that is being freed for pods of higher priority, and the preemptors that must wait before they choose
 /// more victims.
 ///
-/// The capacity is kept by nominations: here from the moment of the decision, and in `status.nominatedNodeName`, where
-/// a restarted process finds them.
+/// Nominations reserve the capacity. They are stored here from the moment of the decision, and also in
+/// `status.nominatedNodeName`, where a restarted process finds them.
 struct Preemptions: Sendable {
-    /// The time for which a preemptor must not choose more victims. The pause ends because another pod may have taken
-    /// the freed capacity.
+    /// The time for which a preemptor must not choose more victims. The pause is limited, because another pod may have
+    /// taken the freed capacity.
     private struct Pause: Hashable {
         var untilMillis: Int64
         var count: Int
     }
 
-    /// The node whose capacity is kept for each preemptor while its victims terminate.
+    /// The node whose capacity is reserved for each preemptor while its victims terminate.
     private(set) var nominations: [PodKey: NodeName] = [:]
     private var writes: [PodKey: RetryState] = [:]
     private var pauses: [PodKey: Pause] = [:]
@@ -42,7 +42,8 @@ struct Preemptions: Sendable {
         self.writes[pod].flatMap { $0.busy == id ? $0.failures : nil }
     }
 
-    /// Whatever the answer is, the nomination is written again if the watch does not show it soon.
+    /// Ends a nomination write. Whether or not it succeeded, the write is repeated at `retryMillis` unless the watch
+    /// has shown the nomination.
     ///
     /// - Parameter shown: The nomination that the watch has shown.
     mutating func endWrite(of pod: PodKey, shown: NodeName?, retryMillis: Int64) {
@@ -53,7 +54,7 @@ struct Preemptions: Sendable {
         }
     }
 
-    /// The watch has shown the pod with this nomination.
+    /// Cancels the retry of a write if the watch now shows the intended nomination.
     mutating func noteShown(_ node: NodeName?, of pod: PodKey) {
         if node == self.nominations[pod] { self.writes[pod]?.retryMillis = .min }
     }
@@ -69,7 +70,7 @@ struct Preemptions: Sendable {
 
     // MARK: Pauses
 
-    /// Notes that pods are evicted for these preemptors.
+    /// Notes that victims are evicted for these preemptors, and pauses further preemption for each preemptor.
     mutating func pause(_ pods: [PodKey], _ configuration: ControlLoopConfiguration, _ now: Int64) {
         for pod in pods {
             let count = self.pauses[pod]?.count ?? 0

@@ -1,7 +1,8 @@
 import CapacityPlanner
 import SchedulingModel
 
-/// The nodes that pools keep without any workload: their minimum, the minimums of their schedules, and warm nodes.
+/// The nodes that pools keep without any workload: their minimum, the minimums of their schedules, and warm nodes
+/// (empty nodes kept ready for future pods).
 extension ControlLoop {
 
     /// Whether any pool is configured to buy nodes from.
@@ -11,8 +12,8 @@ extension ControlLoop {
     /// now.
     var countedPools: [NodePool] { self.launches.countedPools(self.poolView) }
 
-    /// The pools without the nodes that are already being scaled down or reclaimed: the remaining nodes must not fall
-    /// below the minimum.
+    /// The pools, with node counts that leave out nodes that are already being scaled down or reclaimed. Pool minimums
+    /// are checked against these counts.
     var poolsWithoutLeaving: [NodePool] {
         let leaving = self.leavingCounts
         return self.countedPools.map { pool in
@@ -34,8 +35,8 @@ extension ControlLoop {
         return counts
     }
 
-    /// Nodes per pool that will be empty when all bought nodes have joined and all pending pods are placed. Empty if no
-    /// pool keeps warm nodes.
+    /// Nodes per pool that will be empty when all bought nodes have joined and all pending pods are placed. The result
+    /// is empty if no pool keeps warm nodes.
     ///
     /// - Parameter used: Nodes that pending pods will run on.
     func emptyCounts(_ future: FutureCluster, _ used: Set<NodeName>) -> [String: Int] {
@@ -71,8 +72,8 @@ extension ControlLoop {
         return Set(inNeed.map(\.name))
     }
 
-    /// Brings pools to their minimum and to their number of warm nodes. It first keeps nodes that were about to be
-    /// scaled down, then buys the cheapest offering that is not in back-off.
+    /// Brings pools to their minimum and to their number of warm nodes. First cancels scale-downs that are in progress,
+    /// then buys the cheapest offering that is not in back-off.
     ///
     /// - Parameter empty: Empty nodes per pool; nil while pending pods may need the remaining capacity below the pool's
     ///   limit.
@@ -85,7 +86,7 @@ extension ControlLoop {
             var missing = max(pool.minNodes - pool.nodeCount, warm)
             guard missing > 0 else { continue }
             missing -= self.keepDraining(missing, of: pool.name)
-            // Counted again for each pool, because the last purchase may have used limits that they share.
+            // Counted again for each pool, because the last purchase may have used limits that several pools share.
             guard let counted = self.countedPools.first(where: { $0.name == pool.name }) else { continue }
             let headroom = counted.headroom
             pool.used = counted.used
@@ -119,8 +120,8 @@ extension ControlLoop {
         return purchase
     }
 
-    /// Nodes that are bought for pods count towards their pool's minimum, so the pool may keep them after the pods have
-    /// ended.
+    /// Sets for each purchase how many hours per week its nodes are kept. Nodes that are bought for pods count towards
+    /// their pool's minimum, so the pool may keep them after the pods have ended.
     func addKeptHours(to plan: inout PurchasePlan) {
         var counts = Dictionary(self.countedPools.map { ($0.name, $0.nodeCount) }) { $1 }
         for (index, purchase) in plan.purchases.enumerated() {

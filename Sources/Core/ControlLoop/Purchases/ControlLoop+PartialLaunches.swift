@@ -9,7 +9,7 @@ extension ControlLoop {
     func leastNodeCount(of purchase: Purchase, _ ahead: Plan) -> Int {
         guard let gang = purchase.group else { return 1 }
         let members = purchase.pods.filter { self.pods[$0]?.state.group == gang }
-        // A gang of gangs starts as a whole.
+        // A gang with subgroups starts as a whole, so it needs all the nodes.
         guard let group = self.groups[gang], members.count == purchase.pods.count, !members.isEmpty else {
             return purchase.nodeCount
         }

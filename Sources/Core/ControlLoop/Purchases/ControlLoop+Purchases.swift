@@ -6,10 +6,10 @@ import SchedulingModel
 struct CapacityDecision {
     /// Nil if there was nothing to decide.
     var purchases: PurchasePlan?
-    /// The offerings that are bought or being launched for pending pods.
+    /// For each pending pod that waits for a new node, the offering that is being bought or launched.
     var newNodes: [PodKey: OfferingKey] = [:]
     var keptNodes: [KeptNode] = []
-    /// Nodes that have joined and are still starting, for the pods that wait for them.
+    /// For each pod that waits for a node that has joined but is still starting, that node.
     var startingNodes: [PodKey: NodeName] = [:]
 }
 
@@ -57,7 +57,7 @@ extension ControlLoop {
         return decision
     }
 
-    /// What this replica would buy if it led. Followers and dry runs show it and buy nothing.
+    /// What this replica would buy if it were the leader. Followers and dry runs show the result and buy nothing.
     func proposedCapacity(
         _ plan: Plan, _ snapshot: ClusterSnapshot, _ now: Int64
     ) throws(RefusedPlan) -> CapacityDecision {
@@ -95,8 +95,8 @@ extension ControlLoop {
         return nodes
     }
 
-    /// Plans for the future cluster. Nodes that are being emptied get no pods, unless using them leaves fewer pods
-    /// pending.
+    /// Plans for the cluster as it will be once the bought nodes have joined. Nodes that are being emptied get no pods,
+    /// unless using them leaves fewer pods pending.
     private func lookAhead(
         _ plan: Plan, _ snapshot: ClusterSnapshot
     ) throws(RefusedPlan) -> (future: FutureCluster, ahead: Plan) {
@@ -109,10 +109,10 @@ extension ControlLoop {
         return better.pending.count < ahead.pending.count ? (open, better) : (future, ahead)
     }
 
-    /// Buys nodes for the pods that stay pending in `ahead`. Nil if there are none, or if they have not waited for long
-    /// enough.
+    /// Buys nodes for the pods that stay pending in `ahead`. Nil if no pod stays pending, if the pods have not waited
+    /// `purchaseDelayMillis` yet, or if the pools' machines have not been listed yet.
     ///
-    /// - Parameter present: The cluster as it is, and the plan for it.
+    /// - Parameter present: The current cluster and its plan.
     private mutating func purchases(
         for ahead: Plan, _ future: FutureCluster, _ present: (plan: Plan, snapshot: ClusterSnapshot), _ now: Int64
     ) throws(RefusedPlan) -> PurchasePlan? {

@@ -2,10 +2,10 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Purchases after machines were lost or did not start: other offerings are preferred.
+/// Chooses purchases after machines were lost or did not start, preferring offerings without such failures.
 extension ControlLoop {
-    /// Buys nodes for the pending pods. Offerings whose last machine did not start are used only if that serves more
-    /// pods.
+    /// Plans purchases for the pending pods. Offerings whose last machine did not start are used only if more pods then
+    /// get a node.
     ///
     /// While a gang needs replacement nodes, one reclaimed machine does not put its offering in back-off, so that the
     /// replacement can be in the same zone.
@@ -48,7 +48,8 @@ extension ControlLoop {
         self.pods[key]?.terminatesBySeconds.map { $0 * 1000 - self.configuration.epochMillis }
     }
 
-    /// When pods are so long overdue that Berth buys nodes instead of waiting for their capacity.
+    /// When each terminating pod will be so far past its grace period that Berth buys nodes instead of waiting for the
+    /// pod's capacity.
     var overdueDeadlines: [Int64] {
         guard !self.templates.pools.isEmpty else { return [] }
         return self.cluster.terminatingSince.keys.compactMap { key in

@@ -4,10 +4,10 @@ package import SchedulingModel
 
 /// Explains why nothing is bought for a pod that fits a pool's settings: the pool's real nodes lack something.
 extension ControlLoop {
-    /// The most kinds of pods that are examined in one cycle, and the most offerings for each.
+    /// The maximum number of distinct pod shapes examined in one cycle, and of offerings examined for each shape.
     private static let shortfallLimit = 16
 
-    /// Adds to each unserved pod what the available offerings lack.
+    /// For each pod that gets no new node, records what the nodes of the available offerings lack.
     mutating func explainUnserved(_ purchases: inout PurchasePlan) throws(RefusedPlan) {
         let planner = Planner(configuration: self.lookingAhead)
         var known: [PodState: OfferingShortfall?] = [:]
@@ -27,7 +27,8 @@ extension ControlLoop {
         }
     }
 
-    /// Finds the first offering that fits the pod as configured but not in reality, and returns what its nodes lack.
+    /// Finds the first offering whose configured node fits the pod but whose real nodes do not. Returns what the real
+    /// nodes lack.
     private func shortfall(
         of pod: PodState, _ vain: [NodeOffering.ID: NodeName], _ planner: Planner
     ) throws(RefusedPlan) -> OfferingShortfall? {

@@ -36,7 +36,7 @@ extension ControlLoop {
     /// The maximum number of planning rounds. Each round excludes at least one more offering that does not help.
     private static let vainRounds = 8
 
-    /// Offerings that would not help each pending pod or the other members of its gang.
+    /// For each pending pod, the offerings that are known not to help that pod or another member of its gang.
     private func uselessOfferings(_ ahead: Plan, _ snapshot: ClusterSnapshot) -> [PodKey: Set<NodeOffering.ID>] {
         guard !self.vain.isEmpty else { return [:] }
         var byPod: [PodKey: Set<NodeOffering.ID>] = [:]
@@ -69,7 +69,7 @@ extension ControlLoop {
             for (name, token) in unused {
                 nodes[name] = self.templates.declaredNode(purchase.offering, in: purchase.pool, name, token)
             }
-            // Leave out the DaemonSet and static pods of these nodes, because they may be what uses up the capacity.
+            // Leave out the DaemonSet and static pods of these nodes, because those pods may be using up the capacity.
             let others = future.snapshot.pods.filter { pod in pod.node.map { unused[$0] == nil } ?? true }
             let hoped = ClusterSnapshot(
                 nodes: Array(nodes.values), pods: others, groups: future.snapshot.groups,

@@ -4,7 +4,8 @@ import SchedulingModel
 /// The cluster as it will be when the bought nodes have joined and the interrupted nodes are gone.
 struct FutureCluster {
     private(set) var snapshot: ClusterSnapshot
-    /// The launches of nodes that have not joined yet, by the provisional names of these nodes.
+    /// The launch token of each bought node that has not joined or is still starting. A node that does not exist yet
+    /// has a placeholder name.
     private(set) var tokens: [NodeName: String] = [:]
     /// Nodes that have joined and are still starting.
     let starting: [NodeName: StartingNode]
@@ -18,13 +19,14 @@ struct FutureCluster {
         for (name, step) in loop.scaleDowns.steps {
             let isOpen =
                 switch step {
-                // If the node stays after all, its taint is about to be removed.
+                // The node is usable: if a pod needs it, the scale-down is cancelled and the taint is removed.
                 case .draining, .cancelled: true
                 case .emptying: opensEmptying
                 }
             if isOpen { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
         }
-        // The evicted pods will be gone by then, and their capacity is free for their replacements.
+        // Pods that consolidation evicted will be gone in the future cluster, so their capacity is free for their
+        // replacements.
         let moved = loop.movedPods
         self.starting = loop.startingNodes(snapshot).filter { !taken.contains($0.key) }
         for (name, node) in self.starting {
@@ -46,7 +48,7 @@ struct FutureCluster {
             topology: snapshot.topology)
     }
 
-    /// One name for each machine that has no node yet.
+    /// A placeholder node name for each machine that has no node yet.
     private static func missingNames(_ launch: Launch, _ loop: ControlLoop) -> [NodeName] {
         let missing =
             switch launch.claim.phase {
@@ -60,7 +62,8 @@ struct FutureCluster {
         return missing.map { NodeName("(launch \(launch.claim.token) \($0))") }
     }
 
-    /// If a launch puts its machines into one topology domain, the later ones will be where the first one is.
+    /// If the pool launches machines into one topology domain, gives the launch's expected nodes the domain of a node
+    /// that has already joined.
     private static func shareDomains(
         _ claim: LaunchClaim, _ nodes: inout [NodeName: NodeState], _ loop: ControlLoop
     ) {
@@ -84,7 +87,8 @@ struct FutureCluster {
     }
 
     /// The pods as they will be once the bought nodes have joined. In addition to the changes that `pods` makes:
-    /// - Terminating pods are gone, unless they are overdue or take longer than a launch.
+    /// - Terminating pods are gone, unless they are overdue or take longer to terminate than a new machine takes to
+    ///   boot.
     /// - If a gang moves off an interrupted node, all its members are pending again, even newly placed ones.
     /// - Displaced pods are left out if no controller recreates them.
     private static func later(
@@ -140,7 +144,8 @@ struct FutureCluster {
 }
 
 extension NodeState {
-    /// Nil if the node has no such label, or was read before the level was known.
+    /// The node's topology domain at this level. Nil if the node has no label for the level, or was read before the
+    /// level was known.
     fileprivate func domainName(atLevel level: Int) -> String? {
         self.topologyPath.indices.contains(level) ? self.topologyPath[level] : nil
     }

@@ -15,8 +15,8 @@ struct PurchaseTimes: Sendable {
 
     mutating func noteNoDemand() { self.demandSinceMillis = nil }
 
-    /// - Parameter time: When Berth stops waiting for the first node that is still starting, and buys another. Nil if
-    ///   no pod waits for one.
+    /// - Parameter time: When Berth stops waiting for the first node that is still starting, and buys another node. Nil
+    ///   if no pod waits for a starting node.
     mutating func awaitStartingNodes(untilMillis time: Int64?) { self.startingEndMillis = time }
 
     /// - Parameter time: When to retry a purchase that is not possible now; nil if only an event can change that.

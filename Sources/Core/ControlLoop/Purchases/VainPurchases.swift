@@ -12,14 +12,15 @@ struct VainPurchases: Sendable {
         var pod: PodState
     }
 
-    /// The pool's revision at that time, and the node that showed the problem.
+    /// The revision of the pool's settings and DaemonSets when the purchase did not help, and the node on which the
+    /// pods did not fit.
     private struct Finding: Hashable {
         var revision: Int
         var node: NodeName
     }
 
     private var found: [Key: Finding] = [:]
-    /// A bound on memory. No real cluster has so many different failures.
+    /// The maximum number of entries, to limit memory use. No real cluster has so many different failures.
     private static let limit = 1000
 
     var isEmpty: Bool { self.found.isEmpty }
@@ -40,7 +41,7 @@ struct VainPurchases: Sendable {
         }
     }
 
-    /// Offerings that do not help the pod, each with the node that showed it.
+    /// Offerings that do not help the pod, each with a node of that offering on which the pod did not fit.
     func offerings(for pod: PodState) -> [NodeOffering.ID: NodeName] {
         guard !self.found.isEmpty else { return [:] }
         let kind = pod.asKind

@@ -25,7 +25,7 @@ struct Emptying: Hashable {
 /// The replacement pods (successors) that Berth expects after an eviction. The emptied node is kept until all of them
 /// have a node, or until the wait times out.
 struct AwaitedReturn: Hashable {
-    /// What identifies the successors: the gang, or the labels.
+    /// Identifies the replacement pods: by their gang or, for single pods, by their labels.
     struct Kind: Hashable {
         var namespace: String
         var group: PodGroupKey?
@@ -37,8 +37,8 @@ struct AwaitedReturn: Hashable {
             self.labels = pod.group == nil ? pod.labels.filter { !Self.copiedFromNode.contains($0.key) } : [:]
         }
 
-        /// From Kubernetes 1.35 the API server copies these labels from the node when it binds a pod. A successor
-        /// elsewhere has other values.
+        /// From Kubernetes 1.35 the API server copies these labels from the node when it binds a pod. A replacement pod
+        /// on another node may have other values.
         private static let copiedFromNode: Set<String> = [
             "topology.kubernetes.io/region", "topology.kubernetes.io/zone",
         ]
@@ -46,24 +46,24 @@ struct AwaitedReturn: Hashable {
 
     var kind: Kind
     var count: Int
-    /// UIDs of the pods of this kind that existed before the eviction. None of them is a successor.
+    /// UIDs of the pods of this kind that existed before the eviction. None of them is a replacement.
     var before: Set<String>
 }
 
 /// All inputs, except time, to the decision whether a node can be emptied or replaced. A rejected node is tried again
 /// only after an input has changed.
 struct ConsolidationQuestion: Hashable {
-    /// Identifies the snapshot.
+    /// The digest of the snapshot.
     var snapshot: String
-    /// Pods that refuse disruption, or that no controller would create again.
+    /// Pods that are annotated against disruption, or that no controller would create again.
     var fixed: Set<PodKey>
     /// How many nodes may still be disrupted, per pool.
     var budgets: [String: Int]
-    /// Nodes that refuse disruption, or that pods of interrupted nodes will need.
+    /// Nodes that are annotated against disruption, or that pods of interrupted nodes will need.
     var staying: Set<NodeName>
     /// Offerings in back-off.
     var blocked: Set<NodeOffering.ID>
-    /// Nodes that are not replaced now, whatever it would save.
+    /// Nodes for which a replacement was bought recently. They are not replaced again, whatever the savings.
     var replaced: Set<NodeName>
     /// The current limits, counts and prices of each pool.
     var pools: [[Int64]]
@@ -77,9 +77,9 @@ struct ConsolidationState: Sendable {
         var sinceMillis: Int64
     }
 
-    /// The pods on each bought node, and since when exactly these have been there.
+    /// The pods on each bought node, and since when that set of pods has not changed.
     private(set) var occupancy: [NodeName: Occupancy] = [:]
-    /// Nodes that were tried without success since the inputs (`question`) last changed.
+    /// Nodes that consolidation has tried since its inputs (`question`) last changed.
     private(set) var tried: Set<NodeName> = []
     private var question: ConsolidationQuestion?
     /// When the nodes are tried again; nil if only an event can change the result.
@@ -92,7 +92,7 @@ struct ConsolidationState: Sendable {
     /// For each kind of pod whose move saved nothing, the time until which it is not moved again. No cycle is scheduled
     /// for that time.
     private var futile: [AwaitedReturn.Kind: Int64] = [:]
-    /// A node is not replaced again until this time.
+    /// For each node, the time until which no further replacement is bought for it.
     private(set) var replacedUntil: [NodeName: Int64] = [:]
 
     /// - Parameter pods: UIDs of the pods on each bought node.
@@ -106,7 +106,7 @@ struct ConsolidationState: Sendable {
 
     // MARK: Choosing
 
-    /// - Parameter time: Nil if only an event can change the answer.
+    /// - Parameter time: When to evaluate the nodes again; nil if only an event can change the result.
     mutating func lookAgain(atMillis time: Int64?) { self.lookMillis = time }
 
     /// - Returns: The nodes that have not been tried since the inputs (`question`) last changed.
@@ -118,7 +118,7 @@ struct ConsolidationState: Sendable {
         return nodes.filter { !self.tried.contains($0.name) }
     }
 
-    /// Trials cost time, so each cycle makes only some of them, and the others follow a little later.
+    /// Schedules the next trials for `nextMillis`. Trials cost time, so each cycle tries only a few nodes.
     mutating func beginTrials(nextMillis: Int64) {
         self.notBeforeMillis = nextMillis
         self.lookMillis = nextMillis
@@ -142,7 +142,7 @@ struct ConsolidationState: Sendable {
         self.failures += 1
     }
 
-    /// The pods that are not to be moved now, and until when.
+    /// The kinds of pods that must not be moved now, and until when.
     mutating func restingKinds(_ now: Int64) -> [AwaitedReturn.Kind: Int64] {
         self.resting = self.resting.filter { $0.value > now }
         self.futile = self.futile.filter { $0.value > now }
@@ -153,7 +153,8 @@ struct ConsolidationState: Sendable {
 
     mutating func noteReplacement(of name: NodeName, untilMillis time: Int64) { self.replacedUntil[name] = time }
 
-    /// The replacement is not available. The node may be replaced by another offering, or later.
+    /// Notes that the launch of the node's replacement was refused. Berth may then try another offering, or try again
+    /// later.
     mutating func replacementFailed(of name: NodeName) { self.replacedUntil[name] = nil }
 
     mutating func forgetReplacements(_ now: Int64, isThere: (NodeName) -> Bool) {

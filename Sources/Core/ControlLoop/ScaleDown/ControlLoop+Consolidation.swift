@@ -4,13 +4,15 @@ import SchedulingModel
 
 /// Consolidation: moves pods off nodes that cost more than the disruption does.
 ///
-/// One node at a time. The node is tainted first. Once no binding to it can be in progress any longer, a plan of the
-/// cluster without the node must place all its pods and all members of their gangs. Then they are evicted together. The
-/// node is kept until their replacements run elsewhere, and only then scaled down. If the replacements fit nowhere
-/// else, the node is used again.
+/// Berth empties one node at a time:
+/// 1. It taints the node, and waits until no binding to the node can still be in progress.
+/// 2. It plans the cluster without the node. The plan must place all pods of the node and all members of their gangs.
+/// 3. It evicts these pods together.
+/// 4. It scales the node down once the replacement pods have other nodes, or after a timeout. If the replacement pods
+///    fit nowhere else, the node is used again.
 extension ControlLoop {
-    /// Chooses a node to empty, or empties the chosen one. Only in a cluster where no launch and no eviction is in
-    /// progress.
+    /// Chooses a node to empty, or empties the node chosen earlier. Both happen only while no launch and no eviction is
+    /// in progress.
     ///
     /// - Parameters:
     ///   - reserved: Nodes that pods of interrupted nodes will need. They are not emptied, and no pod is moved there.
@@ -33,7 +35,7 @@ extension ControlLoop {
         }
     }
 
-    /// Pods that were evicted and are still there.
+    /// Pods that consolidation has evicted and that still exist, unless their termination is overdue.
     var movedPods: Set<PodKey> {
         let evicted = self.scaleDowns.emptying.reduce(into: Set<String>()) { $0.formUnion($1.value.evicted) }
         guard !evicted.isEmpty else { return [] }
@@ -41,7 +43,8 @@ extension ControlLoop {
         return Set(pods.filter { !self.isTerminationOverdue($0, self.lastMillis) })
     }
 
-    /// Whether no eviction and no launch is under way.
+    /// Whether the pools have been listed, and no eviction or launch is in progress. Launches past their join deadline
+    /// do not count.
     private var isCalm: Bool {
         self.launches.areListed(self.templates.pools) && !self.decisions.isEvicting
             && self.launchesUnderWay.allSatisfy { self.lastMillis >= self.launches.joinDeadline($0) }
@@ -51,8 +54,8 @@ extension ControlLoop {
         self.launches.all.filter { $0.claim.phase == .launching || !$0.claim.machines(.expected).isEmpty }
     }
 
-    /// When launches in progress stop delaying consolidation. A launch that waits in a cloud's queue may do so for
-    /// days.
+    /// When launches in progress stop delaying consolidation. The delay is limited because a launch may wait in a
+    /// cloud's queue for days.
     var launchPatienceDeadlines: [Int64] { self.launchesUnderWay.map(self.launches.joinDeadline) }
 
     private mutating func noteOccupancy(_ now: Int64) {
@@ -135,7 +138,8 @@ extension ControlLoop {
         let pools = Set(self.templates.pools.filter(\.movesPods).map(\.name))
         var owned: [ConsolidationPlanner.OwnedNode] = []
         for launch in self.launches.all where pools.contains(launch.claim.pool) {
-            // Which pods an earlier process moved to these nodes is known only from the claim.
+            // If an earlier process moved pods to these nodes, only the claim records until when the pods must not move
+            // again.
             let restsUntil = min(
                 launch.claim.restsUntilMillis - self.configuration.epochMillis,
                 launch.seenMillis + self.configuration.restMillis)
@@ -168,8 +172,8 @@ extension ControlLoop {
         return Set(self.pods.values.filter { resting[AwaitedReturn.Kind($0.state)] != nil }.compactMap(\.state.node))
     }
 
-    /// The times from which the pods of each node may be moved: when the node has had the same pods for long enough. If
-    /// a replacement was bought for the node and is ready, they may be moved now, because both nodes are paid for.
+    /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`. If
+    /// a replacement node is ready, the pods may be moved now, because Berth is paying for both nodes.
     private func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ now: Int64) -> [Int64] {
         let ready = self.launches.all.filter { !$0.claim.machines(.joined).isEmpty }
         let replaced = Set(ready.filter { self.awaitsMove($0, now) }.compactMap(\.claim.replaces))

@@ -2,8 +2,8 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// The node that was chosen for consolidation: its pods are evicted together, and it is scaled down when their
-/// replacements run elsewhere.
+/// Empties the node that was chosen for consolidation: evicts its pods together, and scales the node down when the
+/// replacement pods have other nodes.
 extension ControlLoop {
     /// Checks again that the node's pods fit elsewhere. Then evicts either all of them or none.
     mutating func empty(
@@ -13,7 +13,8 @@ extension ControlLoop {
             return self.cancelEmptying(name, now)
         }
         let owned = self.owned(node, by: claim)
-        // The node already counts as leaving. Add it back, so that its own removal fits the limits.
+        // The node already counts as being scaled down. Add it back to the pool's count and budget, so that the trial
+        // does not count its removal twice.
         var limits = self.moveLimits(snapshot)
         limits.closedNodes.subtract(self.replacements(of: name))
         if let budget = limits.nodeBudgets[claim.pool] { limits.nodeBudgets[claim.pool] = budget + 1 }
@@ -79,7 +80,7 @@ extension ControlLoop {
 
     /// Continues the emptying of a node as time passes and the watch shows changes.
     ///
-    /// - Returns: Whether its machine can be deleted.
+    /// - Returns: Whether the node's machine can be deleted.
     mutating func settleEmptying(_ name: NodeName, _ before: Emptying, isTainted: Bool, _ now: Int64) -> Bool {
         var emptying = before
         emptying.taintedMillis = isTainted ? before.taintedMillis ?? now : nil
@@ -141,7 +142,7 @@ extension ControlLoop {
         self.outbox.requestCycle()
     }
 
-    /// When the emptying of a node continues without an event.
+    /// The times at which `settleEmptying` must run even if no event arrives.
     func deadlines(of emptying: Emptying) -> [Int64] {
         let settled = emptying.taintedMillis.map { $0 + self.configuration.settleMillis }
         let late = emptying.evictedMillis.map { $0 + self.configuration.leavingMillis }

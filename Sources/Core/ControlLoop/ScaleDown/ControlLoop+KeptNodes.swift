@@ -3,8 +3,8 @@ import SchedulingModel
 
 /// Why bought nodes are kept although no workload uses them.
 extension ControlLoop {
-    /// Nodes on which no pod holds a device, or no pod runs at all, for at least as long as the scale-down delay.
-    /// Sorted by name.
+    /// Bought nodes that are kept although they are idle, with the reasons, sorted by name. A node is idle if it has
+    /// been empty for `idleMillis`, or if its pods request no device and have not changed for `consolidateMillis`.
     func keptNodes(_ now: Int64) -> [KeptNode] {
         var idle: [NodeName: LaunchClaim] = [:]
         for launch in self.launches.all where launch.claim.machines(.expected).isEmpty {

@@ -30,7 +30,7 @@ extension ControlLoop {
         return true
     }
 
-    /// Nodes that were bought to replace this one. Only its pods may move there.
+    /// Nodes that were bought to replace this one. Only the pods of the replaced node may move there.
     func replacements(of name: NodeName) -> Set<NodeName> {
         let claims = self.launches.all.map(\.claim).filter { $0.replaces == name }
         return Set(claims.flatMap { $0.machines(.joined) }.compactMap { self.cluster.nodeByMachine[$0] })
@@ -52,7 +52,7 @@ extension ControlLoop {
         return now < self.launches.joinDeadline(launch)
     }
 
-    /// When replacements that received no pods become ordinary nodes.
+    /// When replacement nodes stop waiting for the moved pods. After that, they are scaled down if they are idle.
     var moveDeadlines: [Int64] {
         self.launches.all.filter { $0.claim.replaces != nil }.map(self.launches.joinDeadline)
     }

@@ -2,7 +2,8 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Scales down empty bought nodes: each is chosen, tainted, and deleted if no pod is bound to it meanwhile.
+/// Scales down empty bought nodes: Berth chooses a node, taints it, and deletes its machine if no pod is bound to the
+/// node meanwhile.
 extension ControlLoop {
     /// Continues each scale-down. The node is tainted first; its machine is deleted if no pod uses the node for a while
     /// after the taint was seen.
@@ -40,7 +41,7 @@ extension ControlLoop {
         }
     }
 
-    /// Chooses nodes to scale down: those that were empty, and that no plan needed, for the whole delay.
+    /// Chooses the nodes to scale down: nodes that have been empty, and not needed by any plan, for `idleMillis`.
     ///
     /// - Parameter wanted: Nodes that pending pods will run on.
     mutating func scaleDownIdleNodes(
@@ -67,7 +68,8 @@ extension ControlLoop {
                 if wanted.contains(name) || node.refusesDisruption { self.cancelEmptying(name, now) }
                 if wanted.contains(name) || node.refusesDisruption, case .draining? = self.scaleDowns[name] {
                     self.scaleDowns.cancel(name)
-                    // The node is open again. If its taint was never written, no watch event will report that.
+                    // The node accepts pods again. If its taint was never written, no watch event will trigger a cycle,
+                    // so request one.
                     self.outbox.requestCycle()
                 }
                 guard !isArriving, !holders.contains(name), !wanted.contains(name), self.scaleDowns[name] == nil,

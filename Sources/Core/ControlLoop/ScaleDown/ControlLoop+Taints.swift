@@ -2,8 +2,8 @@ import SchedulingModel
 
 /// The taints that Berth puts on nodes.
 extension ControlLoop {
-    /// Brings Berth's taints in line with the decisions. A taint without a known decision was set by an earlier
-    /// process, whose decision is resumed.
+    /// Reconciles Berth's node taints with its decisions. A scale-down taint without a known decision was set by an
+    /// earlier process, so that scale-down is resumed.
     mutating func stepTaints(_ now: Int64) {
         guard self.configuration.taintsNodes else { return }
         var leaving: Set<NodeName> = []

@@ -4,7 +4,7 @@ import SchedulingModel
 struct DeadNodes: Hashable, Sendable {
     private(set) var since: [NodeName: Int64] = [:]
 
-    /// - Parameter epoch: Milliseconds since 1970 at time 0.
+    /// - Parameter epoch: The wall-clock time of event time 0, in milliseconds since 1970.
     /// - Returns: Since when the node has been unreachable or not ready; nil if it is ready.
     @discardableResult
     mutating func note(_ node: NodeState, atMillis now: Int64, epochMillis epoch: Int64) -> Int64? {
@@ -26,11 +26,11 @@ struct DeadNodes: Hashable, Sendable {
     }
 }
 
-/// Nodes whose kubelet no longer answers: Kubernetes deletes their pods, which stay terminating for as long as the node
-/// object is there.
+/// Handles nodes whose kubelet no longer responds. Kubernetes deletes their pods, but the pods stay terminating as long
+/// as the Node object exists.
 extension ControlLoop {
     /// Whether a bought node has been unreachable or not ready for so long that it is scaled down, even with
-    /// terminating pods on it. A pod that tolerates this state and is not terminating keeps the node.
+    /// terminating pods on it. A pod that tolerates this state and is not terminating prevents the scale-down.
     mutating func isGivenUp(_ node: NodeState, _ now: Int64) -> Bool {
         guard
             let since = self.deadNodes.note(node, atMillis: now, epochMillis: self.configuration.epochMillis),

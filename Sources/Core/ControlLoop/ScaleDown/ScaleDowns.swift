@@ -8,7 +8,7 @@ struct ScaleDowns: Sendable {
         case draining(taintedMillis: Int64?)
         /// The node's pods are moved away first.
         case emptying(Emptying)
-        /// A pod uses the node or is about to, or the scale-down was given up: the taint is removed.
+        /// A pod uses the node or is about to, or the scale-down was abandoned: the taint is removed.
         case cancelled
     }
 
@@ -34,7 +34,7 @@ struct ScaleDowns: Sendable {
 
     mutating func cancel(_ name: NodeName) { self.steps[name] = .cancelled }
 
-    /// The node is used normally again, or its machine is deleted.
+    /// Ends the node's scale-down: the node is used normally again, or its machine is being deleted.
     mutating func finish(_ name: NodeName) { self.steps[name] = nil }
 
     mutating func nodeRemoved(_ name: NodeName) {

@@ -8,7 +8,8 @@ struct TaintWrites: Sendable {
 
     func isWriting(on node: NodeName) -> Bool { self.calls[node]?.busy != nil }
 
-    /// Does nothing while another write is in progress or has just ended.
+    /// Requests that the taint is added or removed. Does nothing while another write to the node is in progress or has
+    /// just ended.
     mutating func write(_ taint: Taint, on node: NodeName, isPresent: Bool, _ outbox: inout Outbox, _ now: Int64) {
         guard self.calls[node]?.isFree(now) ?? true else { return }
         self.calls[node, default: RetryState()].begin(outbox.ask(.taint(node, taint, isPresent: isPresent), now))
@@ -17,7 +18,7 @@ struct TaintWrites: Sendable {
     mutating func finish(on node: NodeName, _ result: PoolResult, _ outbox: inout Outbox, _ now: Int64) {
         guard var call = self.calls[node] else { return }
         if case .succeeded = result { call = RetryState() }
-        // The watch should show the taint before it is written again.
+        // Wait even after a success, so that the watch can show the change before the write is repeated.
         call.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
         self.calls[node] = call
     }
