@@ -2,7 +2,8 @@ import SchedulingModel
 
 /// The claimed devices that are in use.
 struct ClaimBook {
-    /// A device or counter of the cluster: a position on one node, or a name if several nodes reach it.
+    /// Identifies a device or shared counter: by node and position if it belongs to one node, or by name if several
+    /// nodes can use it.
     struct Item: Hashable {
         private let node: Int
         private let position: Int

@@ -6,7 +6,8 @@ package struct DeviceLoad {
     package internal(set) var clients: [Int] = []
     package internal(set) var memoryMiB: Int64 = 0
     package internal(set) var thousandths = 0
-    /// Whether a client needs the whole device. This is any client of an unshared device, except for fractions.
+    /// Whether a client holds the whole device. Every client of an exclusive device does, unless it requests a
+    /// fraction.
     package internal(set) var isTakenWhole = false
 
     mutating func add(_ device: DeviceAssignment, of pod: Int, in pool: DevicePool) {

@@ -1,12 +1,13 @@
 import SchedulingModel
 
-/// Finds the devices of bound pods with code of its own, so that a mistake in the planner's assumptions does not pass
-/// unnoticed.
+/// Infers which devices bound pods hold. It does not share this code with the planner, so that the verifier can detect
+/// a mistake in the planner's inference.
 struct HeldDevices {
     /// By pod index.
     private(set) var byPod: [Int: [DeviceAssignment]] = [:]
 
-    /// Known devices count first. The others are assumed pod by pod, in order of creation time, then key.
+    /// Records the known devices first. The devices of the other pods are then inferred pod by pod, in order of
+    /// creation time, then key.
     ///
     /// - Parameter nodes: The nodes whose pods are considered; nil for all.
     init(_ snapshot: ClusterSnapshot, on nodes: Set<NodeName>?) {
@@ -44,7 +45,8 @@ struct HeldDevices {
         }
     }
 
-    /// The most likely devices, the lowest index among equals. Fewer than requested if too few are left.
+    /// The devices that the pod most likely holds; ties go to the lowest index. Returns fewer than requested if too few
+    /// are free.
     private static func assumed(
         _ request: DeviceRequest, on pool: DevicePool, _ loads: [DeviceLoad]
     ) -> [DeviceAssignment] {
@@ -61,7 +63,7 @@ struct HeldDevices {
         }
     }
 
-    /// The lower the rank, the more likely the pod got this device. Nil if it cannot have got it.
+    /// The lower the rank, the more likely the pod got this device. Nil if the pod cannot hold the device.
     private static func rank(of index: Int, _ load: DeviceLoad, for request: DeviceRequest, on pool: DevicePool) -> Int?
     {
         guard pool.sharesDevice(with: request) else { return load.clients.isEmpty ? 0 : nil }
@@ -70,7 +72,7 @@ struct HeldDevices {
         guard request.kind == .fraction else {
             return pool.chooser == .pluginPacked ? -load.clients.count : load.clients.count
         }
-        // A fraction prefers a device in use on which it fits to an idle device.
+        // A fraction goes to a device that is already in use if it fits there, and otherwise to an idle device.
         if load.clients.isEmpty { return 1 }
         let fits =
             !request.needsIdleDevices && max(1, request.thousandthsPerDevice ?? 0) <= 1000 - load.thousandths

@@ -69,8 +69,8 @@ extension PlacementVerifier {
             }
     }
 
-    /// A gang that loses members must lose all of them, or keep at least its minimum in each leaf group that keeps any.
-    /// It must not get new members in the same plan.
+    /// A gang that loses members must either lose all of them or keep its minimums: that of the top-level group, and
+    /// that of each leaf group that still has a member. The gang must not get new members in the same plan.
     private func tornGangs(_ plan: Plan, _ victims: Set<PodKey>) -> [Violation] {
         let forest = self.forest
         let roots = Set(self.pods(victims.sorted()).compactMap(\.group).map(forest.root(of:)))
@@ -97,15 +97,15 @@ extension PlacementVerifier {
         return violations
     }
 
-    /// A placeholder for a pod that found no free device on an overcommitted node. When other pods leave, the pod gets
-    /// none of their devices, because it is unknown which one it would be. No pool has index -1, so no device is
-    /// booked.
+    /// Placeholder devices for a bound pod that has no free device on an overcommitted node. The placeholder stops the
+    /// verifier from assuming that the pod takes a device that a victim frees, because it is unknown which device that
+    /// would be. No pool has index -1, so the placeholder occupies no device.
     private static func none(of pod: PodState) -> [DeviceAssignment] {
         pod.deviceRequests.prefix(1).map { DeviceAssignment(resource: $0.resource, index: -1, kind: $0.kind) }
     }
 
-    /// Without the terminating pods and victims, and with all pods that the plan places, the reserved pods must fit on
-    /// their stated nodes.
+    /// Checks that the preempting pods fit on their reserved nodes once the victims and terminating pods are gone. The
+    /// pods that the plan places count as running.
     ///
     /// Which device a plugin will pick is not checked, because other pods may start or end before then.
     private func roomViolations(_ plan: Plan, _ victims: Set<PodKey>) -> [Violation] {

@@ -2,12 +2,12 @@ public import SchedulingModel
 
 /// Checks a plan independently of the planner, from the model alone and with the simplest possible code.
 ///
-/// It shares only the model's rules with the planner. It checks whether the plan is valid, not whether a better one
-/// exists, and ignores priority order.
+/// The verifier shares no code with the planner except `SchedulingModel`. It checks only whether the plan is valid. It
+/// does not check whether a better plan exists, or whether pods were placed in priority order.
 ///
 /// Assignments are replayed in the plan's order. Each is checked against the cluster and the assignments before it;
-/// rules about a group are checked after the group's last assignment. The existing cluster may violate any rule, but a
-/// decision must not make it worse.
+/// rules about a group are checked after the group's last assignment. The existing cluster may violate any rule, but
+/// the plan must not make a violation worse.
 public struct PlacementVerifier: Sendable {
     let snapshot: ClusterSnapshot
     let forest: GroupForest

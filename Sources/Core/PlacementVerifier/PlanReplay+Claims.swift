@@ -110,7 +110,8 @@ extension PlanReplay {
         let alternative = request.alternatives[chosen]
         let matching = inventory.selections[alternative.selection]?.matching ?? []
         let suitable = matching.filter { inventory.devices[$0].amounts(for: alternative.capacities) != nil }
-        // A shared device without enough capacity left does not count for `All`, and admin access to it is refused.
+        // A shared device without enough capacity left does not count for `allocationMode: All`, and admin access to it
+        // is refused.
         let full = suitable.filter { position in
             guard let used = taken[position] else { return false }
             let device = inventory.devices[position]
@@ -151,7 +152,8 @@ extension PlanReplay {
 
     // MARK: Free devices
 
-    /// Checks devices that were booked just before.
+    /// Checks that the devices and their counters are not overcommitted. The caller must already have added the devices
+    /// to `claimBook`.
     private func roomViolations(_ devices: [ClaimedDevice], on node: Int) -> [Violation.Kind] {
         let state = self.snapshot.nodes[node]
         guard let inventory = state.claimableDevices else { return [] }

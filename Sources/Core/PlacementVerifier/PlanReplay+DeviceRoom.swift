@@ -66,8 +66,8 @@ extension PlanReplay {
         return kinds
     }
 
-    /// If a plugin picks the device, the plan must name the lowest one that the plugin's rule allows. The client must
-    /// fit on every allowed device, so that the plan holds whichever the plugin picks.
+    /// If a plugin picks the device, the plan must name the lowest index that the plugin may pick. The client must fit
+    /// on every device that the plugin may pick, so that the plan is valid for any choice.
     func pluginViolations(
         _ request: DeviceRequest, _ device: DeviceAssignment, for pod: Int, on node: Int, pool position: Int
     ) -> [Violation.Kind] {

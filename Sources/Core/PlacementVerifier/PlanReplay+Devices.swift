@@ -67,8 +67,8 @@ extension PlanReplay {
         return kinds
     }
 
-    /// Removes the devices for this request from the list. The device that the plugin picks next comes first, then
-    /// devices whose entry matches the request, then any of the resource.
+    /// Removes the devices for this request from `left` and returns them. It takes the device that the plugin picks
+    /// next, then devices whose entry matches the request, then any other device of the resource.
     private static func takeOut(
         _ request: DeviceRequest, of pool: DevicePool, from left: inout [DeviceAssignment], startingWith next: Int?
     ) -> [DeviceAssignment] {

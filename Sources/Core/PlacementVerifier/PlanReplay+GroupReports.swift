@@ -80,9 +80,9 @@ extension PlanReplay {
 
     // MARK: Ring
 
-    /// Counts ring neighbours in different domains of the narrowest level; the last and the first member are neighbours
-    /// too. If any member has accelerators, only those with accelerators are in the ring. Leaf groups follow each other
-    /// by name. Without topology levels the result is 0.
+    /// Counts the links of the gang's communication ring that connect different domains of the narrowest level. The
+    /// ring is ordered by the name of the leaf group, then rank, and its last member links to the first. If any member
+    /// has accelerators, only members with accelerators are in the ring. Without topology levels the result is 0.
     private func crossDomainHops(among members: [Int], ranks: [PodKey: Int?]) -> Int {
         guard let narrowest = self.snapshot.topology.levels.indices.last else { return 0 }
         let placed = members.enumerated().filter { self.isPlaced($0.element) }
@@ -97,8 +97,8 @@ extension PlanReplay {
         return domains.indices.count { domains[$0] != domains[($0 + 1) % domains.count] }
     }
 
-    /// The position of a placed member in the ring: for a new member the rank in the plan, for a bound one its own
-    /// rank. Without a rank, its position among all members of the top-level group.
+    /// The position of a placed member in the ring. A new member has the rank from the plan, and a bound member has its
+    /// own rank. A member without a rank uses its position among all members of the top-level group.
     private func rank(of pod: Int, at position: Int, _ ranks: [PodKey: Int?]) -> Int {
         let state = self.snapshot.pods[pod]
         return (self.isAssumed[pod] ? ranks[state.key] ?? nil : state.rank) ?? position

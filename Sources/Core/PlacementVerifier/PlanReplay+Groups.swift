@@ -19,11 +19,11 @@ extension PlanReplay {
     }
 
     /// Each group with a new member must be satisfied, and so must all its ancestors. No group of the tree may have an
-    /// invalid declaration, because its minimum is then unknown.
+    /// invalid declaration, because that group's minimum is then unknown.
     private func satisfactionViolations(under root: PodGroupKey) -> [Violation] {
         let leaves = self.forest.members(under: root).filter { self.isAssumed[$0] }
             .compactMap { self.snapshot.pods[$0].group }
-        // Without a known top-level group there is no tree to check, and a cycle of parents has no end.
+        // The checks below need a tree: every parent must exist, and the parents must not form a cycle.
         let rootless = Set(leaves).filter { !self.forest.isRooted($0) }
         guard rootless.isEmpty else { return rootless.sorted().map { Violation(.unknownGroup, group: $0) } }
         var violations = self.forest.subtree(of: root).compactMap { key in
@@ -56,9 +56,9 @@ extension PlanReplay {
         self.nodeOfPod[pod].map { self.snapshot.nodes[$0].domain(on: axis) }
     }
 
-    /// New members must share one domain of each required or exclusive axis, and their nodes must have its label. If
-    /// members are already bound, it must be one of their domains. Bound members may be spread over several domains;
-    /// each new member then joins one of these.
+    /// Checks each required or exclusive axis. The nodes of new members must have the axis's label. If no member is
+    /// bound yet, all new members must share one domain. Otherwise each new member must be in a domain that already has
+    /// a bound member.
     private func requiredTopologyViolations(of key: PodGroupKey) -> [Violation] {
         guard let group = self.forest[key] else { return [] }
         let members = self.forest.members(under: key)

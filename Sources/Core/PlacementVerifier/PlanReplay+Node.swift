@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Checks one pod against one node.
 extension PlanReplay {
-    /// The pod's constraints. Reading them through `PodState.constraints` would copy the pod and all of them.
+    /// The pod's constraints. Reading them through `PodState.constraints` would copy both the pod and the constraints.
     func constraints(of pod: Int) -> ConstraintsBox { self.snapshot.pods[pod].boxedConstraints ?? .empty }
 
     /// As `PodState.replacedResources`, without copying the pod.
@@ -55,8 +55,8 @@ extension PlanReplay {
         }
     }
 
-    /// The requested amounts must be free. If existing pods already exceed a resource, only pods that request none of
-    /// it may be added.
+    /// The requested amounts must be free. If the node is already overcommitted on a resource, only pods that do not
+    /// request that resource may be added.
     func amountViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         var asked = self.snapshot.pods[pod].requests
         let allocatable = self.snapshot.nodes[node].allocatable

@@ -11,8 +11,8 @@ extension PlanReplay {
     }
 
     /// The node must have the label of every term, and each of those domains must contain a pod that matches all terms.
-    /// One exception allows the first pod of a workload with affinity to itself: no matching pod is in any domain, and
-    /// the pod matches its own terms.
+    /// The exception is the first pod of a workload with affinity to itself. That pod is allowed if it matches its own
+    /// terms and no domain has a matching pod yet.
     ///
     /// - Parameter absent: Placed pods to ignore.
     func affinityViolations(of pod: Int, on node: Int, without absent: Set<Int> = []) -> [Violation.Kind] {

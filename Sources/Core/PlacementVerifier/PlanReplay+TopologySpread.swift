@@ -26,7 +26,7 @@ extension PlanReplay {
         var counts: [String: Int] = [:]
         var domains = [String?](repeating: nil, count: self.snapshot.nodes.count)
         let constraints = self.snapshot.pods[pod].constraints
-        // By index, because copying nodes and pods would take most of the time.
+        // Nodes and pods are accessed by index, because copying them would take most of the time.
         for node in self.snapshot.nodes.indices {
             guard let value = self.snapshot.nodes[node].labels[constraint.topologyKey],
                 all.allSatisfy({ self.snapshot.nodes[node].labels[$0.topologyKey] != nil }),

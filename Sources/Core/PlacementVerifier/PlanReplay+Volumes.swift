@@ -32,7 +32,7 @@ extension PlanReplay {
         return holder.map { .volumeInUse(volume, holder: self.snapshot.pods[$0].key) }
     }
 
-    /// A driver's limit applies only to pods that attach a further volume.
+    /// A CSI driver's attachment limit is checked only if the pod adds a volume to the node.
     private func attachmentViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         self.snapshot.nodes[node].volumeLimits.sorted { $0.key < $1.key }.compactMap { driver, limit in
             let before = self.attachedCount(driver, of: self.podsOnNode[node])
@@ -53,8 +53,8 @@ extension PlanReplay {
 
     // MARK: Free volumes
 
-    /// Checks that each claim of the pod can get its own free volume, given the claims of all pods with nodes. Existing
-    /// pods that get no volume do not count against the plan.
+    /// Checks that each claim of the pod can get its own free volume, given the claims of all pods with nodes. If no
+    /// volume is left for a pod that already has a node, that is not a violation.
     private func freeVolumeViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         let classes = self.volumeUses(of: pod).compactMap { use -> String? in
             if case .takesOne(_, let storageClass) = use { storageClass } else { nil }

@@ -2,9 +2,11 @@ package import SchedulingModel
 
 /// The cluster with its existing pods, to which assignments are added one by one.
 ///
-/// Protocol of use: 1. create a replay; 2. call `assume` for each assignment in the plan's order, which returns the
-/// rules that it breaks;
-/// 3. call `lateAffinityViolations` and `groupViolations` for the assumed groups. Copies are independent.
+/// Copies of a replay are independent. To use a replay:
+///
+/// 1. Create it from a snapshot.
+/// 2. Call `assume` for each assignment, in the plan's order. It returns the rules that the assignment breaks.
+/// 3. Call `lateAffinityViolations` and `groupViolations` for each group that got an assignment.
 package struct PlanReplay {
     package let snapshot: ClusterSnapshot
     let forest: GroupForest
@@ -16,7 +18,7 @@ package struct PlanReplay {
     package private(set) var podsOnNode: [[Int]]
     /// The total requests of the pods on each node, including `pods`. Only for nodes that get assignments.
     private(set) var heldAmounts: [ResourceAmounts]
-    /// By node, pool and device. Only for nodes that get assignments.
+    /// The load on each device, indexed by node, pool and device. Only for nodes that get assignments.
     package internal(set) var deviceLoads: [[[DeviceLoad]]]
     var claimBook = ClaimBook()
     /// Placed pods with required anti-affinity.
@@ -36,7 +38,7 @@ package struct PlanReplay {
         self.isAssumed = Array(repeating: false, count: snapshot.pods.count)
         self.podsOnNode = Array(repeating: [], count: snapshot.nodes.count)
         self.heldAmounts = Array(repeating: ResourceAmounts(), count: snapshot.nodes.count)
-        // By index, because copying nodes and pods would take most of the time.
+        // Nodes and pods are accessed by index, because copying them would take most of the time.
         let isCounted = snapshot.nodes.indices.map { nodes?.contains(snapshot.nodes[$0].name) ?? true }
         self.deviceLoads = snapshot.nodes.indices.map { node in
             guard isCounted[node] else { return [] }
@@ -93,8 +95,8 @@ package struct PlanReplay {
         return kinds.map { Violation($0, pod: key, node: name, group: self.snapshot.pods[pod].group) }
     }
 
-    /// Group members whose required affinity is not satisfied in any order of placement, even with all their siblings
-    /// placed. A member passes only if its affinity is satisfied by pods that did not themselves depend on it.
+    /// Violations for the group members whose required pod affinity cannot be satisfied in any order of placement. Two
+    /// members cannot satisfy each other's affinity if each needs the other to be placed first.
     package func lateAffinityViolations(under root: PodGroupKey) -> [Violation] {
         var waiting = self.waitingMembers(under: root)
         var hasLetIn = true

@@ -39,7 +39,8 @@ public struct Violation: Hashable, Sendable {
         /// The pod must take its devices from one of the sets in `deviceChoices`, but no set contains them all.
         case deviceNotChosen(ResourceName, index: Int)
         case deviceGivenTwice(ResourceName, index: Int)
-        /// The assignment's entry for the device does not match what the request means on this pool.
+        /// The assignment's kind, memory, thousandths or `isAssumed` for the device differs from what the request gives
+        /// on this pool.
         case deviceMisstated(ResourceName, index: Int)
         case deviceOccupied(ResourceName, index: Int)
         case deviceMemoryExceeded(ResourceName, index: Int, usedMiB: Int64, deviceMiB: Int64?)
@@ -49,7 +50,8 @@ public struct Violation: Hashable, Sendable {
         /// The node's plugin would pick another device, or may pick one on which the request does not fit.
         case deviceNotByPluginRule(ResourceName, index: Int, expected: Int?)
 
-        // Claimed devices. The string is the claim's name in the pod.
+        // Claimed devices. The unlabeled string is the claim's name in the pod; in the last three cases it is the
+        // device's name.
         case devicesNotClaimed
         case claimUnavailable(String)
         case claimUnserved(String, request: String?)
@@ -73,7 +75,7 @@ public struct Violation: Hashable, Sendable {
         case preemptorNotPending
         case mustNotPreempt
         case evictsForNobody
-        /// The pod does not run, is already terminating, or may not be evicted.
+        /// The victim has no node, is already terminating, or may not be evicted.
         case victimUntouchable
         case victimTwice
         case victimNotLower(priority: Int32, preemptor: Int32)

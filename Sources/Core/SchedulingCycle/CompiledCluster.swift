@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// A cluster compiled for the solver. It is kept between cycles and updated with the changes.
 ///
-/// A plan made on it equals the plan made from the snapshot alone, but takes less time.
+/// Planning with a compiled cluster gives the same plan as planning from the snapshot alone, but is faster.
 public struct CompiledCluster: Sendable {
     private var state: SolverState?
 

@@ -22,8 +22,8 @@ struct DemandUnit {
     /// before smaller units (best-fit decreasing), then older ones, then by name.
     private struct Order {
         var priority = Int.min
-        /// A gang that runs with fewer members than its minimum. It comes first, so that no other pod takes the
-        /// capacity it needs.
+        /// Whether the gang runs with fewer members than its minimum. Such a gang comes first, so that no other pod
+        /// takes the capacity that it needs.
         var isBegun = false
         var isNominated = false
         var unitThousandths = 0
@@ -102,7 +102,8 @@ struct DemandUnit {
     }
 }
 
-/// The size of a pod's requests, as far as the order depends on it. Pods of one shape have the same size.
+/// The parts of a pod's requests that decide the order of placement. Pods that the solver treats as interchangeable
+/// (the same shape) have the same size.
 private struct PodSize {
     /// Approximate size of the requested devices: 1000 for a whole device, 100 for a slot without a declared share.
     var thousandths = 0
@@ -127,7 +128,7 @@ private struct PodSize {
     }
 }
 
-/// Caches the size of each shape.
+/// Caches one `PodSize` for each set of interchangeable pods (`shapeIdentity`).
 private struct PodSizes {
     private var sizes: [PodSize?] = []
 

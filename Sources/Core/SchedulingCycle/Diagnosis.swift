@@ -5,7 +5,8 @@ import SchedulingModel
 ///
 /// It works by trial placements, all of which are rolled back.
 struct Diagnosis {
-    /// Contains the state that is explained, so that the search for fixes needs no copy of it.
+    /// The search for fixes. It also holds the cluster state that is diagnosed, so that only one copy of the state is
+    /// needed.
     var search: FixSearch
     let configuration: PlannerConfiguration
 
@@ -18,8 +19,7 @@ struct Diagnosis {
         var reason: ReasonCode
         var evidence = Evidence()
         var fix: Fix?
-        /// Whether the fix helps only on the cluster without this plan, and no longer helps once the plan's pods are
-        /// placed.
+        /// Whether the fix needs capacity that this plan assigns to other pods.
         var fixTakesPlannedRoom = false
         var fixNodes: [NodeName] = []
 
@@ -104,7 +104,8 @@ struct Diagnosis {
         for resource in byResource.keys {
             byResource[resource]?.bestFree = max(0, self.search.state.freeAmount(of: resource, on: best))
         }
-        // For devices, the rejection has the number that the pod could actually use.
+        // For devices, the free amount in the rejection reason is more exact: it counts only devices that the pod could
+        // use.
         for case .insufficient(let resource, _, let free, _) in reasons {
             byResource[resource]?.bestFree = max(0, free)
         }
@@ -158,9 +159,9 @@ struct Diagnosis {
         return explanation
     }
 
-    /// Explains a member of an unsatisfied leaf group in a gang that runs without that leaf. The reason is too few
-    /// members, or the first member that finds no node after the others are placed. Nil if the pod does not even fit
-    /// alone.
+    /// Explains a member of a subgroup that is below its minimum, while the rest of the gang runs. Either the subgroup
+    /// has too few members, or the reason is that of the first member that does not fit when they are placed one by
+    /// one. Nil if the subgroup has its minimum, or if it has enough members but the pod does not fit even alone.
     private mutating func explainUnsatisfiedLeaf(of pod: Int, below top: Int) -> Explanation? {
         let groups = self.search.state.groups
         let leaf = groups.leafByPod[pod]
@@ -258,7 +259,7 @@ struct Diagnosis {
                 continue
             }
             let rejections = self.search.state.rejectionsByNode(pod)
-            // The first node of each answer, in the domain.
+            // For each distinct list of rejection reasons, the first node in the domain that has it.
             var firstNodes: [Int: Int] = [:]
             nodes.forEach { node in
                 let answer = Int(rejections.answerByNode[node])
@@ -275,7 +276,8 @@ struct Diagnosis {
         return []
     }
 
-    /// If one subgroup is the cause, the evidence is about that subgroup.
+    /// Adds to the evidence how many members fit in each of the best domains. If one subgroup is the reason why the
+    /// gang does not fit, the counts are for that subgroup.
     private mutating func addDomains(of top: Int, on axis: TopologyAxis, to evidence: inout Evidence) {
         var query = GangQuery()
         query.stepLimit = FixSearch.gangStepLimit
@@ -322,7 +324,8 @@ struct Diagnosis {
     /// reason.
     private mutating func firstUnplaceable(_ pods: [Int]) -> Explanation {
         if self.search.state.areInterchangeable(pods) {
-            // Equal pods fill the nodes one after another, so counting is enough and none has to be placed.
+            // Identical pods fill the nodes one after another, so it is enough to count how many fit. No trial
+            // placement is needed.
             let count = self.search.state.fittingCount(ofAlike: pods, in: self.search.state.everyNode)
             if count < pods.count {
                 let rejections = self.search.state.rejectionsByNode(pods[count], besides: pods[..<count])

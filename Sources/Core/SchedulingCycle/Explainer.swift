@@ -3,19 +3,19 @@ import SchedulingModel
 
 /// Collects the reason why each pod is pending.
 ///
-/// If a pod does not fit into the cluster as it is, it is explained on the state before the plan. That answer does not
-/// depend on the plan and can be compared with kube-scheduler's. If the pod would fit, but the plan gave the capacity
-/// to pods earlier in the order, it is explained on the state at the time of its refusal.
+/// A pod that does not fit even before any decision is explained on the cluster as it was before the plan. That
+/// explanation does not depend on the plan, so it can be compared with kube-scheduler's. If the pod lost its capacity
+/// to pods that were placed before it, it is explained on the cluster as it was when the pod was tried.
 struct Explainer {
     /// Diagnoses pending pods against the cluster as it was before this cycle's decisions.
     private var onFacts: Diagnosis
     private let configuration: PlannerConfiguration
-    /// Each different explanation once, because most apply to many pods.
+    /// The explanations. Pods refer to them by index, because most explanations apply to many pods.
     private var answers: [Diagnosis.Explanation] = []
-    /// Positions in `answers`.
+    /// For each pod index, the position of the pod's explanation in `answers`.
     private var answerByPod: [Int: Int] = [:]
     private var knownRefusals: [RefusalKey: Int] = [:]
-    /// Answers for gangs that do not fit into the cluster before any decision.
+    /// Positions in `answers`, for gangs that do not fit even before any decision.
     private var knownGangRefusals: [GangForm: Int] = [:]
     /// The number of explanations that were searched for, without those reused for equal pods or gangs.
     private(set) var diagnosisCount = 0
@@ -25,13 +25,13 @@ struct Explainer {
         let shape: Int
         let priority: Int32
         let mayPreempt: Bool
-        /// Empty if no constraint depends on other pods.
+        /// The pod's labels. Empty if no pod has a constraint that depends on other pods.
         let labels: [String: String]
         let namespace: String
     }
 
-    /// Gangs of equal pending members that differ only in their names. They have the same explanation on the cluster
-    /// before any decision.
+    /// A cache key for gangs that consist of identical pending members and differ only in their names. Such gangs have
+    /// the same explanation on the cluster before any decision.
     private struct GangForm: Hashable {
         /// The group with its name removed.
         let group: PodGroup
@@ -51,7 +51,7 @@ struct Explainer {
     // MARK: Single pods
 
     /// Reuses the explanation of an equal pod that was refused earlier, without a new search. This is correct because
-    /// nodes only fill up within a cycle.
+    /// free capacity only shrinks within a cycle.
     ///
     /// Returns false if pods placed since then may have made a node suitable (pod affinity), or if the pod has a
     /// nominated node.
@@ -117,14 +117,15 @@ struct Explainer {
         } else {
             let answers = Self.explain(outcome, of: group, pods, by: &self.onFacts)
             self.note(answers.map { ($0.pods, Self.besidePlan($0.explanation, of: group, state)) })
-            // Equal members have one answer.
+            // The members are identical, so they all have the first member's explanation.
             if case .noRoom = outcome, let form, let pod = pods.first {
                 self.knownGangRefusals[form] = self.answerByPod[pod]
             }
         }
     }
 
-    /// Replaces the fix, if possible, by one that also helps after the pods that the plan placed before the gang.
+    /// Checks that the fix still helps after the plan's earlier placements. If not, replaces it with a fix that does,
+    /// or marks it as needing capacity that the plan has assigned.
     private static func besidePlan(
         _ explanation: Diagnosis.Explanation, of group: Int, _ state: SolverState
     ) -> Diagnosis.Explanation {
@@ -138,8 +139,9 @@ struct Explainer {
         return explanation
     }
 
-    /// Nil if the explanation could depend on more than a `GangForm` holds: members that differ, already run or are
-    /// held by other gates, a nominated node, constraints on other pods, or exclusive domains.
+    /// The cache key for the gang's explanation. Nil if the explanation could depend on more than the key holds:
+    /// subgroups, members that differ, members that run or have other gates, a nominated node, constraints on other
+    /// pods, or exclusive domains.
     private mutating func form(of top: Int, _ pods: [Int]) -> GangForm? {
         let groups = self.onFacts.search.state.groups
         guard let first = pods.first, groups.parentByGroup[top] < 0, groups.childrenByGroup[top].isEmpty,
@@ -181,8 +183,8 @@ struct Explainer {
         for (pods, explanation) in answers { self.note(pods, explanation) }
     }
 
-    /// Explains members without which the gang already runs. They may have been refused because of the gang's own
-    /// domain or devices, so their answers are not reused for other pods.
+    /// Explains the pending members of a gang that already has its minimum. The gang's own domain or devices may be the
+    /// cause, so these explanations are not reused for other pods.
     private mutating func explainLeftOver(_ pods: [Int], of group: Int, refusedBy state: SolverState) {
         var state = state
         var known: [Int: [RefusalKey: Int]] = [:]
@@ -246,7 +248,8 @@ struct Explainer {
         }
     }
 
-    /// Whether the pod was refused because kube-scheduler would have failed on its claims, and no longer would.
+    /// Whether the pod was refused because its claims would make kube-scheduler's allocator fail, and they no longer
+    /// would in `state`.
     func hasOutlivedFailure(_ pod: Int, in state: SolverState) -> Bool {
         guard let answer = self.answerByPod[pod] else { return false }
         return switch self.answers[answer].reason {
@@ -255,7 +258,8 @@ struct Explainer {
         }
     }
 
-    /// Called if pods refused before may fit now: after nodes were refilled, or claims no longer fail.
+    /// Clears the cached refusals. Call this when refused pods may fit now: after nodes were repacked, or when claims
+    /// no longer fail.
     mutating func forgetRefusals() { self.knownRefusals.removeAll() }
 
     // MARK: The result
@@ -265,8 +269,9 @@ struct Explainer {
         for pod in pods { self.answerByPod[pod] = self.answers.count - 1 }
     }
 
-    /// Marks fixes that lower a claim if the finished plan leaves no devices for them. A smaller claim comes later in
-    /// the order, so pods that were placed after the refusal would come first.
+    /// Sets `fixTakesPlannedRoom` on each fix that lowers a claim's device count, if the finished plan leaves too few
+    /// devices even for the smaller claim. The check needs the finished plan, because a pod with a smaller claim is
+    /// placed later in the order.
     mutating func markClaimFixes(after state: SolverState) {
         let lowered = self.answers.indices.filter {
             if case .lowerDeviceCount? = self.answers[$0].fix { true } else { false }

@@ -1,7 +1,8 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Shapes of pods that found no node. While nodes only fill up, equal pods of the same gang need no new search.
+/// Remembers the shapes of pods that fit on no node. Pods have the same shape if the solver treats them as
+/// interchangeable. While free capacity only shrinks, another member of the gang with that shape needs no new search.
 struct FailedShapes {
     private var shapes: Set<Int> = []
 
@@ -16,13 +17,13 @@ struct FailedShapes {
 }
 
 extension SolverState {
-    /// Whether all pods of the same shape and gang get the same answer as this pod. False if answers depend on other
-    /// pods, and so on labels, or if the pod has a nominated node.
+    /// Whether the pod fits on the same nodes as every other pod of its shape and gang. False if the pod has a
+    /// nominated node, or if any constraint depends on other pods, because the pods' labels then matter too.
     fileprivate func isLikeItsShape(_ pod: Int) -> Bool {
         !self.looksAtOtherPods && self.snapshot.pods[pod].nominatedNode == nil
     }
 
-    /// Whether these pods are equal for every search.
+    /// Whether these pods have the same shape and fit on exactly the same nodes.
     mutating func areInterchangeable(_ pods: [Int]) -> Bool {
         guard let first = pods.first else { return true }
         let shape = self.shapeIdentity(of: first)

@@ -68,8 +68,8 @@ extension FixSearch {
 
     // MARK: Single pods
 
-    /// The fewest taints that the pod would have to tolerate. If tolerated nodes also count for its topology spread,
-    /// each choice is tried.
+    /// The fewest taints that the pod would have to tolerate. If the pod's topology spread honors taints, a new
+    /// toleration also changes the spread, so each choice is checked with a trial placement.
     mutating func toleration(_ pod: Int) -> Fix? {
         let choices = self.tolerations(pod)
         let spread = self.snapshot.pods[pod].constraints.topologySpread
@@ -147,15 +147,15 @@ extension FixSearch {
         return changed.podIndex(of: self.snapshot.pods[pod].key).flatMap { trial.bestNode(for: $0) } != nil
     }
 
-    /// Finds the request that keeps the pod from the node with the most free devices, and the largest count for it that
-    /// works, by bisection.
+    /// A fix that lowers the device count of one request in the pod's claims. It takes the unmet request on the node
+    /// with the most free matching devices, and bisects for the largest count that `works` accepts.
     private mutating func lowerDeviceCount(of pod: Int, works: (FixSearch, Fix) -> Bool) -> Fix? {
         let claims = self.snapshot.pods[pod].constraints.deviceClaims.filter { $0.replacedResource == nil }
         let shortages = self.rejections(pod).answers.compactMap { reasons -> DeviceShortage? in
             guard reasons.count == 1, case .devicesUnavailable(let shortage) = reasons[0] else { return nil }
             return claims.contains { $0.name == shortage.claim } ? shortage : nil
         }
-        // Of alternatives for the same devices, the last one is the fallback.
+        // If several alternatives select the same devices, the last one is the fallback, so its count is lowered.
         guard let shortage = shortages.max(by: { $0.free < $1.free }),
             let claim = claims.first(where: { $0.name == shortage.claim }),
             let request = claim.requests.first(where: { $0.name == shortage.request }),

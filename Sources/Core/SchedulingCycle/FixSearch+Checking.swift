@@ -22,8 +22,8 @@ extension FixSearch {
         return self.makesRoom(fix) { $0.places(top) != nil }
     }
 
-    /// Whether the workload still fits after the pods have moved. On their new nodes they may conflict with its
-    /// anti-affinity, or count for its topology spread.
+    /// Whether the workload still fits after the pods of a `movePods` fix have moved. On their new nodes, these pods
+    /// may conflict with the workload's anti-affinity or change its topology spread.
     ///
     /// - Parameter fits: Called while the pods are on their new nodes.
     mutating func holdsAfterMoving(_ fix: Fix, _ fits: (inout FixSearch) -> Bool) -> Bool {

@@ -2,10 +2,10 @@ import PlacementSolver
 import SchedulingModel
 
 extension FixSearch {
-    /// The maximum number of bound pods that are released in the search for capacity for a gang.
+    /// The maximum number of bound pods that one trial removes from their nodes to free capacity for a gang.
     private static let victimLimit = 64
-    /// The maximum number of new nodes that are tried. Larger counts are computed from how many members fit on one such
-    /// node.
+    /// The maximum number of new nodes in a trial placement. A larger count is not verified; it is computed from the
+    /// number of members that fit on one node.
     private static let newNodeLimit = 256
 
     /// Tries, in this order, for a gang that does not fit: removing the one constraint that excludes the nodes, waiting
@@ -52,8 +52,8 @@ extension FixSearch {
         return .waitForTermination(pods: self.keys(needed), nodes: self.nodes(of: needed))
     }
 
-    /// Releases all candidates so that the gang fits, then puts back each one that need not be released, most valuable
-    /// first.
+    /// Finds the candidates that must leave for the gang to fit. Removes all of them from their nodes, then restores
+    /// each candidate that can stay, most valuable first. Nil if removing all is not enough, or if none has to leave.
     private mutating func smallestRelease(_ candidates: [Int], lettingIn top: Int) -> [Int]? {
         guard candidates.count <= Self.victimLimit else { return nil }
         let start = self.state.checkpoint
@@ -110,7 +110,7 @@ extension FixSearch {
 
     private mutating func groupPreemption(_ top: Int) -> Fix? {
         let members = self.pending(top)
-        // A gang may preempt only what its member of the lowest priority may preempt.
+        // A victim must have a lower priority than every pending member of the gang.
         let priority = members.map { self.snapshot.pods[$0].priority }.min() ?? 0
         guard let needed = self.releaseOnNearNodes(top, where: { $0.priority < priority }) else { return nil }
         let mayPreempt = members.allSatisfy { self.snapshot.pods[$0].mayPreempt }
@@ -119,7 +119,8 @@ extension FixSearch {
             ? .preempt(pods: self.keys(needed), nodes: nodes) : .freePods(pods: self.keys(needed), nodes: nodes)
     }
 
-    /// Pods of at most the gang's priority that fit on other nodes after the gang is placed.
+    /// A fix that moves other pods to other nodes so that the gang fits. Only pods whose priority is not above the
+    /// gang's are moved.
     private mutating func groupMove(_ top: Int) -> Fix? {
         let priority = self.pending(top).map { self.snapshot.pods[$0].priority }.max() ?? 0
         guard
@@ -142,8 +143,8 @@ extension FixSearch {
         return self.moves(needed)
     }
 
-    /// Selects the fewest eligible pods to release so that the gang fits. They are on the nodes that lack the least for
-    /// one member.
+    /// Selects a minimal set of eligible pods that must leave for the gang to fit. Only pods on the `nearNodes` of the
+    /// first pending member are considered.
     private mutating func releaseOnNearNodes(_ top: Int, where isEligible: (PodState) -> Bool) -> [Int]? {
         guard let member = self.pending(top).first else { return nil }
         var candidates: [Int] = []
@@ -156,7 +157,7 @@ extension FixSearch {
         return candidates.isEmpty ? nil : self.smallestRelease(candidates, lettingIn: top)
     }
 
-    /// Nodes that would fit the member if other pods were released, fewest used devices first.
+    /// Nodes that would fit the member if other pods were evicted, fewest used devices first.
     private mutating func nearNodes(for member: Int) -> [Int] {
         let nodes = self.rejections(member).nodes { !$0.isEmpty && $0.allSatisfy(\.isResolvableByPreemption) }
         let found = nodes.map { node in
@@ -172,13 +173,14 @@ extension FixSearch {
 
     // MARK: More nodes, fewer members
 
-    /// Adds empty nodes like the one that fits the most members, enough for the members that do not fit in the best
-    /// domain.
+    /// A fix that adds enough empty nodes for the members that do not fit in the best domain. The new nodes are copies
+    /// of the existing node on which the most members would fit.
     private mutating func moreNodes(_ top: Int, _ evidence: Evidence) -> Fix? {
         let members = self.neededMembers(top)
         let best = evidence.domains.first
         var largest: (node: Int, count: Int)?
-        // The new nodes must join the domain that lacks the least, so a node of that domain is the pattern if possible.
+        // The new nodes must join the domain that is closest to a fit, so nodes of that domain are preferred as the
+        // node to copy.
         let inBestDomain = best.flatMap { self.state.nodes(in: $0.domain) }
         var wanted = self.requests(of: members.prefix(1))
         let ofBestDomain = self.snapshot.nodes.indices.filter { inBestDomain?.contains($0) ?? false }
@@ -218,7 +220,8 @@ extension FixSearch {
         return sum
     }
 
-    /// Plans the pod's gang on the cluster with the new nodes added. Tries up to two more nodes if they are not enough.
+    /// Plans the pod's gang on the cluster with the new nodes added. If `count` nodes are not enough, tries up to two
+    /// more.
     ///
     /// - Parameter top: The top-level group, or -1 for a single pod.
     func tryNewNodes(_ count: Int, like pattern: Int, for pod: Int, of top: Int) -> Fix? {
@@ -250,7 +253,7 @@ extension FixSearch {
         }
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
-        // Nodes only fill up here, so a pod equal to a refused one does not fit either.
+        // Free capacity only shrinks in this loop. If one pod does not fit, an identical pod does not fit either.
         var failed = FailedShapes()
         return members.filter { member in
             if failed.cover(member, in: &self.state) { return true }

@@ -33,8 +33,8 @@ extension FixSearch {
         return node
     }
 
-    /// A snapshot of the search's current state, with `change` applied to `pods`. Released pods are left out, which
-    /// shifts the indexes of the others.
+    /// A snapshot of the search's current state, with `change` applied to `pods`. Bound pods that have no node in this
+    /// state are left out, which shifts the indexes of the pods after them.
     func snapshot(changing pods: Set<Int>, by change: (inout PodState) -> Void) -> ClusterSnapshot {
         self.snapshot(nodes: self.snapshot.nodes, changing: pods, by: change)
     }
@@ -51,7 +51,8 @@ extension FixSearch {
             nodes: nodes, pods: pods, groups: self.snapshot.groups, topology: self.snapshot.topology)
     }
 
-    /// The pod, bound to its node in this search. Nil for a running pod that the search has released.
+    /// The pod with the node and devices that it has in this search. Nil for a bound pod that has no node in this
+    /// search.
     private func podAsItStands(_ index: Int) -> PodState? {
         var pod = self.snapshot.pods[index]
         guard let node = self.state.node(of: index) else { return pod.node == nil ? pod : nil }
@@ -63,6 +64,7 @@ extension FixSearch {
 }
 
 extension NodeState {
-    /// Whether the node shares devices with other nodes. A new node does not add such devices.
+    /// Whether the node shares devices with other nodes. Adding a node like this one does not add more of these
+    /// devices.
     var reachesSharedDevices: Bool { self.claimableDevices?.devices.contains(where: \.isReachedByOthers) ?? false }
 }

@@ -4,7 +4,7 @@ import SchedulingModel
 /// Searches for the smallest change that lets pending pods fit, by trying small changes first.
 ///
 /// It has its own copy of the state and rolls back every change. It tries only a limited number of nodes and victims,
-/// so a fix may exist even if it finds none.
+/// so it can miss a fix that exists.
 struct FixSearch {
     var state: SolverState
     /// Why the most recently examined pod may not run on each node, in the state before any trial.
@@ -26,7 +26,8 @@ struct FixSearch {
 
     var snapshot: ClusterSnapshot { self.state.snapshot }
 
-    /// The result for the state before any trial. Call it only after all changes have been rolled back.
+    /// Why each node rejects the pod. The result is cached, so call this only when all trial changes have been rolled
+    /// back.
     mutating func rejections(_ pod: Int) -> NodeRejections {
         if let judged, judged.pod == pod { return judged.rejections }
         let rejections = self.state.rejectionsByNode(pod)
@@ -39,7 +40,9 @@ struct FixSearch {
         (self.openedNodes[fix] ?? []).prefix(Plan.listedNodeLimit).map { self.snapshot.nodes[$0].name }
     }
 
-    /// - Parameter nodes: Ascending.
+    /// Records the nodes that the fix makes usable, and returns the fix.
+    ///
+    /// - Parameter nodes: Node indexes, ascending.
     mutating func opening(_ nodes: [Int], by fix: Fix) -> Fix {
         self.openedNodes[fix] = nodes
         return fix
@@ -92,7 +95,7 @@ struct FixSearch {
         self.smallerRequest(pod, explanation) ?? self.lessMemory(pod) ?? self.fewerDevices(pod)
     }
 
-    /// Toleration fixes that are sufficient alone: fewest taints first, then those that open the most nodes.
+    /// Toleration fixes that are sufficient alone: fewest taints first, then the fixes that make the most nodes usable.
     mutating func tolerations(_ pod: Int) -> [Fix] {
         let rejections = self.rejections(pod)
         let tainted = rejections.nodes { reasons in
@@ -119,7 +122,7 @@ struct FixSearch {
         (taint.key, taint.value, taint.effect.rawValue)
     }
 
-    /// The number of nodes on which the pod would fit without this one constraint.
+    /// A fix that drops the one constraint that `code` names. Nil if the pod would still fit on no node.
     mutating func relaxed(_ pod: Int, _ code: ReasonCode) -> Fix? {
         let constraints = self.snapshot.pods[pod].constraints
         let nodes = self.rejections(pod).nodes { !$0.isEmpty && $0.allSatisfy { $0.code == code && $0.isUpToThePod } }
@@ -198,8 +201,8 @@ struct FixSearch {
         }
     }
 
-    /// Whether the pod is its gang's only member and the gang has no topology constraint. It can then be evicted like a
-    /// single pod.
+    /// Whether the pod can be evicted without affecting a gang: it has no gang, or it is the only member of a gang
+    /// without a required or exclusive topology.
     private func goesAlone(_ pod: Int) -> Bool {
         guard self.snapshot.pods[pod].group != nil else { return true }
         let groups = self.state.groups
@@ -212,8 +215,8 @@ struct FixSearch {
         self.snapshot.pods[pod].deviceCount
     }
 
-    /// Releases all candidates, then puts back each one that need not be released, most valuable first. Nil if
-    /// releasing all is not enough.
+    /// Finds the candidates that must leave for the pod to fit on the node. Removes all of them, then restores each
+    /// candidate that can stay, most valuable first. Nil if removing all is not enough, or if none has to leave.
     private mutating func smallestRelease(_ candidates: [Int], lettingIn pod: Int, on node: Int) -> [Int]? {
         guard !candidates.isEmpty else { return nil }
         let start = self.state.checkpoint
@@ -263,9 +266,10 @@ struct FixSearch {
         return self.moves(needed) { $0 != node }
     }
 
-    /// Finds another node for each released pod, largest first. Nil if one of them fits nowhere.
+    /// Finds another node for each pod that the search has removed from its node, largest pod first. Nil if one of
+    /// these pods fits nowhere.
     ///
-    /// - Parameter isAllowed: Whether pods may move to a node. They never return to their own node.
+    /// - Parameter isAllowed: Whether pods may move to a node. A pod never moves to its original node.
     mutating func moves(_ released: [Int], where isAllowed: (Int) -> Bool = { _ in true }) -> Fix? {
         var targets: [PodKey: NodeName] = [:]
         let sizes = released.map {
@@ -286,7 +290,8 @@ struct FixSearch {
 
     // MARK: New nodes and smaller requests
 
-    /// Adds one node like the first one on which the pod would fit if it were empty.
+    /// A fix that adds one node. The new node is a copy of the first existing node that would fit the pod if that node
+    /// were empty.
     private mutating func newNodes(_ pod: Int) -> Fix? {
         let constraints = self.snapshot.pods[pod].constraints
         let top = self.state.groups.topGroupByPod[pod]

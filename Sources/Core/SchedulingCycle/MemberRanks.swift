@@ -1,11 +1,11 @@
 import PlacementSolver
 import SchedulingModel
 
-/// The positions of gang members in their rings.
+/// The rank of each gang member: its position in the gang's communication ring.
 ///
-/// A member with a rank keeps it. A new member without one gets its position in ring order, after the members with
-/// ranks. A bound member without one gets its position in key order, leaf by leaf, because the plan does not list its
-/// rank.
+/// A member that already has a rank keeps it. A new member without a rank is numbered in the order of
+/// `GroupTree.pods(below:)`, after the members with ranks. A bound member without a rank is numbered in key order
+/// within its leaf group, because the plan does not list a rank for it.
 ///
 /// - Complexity: O(*m* log *m*) per gang with *m* members, at the first query for that gang.
 struct MemberRanks {

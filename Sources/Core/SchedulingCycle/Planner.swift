@@ -22,7 +22,7 @@ public struct Planner: Sendable {
         return try self.plan(snapshot, on: &compiled)
     }
 
-    /// The same plan for callers that plan repeatedly: updates the compiled cluster of the previous cycle instead of
+    /// Like `plan(_:)`, for callers that plan repeatedly. Updates the compiled cluster of the previous cycle instead of
     /// building a new one.
     ///
     /// - Parameter changes: The difference from the previously planned snapshot; nil if unknown.

@@ -5,8 +5,9 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var allReduce = AllReduceModel()
     /// The step limit of the exhaustive search for one gang; see `Plan.summary.searchLimitReached`.
     public var gangStepLimit = 20_000
-    /// The maximum number of refill steps if single pods found no node. Each step removes this plan's pods from some
-    /// nodes and fills these again. Fewer steps beyond 1,600 nodes, none beyond 40,000.
+    /// The maximum number of repacking steps after single pods did not fit. Each step removes this plan's pods from
+    /// some nodes and fills these nodes again. Clusters of more than about 1,600 nodes get fewer steps, and clusters of
+    /// more than 40,000 nodes get none.
     public var refillLimit = 24
     /// Whether to search for the smallest change that would let pending pods fit. The search is limited per pod and
     /// gang.

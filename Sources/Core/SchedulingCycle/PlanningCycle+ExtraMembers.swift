@@ -5,14 +5,15 @@ import SchedulingModel
 struct ExtraMembers {
     /// The gangs, in the order in which they were placed.
     var gangs: [(group: Int, pods: [Int])] = []
-    /// How many more gangs may be tried in place of extra members. Each trial places `gangs` again.
+    /// How many more times the cycle may try to place a gang by removing extra members. Each trial places the pods of
+    /// `gangs` again.
     var trialsLeft = 32
 }
 
 extension PlanningCycle {
-    /// Places a gang that did not fit, by removing members of other gangs with the same priority that exceed their
-    /// minimum. These gangs then get the remaining capacity again, in their order. Changes nothing if the gang does not
-    /// get its minimum.
+    /// Tries again to place a gang that did not fit, after removing the extra members of other gangs with the same
+    /// priority. Extra members are those above a gang's minimum. The remaining capacity then goes to extra members
+    /// again, gang by gang. Changes nothing if the gang still does not reach its minimum.
     mutating func placeInsteadOfExtraMembers(_ group: Int, _ pods: [Int]) {
         guard self.mayMoveExtraMembers(for: pods) else { return }
         self.extraMembers.trialsLeft -= 1
@@ -48,8 +49,8 @@ extension PlanningCycle {
         for pod in self.extraMembers(of: group) { self.state.release(pod) }
     }
 
-    /// Members beyond the minimum, last in ring order, that this plan has placed. None for a gang with subgroups: its
-    /// extra members depend on each subgroup's minimum.
+    /// The members that this plan has placed beyond the gang's minimum; these are the last in rank order. Empty for a
+    /// gang with subgroups, because its extra members would depend on each subgroup's minimum.
     func extraMembers(of group: Int) -> [Int] {
         let groups = self.state.groups
         guard groups.childrenByGroup[group].isEmpty else { return [] }

@@ -66,7 +66,7 @@ extension PlanningCycle {
 /// Nodes on which waiting pods can use devices of a resource.
 private struct UsableDevices {
     var reservedNodes: Set<Int> = []
-    /// Nil stands for devices that pods claim.
+    /// The key nil stands for devices that pods get through ResourceClaims.
     private var nodesByResource: [ResourceName?: NodeBitset] = [:]
 
     mutating func add(_ nodes: NodeBitset, for pod: PodState) {

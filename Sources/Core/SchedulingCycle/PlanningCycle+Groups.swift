@@ -46,8 +46,8 @@ extension PlanningCycle {
         return result
     }
 
-    /// Placed members in ring order. Leaf groups follow each other, because each may count its ranks from 0. Members
-    /// without devices are left out if others have some.
+    /// The placed members in the order of the gang's communication ring: by leaf group, then rank, because each leaf
+    /// group may count its ranks from 0. If any member requests devices, members without devices are left out.
     private func ring(_ placed: [Int], _ ranks: inout MemberRanks) -> [Int] {
         let withDevices = placed.filter { !self.snapshot.pods[$0].deviceRequests.isEmpty }
         return (withDevices.isEmpty ? placed : withDevices)

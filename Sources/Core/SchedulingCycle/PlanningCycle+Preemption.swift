@@ -4,29 +4,32 @@ import SchedulingModel
 /// The evictions that one plan has decided so far.
 struct PreemptionRecord {
     var preemptions: [Preemption] = []
-    /// Pods for which capacity is reserved. They are booked on their future nodes, in addition to the victims still
-    /// there.
+    /// Pods for which capacity is reserved. The solver state counts them on their future nodes, in addition to the
+    /// victims that still run there.
     var reserved: [Int] = []
     var victims: Set<Int> = []
     /// Top-level groups that lose members. They get no new members in the same plan.
     var victimGroups: Set<Int> = []
     var budgets: BudgetLedger
     var stepsLeft: Int
-    /// Shapes for which no victims were found. The value names the evictions that would help if disruption budgets
-    /// allowed them. Valid for the whole cycle, because nodes only fill up.
+    /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
+    /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
+    /// shrinks.
     var hopeless: [Explainer.RefusalKey: Fix?] = [:]
     /// The lowest priority among pods that may be evicted. Nil if there are none.
     let lowestPriority: Int32?
     /// Pods that are already terminating, in snapshot order.
     let leaving: [Int]
-    /// Units that fit once the terminating pods are gone. Less important pods must not take that capacity in the
-    /// meantime.
+    /// Pods and gangs that will fit once the terminating pods are gone. Pods of lower priority must not take that
+    /// capacity in the meantime.
     var patient: [DemandUnit] = []
-    /// How many more units may be tried as `patient`.
+    /// How many more pods or gangs that cannot preempt may be checked for whether they fit once the terminating pods
+    /// are gone.
     var patientTrialsLeft = 64
-    /// Pods of other schedulers with a nominated node whose capacity is not booked yet, least important first.
+    /// Pods that another scheduler has nominated to a node, and whose capacity is not reserved yet. Lowest priority
+    /// first.
     var foreignNominees: [Int] = []
-    /// Created when first needed, because most plans evict no pods.
+    /// The possible victims. Created when first needed, because most plans evict no pods.
     var candidates: VictimUnits?
     /// The number of placed pods that `candidates` already takes into account.
     var seenPlacedCount = 0
@@ -107,8 +110,8 @@ extension PlanningCycle {
         return true
     }
 
-    /// The evictions that would be enough if no disruption budget forbade them. The pending pod then names the budget
-    /// instead of recommending new nodes.
+    /// The evictions that would be enough if no disruption budget forbade them. The pending pod's explanation can then
+    /// name the budget instead of recommending new nodes.
     private mutating func forbiddenEvictions(_ search: PreemptionSearch) -> Fix? {
         guard self.configuration.searchesFixes, !self.preemption.budgets.isEmpty, self.preemption.stepsLeft > 0 else {
             return nil
@@ -127,8 +130,8 @@ extension PlanningCycle {
         return self.preemption.patientTrialsLeft >= 0
     }
 
-    /// Reserves the capacity that terminating pods will free for the units that wait for it, so that less important
-    /// pods do not take it. The plan does not publish these reservations, because the next plan makes the same ones.
+    /// Reserves capacity for the pods and gangs that wait for terminating pods, so that pods of lower priority do not
+    /// take it. The plan does not list these reservations, because the next plan makes them again.
     mutating func keepPatientRoom() {
         for unit in self.preemption.patient {
             let search = PreemptionSearch(
@@ -141,9 +144,9 @@ extension PlanningCycle {
         self.preemption.patient = []
     }
 
-    /// Reserves the capacity of pods that another scheduler has nominated to a node, so that less important pods do not
-    /// take it. That scheduler has evicted pods for it and would evict again. kube-scheduler keeps the nomination even
-    /// if the pod no longer fits there (`NominatedNodeNameForExpectation`, on since 1.35).
+    /// Reserves the capacity of pods that another scheduler has nominated to a node, so that pods of lower priority do
+    /// not take it. That scheduler has already evicted pods to free this capacity, and would evict more. kube-scheduler
+    /// keeps the nomination even if the pod no longer fits there (`NominatedNodeNameForExpectation`, on since 1.35).
     mutating func keepForeignRoom(from priority: Int) {
         while let pod = self.preemption.foreignNominees.last, Int(self.snapshot.pods[pod].priority) >= priority {
             self.preemption.foreignNominees.removeLast()
@@ -158,8 +161,8 @@ extension PlanningCycle {
         }
     }
 
-    /// Books pods on the expected future state, then puts the terminating pods back. Later pods must fit both now and
-    /// then.
+    /// Reserves capacity that terminating pods will free: removes the `leaving` pods, calls `place`, and then restores
+    /// them. Pods that are placed afterwards must fit both before and after the `leaving` pods are gone.
     private mutating func bookLater(besides leaving: [Int], _ place: (inout SolverState) -> [Int]) {
         self.state.expectLater(self.preemption.reserved, false)
         defer { self.state.expectLater(self.preemption.reserved, true) }
@@ -171,7 +174,8 @@ extension PlanningCycle {
         self.fillPlanIsDue = self.fillPlanIsDue || !booked.isEmpty
     }
 
-    /// Books the unit on its future nodes, then puts the victims back. Later pods must fit both now and then.
+    /// Reserves capacity for the unit: removes the victims, places the unit, and then restores the victims. Pods that
+    /// are placed afterwards must fit both before and after the evictions.
     private mutating func keepRoom(
         for unit: DemandUnit, _ search: PreemptionSearch, _ victims: [VictimUnit],
         besides leaving: [(pod: Int, place: Candidate)]
@@ -233,7 +237,8 @@ extension PlanningCycle {
         for pod in self.preemption.reserved { self.state.release(pod) }
     }
 
-    /// Whether the gang already has its minimum of members. Additional members may not evict pods.
+    /// Whether the gang must not preempt, because it loses members in this plan or is not blocked by a lack of
+    /// capacity. For example, a gang that has its minimum may not evict pods for additional members.
     private mutating func isAlreadySatisfied(_ unit: DemandUnit) -> Bool {
         guard case .group(let top) = unit.subject else { return false }
         if self.preemption.victimGroups.contains(top) { return true }

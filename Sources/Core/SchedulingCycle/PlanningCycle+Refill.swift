@@ -2,16 +2,16 @@ import PlacementSolver
 import SchedulingModel
 
 extension PlanningCycle {
-    /// The maximum number of nodes refilled in one step. A step also takes at most a third of the eligible nodes.
+    /// The maximum number of nodes that one step repacks. A step also repacks at most a third of the eligible nodes.
     private static let mostNodes = 80
     /// The search ends after this many steps in a row without an improvement.
     private static let idleSteps = 8
     /// The limit on steps times nodes. Each step examines every node once, so larger clusters get fewer steps.
     private static let nodesLookedAt = 40_000
 
-    /// Improves the packing if single pods of one priority found no node. Each step removes such pods of this plan from
-    /// some nodes, then fills these nodes again with them and the waiting pods. The result is kept if it serves more
-    /// devices (large neighbourhood search, Shaw 1998).
+    /// Repacks nodes if some single pods of one priority did not fit. Each step picks some nodes and removes the single
+    /// pods of that priority that this plan has placed there. It then fills these nodes again from the removed and the
+    /// waiting pods. The result is kept if it allocates more devices (large neighbourhood search, Shaw 1998).
     ///
     /// - Parameters:
     ///   - units: All units of the priority.

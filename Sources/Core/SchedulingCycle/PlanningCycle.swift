@@ -9,7 +9,8 @@ struct PlanningCycle {
     var placedPods: [Int] = []
     /// The cluster before any decision.
     private let facts: SolverState
-    /// Whether the fill plan is missing, or was made before the latest gangs and reservations were placed.
+    /// Whether the fill plan, which packs the single pods in advance (see `planFill`), must be computed again. True at
+    /// the start, and after gangs, reservations or repacking have changed the free capacity.
     var fillPlanIsDue = true
     var explainer: Explainer
     var preemption: PreemptionRecord
@@ -32,8 +33,9 @@ struct PlanningCycle {
 
     var snapshot: ClusterSnapshot { self.state.snapshot }
 
-    /// Places units in order. As long as a round places pods, two kinds of units are tried again: those that depend on
-    /// other pods, and those whose claims failed on a device that has since been taken.
+    /// Places the pending pods and gangs in order, and repeats while a round places any pod. Only two kinds are tried
+    /// again: those that depend on other pods, and those whose claims made kube-scheduler's allocator fail on a device
+    /// that has since been allocated.
     mutating func placeDemand() {
         var units = DemandUnit.ordered(self.facts.demand(), &self.state)
         var progressed = true
@@ -55,8 +57,9 @@ struct PlanningCycle {
 
     /// Tries each unit once. Returns those that found no node.
     ///
-    /// Within a priority, a first pass places nominated pods, gangs, and pods for which the fill plan reserves a place.
-    /// A second pass places the other pods where they do the least harm to the fill plan.
+    /// Each priority takes two passes, guided by the fill plan, which packs the single pods in advance. The first pass
+    /// places nominated pods, gangs, and the pods that have a place in the fill plan. The second pass places the other
+    /// pods where they disturb the fill plan least.
     private mutating func placed(_ units: [DemandUnit]) -> [DemandUnit] {
         var left: [DemandUnit] = []
         var start = units.startIndex
@@ -75,8 +78,8 @@ struct PlanningCycle {
         return left
     }
 
-    /// In debug builds each placement is followed by a check of all incrementally updated figures against a fresh
-    /// count.
+    /// Tries to place one pod or gang, and returns whether all of its pods have a node. In debug builds, also checks
+    /// the solver's incrementally updated totals against a full recount.
     mutating func placeChecked(_ unit: DemandUnit, keptPlacesOnly: Bool) -> Bool {
         #if DEBUG
         let before = self.placedPods.count
@@ -109,7 +112,7 @@ struct PlanningCycle {
         return true
     }
 
-    /// Whether the pod got a node. If not, the reason is recorded.
+    /// Places the pod on the best node and returns true. If no node fits, records the reason and returns false.
     private mutating func placeSingle(_ pod: Int) -> Bool {
         if self.explainer.reuseRefusal(of: pod, by: &self.state) { return false }
         guard let candidate = self.state.bestNode(for: pod) else {

@@ -3,15 +3,15 @@ import SchedulingModel
 
 /// Searches for the cheapest victims (`DisruptionCost`) whose eviction lets one pod or gang fit.
 ///
-/// The search works region by region: each node for a pod; each domain of each level and then the whole cluster for a
-/// gang.
+/// The search examines one region at a time. For a pod, each node is a region. For a gang, each topology domain is a
+/// region, and the whole cluster is the last. In each region:
 ///
-/// 1. It releases all victims of the lowest priorities in the region until the subject fits.
-/// 2. It puts back as many as possible, most expensive first.
+/// 1. The search removes all possible victims, one priority at a time from the lowest, until the pod or gang fits.
+/// 2. It restores as many victims as possible, most expensive first.
 /// 3. It tries smaller sets exhaustively while steps are left.
 ///
 /// The result is optimal among sets within one region, unless the step limit is reached. Nodes are searched in the
-/// order of their cheapest victim, until that victim alone costs as much as the best set.
+/// order of their cheapest victim. The search stops when that victim alone costs as much as the best set so far.
 struct PreemptionSearch {
     struct Result {
         /// Nil if no allowed evictions are enough. Empty if the subject fits without evictions.
@@ -91,7 +91,8 @@ struct PreemptionSearch {
         self.priority.map { self.victims.isOpen(position, below: $0) } ?? false
     }
 
-    /// Searches each node. Members above a gang's minimum are evicted with the gang, on whatever node they run.
+    /// Searches each node as a region, in the order of the nodes' cheapest victims. Evicting a gang also evicts its
+    /// members on other nodes.
     private func lookOnNodes(_ run: inout Run, _ state: inout SolverState) {
         var seen: Set<Int> = []
         for (position, unit) in self.victims.units.enumerated() where self.isOpen(position) {
@@ -151,7 +152,7 @@ struct PreemptionSearch {
                 guard all.count > tried, !all.isEmpty else { continue }
                 tried = all.count
                 guard self.isEnough(all, region, &state) else { continue }
-                // If no unit can be put back, no smaller set is enough either.
+                // If every unit in `all` must be evicted, no subset of `all` is enough.
                 let isSparing = self.thinOut(all, region, &state) < all.count
                 if isSparing || all.count < eligible.count { self.tryOut(eligible, region, &state) }
                 return
@@ -189,7 +190,8 @@ struct PreemptionSearch {
             return self.search.fits(on: &state, node: region.node)
         }
 
-        /// Members above the minimum count as evicted if their gang is evicted.
+        /// The cost of evicting these units. If a whole gang is evicted, its members above the minimum count in
+        /// `evictedPods`, not in `shrunkPods`.
         private func cost(_ units: [VictimUnit], _ snapshot: ClusterSnapshot) -> DisruptionCost {
             let gangs = Set(units.filter { $0.kind == .gang }.map(\.group))
             let sum = units.reduce(into: DisruptionCost()) { sum, unit in
@@ -206,8 +208,9 @@ struct PreemptionSearch {
             if self.best.map({ cost < $0.cost }) ?? true { self.best = (set, cost) }
         }
 
-        /// Puts back units that need not be evicted, most expensive first: half of them at once as long as that works,
-        /// then fewer at a time.
+        /// Drops the units that need not be evicted, most expensive first, and records the rest as a possible result.
+        /// Units are tried in batches, starting with half of them. The batch size doubles after a success and halves
+        /// after a failure.
         ///
         /// - Returns: The number of units that must be evicted.
         private mutating func thinOut(_ all: [VictimUnit], _ region: Region, _ state: inout SolverState) -> Int {

@@ -3,13 +3,16 @@ import SchedulingModel
 
 /// Finds the main reason why a pod fits on none of the nodes that it could use.
 struct ReasonFunnel {
-    /// All reasons for each node. Nodes with the same reasons share one answer; positions below refer to answers.
+    /// The rejection reasons of all nodes. An answer is one list of reasons, shared by all nodes that have that list.
+    /// The candidates in this type are indexes into `rejections.answers`.
     let rejections: NodeRejections
 
-    /// The checks, in order. A node without the requested devices is excluded first, whatever else it lacks. Taints
-    /// reserve nodes on purpose, so other requests are compared only with tolerated nodes, unless no node at all could
-    /// ever offer enough. Claimed devices are checked before taints: if only tainted nodes have free devices, the
-    /// reason is the taint.
+    /// The checks, in the order in which they exclude nodes.
+    ///
+    /// - A node without the requested devices is excluded early, whatever else it lacks.
+    /// - Taints dedicate nodes on purpose, so they are checked before the requested amounts. The exception is a request
+    ///   that is too large for every node, tainted or not.
+    /// - Claimed devices are checked before taints. If only tainted nodes have free devices, the reason is the taint.
     private enum Stage: Int, CaseIterable {
         case volumeClaim, selection, missingDevices, unsuitableDevices, neverEnoughAnywhere, claimedDevices, taints,
             neverEnough
@@ -31,7 +34,8 @@ struct ReasonFunnel {
         return (.searchLimitReached, candidates)
     }
 
-    /// Answers of the nodes that reach the devices of an allocated claim, if other nodes do not reach them.
+    /// If some nodes cannot reach the devices of an allocated claim, returns the answers of the nodes that can, or all
+    /// answers if no node can. Otherwise nil.
     private func holdersOfClaim() -> [Int]? {
         let all = Array(self.rejections.answers.indices)
         let holders = all.filter { answer in
@@ -52,10 +56,10 @@ struct ReasonFunnel {
         case (.devicesUnavailable(let shortage), .missingDevices): shortage.cause == .noMatch
         case (.devicesUnavailable(let shortage), .unsuitableDevices): shortage.cause.isForGood
         case (.devicesUnavailable(let shortage), .claimedDevices): shortage.cause.isUpToOthers
-        // Taints and missing slices may be temporary, and hide devices that could serve the request.
+        // Device taints and missing ResourceSlices may be temporary, and may hide devices that could serve the request.
         case (.devicesUnavailable, .devicePools): true
-        // Devices are checked only on nodes that have enough of them. A node with free slots, but too little memory on
-        // each card, is closer to a fit than one without free slots.
+        // Individual devices are checked only on nodes with enough free devices or slots. A node that has free slots
+        // but too little memory on each card is closer to a fit than a node without free slots.
         case (.insufficient, .amounts), (.unsuitableDevices, .devices), (.insufficientDeviceMemory, .devices): true
         case (.insufficient, .unsuitableDevices), (.unsuitableDevices, .unsuitableDevices),
             (.insufficientDeviceMemory, .unsuitableDevices):
@@ -65,7 +69,8 @@ struct ReasonFunnel {
         }
     }
 
-    /// The most frequent reason of a stage among the candidates that lack the least. Ties go to the first code.
+    /// The most frequent reason of a stage, among the candidates with the fewest reasons in that stage. Ties go to the
+    /// code that is declared first in `ReasonCode`.
     private func commonest(_ stage: Stage, _ candidates: [Int]) -> ReasonCode {
         let all = candidates.map { answer in
             (
@@ -73,7 +78,8 @@ struct ReasonFunnel {
                 nodeCount: self.rejections.nodeCounts[answer]
             )
         }
-        // Nodes that could never fit the pod are ignored, because their reasons do not show what the others lack.
+        // If evictions could help on some nodes, only those nodes count. The reasons of nodes that can never fit the
+        // pod would hide what these nodes lack.
         let resolvable = all.filter { $0.reasons.allSatisfy(\.isResolvableByPreemption) }
         let failing = resolvable.isEmpty ? all : resolvable
         let fewest = failing.map(\.reasons.count).min() ?? 0

@@ -6,8 +6,8 @@ struct VictimUnit {
     let kind: Disruption.Kind
     /// The top-level group, or -1 for a pod without a gang.
     let group: Int
-    /// For a gang the members that it needs. Those above its minimum are separate units of kind `shrink`, which are
-    /// evicted with the gang.
+    /// The pod indexes. For a unit of kind `gang`, these are the members that the gang needs to run. Each member above
+    /// the gang's minimum is a separate unit of kind `shrink`, and is also evicted if the gang is.
     let pods: [Int]
     let priority: Int32
     let cost: DisruptionCost
@@ -22,11 +22,11 @@ extension VictimUnit {
     }
 }
 
-/// All pods that may be evicted for pods of a higher priority: single pods, whole gangs, and members of gangs above
-/// their minimum, the last in ring order first.
+/// All possible victims: single pods, whole gangs, and members above a gang's minimum. The members with the last ranks
+/// are the ones that count as above the minimum.
 ///
-/// A gang is left out if one of its members may not be evicted, gets its node only in this plan, or is on a node that
-/// no longer exists.
+/// A gang is left out if one of its members gets its node only in this plan, or is on a node that no longer exists. If
+/// a member may not be evicted, the gang is never evicted as a whole.
 struct VictimUnits {
     /// Cheapest first. Ties are ordered by the lowest pod index.
     private(set) var units: [VictimUnit] = []
@@ -34,7 +34,8 @@ struct VictimUnits {
     private(set) var positionsByNode: [Int: [Int]] = [:]
     /// The highest priority among the units of each gang.
     private(set) var highestPriorityByGroup: [Int: Int32] = [:]
-    /// By position in `units`: whether the unit was chosen, or its gang has changed.
+    /// For each unit, whether it is no longer a possible victim: it was already chosen, or this plan has changed its
+    /// gang.
     private var isGone: [Bool] = []
     private let snapshot: ClusterSnapshot
     private let losses: JobLosses

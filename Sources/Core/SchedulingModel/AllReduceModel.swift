@@ -1,6 +1,6 @@
-/// Bandwidths for predicting a ring all-reduce, as data that a configuration may replace.
+/// The bandwidths that are used to predict the time of a ring all-reduce. The configuration can override them.
 ///
-/// Orders of magnitude per GPU and direction, in bytes per second. Sources: NVIDIA's NVLink generation tables
+/// The values are approximate, in bytes per second per GPU and direction. Sources: NVIDIA's NVLink generation tables
 /// (NVLink 5: 900 GB/s, 4: 450, 3: 300 per direction), 400 Gb/s NDR InfiniBand or EFA (50 GB/s), PCIe Gen 4 × 16.
 public struct AllReduceModel: Hashable, Sendable {
     /// The bandwidth of the GPUs or network resources whose name matches a pattern.
@@ -16,7 +16,7 @@ public struct AllReduceModel: Hashable, Sendable {
     }
 
     public var payloadBytes: Int64 = 1 << 30
-    /// Matched as a part of the GPU product's name. The first match wins.
+    /// NVLink bandwidths. The first pattern that occurs in the GPU's product name applies.
     public var nvlinkRates: [Rate] = [
         Rate("B200", bytesPerSecond: 900e9), Rate("B300", bytesPerSecond: 900e9),
         Rate("H100-PCIe", bytesPerSecond: 64e9), Rate("H100", bytesPerSecond: 450e9),

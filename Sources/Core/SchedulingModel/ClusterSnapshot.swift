@@ -9,7 +9,7 @@ public struct ClusterSnapshot: Hashable, Sendable {
     public internal(set) var topology: Topology
     public internal(set) var budgets: [DisruptionBudget]
 
-    /// - Precondition: Names and keys are unique. The import reports duplicates earlier.
+    /// - Precondition: Names and keys are unique. `ClusterImport` reports duplicates before it creates a snapshot.
     public init(
         nodes: consuming [NodeState], pods: consuming [PodState], groups: [PodGroup] = [],
         topology: Topology = Topology(), budgets: [DisruptionBudget] = []
@@ -69,8 +69,8 @@ public struct ClusterSnapshot: Hashable, Sendable {
 
     /// For each search the first position for which `isBefore` is false, or `count` if there is none.
     ///
-    /// The searches run in lockstep: while one waits for memory, the next continues. In a large cluster most reads miss
-    /// the cache.
+    /// The binary searches advance together, one step at a time. In a large cluster most reads miss the CPU cache, and
+    /// this order lets the CPU continue one search while another waits for memory.
     private static func positions(
         of searchCount: Int, in count: Int, isBefore: (_ search: Int, _ position: Int) -> Bool
     ) -> [Int] {
@@ -86,8 +86,8 @@ public struct ClusterSnapshot: Hashable, Sendable {
         return positions
     }
 
-    /// Devices held by bound pods, per pod index. Devices that the API does not report are assumed by the node's
-    /// allocation rule, for pods in order of creation time, then key.
+    /// The devices that each bound pod holds, by pod index. If the API does not report a pod's devices, they are
+    /// inferred from the node's allocation rule. Such pods are processed in order of creation time, then key.
     ///
     /// - Parameter nodes: The nodes whose pods are considered; nil for all.
     /// - Complexity: O(*p* log *p* + *p* · *d*), *p* bound pods with devices, *d* devices on a node.

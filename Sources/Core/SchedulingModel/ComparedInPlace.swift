@@ -1,7 +1,7 @@
 /// An element of a snapshot's long sorted lists that is compared without a copy.
 ///
-/// Most elements are unchanged from the previous snapshot. `==` on array elements copies both first and retains and
-/// releases each field; comparing field by field through pointers copies nothing and takes a seventh of the time.
+/// Most elements are unchanged from the previous snapshot. `==` on array elements first copies both elements, which
+/// retains and releases each field. A comparison through pointers copies nothing and takes a seventh of the time.
 protocol ComparedInPlace: Equatable {
     associatedtype Key: Comparable
     var snapshotKey: Key { get }

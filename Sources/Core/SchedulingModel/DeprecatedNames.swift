@@ -32,7 +32,8 @@ extension PodState {
         set { self.isTerminationOverdue = newValue }
     }
 
-    // A call that uses neither former label matches both initializers, and must choose the other.
+    // A call without `standing:` and `belongsToNode:` matches both initializers. The attribute makes the compiler
+    // choose the one that is not deprecated.
     @_disfavoredOverload
     @available(*, deprecated, message: "use the labels schedulingPhase and isDaemonOrStaticPod")
     public init(

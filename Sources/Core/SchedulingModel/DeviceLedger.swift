@@ -1,7 +1,10 @@
 /// The load on each device of one pool.
 ///
-/// Protocol of use: 1. `choose` says which devices a request would get, or that it does not fit; 2. `take` books
-/// them; 3. `giveBack` undoes exactly that booking. `choose` never changes anything. The rules are in `DeviceRule`.
+/// The allocation rules are in `DeviceRule`. To use a ledger:
+///
+/// 1. Call `choose` to find the devices that a request would get. It changes nothing.
+/// 2. Call `take` to record each device as allocated.
+/// 3. Call `giveBack` to undo exactly that allocation.
 public struct DeviceLedger: Hashable, Sendable {
     public let pool: DevicePool
     public private(set) var loads: [DeviceLoad]
@@ -78,7 +81,7 @@ public struct DeviceLedger: Hashable, Sendable {
             isFraction: assignment.kind == .fraction, on: &self.loads[assignment.index], sign: sign)
     }
 
-    /// Checks that no load is negative and that a device taken whole has one client.
+    /// Asserts that no device has a negative client count or negative memory.
     public func checkInvariants() {
         for load in self.loads {
             assert(load.clientCount >= 0, "negative client count \(load.clientCount)")

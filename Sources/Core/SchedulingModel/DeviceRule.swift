@@ -5,8 +5,8 @@ public struct DeviceLoad: Hashable, Sendable {
     public var memoryMiB: Int64 = 0
     public var thousandths: Int32 = 0
     public var clientCount: Int32 = 0
-    /// Clients that hold the whole device. More than one only while capacity is reserved for a pod that waits for
-    /// others to leave.
+    /// The number of clients that hold the whole device. It exceeds 1 only while the device is reserved for a pod that
+    /// waits for the current client to terminate.
     public var wholeCount: Int32 = 0
     /// The number of clients that have capacity reserved on the device and wait for other pods to terminate.
     public var comingCount: Int32 = 0
@@ -53,8 +53,8 @@ public struct DeviceDemandRule: Hashable, Sendable {
 
 /// How the devices of one pool are allocated, reduced to numbers.
 ///
-/// All functions are arithmetic on loads that the caller keeps, so that a ledger and a table of a hundred thousand
-/// nodes follow the same rules.
+/// The rule has no state: the caller keeps the loads and passes them in. `DeviceLedger` and the solver's table of all
+/// nodes can therefore use the same code.
 public struct DeviceRule: Hashable, Sendable {
     /// Each device serves one client, or several that declare fractions.
     public let isExclusive: Bool
@@ -68,7 +68,7 @@ public struct DeviceRule: Hashable, Sendable {
     public let slotsPerDevice: Int32
     /// -1 if unknown.
     public let memoryMiBPerDevice: Int64
-    /// The maximum that one client may use; -1 if unknown.
+    /// The maximum memory that one client may use; -1 if unknown.
     public let memoryMiBLimitPerClient: Int64
 
     public init(_ pool: DevicePool) {
@@ -102,7 +102,7 @@ public struct DeviceRule: Hashable, Sendable {
     /// Whether one more client of `request` fits on a device with this load.
     @inline(__always)
     public func hasRoom(for request: DeviceDemandRule, beside load: DeviceLoad) -> Bool {
-        // A device with no thousandths left takes no other pod, however little the pod requests.
+        // A device whose 1000 thousandths are all allocated accepts no other pod, however little the pod requests.
         if load.isTakenWhole || load.thousandths >= 1000 || request.needsIdleDevices && !load.isIdle { return false }
         let thousandths = request.thousandthsPerDevice
         switch (request.kind, self.isExclusive) {
@@ -132,9 +132,9 @@ public struct DeviceRule: Hashable, Sendable {
     /// The devices that `request` would get, or nil if it does not fit. The caller checks whether the pool serves such
     /// requests at all.
     ///
-    /// If a plugin picks the device, the request must fit on every device that the plugin's rule allows; the result
-    /// names the lowest of them. If the planner picks, it takes the fullest device on which the request fits, idle
-    /// devices last, and the lowest index among equals.
+    /// If a plugin picks the device, the request must fit on every device that the plugin may pick. The result is then
+    /// the device with the lowest index among these. If the planner picks, it takes the fullest device on which the
+    /// request fits. Ties go to the lowest index.
     ///
     /// - Parameters:
     ///   - range: The positions of the pool's devices in `loads`.
@@ -180,8 +180,8 @@ public struct DeviceRule: Hashable, Sendable {
         return open.first
     }
 
-    /// The devices that `request` may get next, without regard to memory and fractions: those that the plugin's rule
-    /// allows, or every device with a free slot if the planner picks.
+    /// The devices that `request` may get next, without regard to memory and fractions. If a plugin picks, these are
+    /// the devices that its rule allows. If the planner picks, they are all devices with a free slot.
     public func candidates(for request: DeviceDemandRule, in loads: [DeviceLoad], _ range: Range<Int>) -> DeviceSet {
         let isFractionOfCard = request.kind == .fraction && self.isExclusive
         var open = DeviceSet()
@@ -219,8 +219,8 @@ public struct DeviceRule: Hashable, Sendable {
     }
 
     /// The devices that a running pod is assumed to hold, by the rule of the plugin or planner that picked them. Memory
-    /// is ignored, because a plugin does not know it. Returns fewer than `request.count` devices if the known loads
-    /// leave too few.
+    /// is ignored, because a plugin does not know the pods' memory requests. Returns fewer than `request.count` devices
+    /// if the known loads leave too few.
     public func assumeHeld(_ request: DeviceDemandRule, on loads: [DeviceLoad], _ range: Range<Int>) -> DeviceSet {
         var chosen = DeviceSet()
         if self.isExclusive, request.kind != .fraction {
@@ -302,8 +302,8 @@ public struct DeviceRule: Hashable, Sendable {
     @inline(__always)
     public func book(memoryMiB: Int64, thousandths: Int32, isFraction: Bool, on load: inout DeviceLoad, sign: Int) {
         load.clientCount += Int32(sign)
-        // A pod's declarations are untrusted. The clamps keep one client from overflowing a sum, and make removing it
-        // exact.
+        // A pod's declarations are untrusted. Clamping them prevents overflow, so removing a client restores the
+        // previous sums exactly.
         load.memoryMiB += Int64(sign) * min(max(memoryMiB, 0), 1 << 40)
         load.thousandths += Int32(sign) * min(max(thousandths, 0), 1 << 15)
         if self.isExclusive, !isFraction { load.wholeCount += Int32(sign) }

@@ -20,13 +20,15 @@ public struct DeviceSet: Hashable, Sendable {
         index < 64 ? self.low & (1 << UInt64(index)) != 0 : self.high & (1 << UInt64(index - 64)) != 0
     }
 
-    /// Indices below 0, or at or beyond `capacity`, are ignored.
+    /// Ignores an index at or beyond `capacity`.
+    ///
+    /// - Precondition: `index` is not negative.
     @inline(__always)
     public mutating func insert(_ index: Int) {
         if index < 64 { self.low |= 1 << UInt64(index) } else { self.high |= 1 << UInt64(index - 64) }
     }
 
-    /// All other devices.
+    /// All indices below `capacity` that are not in this set.
     public var inverted: DeviceSet {
         var others = DeviceSet()
         (others.low, others.high) = (~self.low, ~self.high)

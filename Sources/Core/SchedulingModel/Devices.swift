@@ -1,7 +1,7 @@
 /// Devices of one kind on one node that are requested by one resource name.
 ///
-/// Device indices run from 0 to `deviceCount - 1`. They only distinguish devices: the API seldom reports which physical
-/// device an index is.
+/// Device indices run from 0 to `deviceCount - 1`. An index only tells devices apart: Kubernetes seldom reports which
+/// physical device a pod uses. A client is a pod that uses a device.
 public struct DevicePool: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         /// One pod per device, or several pods that declare fractions of it.
@@ -63,7 +63,7 @@ public struct DevicePool: Hashable, Sendable {
         return max(0, most - self.memoryMiBByDevice[index])
     }
 
-    /// The load of each device while no pod uses the pool.
+    /// The initial load of each device, when no pod uses the pool.
     public var idleLoads: [DeviceLoad] {
         var loads = Array(repeating: DeviceLoad(), count: max(0, self.deviceCount))
         for index in loads.indices where !self.memoryMiBByDevice.isEmpty {
@@ -131,11 +131,13 @@ public struct DeviceRequest: Hashable, Sendable {
 
     /// Whether devices of `pool` can serve this request at all, regardless of their current load.
     ///
-    /// A whole-device request is never served by a shared device or a slice. A slot request is served by any kind. A
-    /// fraction is served by an unshared device, which it then shares only with other fractions, or by a device whose
-    /// agent enforces fractions. A request for several slots is refused if a plugin picks the devices, because it may
-    /// allocate one device twice. An agent that enforces fractions gives a client the whole card unless it declares
-    /// less, so a slot request without a declaration is refused there.
+    /// - A whole-device request is never served by a shared device or a MIG slice.
+    /// - A slot request is served by any kind of device, with two exceptions. A request for several slots is refused if
+    ///   a plugin picks among shared devices, because the plugin may allocate one device twice. A request that declares
+    ///   neither memory nor thousandths is refused if a node agent enforces fractions, because the agent would give the
+    ///   pod the whole card.
+    /// - A fraction is served by a device whose node agent enforces fractions, or by an exclusive device. An exclusive
+    ///   device is then shared only with other fractions.
     public func isServed(by pool: DevicePool) -> Bool {
         guard self.resource == pool.resource else { return false }
         switch (self.kind, pool.kind) {
@@ -156,7 +158,7 @@ public struct DeviceRequest: Hashable, Sendable {
 
     /// The memory that this request takes on a device of `pool`; nil if the pool's memory is unknown.
     ///
-    /// - Parameter index: Which device; nil for the largest.
+    /// - Parameter index: The index of the device; nil for the device with the most memory.
     public func memoryMiB(on pool: DevicePool, at index: Int? = nil) -> Int64? {
         if let declared = self.memoryMiBPerDevice { return declared }
         guard let largest = pool.memoryMiBPerDevice else { return nil }
@@ -177,7 +179,8 @@ public struct DeviceAssignment: Hashable, Sendable {
     /// The memory that the pod takes on the device; nil for a whole device, or if unknown.
     public var memoryMiB: Int64?
     public var thousandths: Int?
-    /// False only if the API reports the device, or the node's agent follows the planner's choice.
+    /// Whether `index` is only a guess. False if the API reports the device, or if the node's agent follows the
+    /// planner's choice.
     public var isAssumed: Bool
 
     public init(

@@ -1,7 +1,7 @@
 /// The tree that pod groups form through their parents. A gang is a top-level group with everything below it.
 ///
-/// Invalid declarations are reported elsewhere and do no harm here: a parent that does not exist is ignored, and in a
-/// cycle of parents the group with the last key becomes the top-level one.
+/// Invalid declarations are reported elsewhere, and this type tolerates them. A parent that does not exist is ignored.
+/// If parents form a cycle, the group whose key sorts last becomes the top-level group.
 public struct GroupHierarchy: Sendable {
     public let groups: [PodGroup]
     /// The position in `groups` of each group's parent; -1 for a top-level group.
@@ -38,8 +38,8 @@ public struct GroupHierarchy: Sendable {
         guard groups.contains(where: { $0.parent != nil }) else { return Array(repeating: -1, count: groups.count) }
         let positions = Dictionary(groups.enumerated().map { ($1.key, $0) }) { $1 }
         var parents = groups.map { $0.parent.flatMap { positions[$0] } ?? -1 }
-        // For each group, the start of the first walk that visited it. A walk that visits a group twice has found a
-        // cycle.
+        // Each walk follows the parents upwards from one group. `reachedFrom` holds the start of the first walk that
+        // visited each group. A walk that visits a group twice has found a cycle.
         var reachedFrom = Array(repeating: -1, count: groups.count)
         for start in groups.indices {
             var current = start

@@ -1,16 +1,17 @@
-/// How a Job reacts when it loses pods. Each lost pod counts as a failure: after too many the Job fails permanently,
-/// and each one lengthens the Job's delay before it creates new pods.
+/// How a Job reacts when it loses pods. Each lost pod counts as a failure and lengthens the Job's delay before it
+/// creates new pods. After too many failures, the Job fails permanently.
 ///
-/// Pods whose failures are counted together share one value: all pods of a Job, or those of one index if each index has
-/// its own limit. Pods of other controllers have none, because these replace pods at once and without a limit.
+/// All pods of a Job share one `JobRetries`. If each completion index has its own limit, only the pods of one index
+/// share it. Pods of other controllers have no `JobRetries`, because those controllers replace pods at once and without
+/// a limit.
 public final class JobRetries: Hashable, Sendable {
-    /// The Job, in the namespace of its pods.
+    /// The name of the Job, which is in the same namespace as its pods.
     public let job: String
     /// The completion index, if the Job counts failures per index.
     public let index: Int?
     /// How many more pods may be evicted before the Job fails permanently. Nil: any number.
     public let evictionsLeft: Int?
-    /// Pods lost since the last one that succeeded.
+    /// The number of pods that the Job has lost since one of its pods last succeeded.
     public let lossCount: Int
 
     public init(job: String, index: Int? = nil, evictionsLeft: Int?, lossCount: Int = 0) {
@@ -60,7 +61,7 @@ public struct JobLosses: Sendable {
 
     /// True if no pod belongs to a Job.
     public let isEmpty: Bool
-    /// Terminating pods, which the Job may not have counted yet.
+    /// The number of terminating pods. Their Job may not have counted them as failures yet.
     private let leaving: [Account: Int]
 
     public init(_ pods: some Sequence<PodState>) {
@@ -84,7 +85,7 @@ public struct JobLosses: Sendable {
         .sorted()
     }
 
-    /// The longest time that a Job of these pods waits before it creates new pods.
+    /// The longest time that any Job waits before it creates new pods, if these pods are evicted.
     public func waitSeconds(afterEvicting pods: some Sequence<PodState>) -> Int {
         if self.isEmpty { return 0 }
         return self.losses(pods).map { account, loss in

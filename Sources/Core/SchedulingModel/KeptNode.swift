@@ -1,7 +1,7 @@
 /// A bought node that runs no workload but is not scaled down, with the reasons.
 public struct KeptNode: Hashable, Sendable {
     public enum Rule: String, Hashable, Comparable, CaseIterable, Sendable {
-        /// The node or the pod has an annotation that forbids it, such as `karpenter.sh/do-not-disrupt`.
+        /// The node or the pod has an annotation that forbids disruption, such as `karpenter.sh/do-not-disrupt`.
         case annotation = "Annotation"
         /// The pod is part of the cluster's own components.
         case systemPod = "SystemPod"
@@ -19,9 +19,9 @@ public struct KeptNode: Hashable, Sendable {
         case whenEmpty = "WhenEmpty"
         /// The pool is at its minimum size.
         case poolMinimum = "PoolMinimum"
-        /// The pool keeps empty nodes ready.
+        /// The pool keeps the node as a warm node: empty and ready for future pods.
         case warmNodes = "WarmNodes"
-        /// A disruption budget of the pool allows no further node.
+        /// A disruption budget of the pool does not allow disrupting another node now.
         case nodeDisruptionBudget = "NodeDisruptionBudget"
 
         /// The configuration no longer has the node's pool, so nothing can delete the machine.
@@ -32,7 +32,7 @@ public struct KeptNode: Hashable, Sendable {
 
     public struct Reason: Hashable, Sendable {
         public var rule: Rule
-        /// Nil if the reason lies with the node or its pool.
+        /// The pod that prevents the scale-down; nil if the cause is the node or its pool.
         public var pod: PodKey?
 
         public init(_ rule: Rule, pod: PodKey? = nil) {

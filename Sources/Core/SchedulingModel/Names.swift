@@ -44,7 +44,7 @@ public struct ResourceName: Hashable, Comparable, Sendable, CustomStringConverti
     public static let memory = ResourceName("memory")
     public static let ephemeralStorage = ResourceName("ephemeral-storage")
     public static let pods = ResourceName("pods")
-    /// The name under which a pool's limits count its machines.
+    /// The key in a pool's `limits` that limits the number of machines.
     package static let nodes = ResourceName("nodes")
     public static let nvidiaGPU = ResourceName("nvidia.com/gpu")
 

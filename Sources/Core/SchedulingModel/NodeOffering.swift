@@ -40,7 +40,7 @@ public struct NodeOffering: Hashable, Sendable {
     public var interruptionsPerHour: Double
     /// The node as it will be once its device plugin has registered. Its name is never used.
     public var template: NodeState
-    /// What the whole machine has, including what pods cannot use. It counts towards the pool's limits.
+    /// The machine's total capacity, including the part that is not allocatable. It counts towards the pool's limits.
     public var capacity = ResourceAmounts()
     /// The number of accelerators in the machine.
     package var deviceCount: Int { Int(clamping: self.capacity.entries.first { $0.name.isExtended }?.amount ?? 0) }
@@ -84,34 +84,37 @@ public struct NodePool: Hashable, Sendable {
     /// Whether pods may be moved off under-used nodes so that these can be scaled down. Empty nodes are scaled down in
     /// any case.
     public var movesPods = true
-    /// Minimums for certain times, in any order. The largest of `minNodes` and the minimums that apply at a time
-    /// counts.
+    /// Minimum node counts for certain times, in any order. At any time, the pool's minimum is the largest of
+    /// `minNodes` and the active schedules.
     public var schedules: [ScheduledMinimum] = []
     /// The time from a machine's launch to a usable node. Nodes for a schedule are bought this long before its window
     /// opens.
     public var bootSeconds: Int64 = 0
-    /// How long the provider may wait for capacity before it abandons a launch; 0 if it knows at once.
+    /// How long the provider may wait for capacity before it abandons a launch; 0 if the provider accepts or refuses a
+    /// launch immediately.
     public var launchWaitSeconds: Int64 = 0
-    /// The labels that distinguish the autoscaler's node group from others with the same machines.
+    /// The node labels that identify the pool's cluster-autoscaler node group among groups with the same machine type.
+    /// Set only for pools that use ProvisioningRequests.
     package var groupLabels: [String: String] = [:]
-    /// The most restrictive of the budgets that apply at a time counts.
+    /// Limits on how many nodes may be disrupted at once. If several budgets are active, the most restrictive applies.
     public var disruptionBudgets: [NodeDisruptionBudget] = []
     /// Whether the machines belong to a group that automatically replaces each lost machine.
     public var replacesLostMachines = false
-    /// Whether a launch can fail after its machines were named, as NodeClaims can. The provider's lists show that at
-    /// once, and the other machines of a gang are then deleted.
+    /// Whether a launch can still fail after the provider has returned the machines' names, as with Karpenter
+    /// NodeClaims. The provider's list of machines shows such a failure at once, and the gang's other machines are then
+    /// deleted.
     public var launchesFailLate = false
-    /// The most that the pool's machines may have together, by resource.
+    /// The maximum total capacity of the pool's machines, by resource.
     public var limits: [ResourceName: Int64] = [:]
     /// The machines of all pools with the same `limitGroup` count together towards `limits`.
     public var limitGroup: String?
     /// The total capacity of the current machines of this pool and of the other pools in its `limitGroup`.
     public var used = ResourceAmounts()
-    /// Pods that DaemonSets create on new nodes, each on the nodes that it selects and tolerates. The templates do not
-    /// include them.
+    /// The pods that DaemonSets will create on new nodes. Each pod runs only on nodes that it selects and whose taints
+    /// it tolerates. The offerings' node templates do not include these pods.
     public var daemons: [PodState] = []
-    /// The operator's declarations for every node of the pool. The templates include them; they are not derived from a
-    /// catalogue.
+    /// The labels and allocatable amounts that the pool's settings declare for every node, as opposed to values from a
+    /// machine catalogue. The offerings' node templates include them.
     public var declaredLabels: [String: String] = [:]
     public var declaredAllocatable = ResourceAmounts()
 

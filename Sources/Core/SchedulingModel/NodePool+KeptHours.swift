@@ -1,8 +1,8 @@
 extension NodePool {
     /// Average hours per week for which the pool keeps newly bought nodes without any workload.
     ///
-    /// A warm node stays all week, as does a node of the pool's minimum. A node of a schedule stays while its window is
-    /// open.
+    /// Warm nodes and nodes for the pool's minimum are kept all week. A node for a schedule is kept while the
+    /// schedule's window is open.
     ///
     /// - Parameters:
     ///   - count: The number of nodes that are bought, from 1. They bring the pool to its current minimum.
@@ -18,7 +18,7 @@ extension NodePool {
     package func keptHoursPerWeek(
         ofNewest count: Int, of target: Int, warm: Int = 0, atSeconds seconds: Int64
     ) -> Double {
-        // The boot time is ignored: it also costs money, but only for minutes.
+        // The boot time is ignored, because it adds only a few minutes of cost.
         var pool = self
         pool.bootSeconds = 0
         let end = seconds + 7 * 86_400

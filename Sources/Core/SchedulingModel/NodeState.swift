@@ -4,8 +4,8 @@ public struct NodeState: Hashable, Sendable {
     public var labels: [String: String]
     /// Includes `Taint.unschedulable` for a cordoned node and `Taint.notReady` for one that is not ready.
     public var taints: [Taint]
-    /// Every resource that the node offers to pods, including `pods`. Never `capacity`, which also counts unhealthy
-    /// devices.
+    /// Every resource that the node offers to pods, including `pods`. This is `status.allocatable`, because
+    /// `status.capacity` also counts unhealthy devices.
     public var allocatable: ResourceAmounts
     /// At most one pool per resource name.
     public var devicePools: [DevicePool]
@@ -52,11 +52,11 @@ public struct NodeState: Hashable, Sendable {
     /// The machine that the provider ID names: `aws:///us-east-1a/i-0123` is `i-0123`.
     public var machine: MachineID? { self.providerID.flatMap(MachineID.init(providerID:)) }
 
-    /// Whether it is cordoned or not ready, so that it takes no new pods.
+    /// Whether the node is cordoned or not ready, so that it accepts no new pods.
     public var isClosed: Bool { self.taints.contains(.notReady) || self.taints.contains(.unschedulable) }
 
-    /// Whether the node's labels give its domain on the axis. If not, the domain is unknown and the node cannot meet a
-    /// requirement on it; other schedulers treat such a node as outside every domain.
+    /// Whether the node has the label that names its domain on the axis. A node without the label cannot meet a
+    /// topology requirement on that axis. Other schedulers also treat such a node as outside every domain.
     public func isLabeled(for axis: TopologyAxis) -> Bool {
         switch axis {
         case .level(let index): self.topologyPath.indices.contains(index) && self.topologyPath[index] != nil
@@ -85,7 +85,7 @@ public struct NodeState: Hashable, Sendable {
 }
 
 extension MachineID {
-    /// The machine that a provider ID names, by its last part. Nil if there is none.
+    /// Takes the machine's name from the last path component of a provider ID. Nil if the ID has no components.
     ///
     /// Azure numbers the machines of each scale set from 0, so their names include the scale set:
     /// `azure:///…/virtualMachineScaleSets/aks-gpu-vmss/virtualMachines/0` is `aks-gpu-vmss/0`.

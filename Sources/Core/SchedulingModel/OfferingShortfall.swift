@@ -5,10 +5,10 @@ public struct OfferingShortfall: Hashable, Sendable {
     public var offering: OfferingKey
     /// A current or former node of this offering in the pool. Nil if only the requests of DaemonSets are known.
     public var node: NodeName?
-    /// What such a node lacks for the pod alone. Empty if the pod alone would fit, but not together with others of its
-    /// gang or with the pods that run on every node.
+    /// Why such a node would reject the pod. Empty if the pod fits alone, but not together with other members of its
+    /// gang or with the node's DaemonSet pods.
     public var reasons: [RejectionReason]
-    /// Whether the node never finished starting. No pod can run on such a node.
+    /// Whether the node never finished starting: it kept a start-up taint or did not report all of its devices.
     public var isOfStart = false
 
     public init(pool: String, offering: OfferingKey, node: NodeName? = nil, reasons: [RejectionReason] = []) {

@@ -36,11 +36,11 @@ public struct Assignment: Hashable, Sendable {
     public var node: NodeName
     /// Sorted by resource, then index.
     public var devices: [DeviceAssignment]
-    /// Devices for the pod's claims, by claim, request and device. The driver's allocator may choose equal ones
-    /// instead.
+    /// Devices for the pod's claims, by claim, request and device. If Berth does not allocate the claims itself,
+    /// equivalent devices may be allocated instead.
     public var claimedDevices: [ClaimedDevice] = []
-    /// The devices of `claimedDevices` by name, as they are written to the claims. Empty in a plan; the control loop
-    /// fills it in when it decides.
+    /// The devices of `claimedDevices` by name, as they are written to the claims. The planner leaves this empty. The
+    /// control loop fills it in when it acts on the assignment.
     public var allocatedDevices: [AllocatedDevice] = []
     /// The pod's position in its gang's communication ring. If the pod already has a rank, the plan keeps it.
     public var rank: Int?
@@ -75,18 +75,19 @@ public struct GroupPlacement: Hashable, Sendable {
     public var group: PodGroupKey
     /// Bound and pending members in all leaf groups below this group.
     public var memberCount: Int
-    /// As in `PodGroup`: pods of a leaf group, subgroups of any other.
+    /// The minimum number of pods for a leaf group, or of subgroups for a group that has subgroups.
     public var minMember: Int
-    /// The fewest pods that start together.
+    /// The minimum number of pods that must start together.
     public var minPods: Int
     /// Members that have a node, including those placed by this plan.
     public var placedCount: Int
     /// The narrowest axis on which all placed members share one domain. Nil if there is none or nothing is placed.
     public var axis: TopologyAxis?
-    /// The one domain on `axis`, or the domains of the widest level over which the members are spread.
+    /// The domain on `axis` that all placed members share. If `axis` is nil, the members' domains on the widest
+    /// topology level.
     public var domains: [TopologyDomain]
-    /// The number of ring neighbours in different domains of the narrowest level. The ring is ordered by leaf group,
-    /// then rank; the last member is a neighbour of the first.
+    /// The number of links in the gang's communication ring that connect different domains of the narrowest topology
+    /// level. The ring is ordered by leaf group, then rank, and its last member links to the first.
     public var crossDomainHops: Int
     public var allReduce: AllReducePrediction?
     /// Hints about a placed gang, such as an RDMA network that it should request but does not.
@@ -119,7 +120,7 @@ public struct GroupPlacement: Hashable, Sendable {
 public struct AllReducePrediction: Hashable, Sendable {
     public var payloadBytes: Int64
     public var seconds: Double
-    /// A lower bound: under the same cost model no placement of these members takes less, even in the empty cluster.
+    /// A lower bound: under the same cost model, no placement of these members is faster, even in an empty cluster.
     public var boundSeconds: Double
 
     public init(payloadBytes: Int64, seconds: Double, boundSeconds: Double) {
@@ -161,7 +162,8 @@ public struct Evidence: Hashable, Sendable {
     public struct Shortfall: Hashable, Sendable {
         public var resource: ResourceName
         public var requested: Int64
-        /// The free amount on the best node. If it covers the request, that node lacks something else.
+        /// The free amount on the node that is closest to a fit. If this amount covers the request, that node lacks
+        /// something else.
         public var bestFree: Int64
         /// Allocatable on the largest node.
         public var largestAllocatable: Int64
@@ -212,9 +214,9 @@ public struct Evidence: Hashable, Sendable {
         }
     }
 
-    /// The number of nodes per first failing check, most frequent first, then by code.
+    /// The number of rejected nodes for each reason. A node counts only for the first check that it fails.
     public var nodesByReason: [ReasonCode: Int]
-    /// The node that lacks the least; `bestNodeReasons` lists everything it lacks.
+    /// The node that is closest to a fit. `bestNodeReasons` lists all reasons why this node rejects the pod.
     public var bestNode: NodeName?
     public var bestNodeReasons: [RejectionReason]
     public var shortfalls: [Shortfall]
@@ -240,12 +242,12 @@ public struct Evidence: Hashable, Sendable {
     }
 }
 
-/// The smallest change found that makes the workload fit. Each was tried on the snapshot and worked. The one exception
-/// is `addNodes` with more than 256 nodes, whose count is computed.
+/// The smallest change that the search found to make the workload fit. Each fix was verified on the snapshot, except
+/// `addNodes` with more than 256 nodes, whose count is only computed.
 public enum Fix: Hashable, Sendable {
     /// These pods are terminating. The workload fits when they are gone.
     case waitForTermination(pods: [PodKey], nodes: [NodeName])
-    /// The workload fits after these pods move to these nodes, given in the same order.
+    /// The workload fits after each pod in `pods` moves to the node at the same position in `to`.
     case movePods(pods: [PodKey], to: [NodeName])
     /// The workload fits on these nodes after these lower-priority pods are evicted.
     case preempt(pods: [PodKey], nodes: [NodeName])
@@ -253,7 +255,7 @@ public enum Fix: Hashable, Sendable {
     case freePods(pods: [PodKey], nodes: [NodeName])
     /// Tolerating all of these taints makes this many more nodes available.
     case addTolerations([Taint], nodeCount: Int)
-    /// Adding this many empty nodes like this one.
+    /// The workload fits if `count` empty nodes like the named node are added.
     case addNodes(count: Int, like: NodeName)
     /// The next wider axis on which the gang fits. Nil: without a topology constraint.
     case widenTopology(to: TopologyAxis?)
@@ -267,16 +269,17 @@ public enum Fix: Hashable, Sendable {
     case lowerDeviceMemory(resource: ResourceName, toMiB: Int64)
     /// The workload fits on this many nodes if it accepts devices that other pods may share.
     case shareDevices(nodeCount: Int)
-    /// Without this condition, this many nodes would fit.
+    /// The workload fits on this many nodes without the constraint that the reason code names.
     case relaxConstraint(ReasonCode, nodeCount: Int)
-    /// Setting `nodeTaintsPolicy: Honor` in the required topology spread constraints, so that domains behind taints no
-    /// longer count.
+    /// Set `nodeTaintsPolicy: Honor` in the required topology spread constraints, so that nodes with untolerated taints
+    /// no longer count.
     case honorNodeTaints
     /// The declaration itself must change. The evidence says how.
     case correctObject
     /// No controller recreates these pods. Delete and create them again to get them placed on other nodes.
     case createAgain(pods: [PodKey])
-    /// Raising the `backoffLimit` of this Job, `namespace/name`, so that it survives the replacement of its pods.
+    /// Raise the `backoffLimit` of this Job (`namespace/name`), so that the Job does not fail when its pods are
+    /// replaced.
     case raiseBackoffLimit(job: String)
 
     /// Whether the fix changes the workload itself, so that it fits into the free capacity.
@@ -296,8 +299,8 @@ public struct PlanSummary: Hashable, Sendable {
     public var acceleratorsAllocatable = 0
     public var acceleratorsAllocatedBefore = 0
     public var acceleratorsAllocatedAfter = 0
-    /// The number of accelerators that are free after the plan, but on nodes where pods like those of this snapshot,
-    /// bound or pending, could not use them. Each pod shape is weighted by its frequency.
+    /// The expected number of accelerators that are free after the plan, but on a node where a typical pod could not
+    /// use them. The typical pod is drawn from the snapshot's bound and pending pods that request devices.
     public var fragmentedAccelerators = 0.0
     /// Devices that are free after the plan, on schedulable nodes where no pending pod can use them.
     public var unusableAccelerators = 0
@@ -310,14 +313,14 @@ public struct PlanSummary: Hashable, Sendable {
     public var foreignScheduler = 0
     /// Whether a search limit ended a search early.
     public var searchLimitReached = false
-    /// Devices requested by all pending pods, devices assigned to them, and the most that is possible.
+    /// How many devices the pending pods request, how many the plan assigns, and how many any plan could assign.
     public var demand = ServedDevices()
 
     public init() {}
 }
 
-/// How much of a demand for devices is met, with a proven upper bound. In devices: a fraction counts by its size, a
-/// slot by its share of the card.
+/// How much of a demand for devices is met, with a proven upper bound. All amounts are in devices. A fraction counts by
+/// its size, and a slot by its share of the card.
 public struct ServedDevices: Hashable, Sendable {
     public var asked: Double
     public var served: Double

@@ -15,10 +15,11 @@ public struct PodGroup: Hashable, Sendable {
     public var source: Source
     /// The minimum number of members: pods of a leaf group, satisfied children of an inner group.
     public var minMember: Int
-    /// The minimum total number of pods with nodes in all groups below. The minimums of those groups apply as well. 0
-    /// for a leaf group, or if those minimums are enough.
+    /// The minimum number of pods that must have a node, counted over all subgroups. Each subgroup's own minimum
+    /// applies as well. 0 for a leaf group, or if the subgroups' minimums are enough.
     public var minPods = 0
-    /// Whether the minimum was declared. If not, it is the number of members seen so far, and more may follow.
+    /// Whether the minimum was declared. If not, `minMember` is the number of members seen so far, and more members may
+    /// follow.
     public var isMinimumDeclared = true
     /// The number of members that the owner wants; nil if not declared.
     public var desiredMembers: Int?
@@ -27,7 +28,7 @@ public struct PodGroup: Hashable, Sendable {
     /// The group stays within one domain of this axis. No other group that is exclusive on the same axis may use that
     /// domain. This is the exclusive placement of JobSet and LeaderWorkerSet.
     public var exclusiveAxis: TopologyAxis?
-    /// What is wrong with the group's declaration, or that it is missing. The group stays pending for this reason.
+    /// Why the group's declaration is invalid or missing; nil if it is valid. A group with a problem stays pending.
     public var problem: String?
 
     public init(

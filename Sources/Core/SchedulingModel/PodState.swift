@@ -13,7 +13,7 @@ public struct PodState: Hashable, Sendable {
         /// The pod's request is invalid, for the given reason. It stays pending.
         case invalid(String)
 
-        /// The pod's gang is held back for a moment, because further members are being created. Not placed.
+        /// The pod's gang is delayed briefly, because more of its members are still being created. Not placed.
         package static let awaitingMembers = Self.gatedElsewhere(gate: "")
     }
 
@@ -25,10 +25,11 @@ public struct PodState: Hashable, Sendable {
     public var priority: Int32
     /// Effective requests: containers, init containers, sidecars and overhead. `pods`, which is always 1, is left out.
     public var requests: ResourceAmounts
-    /// How to serve the device resources in `requests`, and device requests made by annotation.
+    /// The pod's device requests: the device resources in `requests`, and requests made by annotation.
     public var deviceRequests: [DeviceRequest]
-    /// Devices that the API reports for the pod, or that are reserved for it on the node that it is pinned to. Empty if
-    /// the API does not report them; then they are assumed. Nothing is booked for a pod without a node.
+    /// The devices that the API reports for the pod, or that are reserved for it on the node that it is pinned to. If
+    /// the list is empty, the planner infers the devices from the node's allocation rule. The devices count as
+    /// allocated only while the pod has a node.
     public var knownDevices: [DeviceAssignment]
     /// Devices that the pod holds through its claims, by position in its node's inventory. Empty if the pod has no
     /// node.
@@ -71,8 +72,8 @@ public struct PodState: Hashable, Sendable {
     /// Whether the allowed nodes may depend on pods that must be placed first: required pod affinity or topology
     /// spread.
     public var followsOtherPods: Bool { self.boxedConstraints?.value.followsOtherPods ?? false }
-    /// Whether both pods have no constraints, or the same object in memory. False does not mean that the constraints
-    /// differ.
+    /// Whether both pods share one constraints object in memory, or both have no constraints. False does not mean that
+    /// the constraints differ.
     public func sharesConstraints(with other: PodState) -> Bool { self.boxedConstraints === other.boxedConstraints }
 
     /// Uses the constraints object of another pod.
@@ -91,9 +92,10 @@ public struct PodState: Hashable, Sendable {
     public var nominatedNode: NodeName?
     /// Whether the pod may preempt others (`preemptionPolicy` is not `Never`).
     public var mayPreempt: Bool
-    /// Such a pod cannot run on another node, so it is never a victim.
+    /// A DaemonSet pod or static pod cannot run on another node, so it is never preempted.
     public var isDaemonOrStaticPod: Bool
-    /// Never a victim: the pod is part of the cluster's own components, or another action for it is in progress.
+    /// Whether the pod must not be preempted: it is a system component of the cluster, or Berth is still acting on the
+    /// pod or its gang.
     public var isProtected = false
     /// Whether the pod must not be moved to save cost: `karpenter.sh/do-not-disrupt` and similar annotations.
     /// Preemption ignores this.
@@ -157,7 +159,7 @@ public struct PodState: Hashable, Sendable {
 public struct WorkDeadline: Hashable, Sendable {
     /// Seconds since 1970.
     public var finishBySeconds: Int64
-    /// The run time from its start, without interruptions.
+    /// How long the workload runs if it is not interrupted.
     public var runSeconds: Int64
 
     public init(finishBySeconds: Int64, runSeconds: Int64) {
@@ -169,11 +171,11 @@ public struct WorkDeadline: Hashable, Sendable {
     public var latestStartSeconds: Int64 { self.finishBySeconds - self.runSeconds }
 }
 
-/// Scheduling constraints, stored out of line.
+/// Holds scheduling constraints on the heap, so that `PodState` stays small and pods can share them.
 public final class ConstraintsBox: Hashable, Sendable {
     package let value: SchedulingConstraints
 
-    /// Stands for the box of a pod without constraints.
+    /// A box without constraints, for use in place of nil.
     package static let empty = ConstraintsBox()
 
     private init() { self.value = SchedulingConstraints() }
@@ -267,11 +269,12 @@ public struct PodAffinityTerm: Hashable, Sendable {
 
     private static let claimPrefix = "berth.dev/claim."
 
-    /// An internal label on pods that share a claim whose volume does not exist yet. These pods must follow the first
-    /// of them, because the volume is created where that pod runs.
+    /// An internal label on pods that share a claim whose volume does not exist yet. The volume is created where the
+    /// first of these pods runs, so the other pods must run where they can reach it.
     public static func claimLabel(_ claim: String) -> String { self.claimPrefix + claim }
 
-    /// The claim shared by the pods. Nil for an affinity that the user declared.
+    /// The name of the volume claim, if the term selects pods by `claimLabel(_:)`. Nil for an affinity that the user
+    /// declared.
     public var claim: String? {
         guard let key = self.selector?.requirements.first?.key, key.hasPrefix(Self.claimPrefix) else { return nil }
         return String(key.dropFirst(Self.claimPrefix.count))

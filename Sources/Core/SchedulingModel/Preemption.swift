@@ -21,12 +21,12 @@ public struct DisruptionBudget: Hashable, Sendable {
 
 /// Capacity that is freed for one pod or gang by evicting other pods, and then reserved for it.
 ///
-/// Its pods stay pending. They are released when a later plan places them, which happens only after the victims are
-/// gone.
+/// The preempting pods stay pending in this plan. They are ungated when a later plan places them, which happens only
+/// after the victims are gone.
 public struct Preemption: Hashable, Sendable {
     /// The top-level group that preempts as a whole. Nil for a single pod.
     public var group: PodGroupKey?
-    /// The future nodes of its pods. Devices are chosen only when the capacity is free.
+    /// The node that is reserved for each preempting pod. The final devices are chosen only when the capacity is free.
     public var reservations: [Assignment]
     /// The evictions, in the order of their first pods. Empty if all victims are already terminating.
     public var disruptions: [Disruption]
@@ -68,20 +68,20 @@ public struct Disruption: Hashable, Sendable {
     }
 }
 
-/// The order among possible sets of victims: the smallest cost is chosen. The fields are compared in the order of
-/// declaration.
+/// The cost of evicting a set of victims. The planner chooses the set with the lowest cost. Costs are compared field by
+/// field, in the order of declaration.
 public struct DisruptionCost: Hashable, Comparable, Sendable {
     /// The highest priority among evicted pods. `Int.min` if the only victims are members above their gang's minimum.
     public var highestPriority = Int.min
     /// Jobs that fail permanently because they lose more pods than their retry limits allow.
     public var endedJobs = 0
-    /// Evicted single pods and pods of whole gangs.
+    /// The number of victims that are single pods or members of a gang that is evicted as a whole.
     public var evictedPods = 0
-    /// Members above their gangs' minimums.
+    /// The number of victims that are members above their gang's minimum, so that the gang keeps running.
     public var shrunkPods = 0
     /// The longest time that a victim's Job waits before it creates a new pod.
     public var jobWaitSeconds = 0
-    /// Devices of all victims.
+    /// The number of devices that all victims request together.
     public var accelerators = 0
     /// The negated creation time of the oldest victim, so that younger victims are preferred.
     public var age = Int64.min

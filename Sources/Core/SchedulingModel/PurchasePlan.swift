@@ -1,16 +1,16 @@
 /// The nodes to buy so that pending pods start, and their cost.
 ///
-/// Equal input gives an equal value. The planner found a place on the purchased nodes for every pod of a purchase, and
-/// the verifier accepted it.
+/// Equal input gives an equal plan. The planner has placed every pod of a purchase on the new nodes, and the verifier
+/// has accepted that placement.
 public struct PurchasePlan: Hashable, Sendable {
     /// Gangs first, in the order of their demand; then single pods, by offering; then nodes that pools keep without any
     /// workload.
     public var purchases: [Purchase]
     /// Pending pods that no purchase would help, sorted by key.
     public var unserved: [UnservedPod]
-    /// A lower bound on the expected cost of nodes from these pools that run the served pods, in millionths of a dollar
-    /// per hour. For single pods it covers any set of nodes, for a gang any launch of one offering. A gang that is
-    /// partly placed on other nodes counts as 0.
+    /// A lower bound on the expected cost of new nodes for the pods in `purchases`, in millionths of a dollar per hour.
+    /// For single pods, the bound holds for any set of nodes from the pools. For a gang, it holds for any launch of a
+    /// single offering. A gang that is partly placed on other nodes adds 0.
     public var lowerBoundPerHourMicroUSD: Int64
 
     public init(purchases: [Purchase] = [], unserved: [UnservedPod] = [], lowerBoundPerHourMicroUSD: Int64 = 0) {
@@ -43,13 +43,13 @@ public struct Purchase: Hashable, Sendable {
     public var expectedCostPerHourMicroUSD: Int64
     /// The price of the same nodes on demand. Nil if the pool does not offer them on demand.
     public var onDemandPricePerHourMicroUSD: Int64?
-    /// The gang that needs them; nil for single pods.
+    /// The gang that needs the nodes; nil for single pods.
     public var group: PodGroupKey?
-    /// Pods that run there, sorted. Empty if the pool keeps the nodes without a workload: for its minimum, its
-    /// schedules or as warm nodes.
+    /// The pods that will run on the nodes, sorted. Empty if the pool keeps the nodes without a workload: for its
+    /// minimum, for its schedules or as warm nodes.
     public var pods: [PodKey]
-    /// The average number of hours per week for which the pool keeps the nodes without a workload. Nil if it keeps them
-    /// for their pods only.
+    /// The average number of hours per week for which the pool keeps the nodes without a workload. Nil if the nodes are
+    /// kept only while pods run on them.
     public var keptHoursPerWeek: Double?
     /// The number of accelerators in each node.
     public var deviceCount = 0
@@ -76,15 +76,16 @@ public struct UnservedPod: Hashable, Sendable {
         /// The pod waits for something that new nodes do not provide: a declaration, a claim, missing members, other
         /// pods.
         case notForLackOfNodes = "NotForLackOfNodes"
-        /// No offering of any pool could run it.
+        /// No offering of any pool could run the pod.
         case noOfferingFits = "NoOfferingFits"
-        /// Offerings could run it, but their pools have reached their limit or are in back-off.
+        /// Some offerings could run the pod, but they are in back-off or their pools have reached a limit.
         case offeringsExhausted = "OfferingsExhausted"
         /// No spot capacity is available now, and the pod's deadline leaves time to wait for some.
         case waitsForSpot = "WaitsForSpot"
-        /// The gang needs its members closer together than one launch guarantees.
+        /// The gang must stay within one topology domain, but the nodes of one launch are not guaranteed to share that
+        /// domain.
         case launchCannotPromiseDomain = "LaunchCannotPromiseDomain"
-        /// The pod still found no place with the nodes that the search chose.
+        /// The pod did not fit even after the chosen new nodes were added.
         case stillUnplaced = "StillUnplaced"
     }
 
@@ -92,7 +93,8 @@ public struct UnservedPod: Hashable, Sendable {
     public var reason: Reason
     /// Pools that could run the pod if they were allowed more nodes, in the order of the pools.
     public var fullPools: [FullPool]
-    /// Set if an offering fits by the pool's settings, but real nodes of this kind offer too little.
+    /// Set if an offering is large enough according to the pool's settings, but its real nodes have too little
+    /// capacity.
     public var shortfall: OfferingShortfall?
 
     public init(pod: PodKey, reason: Reason, fullPools: [FullPool] = []) {
@@ -102,7 +104,7 @@ public struct UnservedPod: Hashable, Sendable {
     }
 }
 
-/// A pool that has reached its node limit, or that is too close to it for a gang.
+/// A pool that has reached a limit, or that cannot add enough nodes for a gang without exceeding one.
 public struct FullPool: Hashable, Sendable {
     public var name: String
     public var maxNodes: Int

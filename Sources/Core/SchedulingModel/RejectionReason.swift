@@ -27,7 +27,7 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case noMatchingDevices = "NoMatchingDevices"
     /// Enough devices match, but no set of them has the attributes that the claim requires.
     case deviceConstraintUnsatisfied = "DeviceConstraintUnsatisfied"
-    /// The physical device that the requested device is a partition of has too little left.
+    /// The requested device is a partition of a physical device that has too little capacity left.
     case insufficientDeviceCounters = "InsufficientDeviceCounters"
     /// The matching devices are shared and have too little capacity left.
     case insufficientDeviceCapacity = "InsufficientDeviceCapacity"
@@ -50,7 +50,7 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case siblingsUnplaced = "SiblingsUnplaced"
     // Reasons that concern the pod itself, the cluster, or the search.
     case invalidRequest = "InvalidRequest"
-    /// The pod was released to a node that no longer exists, or that has no capacity for it.
+    /// The pod was pinned to a node and ungated, but that node no longer exists or has no capacity for the pod.
     case pinnedNodeUnavailable = "PinnedNodeUnavailable"
     case noNodes = "NoNodes"
     case searchLimitReached = "SearchLimitReached"
@@ -63,8 +63,8 @@ public enum RejectionReason: Hashable, Sendable {
     case hostPortConflict(HostPort)
     /// Amounts in the resource's unit: millicores, bytes, devices.
     case insufficient(resource: ResourceName, requested: Int64, free: Int64, allocatable: Int64)
-    /// The node has the resource, but its devices cannot serve the request: they are shared, sliced, or too few at
-    /// once.
+    /// The node has the resource, but its devices cannot serve the request: they are shared or MIG slices, or the pod
+    /// cannot get enough different devices.
     case unsuitableDevices(resource: ResourceName, requested: Int, suitable: Int)
     /// Enough slots are free, but no device has enough memory. `bestFreeMiB` is nil if the device's memory is unknown.
     case insufficientDeviceMemory(resource: ResourceName, requestedMiB: Int64, bestFreeMiB: Int64?, deviceMiB: Int64?)

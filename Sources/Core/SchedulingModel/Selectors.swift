@@ -75,7 +75,8 @@ public struct NodeSelector: Hashable, Sendable {
         self.terms.contains { $0.matches(name: name, labels: labels) }
     }
 
-    /// The selector without its conditions on the node's name. Nil if there are no other conditions.
+    /// The selector without its conditions on the node's name. Nil if a term has no condition on labels, because that
+    /// term would then allow every node.
     public var withoutNames: NodeSelector? {
         let terms = self.terms.map { NodeSelectorTerm(labels: $0.labels) }
         return terms.contains { $0.labels.isEmpty } ? nil : NodeSelector(terms)

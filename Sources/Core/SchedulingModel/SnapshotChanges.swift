@@ -67,7 +67,8 @@ extension ClusterSnapshot {
         if let groups = changes.groups { self.groups = groups.sorted { $0.key < $1.key } }
     }
 
-    /// Compares two lists sorted by key. Returns the new and changed objects of the second, and the keys that it lacks.
+    /// Compares two lists sorted by key. Returns the objects that are new or changed in `new`, and the keys that occur
+    /// only in `old`.
     private static func differences<Object: ComparedInPlace>(
         _ old: [Object], _ new: [Object]
     ) -> (changed: [Object], removed: [Object.Key]) {
@@ -105,7 +106,8 @@ extension ClusterSnapshot {
         return Object.isSame(old + position, new + index)
     }
 
-    /// Keeps the order by key. Takes one pass if objects are added or removed; otherwise replaces them in place.
+    /// Merges the changes into `objects`, which stays sorted by key. Takes one pass over all objects if any are added
+    /// or removed; otherwise replaces the changed objects in place.
     private static func merge<Object, Key: Comparable>(
         _ newer: [Object], removing removed: [Key], into objects: inout [Object], key: (Object) -> Key
     ) -> [Int32]? {

@@ -1,9 +1,10 @@
 extension Taint {
-    /// On a node with a deletion timestamp. The import adds it to the model; it is never written to the cluster.
+    /// Marks a node that has a deletion timestamp. `ClusterImport` adds this taint to the model; it is never written to
+    /// the cluster.
     public static let beingDeleted = Taint(key: "berth.dev/being-deleted", effect: .noSchedule)
 
     /// The key of a taint that represents a node condition: an agent on the node reports that the cloud will reclaim or
-    /// stop the machine. The import adds the taint to the model; it is never written to the cluster.
+    /// stop the machine. `ClusterImport` adds the taint to the model; it is never written to the cluster.
     public static let scheduledEventKey = "berth.dev/scheduled-event"
 
     /// - Parameters:

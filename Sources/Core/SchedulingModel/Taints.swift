@@ -16,21 +16,21 @@ public struct Taint: Hashable, Sendable {
         self.effect = effect
     }
 
-    /// Kubernetes' own taint on a cordoned node. The import adds it if only `spec.unschedulable` is set.
+    /// Kubernetes' own taint on a cordoned node. `ClusterImport` adds it if only `spec.unschedulable` is set.
     public static let unschedulable = Taint(key: "node.kubernetes.io/unschedulable", effect: .noSchedule)
-    /// The import adds it to a node whose Ready condition is not True.
+    /// The taint of a node whose Ready condition is not True. `ClusterImport` adds it to the model.
     public static let notReady = Taint(key: "node.kubernetes.io/not-ready", effect: .noSchedule)
-    /// On a node that the control plane has not heard from for a while.
+    /// The key of the taint on a node that has stopped sending heartbeats to the control plane.
     public static let unreachableKey = "node.kubernetes.io/unreachable"
 
-    /// Whether the taint describes the node's condition and does not reserve the node. Adding a toleration is then no
-    /// useful fix.
+    /// Whether the taint reports the node's state, as opposed to dedicating the node to certain workloads. Berth does
+    /// not suggest tolerating such a taint.
     public var isCondition: Bool {
         Self.conditionPrefixes.contains { self.key.hasPrefix($0) }
     }
 
-    /// Taints of Kubernetes and of the import, and those that cluster-autoscaler and Karpenter set on nodes that they
-    /// remove.
+    /// Key prefixes of the taints that Kubernetes and Berth set, and of the taints that cluster-autoscaler and
+    /// Karpenter set before they remove a node.
     private static let conditionPrefixes = [
         "node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "berth.dev/", "ToBeDeletedByClusterAutoscaler",
         "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupted", "karpenter.sh/disruption",

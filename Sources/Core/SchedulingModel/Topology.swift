@@ -17,8 +17,8 @@ public struct TopologyLevel: Hashable, Sendable {
 /// close they are.
 public struct Topology: Hashable, Sendable {
     public var levels: [TopologyLevel]
-    /// Label keys for multi-node NVLink domains, most specific first. Nodes are connected only if the full values are
-    /// equal.
+    /// Label keys for multi-node NVLink domains, most specific first. Two nodes are in the same NVLink domain only if
+    /// their label values are exactly equal.
     public var nvlinkLabelKeys: [String]
 
     public init(levels: [TopologyLevel] = [], nvlinkLabelKeys: [String] = ["nvidia.com/gpu.clique"]) {
@@ -33,7 +33,7 @@ public struct Topology: Hashable, Sendable {
         if let index = self.levels.firstIndex(where: { $0.name == nameOrKey || $0.labelKey == nameOrKey }) {
             return .level(index)
         }
-        // No node has the label yet, but nodes that are bought will have it.
+        // If `zone` is not a level, it means the standard zone label, which newly bought nodes will have.
         return .label(nameOrKey == "zone" ? "topology.kubernetes.io/zone" : nameOrKey)
     }
 

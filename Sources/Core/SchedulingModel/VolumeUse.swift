@@ -1,4 +1,4 @@
-/// How a pod uses a volume, if that can limit where other pods run.
+/// A pod's use of a volume that can limit where other pods run.
 public enum VolumeUse: Hashable, Sendable {
     /// Volumes that only this pod uses. A node can attach a limited number of volumes per CSI driver.
     case attached(driver: String, count: Int)
@@ -69,7 +69,7 @@ public struct DemandOrigins: Hashable, Sendable {
     public var volumes: [Volume] = []
     /// Claims that will bind to one of the existing free volumes.
     package var unboundClaims: [String] = []
-    /// Requests for accelerators, if several containers have them.
+    /// The accelerator requests of each container. Empty unless several containers request accelerators.
     public var shares: [Share] = []
     /// The overhead that the runtime class adds to the containers' requests.
     public var overhead = ResourceAmounts()
@@ -81,11 +81,11 @@ public struct DemandOrigins: Hashable, Sendable {
     }
 }
 
-/// Origins, stored out of line because most pods have none.
+/// Holds `DemandOrigins` on the heap. Most pods have none, so a reference keeps `PodState` small.
 final class DemandOriginsBox: Hashable, Sendable {
     let value: DemandOrigins
 
-    /// Nil if there are none.
+    /// Returns nil if `value` is empty.
     init?(_ value: DemandOrigins) {
         if value.isEmpty { return nil }
         self.value = value

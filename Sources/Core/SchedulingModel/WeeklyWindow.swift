@@ -20,7 +20,7 @@ public struct WeeklyWindow: Hashable, Sendable {
     public var days: Set<Day>
     /// Minute of the day, from 0.
     public var startMinute: Int
-    /// From 1 to a whole day.
+    /// The length of the window in minutes, from 1 to 1440.
     public var minuteCount: Int
 
     public init(days: Set<Day> = Set(Day.allCases), startMinute: Int, minuteCount: Int) {

@@ -4,8 +4,8 @@ public import SchedulingModel
 public struct Advice: Sendable {
     /// Kubernetes options first, then serverless platforms, then combinations.
     public var options: [ServingOption]
-    /// The position in `options` of the cheapest option whose 99th percentile latency meets the target. If none does,
-    /// that of the fastest option. Nil if nothing can run the workload.
+    /// The position in `options` of the cheapest option whose 99th percentile latency meets the target. If no option
+    /// meets the target, the position of the fastest option. Nil if nothing can run the workload.
     public var recommended: Int?
     public var meetsLatency: Bool
     /// The traffic rates at which the choice between Kubernetes, serverless and both changes.
@@ -76,7 +76,7 @@ public struct TurningPoint: Hashable, Sendable {
     public var option: String
 }
 
-/// An input that the user did not give, with its assumed value and its effect.
+/// An input that the user did not provide, with its assumed value and its effect on the recommendation.
 public struct Assumption: Hashable, Sendable {
     public struct Change: Hashable, Sendable {
         public var value: Double

@@ -5,12 +5,12 @@ public enum Refusal: Hashable, Sendable {
     case noCustomDrivers
     case sharedMachines
     case noPrice
-    /// No pool sells machines with this capacity type.
+    /// No pool offers machines with this capacity type.
     case notSold
     /// Each requested amount fits on some machine, but no machine has all of them.
     case noMachineFits
     /// The traffic never needs a whole replica all the time, so there is no steady part for Kubernetes.
     case noSteadyPart
-    /// One of the two combined options cannot run.
+    /// A combination of Kubernetes and serverless is not possible, because one of the two cannot run the workload.
     case noPartner
 }

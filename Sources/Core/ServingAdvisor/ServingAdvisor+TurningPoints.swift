@@ -2,8 +2,8 @@ extension ServingAdvisor {
     /// The nearest traffic rates above and below the current one at which the recommendation switches between
     /// Kubernetes, serverless and both, to within 2 %.
     ///
-    /// Costs rise in steps of whole nodes, so the recommendation may switch several times. Small steps find the nearest
-    /// switch.
+    /// Costs rise in steps of whole nodes, so the recommendation may switch several times. The search starts with small
+    /// changes of the rate, so that it finds the nearest switch.
     func turningPoints(from start: ServingOption, _ packings: [ReplicaPacking]) -> [TurningPoint] {
         var advisor = self
         // For traffic of several weeks, one average week is enough.
@@ -17,8 +17,8 @@ extension ServingAdvisor {
         from start: ServingOption, requestsPerSecond mean: Double, _ packings: [ReplicaPacking]
     ) -> [TurningPoint] {
         let load = Load(self.traffic, self.workload)
-        /// The recommendation at this multiple of the traffic, if it is of another kind. A change that a small sample
-        /// finds is confirmed with a full sample.
+        /// The option recommended at this multiple of the traffic; nil if it is of the same kind as `start`. A change
+        /// found with a small sample is confirmed with a full sample.
         func change(at factor: Double) -> ServingOption? {
             var winner: ServingOption?
             for limit in [self.rateSampleLimit, self.sampleLimit] {

@@ -3,12 +3,13 @@ public import SchedulingModel
 /// Simulates recorded traffic on each way to run a service, and compares costs and latencies.
 public struct ServingAdvisor: Sendable {
     var traffic: Traffic
-    /// The given workload with the tokens of the traffic, on which its assumed values depend.
+    /// The caller's workload, with the traffic's average output tokens per request added. The workload's default values
+    /// depend on that average.
     public let workload: Workload
     let pools: [NodePool]
     let seed: UInt64
-    /// The largest number of simulated requests per option: for the main result, and for each changed assumption or
-    /// traffic rate.
+    /// The maximum number of simulated requests per option. The three limits are for the main result, for each changed
+    /// assumption, and for each changed traffic rate.
     var sampleLimit = 400_000
     var variationSampleLimit = 50_000
     var rateSampleLimit = 20_000
@@ -23,7 +24,7 @@ public struct ServingAdvisor: Sendable {
         self.seed = seed
     }
 
-    /// - Parameter runner: Runs the trials. The advice does not depend on it.
+    /// - Parameter runner: Runs the trials. Every runner gives the same advice.
     public func advice(using runner: some TrialRunner = SerialTrialRunner()) -> Advice {
         let load = Load(self.traffic, self.workload)
         let found = runner.results(of: self.trials(load))
@@ -85,7 +86,7 @@ public struct ServingAdvisor: Sendable {
         var unchanged: ServingOption?
     }
 
-    /// The longest trial is first, so that the others can run beside it.
+    /// The longest trial is first, so that the others can run in parallel with it.
     private func trials(_ load: Load) -> [@Sendable () -> TrialResult] {
         let packings = ReplicaPacking.all(for: self.workload, load, in: self.pools)
         var trials: [@Sendable () -> TrialResult] = [{ self.comparison(load, packings) }]
@@ -95,7 +96,7 @@ public struct ServingAdvisor: Sendable {
         return trials
     }
 
-    /// All options for the recorded traffic, and the rates at which the best one changes.
+    /// All options for the recorded traffic, and the request rates at which the recommended option changes.
     private func comparison(_ load: Load, _ packings: [ReplicaPacking]) -> TrialResult {
         let options = ServingTrial(
             traffic: self.traffic, workload: self.workload, load: load, pools: self.pools, packings: packings,

@@ -17,7 +17,7 @@ public struct ServingHistory: Hashable, Sendable {
         self.costShares = costs.map { total > 0 ? $0 / total : 0 }
     }
 
-    /// Averages equal numbers of steps, so that there are no more points than the limit.
+    /// Averages runs of consecutive steps, so that the result has at most `pointLimit` points.
     static func averages(_ steps: [Double]) -> [Double] {
         let length = max(1, (steps.count + Self.pointLimit - 1) / Self.pointLimit)
         return stride(from: 0, to: steps.count, by: length).map { start in

@@ -9,7 +9,7 @@ extension ServingTrial {
         let replicas: Int
         let platform: ServerlessPlatform
         let dollars: Double
-        /// For each step, the share of requests that Kubernetes serves.
+        /// For each 15-second step, the share of requests that Kubernetes serves.
         let steady: [Double]
     }
 
@@ -27,7 +27,8 @@ extension ServingTrial {
         let busy = self.load.work.indices.map { self.load.inFlight($0) / perReplica }.sorted()
         let counts = Set([0.1, 0.25, 0.5, 0.75, 0.9].map { Int(busy[Int($0 * Double(busy.count - 1))]) })
         guard counts.contains(where: { $0 > 0 }) else { return refused(.noSteadyPart) }
-        // The cheapest platform decides the number of replicas; then all are tried with that number.
+        // The number of replicas is chosen with the cheapest platform. The other platforms are then tried only with
+        // that number.
         let ordered = platforms.sorted { costs[$0.name] ?? 0 < costs[$1.name] ?? 0 }
         var splits = counts.filter { $0 > 0 }.sorted().flatMap {
             self.splits(replicas: $0, perReplica: perReplica, [ordered[0]])

@@ -23,7 +23,8 @@ extension ServingTrial {
         }
     }
 
-    /// The request that even the largest machine with this capacity type cannot meet.
+    /// Why no machine with this capacity type can run the workload, such as a resource request that exceeds the largest
+    /// machine.
     private func refusal(_ terms: CapacityType) -> Refusal {
         let machines = self.pools.flatMap(\.offerings).filter {
             $0.key.capacityType == terms
@@ -54,8 +55,8 @@ extension ServingTrial {
         terms == .spot ? "Kubernetes on spot" : "Kubernetes on demand"
     }
 
-    /// For each step, the replicas of one model needed at the target utilization. Requests that waited for a machine
-    /// are not included.
+    /// For each step, the replicas of one model needed at the target utilization. The backlog of requests that wait
+    /// while nodes start is ignored.
     private var neededReplicas: [Int] {
         let perReplica = ReplicaTimeline.targetUse * self.workload[.concurrency] * Double(self.modelCount)
         let least = Int(self.workload[.minReplicas])
@@ -96,8 +97,9 @@ extension ServingTrial {
     ) -> ServingOption {
         let terms = packing.offering.key.capacityType
         let dollars = self.dollars(timeline, packing)
-        // An option without a raised replica minimum gets a 50 % margin. A lagging autoscaler overshoots, so a variant
-        // of the option that keeps replicas ready can cost less.
+        // An option without a higher replica minimum is still simulated if it costs up to 50 % more than
+        // `dollarsToBeat`. An autoscaler that reacts late overshoots, so the variant that keeps replicas ready can cost
+        // less.
         let isTooDear = dollars > self.dollarsToBeat * (ready == nil ? 1.5 : 1)
         let latency =
             isTooDear
@@ -155,8 +157,8 @@ extension ServingTrial {
         return [nodes, self.readyReplicas(packing, pool, demand)].compactMap(\.self)
     }
 
-    /// The smallest minimum of replicas that meets the latency target. If none does, a little more than the largest
-    /// number that is ever needed.
+    /// The option with the lowest replica minimum that meets the latency target. If no minimum meets it, the option
+    /// with a minimum a little above the peak demand.
     private func readyReplicas(_ packing: ReplicaPacking, _ pool: NodePool, _ steps: [Int: Int]) -> ServingOption? {
         let (least, most) = (Int(self.workload[.minReplicas]), packing.mostReplicas / self.modelCount)
         let peak = (steps.keys.max() ?? 0) / self.modelCount
@@ -177,8 +179,8 @@ extension ServingTrial {
         return self.isQuick(second) ? second : first
     }
 
-    /// Options with empty nodes at all times or with minimums for busy hours: the cheapest that meets the target,
-    /// otherwise the fastest.
+    /// Compares options that keep warm nodes at all times, or that raise the pool's minimum in busy hours. Returns the
+    /// cheapest option that meets the latency target, or else the fastest.
     private func readyNodes(
         _ packing: ReplicaPacking, _ pool: NodePool, _ needed: [Int], besides plain: ReplicaTimeline
     ) -> ServingOption? {

@@ -1,4 +1,5 @@
-/// Simulation results by instance rules. Platforms with the same rules share them, because they differ only in price.
+/// Caches simulation results by the rules for starting and stopping instances. Platforms with the same rules differ
+/// only in price, so they share the results.
 private struct InstanceRuns {
     struct Key: Hashable {
         var rules: InstanceQueue.Rules
@@ -57,8 +58,8 @@ extension ServingTrial {
         return ServingOption(name: platform.name + suffix, kind: .serverless, outcome: .runs(figures))
     }
 
-    /// The smallest number of ready instances that meets the latency target. If none does, the largest number that is
-    /// ever needed.
+    /// The option with the fewest warm instances that meets the latency target. If no number meets it, the option with
+    /// enough warm instances for the peak load.
     private func keptReady(
         _ platform: ServerlessPlatform, _ runs: inout InstanceRuns
     ) -> ServingOption {

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Simulates one traffic and one workload with every option.
+/// Simulates every way to run the service, for one traffic recording and one workload.
 struct ServingTrial {
     let traffic: Traffic
     let workload: Workload
@@ -14,7 +14,8 @@ struct ServingTrial {
     var factor = 1.0
     /// Whether results include a history for charts.
     var keepsHistory = false
-    /// A monthly cost. Kubernetes options that cost more cannot be recommended, so their latency is not simulated.
+    /// The monthly cost of the cheapest option so far that meets the latency target. Kubernetes options that cost more
+    /// cannot be recommended, so their latency need not be simulated.
     var dollarsToBeat = Double.infinity
 
     func options() -> [ServingOption] {
@@ -22,8 +23,8 @@ struct ServingTrial {
         return self.kubernetesOptions() + serverless + [self.bothTogether(besides: serverless)]
     }
 
-    /// A faster form of `options()`. An option's latency may not be simulated if a cheaper option already meets the
-    /// latency target.
+    /// A faster form of `options()`. It may skip the latency simulation of an option if a cheaper option already meets
+    /// the latency target.
     func contenders() -> [ServingOption] {
         var options = self.serverlessOptions()
         options.append(self.bothTogether(besides: options))
@@ -64,8 +65,8 @@ struct ServingTrial {
 
     func isQuick(_ option: ServingOption) -> Bool { option.meetsLatency(of: self.workload) }
 
-    /// The option with the smallest count that meets the latency target, to within 3 %. If none does, that with the
-    /// largest count.
+    /// Bisects for the smallest count above `slow` whose option meets the latency target, to within 3 %, and returns
+    /// that option. If even the largest count misses the target, returns the option for that count.
     func smallestQuick(above slow: Int, upTo most: Int, _ option: (Int) -> ServingOption) -> ServingOption {
         var (slow, quick) = (slow, max(most, slow + 1))
         var best = option(quick)

@@ -1,5 +1,5 @@
-/// A device allocated to a claim, named as the `ResourceClaim` status names it. Positions in an inventory change with
-/// the inventory; these names do not.
+/// A device allocated to a claim, identified by the names in the `ResourceClaim` status. Unlike a position in a
+/// `DeviceInventory`, these names stay valid when the inventory changes.
 public struct AllocatedDevice: Hashable, Sendable {
     /// The claim's name in the pod's spec.
     public var claim: String

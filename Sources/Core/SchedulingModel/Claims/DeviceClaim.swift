@@ -5,13 +5,14 @@ public struct DeviceClaim: Hashable, Sendable {
         /// Empty for the only alternative of a request.
         public var name: String
         public var selection: DeviceSelection
-        /// Nil: all matching devices, at least one.
+        /// The number of devices. Nil requests all matching devices, and at least one must match.
         public var count: Int?
-        /// Whether the pod only observes the devices (`adminAccess`): other claims may hold them, and none are
-        /// allocated.
+        /// Whether the request has `adminAccess`. Such a request does not use up its devices, so other claims may hold
+        /// them too.
         public var hasAdminAccess = false
         public var tolerations: [Toleration] = []
-        /// In thousandths, by the name that the claim uses.
+        /// The requested amount of each capacity, in thousandths of its unit. Keys are the names as the claim spells
+        /// them.
         public var capacities: [String: Int64] = [:]
 
         public init(name: String = "", selection: DeviceSelection, count: Int? = 1) {
@@ -50,7 +51,7 @@ public struct DeviceClaim: Hashable, Sendable {
         /// The attribute's full name.
         public var attribute: String
         public var rule: Rule
-        /// `request` or `request/alternative`; empty for all.
+        /// The requests that the constraint applies to, as `request` or `request/alternative`. Empty for all requests.
         public var requests: [String]
 
         public init(attribute: String, rule: Rule, requests: [String] = []) {
@@ -123,7 +124,7 @@ public struct ClaimedDevice: Hashable, Sendable {
     /// The amount consumed of each of the device's capacities, in thousandths. Empty for a device that only one claim
     /// can hold.
     public var amounts: [Int64]
-    /// Whether the pod only observes the device (`adminAccess`), so that others may hold it.
+    /// Whether the request has `adminAccess`, so that other claims may hold the device too.
     public var hasAdminAccess: Bool
 
     public init(
@@ -142,7 +143,7 @@ public struct ClaimedDevice: Hashable, Sendable {
 public struct HeldClaim: Hashable, Sendable {
     /// `namespace/name`.
     public var name: String
-    /// The claim's devices. Their `claim` index is always 0.
+    /// The claim's devices. `ClaimedDevice.claim` is always 0 here.
     public var devices: [ClaimedDevice]
     /// Whether the claim is reserved only for pods without a node. If such a pod fits nowhere with these devices,
     /// kube-scheduler deallocates them.

@@ -1,6 +1,6 @@
 extension ClaimableDevice {
-    /// Whether the device is an accelerator, and not a network interface or licence, by the name of its driver:
-    /// `gpu.nvidia.com`.
+    /// Whether the device is an accelerator and not, for example, a network interface or a licence. The first part of
+    /// the driver's name decides, such as `gpu` in `gpu.nvidia.com`.
     public var isAccelerator: Bool {
         let kind = self.driver.prefix { $0 != "." }
         return ["gpu", "tpu", "neuron", "npu", "gaudi"].contains(kind)

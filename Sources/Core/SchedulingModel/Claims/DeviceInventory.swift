@@ -38,10 +38,10 @@ public final class DeviceInventory: Hashable, Sendable {
 
 /// One device that pods can claim.
 public struct ClaimableDevice: Hashable, Sendable {
-    /// An amount that a shareable device divides among its claims. Any other device must have at least the amount that
-    /// a claim requests.
+    /// One capacity of a device, such as its memory. A shareable device divides the amount among its claims. A device
+    /// that is not shareable must have at least the amount that a claim requests.
     public struct Capacity: Hashable, Sendable {
-        /// As the driver writes it: `memory`, or with a domain.
+        /// The name as the driver publishes it, with or without a domain prefix: `memory`.
         public var name: String
         /// In thousandths of its unit.
         public var amount: Int64
@@ -68,10 +68,11 @@ public struct ClaimableDevice: Hashable, Sendable {
     }
 
     public var driver: String
-    /// Nil for a pool that has the node's name.
+    /// The name of the device's resource pool; nil if it equals the node's name.
     public var pool: String?
     public var name: String
-    /// Whether other nodes reach the same device. If so, driver, pool and name identify it across nodes.
+    /// Whether other nodes can use the same device. If so, `driver`, `pool` and `name` identify the device across
+    /// nodes.
     public var isReachedByOthers = false
     /// Each attribute's value, encoded as a number, by the attribute's full name. Within one inventory, equal numbers
     /// mean equal values.
@@ -80,11 +81,11 @@ public struct ClaimableDevice: Hashable, Sendable {
     public var capacities: [Capacity] = []
     /// Whether several claims may hold the device at once, within its capacities.
     public var servesSeveralClaims = false
-    /// False for a device that a claim holds although no complete pool lists it, as while its driver restarts. No other
-    /// claim can get it.
+    /// False if a claim holds the device but no complete pool lists it, for example while its driver restarts. No other
+    /// claim can get such a device.
     public var isPublished = true
     public var draws: [Draw] = []
-    /// The taints that keep claims away from the device.
+    /// Device taints. A claim must tolerate them to get the device.
     public var taints: [Taint] = []
 
     public init(driver: String, pool: String? = nil, name: String) {
@@ -128,7 +129,7 @@ public struct DeviceSelection: Hashable, Comparable, Sendable {
 
 /// The devices of an inventory that match one selection, by position.
 public struct SelectedDevices: Hashable, Sendable {
-    /// Ascending.
+    /// The positions of the matching devices, ascending.
     public var matching: [Int]
     /// Devices for which evaluating a condition fails, ascending. kube-scheduler then stops scheduling the pod.
     public var failing: [Int]

@@ -6,7 +6,8 @@ public struct DeviceShortage: Hashable, Sendable {
         case noMatch
         /// No set of the matching devices satisfies the constraint on this attribute.
         case constraint(attribute: String)
-        /// The counters that the devices draw from have too little left.
+        /// The devices consume shared counters, such as the memory of a partitioned GPU, and too little of these is
+        /// left.
         case counters
         /// The matching devices are shareable and have too little capacity left.
         case capacity
@@ -58,11 +59,11 @@ public struct DeviceShortage: Hashable, Sendable {
     public var claim: String
     public var request: String
     public var selection: DeviceSelection
-    /// Nil: all matching devices.
+    /// The requested number of devices; nil for all matching devices.
     public var requested: Int?
-    /// Matching devices of the node, free or in use.
+    /// The number of matching devices on the node, free or in use.
     public var matching: Int
-    /// Matching devices that the request could still get, each considered alone.
+    /// The number of matching devices that the request could still get, if each device is checked separately.
     public var free: Int
     /// The number of the pod's device requests that are not served: this one and all later ones.
     public var unservedRequestCount = 0

@@ -42,7 +42,7 @@ struct BusyHours {
         }
     }
 
-    /// Periods of consecutive busy hours. One that includes midnight ends after hour 24.
+    /// The periods of consecutive busy hours. A period that crosses midnight has an upper bound above 24.
     private static func windows(of hours: [Int], above limit: Double) -> [Range<Int>] {
         let isBusy = hours.map { Double($0) >= limit }
         guard isBusy.contains(true) else { return [] }

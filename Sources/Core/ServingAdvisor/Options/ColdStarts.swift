@@ -40,7 +40,8 @@ enum ColdStarts {
     /// Estimates the peak number of concurrent requests: the average plus four standard deviations.
     private static func placesInUse(_ busy: Double) -> Int { Int((busy + 4 * busy.squareRoot()).rounded(.up)) }
 
-    /// Erlang's loss formula, which holds for any distribution of the request times.
+    /// The probability that all `places` are in use, if `busy` requests are in progress on average. This is Erlang's
+    /// loss formula, which holds for any distribution of request durations.
     static func chanceThatAllAreBusy(_ places: Int, _ busy: Double) -> Double {
         guard places > 0 else { return 1 }
         guard busy > 0, Double(places) < busy + 3 * busy.squareRoot() + 3 else { return 0 }

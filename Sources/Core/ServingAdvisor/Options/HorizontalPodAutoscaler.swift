@@ -1,8 +1,8 @@
 /// Simulates Kubernetes' HorizontalPodAutoscaler with its default behavior.
 ///
 /// desired = ceil(current · metric / target), with a tolerance of 10 %. When scaling up, pods that are not ready yet
-/// count as idle. Within 15 seconds, the number of replicas at most doubles or grows by 4. It only falls to the largest
-/// number computed in the last 300 seconds.
+/// count as idle. Within 15 seconds, the number of replicas at most doubles or grows by 4. A scale-down never goes
+/// below the highest desired count of the last 300 seconds.
 /// - SeeAlso: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/
 struct HorizontalPodAutoscaler {
     let minReplicas: Int

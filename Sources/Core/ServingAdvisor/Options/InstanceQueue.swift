@@ -20,10 +20,11 @@ struct InstanceQueue {
     /// in the order in which they started.
     private var busy: [Double] = []
     private var firstBusy = 0
-    /// The times at which the idle places became free. The last one to become free is used first.
+    /// The times at which the idle places became free. The place that became free last is used first.
     private var idle: [Double] = []
     private var firstIdle = 0
-    /// The free places of instances that are starting, and the times at which these are ready.
+    /// For each instance that is starting, the time at which it is ready and the number of its places that no request
+    /// waits for yet.
     private var spare: [(ready: Double, count: Int)] = []
 
     private init(_ rules: Rules) { self.rules = rules }

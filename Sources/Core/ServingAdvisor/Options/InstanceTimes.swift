@@ -6,10 +6,10 @@ struct InstanceTimes {
     private(set) var wholeSeconds = 0.0
     /// The number of instances that are kept running without requests.
     private(set) var ready: Int
-    /// The charged seconds of these instances: with requests, and without any.
+    /// For the instances that are kept running: the charged seconds of their requests, and their idle seconds.
     private(set) var readyWorkSeconds = 0.0
     private(set) var idleReadySeconds = 0.0
-    /// For each step, the running instances, and those that requests need.
+    /// For each 15-second step: the number of running instances, and the number that the requests need.
     private(set) var counts: [Int] = []
     private(set) var needed: [Int] = []
 
@@ -40,7 +40,8 @@ struct InstanceTimes {
             self.idleReadySeconds += Double(max(0, ready - needed)) * seconds
             self.wholeSeconds += Double(count) * seconds + Double(max(0, count - before)) * startSeconds
             before = count
-            // Requests on the same instance overlap. The instance is idle as often as an M/G/∞ queue is empty.
+            // Requests on the same instance overlap. The chance that the instance is idle is e^(−n) for an average of n
+            // requests in progress (an M/G/∞ queue).
             let busy =
                 concurrency == 1
                 ? inFlight : Double(needed) * (1 - Self.exponential(-inFlight / Double(max(1, needed))))

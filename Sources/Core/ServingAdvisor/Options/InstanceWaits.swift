@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Calculates how long requests wait for a free place on a platform that charges for whole instances.
+/// Calculates how long requests wait for a busy instance on a platform that charges for whole instances.
 ///
 /// Such a platform runs as many instances as the average load needs, and the cost estimate covers only these. Requests
 /// that happen to overlap therefore get no extra instance: they wait, as in an M/M/c queue, at most until a new
@@ -10,7 +10,8 @@ enum InstanceWaits {
     private static let stepsPerPeriod = 20
     private static let drawCount = 2000
 
-    /// Replaces a part of the latencies by those of requests that wait. The share of cold starts stays the same.
+    /// Returns `sample` with the expected share of its requests replaced by requests that wait for a busy instance. The
+    /// share of cold starts stays the same.
     ///
     /// - Parameters:
     ///   - cold: The latencies of the cold starts in `sample`.
@@ -34,8 +35,8 @@ enum InstanceWaits {
         return LatencySample.merged(waiting + [(sample, 1 - replaced), (cold, replaced * sample.coldShare)])
     }
 
-    /// The shares of all requests that wait, in groups whose mean waits differ by less than a factor of two; shortest
-    /// first.
+    /// The requests that wait, grouped by their mean wait, shortest first. Within a group, the mean waits differ by
+    /// less than a factor of two. `share` is the group's part of all requests.
     private static func waits(
         _ instances: InstanceTimes, _ rules: InstanceQueue.Rules, _ load: Load
     ) -> [(share: Double, meanSeconds: Double)] {
@@ -54,7 +55,7 @@ enum InstanceWaits {
             let loss = ColdStarts.chanceThatAllAreBusy(Int(places), busy)
             let chance = min(1, loss / (1 - busy / places * (1 - loss)))
             guard chance > 0 else { continue }
-            // Requests of equal length wait half as long (Pollaczek and Khinchine).
+            // If all requests take the same time, the mean wait is half as long (Pollaczek-Khinchine formula).
             let mean = work / requests / (load.hasEqualRequests ? 2 : 1) / max(places - busy, 1e-3)
             groups[mean.exponent, default: (0, 0)].requests += requests * chance
             groups[mean.exponent, default: (0, 0)].seconds += requests * chance * mean

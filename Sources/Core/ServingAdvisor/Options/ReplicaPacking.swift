@@ -15,7 +15,8 @@ struct ReplicaPacking {
 
     func nodes(for replicas: Int) -> Int { (replicas + self.replicasPerNode - 1) / self.replicasPerNode }
 
-    /// All offerings whose nodes can run a replica of each model, sorted by key.
+    /// One packing for each offering whose pool allows enough nodes for one replica of every model, sorted by offering
+    /// key.
     static func all(for workload: Workload, _ load: Load, in pools: [NodePool]) -> [ReplicaPacking] {
         // The result is the same for all capacity types and zones of a machine type.
         var known: [Machine: Int] = [:]
@@ -41,8 +42,9 @@ struct ReplicaPacking {
         var slots: Int
     }
 
-    /// How many replicas share one GPU. Different models share it as long as its memory and, on average, its time are
-    /// sufficient. Replicas of one model do not: each processes several requests at a time instead.
+    /// How many replicas share one GPU. Replicas of different models share a GPU if its memory is enough and their
+    /// average load stays within the target utilization. Replicas of the same model never share a GPU, because one
+    /// replica can process several requests at a time instead.
     private static func slots(on template: NodeState, _ workload: Workload, _ load: Load) -> Int {
         guard workload[.models] > 1, workload.gpuCount == 1, let cards = template.pool(for: .nvidiaGPU),
             cards.kind == .exclusive, let memory = cards.memoryMiBPerDevice
@@ -52,7 +54,7 @@ struct ReplicaPacking {
         return max(1, min(Int(Double(memory) / workload[.gpuMemory]), Int(ReplicaTimeline.targetUse / use)))
     }
 
-    /// The price for this number of replicas, in millionths of a dollar.
+    /// The hourly price of the nodes for this number of replicas, in millionths of a dollar.
     func pricePerHour(for replicas: Int) -> Double {
         Double(self.offering.pricePerHourMicroUSD) * Double(self.nodes(for: replicas))
     }
@@ -81,7 +83,7 @@ struct ReplicaPacking {
                 ]
             }
         }
-        // An upper limit, from each resource by itself. The planner then finds the actual number.
+        // An upper bound on the replicas, from each resource separately. The planner then finds the actual number.
         let most = requests.entries.reduce(node.allocatable[.pods]) { min($0, node.allocatable[$1.name] / $1.amount) }
         guard most > 0 else { return 0 }
         var constraints = SchedulingConstraints()

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Simulates the latency of single requests on Kubernetes. Each is sent to a random replica, as kube-proxy does, and
-/// waits there until the replica can process it.
+/// Simulates the latency of single requests on Kubernetes. Each request is sent to a random replica, as kube-proxy
+/// does, and waits there until the replica can process it.
 ///
 /// If there are many replicas, only a few are simulated, with their share of the requests. This is exact enough,
 /// because all replicas have separate queues and equal load.
@@ -11,7 +11,8 @@ struct ReplicaQueue {
     private let load: Load
     private let secondsPerRequest: Double
     private var random: SeededGenerator
-    /// For each replica, a heap with the times at which its places for requests become free, the earliest first.
+    /// For each replica, a min-heap of the times at which its places become free. A place is the capacity for one
+    /// concurrent request.
     private var places: [Double] = []
     private var replicaCount = 0
     private var step = -1
@@ -70,8 +71,8 @@ struct ReplicaQueue {
             stretches.map { ($0.late.count >= $0.early.count ? $0.late : $0.early, $0.requests) })
     }
 
-    /// For each step: 3 if waiting requests already miss the target, 2 if the replicas are overloaded, 1 if they nearly
-    /// are, otherwise 0.
+    /// Classifies each step for stratified sampling: 3 if waiting requests already miss the latency target, 2 if the
+    /// replicas are overloaded, 1 if they are nearly overloaded, otherwise 0.
     private static func strata(_ timeline: ReplicaTimeline, _ load: Load, _ concurrency: Int, target: Double) -> [Int] {
         load.work.indices.map { step in
             let places = Double(timeline.ready[step] * concurrency)
@@ -86,8 +87,8 @@ struct ReplicaQueue {
         min(max(1, count), Self.replicaLimit, max(1, Self.placeLimit / self.concurrency))
     }
 
-    /// A period that starts in the middle of the traffic begins with the usual number of busy places and waiting
-    /// requests.
+    /// Resets the queues for a simulated period that starts at `second`. A period in the middle of the traffic starts
+    /// with the requests that would be in progress or waiting at that time.
     private mutating func begin(at second: Int) {
         self.step = second / Load.stepSeconds
         let ready = self.timeline.ready[self.step]

@@ -7,9 +7,9 @@ import SchedulingModel
 struct ReplicaTimeline {
     struct Terms {
         var packing: ReplicaPacking
-        /// The pool's settings for empty nodes and scheduled minimums; nil for none.
+        /// The pool that provides the settings for warm nodes and minimums; nil if none apply.
         var pool: NodePool?
-        /// Seconds since 1970.
+        /// The start of the traffic, in seconds since 1970.
         var trafficStart: Int64 = 0
         /// The number of equal models that share the nodes. Load and replicas are those of one model.
         var modelCount = 1

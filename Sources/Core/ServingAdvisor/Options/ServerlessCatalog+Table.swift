@@ -1,7 +1,7 @@
 extension ServerlessCatalog {
-    /// Prices of serverless platforms, one price step per line: provider, service, meter, upper end of the step, unit,
-    /// number of units that the price is for, price in dollars, free units per month, region, date, source. A dash
-    /// means unknown or unlimited.
+    /// Prices of serverless platforms, one price step per line: provider, service, meter, number of units in the step,
+    /// unit, number of units that the price is for, price in dollars, free units per month, region, date, source. A
+    /// dash means unknown or unlimited.
     ///
     /// List prices without discounts, at the given date. Sources: `infracost`: the expected results of infracost's
     /// tests, updated on 2024-07-01; `billing-api`: a third-party document that quotes Google's Cloud Billing API;

@@ -1,14 +1,18 @@
 extension ServerlessPlatform {
     /// All platforms in the catalogue.
     ///
-    /// Limits are from the vendors' pages: quotas of AWS Lambda (a core per 1,769 MB), SageMaker Serverless and Cloud
-    /// Run, request timeouts of Cloud Run, service limits of Azure Functions. Idle instances are kept for 300 s by
-    /// Container Apps (the default cool-down period) and for up to 15 minutes by Cloud Run. The others do not say; 10
-    /// minutes are assumed. Container Apps' consumption plan has 2 GiB for each core and up to 4 cores. Its ingress
-    /// ends requests after 240 s, and Azure's load balancer ends those to functions after 230 s. A function app has at
-    /// most 200 instances on the Consumption plan (100 on Linux) and 100 on Premium; a container app has at most 1,000
-    /// replicas. Quotas that a provider raises on request are not used as limits. SageMaker does not say how many cores
-    /// go with its memory; Lambda's ratio is assumed.
+    /// The limits come from the vendors' documentation: the quotas of AWS Lambda, SageMaker Serverless and Cloud Run,
+    /// the request timeouts of Cloud Run, and the service limits of Azure Functions. Quotas that a provider raises on
+    /// request are not used as limits.
+    ///
+    /// - Idle instances: Container Apps keeps them for 300 s (the default cool-down period), and Cloud Run for up to 15
+    ///   minutes. The other platforms document no time, so 10 minutes are assumed.
+    /// - Cores: Lambda gives one core per 1,769 MB. SageMaker documents no ratio, so Lambda's is assumed. The
+    ///   consumption plan of Container Apps has 2 GiB per core and up to 4 cores.
+    /// - Timeouts: the ingress of Container Apps ends a request after 240 s. Azure's load balancer ends a request to a
+    ///   function after 230 s.
+    /// - Instances: a function app has at most 200 on the Consumption plan (100 on Linux) and 100 on Premium. A
+    ///   container app has at most 1,000 replicas.
     static let all: [ServerlessPlatform] = {
         let free = Meter(steps: [])
         let meter = { (provider: String, service: String, name: String) in
@@ -16,7 +20,7 @@ extension ServerlessPlatform {
         }
         let memory = { (found: Meter?) -> Billing in found.map(Billing.requestMemory) ?? .unknown }
         var platforms: [ServerlessPlatform] = []
-        // The catalogue has the prices of provisioned concurrency for Arm.
+        // The catalogue's prices for provisioned concurrency apply only to Lambda on Arm.
         let provisioned = meter("aws", "lambda", "provisioned-concurrency").flatMap { time in
             meter("aws", "lambda", "provisioned-duration").map { ReadyBilling.provisioned(time: time, requests: $0) }
         }
@@ -97,7 +101,7 @@ extension ServerlessPlatform {
 }
 
 extension Meter {
-    /// Converts a price for a month of 730 hours to one for a second.
+    /// The same meter with prices per second instead of per month. A month is 730 hours.
     fileprivate var perSecondOfMonth: Meter {
         Meter(
             steps: self.steps.map {

@@ -14,9 +14,9 @@ struct ServerlessPlatform: Sendable {
 
     /// What the platform charges for instances that are kept ready.
     enum ReadyBilling: Sendable {
-        /// Their memory for the whole time, and a different price for the requests that they serve.
+        /// The memory of these instances for the whole time, plus a separate price for the requests that they serve.
         case provisioned(time: Meter, requests: Meter)
-        /// Their cores and memory for the whole time.
+        /// The cores and memory of these instances for the whole time.
         case wholeInstances(cpu: Meter, memory: Meter)
         /// The same as for other instances, except for a lower price of idle cores.
         case idle(cpu: Meter)
@@ -39,7 +39,7 @@ struct ServerlessPlatform: Sendable {
     /// The smallest amounts that can be bought.
     var minCPU = 0.0
     var minMemoryMiB = 0.0
-    /// The memory per core, if the two cannot be chosen separately; otherwise 0.
+    /// The memory per core, if cores and memory cannot be chosen separately; otherwise 0.
     var memoryMiBPerCPU = 0.0
     var maxConcurrency = Double.infinity
     /// The largest number of instances of one service; nil if there is no fixed limit.
@@ -48,7 +48,7 @@ struct ServerlessPlatform: Sendable {
     var roundedToSeconds = 0.0
     /// How long an idle instance is kept.
     let idleSeconds: Int
-    /// The platform's own part of the start time.
+    /// The time that the platform adds to the workload's own start time.
     var startSeconds = 0.0
 
     /// The smallest instance that can run the workload.

@@ -1,4 +1,4 @@
-/// Finds the request time in logs without column names, by the formats of common servers.
+/// Finds the column with the request duration in logs without column names, by the formats of common servers.
 enum AccessLog {
     static func requestTime(_ fields: [Bytes]) -> RequestTime? {
         // Traefik and many other programs write the unit.
@@ -23,7 +23,8 @@ enum AccessLog {
         return column.map { RequestTime(column: $0, perSecond: 1000) }
     }
 
-    /// AWS load balancers: three times in seconds, of which the middle one is the target's, followed by the status.
+    /// AWS load balancers write three durations in seconds, followed by the status. The middle duration is the target's
+    /// processing time.
     private static func ofLoadBalancer(_ fields: [Bytes]) -> RequestTime? {
         let isTime = { (field: Bytes) in
             field.elementsEqual("-1".utf8)
@@ -45,7 +46,7 @@ enum AccessLog {
         return column.map { RequestTime(column: $0, perSecond: 1000) }
     }
 
-    /// nginx: the only number after the request with three decimals.
+    /// nginx: the first number with three decimals after the request line, in seconds.
     private static func ofNginx(_ fields: [Bytes]) -> RequestTime? {
         guard let request = fields.firstIndex(where: self.isRequestLine) else { return nil }
         let column = fields.indices.dropFirst(request + 1).first { column in

@@ -1,4 +1,4 @@
-/// A part of a line. It refers to the line's memory and is only valid as long as that.
+/// A part of a line. It points into the line's memory, and is valid only as long as that memory is.
 typealias Bytes = UnsafeBufferPointer<UInt8>
 
 extension Bytes {
@@ -6,7 +6,7 @@ extension Bytes {
 
     func part(_ start: Int, _ end: Int) -> Bytes { Bytes(rebasing: self[start..<end]) }
 
-    /// Without spaces, carriage returns and commas at both ends. A comma may follow each object in a JSON array.
+    /// The bytes without spaces and control characters at both ends.
     var trimmed: Bytes {
         var (start, end) = (0, self.count)
         while start < end, self[start] <= 0x20 { start += 1 }
@@ -54,7 +54,8 @@ extension Bytes {
         return Swift.min(position, self.count)
     }
 
-    /// Parses a number; nil for other text. A comma is the decimal separator if commas do not separate fields.
+    /// Parses a number; nil for other text. If `decimalComma` is true, a comma is also accepted as the decimal
+    /// separator.
     func number(decimalComma: Bool) -> Double? {
         var (value, scale, digits) = (0.0, 0.0, 0)
         for (index, byte) in self.enumerated() {

@@ -17,8 +17,8 @@ struct ColumnName {
     /// Whether the path equals `other` or ends with it.
     func ends(with other: String) -> Bool { self.path == other || self.path.hasSuffix("." + other) }
 
-    /// The words of the name in lower case: response, latency and ms for both `responseLatencyMs` and `response_latency
-    /// (ms)`.
+    /// The words of the name in lower case. Both `responseLatencyMs` and `response_latency (ms)` give response, latency
+    /// and ms.
     var words: [String] {
         var (words, word, last) = ([String](), "", Character(" "))
         for character in self.text + " " {

@@ -29,8 +29,8 @@ struct CountNames {
         ("per_sec", 1), ("/m", 60), ("/min", 60), ("/minute", 60), ("per_minute", 60), ("perminute", 60),
         ("per minute", 60), ("per_min", 60), ("rpm", 60), ("as_rate()", 1),
     ]
-    /// Columns that describe a single request. If a row has several of these, it is one request, and its numbers are
-    /// not counts.
+    /// Names of columns that describe a single request, in groups of similar meaning. If a row has columns from at
+    /// least three groups, it is taken to be one request.
     private static let marks = [
         ["method", "requestmethod", "httpmethod"], ["status", "statuscode", "downstreamstatus", "responsecode"],
         ["path", "url", "uri", "requestpath", "requesturl"],
@@ -43,7 +43,8 @@ struct CountNames {
         guard field < self.names.count, field < self.fields.count else { return nil }
         let name = self.names[field]
         guard self.fields[field].isBlank || self.isNumber(field) else {
-            // The first count may be damaged, as in `n/a` or `#REF!`. Its row is then reported like any other.
+            // The first count may be damaged, as in `n/a` or `#REF!`. The column still counts, and that row is reported
+            // as a bad row.
             return Self.requests.contains(name.plain) || name.plain == "count" ? Meaning(meaning: .count) : nil
         }
         let written = name.text.lowercased()

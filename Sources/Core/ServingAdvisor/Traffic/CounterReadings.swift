@@ -1,5 +1,5 @@
-/// Computes the number of requests between two readings of a counter, in either order. A lower value means that the
-/// program was restarted.
+/// Computes the number of requests between consecutive readings of a counter. The readings may be in ascending or
+/// descending time order. If the later reading is lower, the counter was reset by a restart.
 struct CounterReadings {
     private struct Key: Hashable {
         let series: UInt64

@@ -62,8 +62,8 @@ struct IntervalTally {
         }
         let starts = repeats.map { sorted[$0.row].start }
         let isClock = Self.isHourOfClocks(starts) && sorted.count >= 20
-        // The last interval of an export may be incomplete, so a few rows may differ. If many differ, they are separate
-        // series without names.
+        // Overlapping exports repeat rows with equal counts. A few counts may differ, because the last interval of an
+        // export may be incomplete. If many differ, the rows belong to separate series without names.
         let isOverlap = !isClock && repeats.count { !$0.isEqual } <= max(2, repeats.count / 10)
         if !repeats.isEmpty, isClock { notes.append(.clocksPutBack(rows: repeats.count)) }
         if !repeats.isEmpty, isOverlap { notes.append(.repeated(rows: repeats.count)) }
@@ -105,8 +105,8 @@ struct IntervalGaps {
     /// Requests per interval above which random pauses are practically impossible.
     private static let busy = 20.0
 
-    /// - Returns: All rows, with the missing ones added. These get the counts from the same time of the nearest day, or
-    ///   else values between their neighbors.
+    /// - Returns: All rows, with the missing ones added. An added row gets the count from the same time of the nearest
+    ///   day. If there is none, its count is interpolated between the neighboring rows.
     func filled(_ notes: inout [TrafficNote]) -> [IntervalTally.Row] {
         let gaps = self.rows.indices.dropLast().filter {
             self.rows[$0 + 1].start - self.rows[$0].start >= 2 * self.length

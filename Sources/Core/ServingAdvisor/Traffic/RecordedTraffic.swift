@@ -1,11 +1,11 @@
-/// Requests per second as recorded by a monitoring system, for each step; nil if unknown.
+/// Requests per second as recorded by a monitoring system, one rate per step. A rate is nil if it is unknown.
 public struct RecordedTraffic: Hashable, Sendable {
     public var startSeconds: Int64
     public var stepSeconds: Int
     public var rates: [Double?]
     /// Output tokens per second, for the same steps; empty for services without tokens.
     public var tokens: [Double] = []
-    /// Output tokens per request, as quantiles at equal distances from the shortest to the longest answer.
+    /// Evenly spaced quantiles of the output tokens per request, ascending.
     public var tokenQuantiles: [Double] = []
 
     public init(startSeconds: Int64, stepSeconds: Int, rates: [Double?]) {

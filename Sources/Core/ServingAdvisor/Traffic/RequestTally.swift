@@ -15,7 +15,7 @@ struct RequestTally {
         }
     }
 
-    /// The rows of one export. Their times only rise or only fall.
+    /// A run of rows whose times only rise or only fall. A file has several runs if exported logs were concatenated.
     fileprivate struct Export {
         /// By hours since 1970, so that a single wrong date needs little memory.
         var hours: [Int64: Hour] = [:]
@@ -27,7 +27,8 @@ struct RequestTally {
     }
 
     private var exports = [Export()]
-    /// The number of requests by number of tokens. The last element also counts all larger numbers.
+    /// A histogram: the number of requests, indexed by their number of output tokens. The last element also counts all
+    /// larger numbers.
     private var tokenCounts: [Int] = []
 
     /// Log lines may be out of order by this much, because requests are logged when they end and load balancers write
@@ -121,8 +122,8 @@ extension RequestTally.Export {
         self.latest = seconds
     }
 
-    /// Whether both exports have the same lines in the period in which they overlap. At least five seconds must match;
-    /// one second plus 5 % of the matching ones may differ.
+    /// Whether both exports have the same lines in the period in which they overlap. At least five seconds must have
+    /// the same lines. The number of seconds that differ may be at most 1 plus 5 % of the number that match.
     fileprivate func repeats(_ other: Self) -> Bool {
         let (from, to) = (max(self.first, other.first), min(self.last, other.last))
         guard from < to else { return false }

@@ -18,16 +18,16 @@ struct RequestTime: Hashable {
     }
 }
 
-/// Finds the column with the request time and its unit: by the documented format of the program that wrote the file, by
-/// the column's name, or by the values.
+/// Finds the column with the request duration and its unit: by the documented format of the program that wrote the
+/// file, by the column's name, or by the values.
 struct RequestTimeFinder {
     let names: [ColumnName]
     let fields: [Bytes]
     /// The unit given by the user.
     let unit: TrafficOptions.TimeUnit?
 
-    /// Columns with a documented unit. If the name alone is ambiguous, the marks are further columns that identify the
-    /// program.
+    /// Columns with a documented unit. If the name alone is ambiguous, `marks` lists other columns that must be present
+    /// to identify the program that wrote the file.
     private static let documented: [(column: String, perSecond: Double, marks: [String])] = [
         ("duration", 1e9, ["originduration"]),  // Traefik
         ("duration", 1000, ["upstreamservicetime"]), ("duration", 1000, ["responseflags"]),  // Envoy, Istio
@@ -58,13 +58,14 @@ struct RequestTimeFinder {
         "latency", "duration", "elapsed", "elapsedtime", "took", "responsetime", "requesttime", "processingtime",
         "timetaken", "servicetime", "totaltime", "runtime",
     ]
-    /// Words for a part of the request time only.
+    /// Words in the names of columns that do not hold a request's whole duration, such as the time to the first token
+    /// or a percentile.
     private static let parts: Set = [
         "first", "ttft", "connect", "queue", "queued", "wait", "dns", "tls", "ssl", "handshake", "token", "inter",
         "idle",
         "overhead", "p50", "p90", "p95", "p99",
     ]
-    /// Words for the time that a gateway waits for the server. It is a little shorter than the whole request.
+    /// Words for the time that a gateway waits for the server. That time is a little shorter than the whole request.
     private static let inner: Set = ["upstream", "target", "backend", "origin", "server"]
     private static let ends: Set = [
         "end", "endtime", "endtimestamp", "endat", "endedat", "finishedat", "finishtime", "completedat", "timeend",

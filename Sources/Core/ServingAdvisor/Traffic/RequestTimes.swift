@@ -1,4 +1,4 @@
-/// Request times from a log: the mean, and how the time depends on the number of output tokens.
+/// Request durations from a log: their mean, and how they depend on the number of output tokens.
 struct RequestTimes {
     private var count = 0.0
     private var seconds = 0.0
@@ -15,8 +15,8 @@ struct RequestTimes {
         self.squares += tokens * tokens
     }
 
-    /// A least-squares fit with both values at least 0. Together they always give the mean time. Nil if no times are
-    /// known.
+    /// A least-squares fit of duration = `perRequest` + `perToken` · tokens, with both values at least 0. For the mean
+    /// number of tokens, the fit always gives the mean duration. Nil if no durations are known.
     var fitted: (perRequest: Double, perToken: Double)? {
         guard self.count > 0, self.seconds > 0 else { return nil }
         let (mean, length) = (self.seconds / self.count, self.tokens / self.count)

@@ -11,7 +11,7 @@ struct RowLayout {
     /// The column with the hour, if the time column has only the date.
     var hour: Int?
     var requestTime: RequestTime?
-    /// A column with request times whose unit is unknown.
+    /// The name of a column with request durations whose unit is unknown.
     var unclearTime: String?
     /// Whether it is only assumed that each row is a request.
     var isGuess = false
@@ -94,7 +94,8 @@ struct LayoutFinder {
         return layout
     }
 
-    /// Refuses unnamed numbers: they may be counts, which would be lost if each row counted as one request.
+    /// Throws if the row has numbers whose meaning is unknown. They may be request counts, which would be lost if each
+    /// row counted as one request.
     private func refuseSeries(_ others: [Int]) throws(TrafficProblem) {
         // An empty first value may belong to a series that starts later.
         let values = others.filter { !self.isAttribute($0) || self.fields[$0].isBlank }
@@ -123,7 +124,7 @@ struct LayoutFinder {
         if let name = self.options.timeColumn {
             order = [try self.column(name, option: "--time-column")]
         } else if !self.names.isEmpty {
-            // The row's own time takes precedence over times nested inside it.
+            // In JSON, a top-level time field takes precedence over time fields in nested objects.
             let named =
                 Self.timeNames.compactMap { name in self.names.firstIndex { $0.path == name } }
                 + Self.timeNames.compactMap { name in self.names.firstIndex { $0.plain == name } }

@@ -29,8 +29,8 @@ struct RowSplitter {
 
     init(form: Form) { self.form = form }
 
-    /// Detects a line's form. The character next to a quoted field is the separator. Otherwise it is the first tab,
-    /// semicolon, comma or vertical bar outside quotes and braces, or else a space.
+    /// Detects a line's form. The character next to a quoted field is the separator. Otherwise tab, semicolon, comma
+    /// and vertical bar are tried in this order, outside quotes and braces. If none occurs, the separator is a space.
     static func form(of line: Bytes) -> Form {
         if line.first == UInt8(ascii: "{") { return .json }
         if let sign = line.position(of: self.equals, from: 0), sign > 0,
@@ -104,7 +104,8 @@ struct RowSplitter {
         }
     }
 
-    /// Web servers put a time that contains spaces in brackets.
+    /// The byte that closes a field that starts with `byte`; nil if the field is not quoted. Brackets count as quotes,
+    /// because web servers put them around time stamps that contain spaces.
     private func closing(of byte: UInt8, _ separator: UInt8) -> UInt8? {
         if byte == Self.quote { return Self.quote }
         return byte == UInt8(ascii: "[") && separator == Self.space ? UInt8(ascii: "]") : nil
@@ -197,9 +198,9 @@ struct RowSplitter {
         }
     }
 
-    /// Sorts the fields into the order of these names. Only the needed ones are looked up.
+    /// Sorts the fields into the order of `paths`. Only the paths at the positions in `needed` are looked up.
     ///
-    /// - Returns: False if none of them exists.
+    /// - Returns: False if the row has none of the needed keys.
     mutating func reorder(_ paths: [[UInt8]], needed: [Int]) -> Bool {
         var (fields, isFound) = ([Bytes](repeating: Bytes(start: nil, count: 0), count: paths.count), false)
         for index in needed {

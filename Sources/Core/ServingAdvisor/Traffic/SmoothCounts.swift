@@ -1,7 +1,8 @@
 /// Distributes the counts of long intervals over their seconds, without jumps between intervals.
 ///
-/// In each interval the rate is a parabola. It meets those of the neighbors at both ends and keeps the interval's
-/// total. With constant rates, the simulated replicas would react to jumps that never happened.
+/// Within each interval, the rate follows a parabola that keeps the interval's total and joins the neighboring
+/// parabolas at both ends. With a constant rate per interval, the simulated replicas would react to jumps that never
+/// happened.
 /// - SeeAlso: Colella and Woodward (1984), the piecewise parabolic method.
 enum SmoothCounts {
     /// - Parameters:
@@ -31,7 +32,7 @@ enum SmoothCounts {
     /// Intervals up to this length already show the real peaks, so the smoothed curve must not overshoot them.
     private static let shortSeconds = 300
 
-    /// Moves the ends of a parabola so that it stays between them.
+    /// Adjusts the rates at the start and end of an interval, so that the parabola stays between these two rates.
     private static func withoutOvershoot(_ first: Double, _ mean: Double, _ last: Double) -> (Double, Double) {
         let (before, after) = (mean - first, last - mean)
         if before * after <= 0 { return (mean, mean) }
@@ -39,7 +40,7 @@ enum SmoothCounts {
         return abs(after) > 2 * abs(before) ? (first, mean + 2 * before) : (first, last)
     }
 
-    /// The rates at the borders of the intervals. Each is limited to three times that of the intervals next to it,
+    /// The rates at the borders of the intervals. Each is at most three times the lower rate of the adjacent intervals,
     /// because the parabola would become negative otherwise.
     private static func edges(_ rates: [Double]) -> [Double] {
         let last = rates.count - 1

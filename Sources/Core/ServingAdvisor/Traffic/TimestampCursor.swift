@@ -17,7 +17,7 @@ struct TimestampCursor {
 
     let text: Bytes
     var position = 0
-    /// The fraction of the second in the last time of day.
+    /// The fractional seconds of the time of day that was read last.
     private(set) var fraction = 0.0
 
     init(text: Bytes) { self.text = text }

@@ -15,7 +15,7 @@ struct TimestampParser {
 
     var dateOrder: TrafficOptions.DateOrder?
     var timeUnit: TrafficOptions.TimeUnit?
-    /// The fraction of the second in the last time stamp.
+    /// The fractional seconds of the time stamp that was read last.
     private(set) var fraction = 0.0
 
     /// Parses one time stamp. Once a date is valid in only one order of day and month, that order applies to all

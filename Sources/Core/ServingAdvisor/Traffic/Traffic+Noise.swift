@@ -1,8 +1,8 @@
 extension Traffic {
     /// The traffic with the requests of each minute spread evenly, unless the minute has a real burst.
     ///
-    /// Counts per second vary by chance, the more the smaller they are. Multiplying them would turn that noise into
-    /// bursts that larger traffic does not have.
+    /// Counts per second vary by chance, and small counts vary most in relative terms. Scaling the traffic up would
+    /// turn that noise into bursts that real traffic of that size does not have.
     var withoutRandomNoise: Traffic {
         guard self.intervalSeconds == 1 else { return self }
         var (requests, tokens) = (self.requests, self.tokens)

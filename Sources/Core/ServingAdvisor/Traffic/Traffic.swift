@@ -1,12 +1,12 @@
-/// The requests in each second, from the first one to the end of the last interval. Single requests are not stored.
+/// The number of requests in each second, from the first request to the end of the last interval. Individual requests
+/// are not stored.
 public struct Traffic: Hashable, Sendable {
     /// Seconds since 1970.
     public let startSeconds: Int64
     public let requests: [Double]
     /// Output tokens in each second; empty if the input has none.
     public let tokens: [Double]
-    /// Output tokens per request, as quantiles at equal distances from the shortest to the longest answer; empty if the
-    /// input has none.
+    /// Evenly spaced quantiles of the output tokens per request, ascending; empty if the input has no tokens.
     public let tokenQuantiles: [Double]
     /// The length of an interval in the input; 1 if each row is a request. Within longer intervals, the times of
     /// requests are unknown.

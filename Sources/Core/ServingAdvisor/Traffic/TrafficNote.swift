@@ -6,8 +6,8 @@ public enum TrafficNote: Hashable, Sendable {
     case repeated(rows: Int)
     /// Counts were missing, and were estimated from the time around them.
     case missing(seconds: Int)
-    /// There were no rows for this time, which counts as time without requests.
+    /// The file has no rows for this many seconds. They count as time without requests.
     case silent(seconds: Int)
-    /// The column has request times in an unknown unit, and was not used.
+    /// The column has request durations in an unknown unit, and was not used.
     case unclearUnit(column: String)
 }

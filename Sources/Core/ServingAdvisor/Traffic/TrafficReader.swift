@@ -1,14 +1,15 @@
 /// Reads a traffic file of any size, and counts its requests by second.
 ///
-/// Use: 1. call `append` for each part of the file, in order; parts may end anywhere. 2. Call `finish` once.
-/// Memory grows with the hours that the traffic covers, and with the rows of a file of counts, but not with the number
-/// of requests.
+/// Call `append` for each part of the file, in order; parts may end anywhere. Then call `finish` once.
+///
+/// Memory use grows with the hours that the traffic covers, but not with the number of requests. For a file of counts
+/// per interval, it also grows with the number of rows.
 public struct TrafficReader {
-    /// Rows that were skipped, with the first few as examples.
+    /// The number of skipped rows. `badRows` holds the first few as examples.
     public internal(set) var badRowCount = 0
     public internal(set) var badRows: [TrafficProblem] = []
     public internal(set) var rowCount = 0
-    /// Complete after `finish`.
+    /// Remarks for the user about how the file was read. The list is complete only after `finish`.
     public private(set) var notes: [TrafficNote] = []
 
     private let options: TrafficOptions
@@ -38,7 +39,7 @@ public struct TrafficReader {
     private var other: [TrafficReader] = []
     private var doubt: TrafficProblem?
 
-    /// A file with a longer line is not traffic: it has no line ends, or is of another kind.
+    /// The maximum length of a line in bytes. A file with a longer line has no line ends or is not a traffic file.
     private static let longestLine = 1 << 20
     static let longestPreamble = 50
     static let exampleLimit = 5
@@ -87,8 +88,8 @@ public struct TrafficReader {
         return try self.tally.traffic(meaning: self.layout?.meaning ?? .request, notes: &self.notes)
     }
 
-    /// The average request time. With output tokens, the time per request without them, and the time per token. Nil if
-    /// no column has request times.
+    /// The average request duration in seconds. If the file has output tokens, the duration is split into a fixed part
+    /// per request and a part per token. Nil if no column has durations.
     public var requestTime: (perRequest: Double, perToken: Double)? { self.times.fitted }
 
     private mutating func readRest() throws(TrafficProblem) {

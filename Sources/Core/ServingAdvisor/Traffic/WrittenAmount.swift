@@ -5,19 +5,20 @@ extension UnsafeBufferPointer<UInt8> {
         self.isEmpty || (self.count <= 9 && ["null", "nan", "undefined"].contains(self.text.lowercased()))
     }
 
-    /// A number. Accepts separators for thousands (`1,234`, `1.234,5` with a decimal comma, `1 234`), short forms (`1.2
-    /// K`) and requests per second (`12.3 req/s`).
+    /// Parses a number. Accepts thousands separators (`1,234`, `1 234`, or `1.234,5` with a decimal comma), short forms
+    /// (`1.2 K`) and requests per second (`12.3 req/s`).
     func amount(decimalComma: Bool) -> Double? {
         self.number(decimalComma: decimalComma) ?? self.grouped(decimalComma: decimalComma) ?? self.rateWithUnit
             ?? self.shortened
     }
 
-    /// A count. With a decimal comma, `1.234` is 1234, because counts have no fraction.
+    /// Parses a request count. With a decimal comma, `1.234` is read as 1234, because counts have no fraction.
     func count(decimalComma: Bool) -> Double? {
         self.grouped(decimalComma: decimalComma) ?? self.amount(decimalComma: decimalComma)
     }
 
-    /// One to three digits, groups of three digits with the same separator, and optional decimals.
+    /// Parses a number with thousands separators: one to three digits, then groups of three digits, then optional
+    /// decimals.
     private func grouped(decimalComma: Bool) -> Double? {
         guard let first = self.first, (0x31...0x39).contains(first) else { return nil }
         let (mark, point) =

@@ -16,7 +16,7 @@ public struct TrainingAdvice: Hashable, Sendable {
     public var onDemand: Offer?
     public var spot: Offer?
 
-    /// The cheaper of the two.
+    /// The cheaper of `onDemand` and `spot`.
     public var best: Offer? {
         guard let spot, let onDemand else { return self.spot ?? self.onDemand }
         return spot.dollarsPerMonth < onDemand.dollarsPerMonth ? spot : onDemand

@@ -3,7 +3,7 @@ public struct WeeklyTraining: Hashable, Sendable {
     public var name = "training"
     public var gpuCount: Int
     public var hoursPerWeek: Double
-    /// The GPU memory that it needs, in MiB per GPU; nil if not given.
+    /// The GPU memory that the job needs, in MiB per GPU; nil if not given.
     public var gpuMemoryMiB: Double?
     /// The machine type on which the hours were measured; nil for the cheapest suitable one.
     public var machine: String?
@@ -22,7 +22,8 @@ public struct WeeklyTraining: Hashable, Sendable {
 
     var neededMemoryMiB: Double { self.gpuMemoryMiB ?? (self.machine == nil ? Self.assumedMemoryMiB : 0) }
 
-    /// How much longer the job takes because of interruptions, which are independent of each other.
+    /// The factor by which interruptions lengthen the job; 1 if there are none. Interruptions are assumed to be
+    /// independent of each other.
     ///
     /// Work of c hours that is repeated until it succeeds without an interruption takes (e^(rc) − 1) · (1/r + s) hours
     /// on average, for r interruptions per hour and s hours to restart. Here c is the time between checkpoints, or the

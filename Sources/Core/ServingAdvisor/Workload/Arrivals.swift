@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Generates single requests from the counts of a traffic, with a given seed.
+/// Generates individual requests from the traffic's request counts. The same seed gives the same requests.
 ///
 /// Within a second, or within an interval with a known count, requests arrive independently of each other. If there are
 /// more requests than the limit, only some periods are simulated.
@@ -23,7 +23,7 @@ struct Arrivals {
         var limit = Int.max
     }
 
-    /// Enough requests for queues to reach their usual length.
+    /// The maximum number of requests in one simulated period. It is enough for queues to reach their usual length.
     private static let stretchLimit = 2000
 
     /// Whether every request is simulated.
@@ -31,14 +31,14 @@ struct Arrivals {
 
     var whole: Stretch { Stretch(seconds: 0..<self.traffic.durationSeconds) }
 
-    /// The times that requests take, each equally likely.
+    /// The possible durations of a request in seconds, each equally likely.
     var requestSeconds: [Double] {
         let answers = self.traffic.tokenQuantiles.isEmpty ? [0] : self.traffic.tokenQuantiles
         return answers.map { self.workload[.secondsPerRequest] + self.workload[.secondsPerToken] * $0 }
     }
 
-    /// Chooses periods from every stratum, so that rare overloads are neither missed nor overrated (stratified
-    /// sampling).
+    /// Chooses the periods to simulate by stratified sampling. A stratum is a class of steps with similar latency.
+    /// Every stratum gets periods, so that rare overloads are neither missed nor given too much weight.
     ///
     /// - Parameters:
     ///   - strata: The stratum of each step, as a small number. Steps with similar latency have the same stratum.

@@ -1,6 +1,7 @@
 /// The distribution of many latencies, in little memory. The mean is exact; quantiles are up to 0.8 % too low.
 public struct LatencySample: Hashable, Sendable {
-    /// The number of requests by the leading bits of their latency. These bits have the same order as the latencies.
+    /// A histogram: the number of requests by the leading bits of their latency as a `Double`. The keys sort in the
+    /// same order as the latencies.
     private var counts: [UInt64: Int] = [:]
     public private(set) var count = 0
     public private(set) var coldCount = 0
@@ -16,14 +17,15 @@ public struct LatencySample: Hashable, Sendable {
         if isCold { self.coldCount += count }
     }
 
-    /// Joins the samples of several periods. Each counts by the number of requests that arrived in its period.
+    /// Joins the samples of several periods. Each sample is weighted by the number of requests that arrived in its
+    /// period.
     static func joined(_ stretches: [(sample: LatencySample, requests: Double)]) -> LatencySample {
         guard stretches.count > 1 else { return stretches.first?.sample ?? LatencySample() }
         let total = stretches.reduce(0) { $0 + ($1.sample.count > 0 ? $1.requests : 0) }
         return self.merged(stretches.map { ($0.sample, $0.requests / max(total, 1e-9)) })
     }
 
-    /// Joins the samples of several parts of one traffic. Each counts by its weight.
+    /// Merges the samples of several parts of the traffic. `weight` is each part's share of the result.
     static func merged(_ parts: [(sample: LatencySample, weight: Double)]) -> LatencySample {
         var merged = LatencySample()
         let scale = 1e6

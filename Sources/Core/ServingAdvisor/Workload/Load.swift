@@ -39,7 +39,7 @@ struct Load {
     /// The average number of requests in progress, if none has to wait.
     func inFlight(_ step: Int) -> Double { self.work[step] / self.seconds(of: step) }
 
-    /// Scales the recorded traffic to a month of 730 hours.
+    /// The factor that scales the recorded traffic to a month of 730 hours.
     var monthFactor: Double { 730 * 3600 / Double(self.durationSeconds) }
 
     func scaled(by shares: [Double]) -> Load {

@@ -1,10 +1,10 @@
-/// The largest of the last values. Adding a value takes constant time on average.
+/// The maximum of the last `length` values. Adding a value takes constant time on average.
 struct WindowMaximum {
     let length: Int
     /// A ring buffer of the values that may become the maximum, in falling order, each with its step. Its size is a
     /// power of two.
     private var ring: [(step: Int, value: Int)]
-    /// The ring's occupied positions, before they wrap around.
+    /// The occupied positions are `first..<end`. Both only grow, and are taken modulo the ring's size on access.
     private var first = 0
     private var end = 0
     private var step = 0
