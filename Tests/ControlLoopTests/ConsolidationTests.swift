@@ -72,6 +72,14 @@ struct ConsolidationTests {
         #expect(world.briefs == ["delete m1"])
     }
 
+    @Test("pods move from a bought node to an empty cloud node that Berth did not buy")
+    func foreignTarget() {
+        var world = CapacityWorld.bought(1, pods: [Self.pod("a", on: "m1")])
+        world.apply(.nodeChanged(CapacityWorld.node("reserved")))
+        Self.settle(&world)
+        #expect(Self.evicted(world) == ["a off m1"])
+    }
+
     @Test("a launch that waits in its cloud's queue does not prevent consolidation")
     func queuedLaunch() {
         var pool = CapacityWorld.pool()

@@ -82,6 +82,16 @@ struct StuckPodTests {
         #expect(Self.evictions(&loop, untilMillis: 120_000) == ["g-0 gangBroken(ml/g)"])
     }
 
+    @Test("an incomplete gang stays on a cloud node that Berth did not buy, if no pending pod could use the node")
+    func foreignCloudNode() {
+        var node = NodeState.gpu("n1", count: 8)
+        node.providerID = "aws:///us-east-1a/i-0abc"
+        let gang = [Self.pod("g-0", bound: "n1"), Self.pod("g-1", pinned: "gone")]
+        let tooLarge = ObservedPod(state: .gpu("large", count: 16), uid: "large", version: 1, mechanism: .gate)
+        var loop = Self.leader(gang + [tooLarge], nodes: [node])
+        #expect(Self.evictions(&loop, untilMillis: 1_200_000).isEmpty)
+    }
+
     @Test("if the node is only full, the gang may still be completed: its members stay for ten minutes")
     func patient() {
         var waiting = Self.pod("next", group: nil, isRecreated: true)

@@ -51,7 +51,7 @@ extension ControlLoop {
     ) -> Bool {
         let waiting = Set(plan.pending.map(\.pod))
         guard !members.isEmpty, !waiting.isEmpty else { return false }
-        let bought = Set(self.cluster.nodeByMachine.values)
+        let bought = self.boughtNodes
         if members.contains(where: { self.pods[$0]?.state.node.map(bought.contains) ?? false }) { return true }
         let released = Set(members)
         let pods = snapshot.pods.compactMap { state -> PodState? in

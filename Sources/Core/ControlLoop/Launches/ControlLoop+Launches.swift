@@ -10,6 +10,12 @@ extension ControlLoop {
         node.machine.flatMap(self.launches.token).flatMap { self.launches[$0]?.claim }
     }
 
+    /// The nodes whose machines are in a launch claim. Other nodes in a cloud have machines too, but Berth does not
+    /// scale them down.
+    var boughtNodes: Set<NodeName> {
+        Set(self.launches.all.flatMap(\.claim.machines).compactMap { self.cluster.nodeByMachine[$0.id] })
+    }
+
     func offering(of claim: LaunchClaim) -> NodeOffering? { self.templates.offering(claim.offering, in: claim.pool) }
 
     func price(of claim: LaunchClaim) -> Int64 { self.offering(of: claim)?.pricePerHourMicroUSD ?? 0 }

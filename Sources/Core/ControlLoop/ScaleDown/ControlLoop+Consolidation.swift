@@ -59,7 +59,7 @@ extension ControlLoop {
     var launchPatienceDeadlines: [Int64] { self.launchesUnderWay.map(self.launches.joinDeadline) }
 
     private mutating func noteOccupancy(_ now: Int64) {
-        let bought = Set(self.cluster.nodeByMachine.values)
+        let bought = self.boughtNodes
         var pods: [NodeName: Set<String>] = [:]
         for pod in self.pods.values where !pod.state.isDaemonOrStaticPod {
             guard let node = pod.state.node, bought.contains(node) else { continue }
@@ -212,9 +212,8 @@ extension ControlLoop {
         limits.podBudgets += JobLosses(snapshot.pods).accounts(snapshot.pods).map { pods, left in
             ConsolidationPlanner.PodBudget(pods: pods, allowedDisruptions: left)
         }
-        // Do not move pods to unused nodes: warm nodes are reserved for other pods, and idle nodes will be scaled down.
-        let users = self.nodesInUse()
-        limits.closedNodes = Set(self.cluster.nodeByMachine.values.filter { !users.contains($0) })
+        // Do not move pods to empty nodes that Berth bought: these are kept warm for other pods, or will be scaled down.
+        limits.closedNodes = self.boughtNodes.subtracting(self.nodesInUse())
         return limits
     }
 
