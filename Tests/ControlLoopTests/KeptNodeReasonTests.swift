@@ -35,6 +35,13 @@ struct KeptNodeReasonTests {
         #expect(Self.reasons([pod]) == [.init(.noRoomElsewhere, pod: pod.state.key)])
     }
 
+    @Test("a node whose pod claims a GPU is not idle")
+    func claimedGPU() {
+        let state = PodState.claiming("a", 1, on: "m1")
+        let pod = ObservedPod(state: state, uid: "a", version: 1, mechanism: .scheduler, isRecreated: false)
+        #expect(Self.reasons([pod]) == [])
+    }
+
     @Test("an empty node that its pool keeps names the limit")
     func minimum() {
         #expect(Self.reasons([], pool: CapacityWorld.pool(minNodes: 1)) == [.init(.poolMinimum)])

@@ -18,6 +18,14 @@ struct PlanReportTests {
         #expect(later.version == document.version)
     }
 
+    @Test("the page draws a node whose GPUs only a DRA driver publishes")
+    func claimableGPUs() {
+        var node = NodeState(name: NodeName("dra"))
+        node.claimableDevices = DeviceInventory(devices: [ClaimableDevice(driver: "gpu.nvidia.com", name: "gpu-0")])
+        let report = PlanReport(plan: Plan(), snapshot: ClusterSnapshot(nodes: [node], pods: []))
+        #expect(report.pageDocument(atSeconds: 0).text.contains(#""nodesWithoutGPUs":0,"nodes":[{"name":"dra""#))
+    }
+
     @Test("the table shows gangs, single pods, pending pods grouped by reason, and the summary")
     func table() throws {
         #expect(try Golden.matches(SamplePlan.report.table(), "sample.txt"))

@@ -53,7 +53,7 @@ extension PlanReport {
     }
 
     private func clusterValue() -> ReportValue {
-        let nodes = self.snapshot.nodes.filter { !$0.devicePools.isEmpty }
+        let nodes = self.snapshot.nodes.filter { !$0.devicePools.isEmpty || ClaimedCards($0) != nil }
         let positions = Dictionary(
             nodes.enumerated().map { ($0.element.name, $0.offset) }, uniquingKeysWith: { first, _ in first })
         return .object([

@@ -107,6 +107,6 @@ extension PlanReplay {
 
 extension PodState {
     var holdsAccelerators: Bool {
-        !self.deviceRequests.isEmpty || self.requests.entries.contains { $0.name.isAccelerator && $0.amount > 0 }
+        self.deviceCount > 0 || self.requests.entries.contains { $0.name.isAccelerator && $0.amount > 0 }
     }
 }

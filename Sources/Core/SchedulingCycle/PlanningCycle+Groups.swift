@@ -49,7 +49,7 @@ extension PlanningCycle {
     /// The placed members in the order of the gang's communication ring: by leaf group, then rank, because each leaf
     /// group may count its ranks from 0. If any member requests devices, members without devices are left out.
     private func ring(_ placed: [Int], _ ranks: inout MemberRanks) -> [Int] {
-        let withDevices = placed.filter { !self.snapshot.pods[$0].deviceRequests.isEmpty }
+        let withDevices = placed.filter { self.snapshot.pods[$0].deviceCount > 0 }
         return (withDevices.isEmpty ? placed : withDevices)
             .map {
                 (leaf: self.state.groups.leafByPod[$0], rank: ranks.rank(of: $0, in: self.snapshot) ?? .max, pod: $0)

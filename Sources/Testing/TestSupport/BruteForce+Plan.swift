@@ -55,7 +55,7 @@ extension BruteForce {
                 let node = snapshot.nodes.first(where: { $0.name == name })
             else { continue }
             let rank = member.node == nil ? assignment?.rank : member.rank
-            ring.append((rank ?? position, member.key, node, !member.deviceRequests.isEmpty))
+            ring.append((rank ?? position, member.key, node, member.deviceCount > 0))
         }
         var report = GroupPlacement(
             group: root.key, memberCount: members.count, minMember: root.minMember, placedCount: ring.count)

@@ -19,7 +19,7 @@ extension ControlLoop {
         var pods: [NodeName: [ObservedPod]] = [:]
         for pod in self.pods.values where !pod.state.isDaemonOrStaticPod {
             guard let name = self.place(of: pod), idle[name] != nil else { continue }
-            if pod.state.deviceRequests.isEmpty { pods[name, default: []].append(pod) } else { idle[name] = nil }
+            if pod.state.deviceCount == 0 { pods[name, default: []].append(pod) } else { idle[name] = nil }
         }
         let pools = Dictionary(self.poolsWithoutLeaving.map { ($0.name, $0) }) { first, _ in first }
         let budgets = self.scaleDownLimits.nodeBudgets
