@@ -38,6 +38,25 @@ struct FixTests {
         #expect(Self.planner.unverifiedPlan(snapshot).pending.map(\.fix) == pods.map { _ in fix })
     }
 
+    @Test("are the same beside a pod that is still bound to a deleted node")
+    func podOnDeletedNode() throws {
+        var running = PodState.gpu("b-running", count: 1, on: "n")
+        running.labels = ["app": "x"]
+        var pending = PodState.gpu("c-pending", count: 1)
+        pending.constraints.requiredPodAntiAffinity = [
+            PodAffinityTerm(
+                selector: LabelSelector([LabelRequirement(key: "app", .isIn(["x"]))]), namespaces: nil,
+                topologyKey: "host")
+        ]
+        func fix(beside others: [PodState]) -> Fix? {
+            let nodes = [NodeState.gpu("n", count: 8, labels: ["host": "n"])]
+            let snapshot = ClusterSnapshot(nodes: nodes, pods: others + [running, pending])
+            return Self.planner.unverifiedPlan(snapshot).pending.first?.fix
+        }
+        let expected = try #require(fix(beside: []))
+        #expect(fix(beside: [.gpu("a-lost", count: 1, on: "deleted")]) == expected)
+    }
+
     @Test("lower a claim to what the pod's other request leaves", arguments: [12, 40])
     func twoRequests(count: Int) {
         var pod = PodState.claiming("p", 2)

@@ -142,9 +142,8 @@ extension FixSearch {
     }
 
     private func fits(_ pod: Int, after fix: Fix) -> Bool {
-        let changed = self.snapshot(changing: [pod]) { $0.change(as: fix) }
-        var trial = SolverState(changed)
-        return changed.podIndex(of: self.snapshot.pods[pod].key).flatMap { trial.bestNode(for: $0) } != nil
+        var trial = SolverState(self.snapshot(changing: [pod]) { $0.change(as: fix) })
+        return trial.bestNode(for: pod) != nil
     }
 
     /// A fix that lowers the device count of one request in the pod's claims. It takes the unmet request on the node

@@ -33,8 +33,7 @@ extension FixSearch {
         return node
     }
 
-    /// A snapshot of the search's current state, with `change` applied to `pods`. Bound pods that have no node in this
-    /// state are left out, which shifts the indexes of the pods after them.
+    /// A snapshot of the search's current state, with `change` applied to `pods`. Every pod keeps its index.
     func snapshot(changing pods: Set<Int>, by change: (inout PodState) -> Void) -> ClusterSnapshot {
         self.snapshot(nodes: self.snapshot.nodes, changing: pods, by: change)
     }
@@ -42,8 +41,8 @@ extension FixSearch {
     private func snapshot(
         nodes: [NodeState], changing changed: Set<Int>, by change: (inout PodState) -> Void
     ) -> ClusterSnapshot {
-        let pods = self.snapshot.pods.indices.compactMap { index in
-            guard var pod = self.podAsItStands(index) else { return nil as PodState? }
+        let pods = self.snapshot.pods.indices.map { index in
+            var pod = self.currentPod(index)
             if changed.contains(index) { change(&pod) }
             return pod
         }
@@ -51,11 +50,14 @@ extension FixSearch {
             nodes: nodes, pods: pods, groups: self.snapshot.groups, topology: self.snapshot.topology)
     }
 
-    /// The pod with the node and devices that it has in this search. Nil for a bound pod that has no node in this
-    /// search.
-    private func podAsItStands(_ index: Int) -> PodState? {
+    /// The pod with the node and devices that it has in this search. A bound pod that has no node in this
+    /// search is bound to a node that does not exist, so that it uses no capacity.
+    private func currentPod(_ index: Int) -> PodState {
         var pod = self.snapshot.pods[index]
-        guard let node = self.state.node(of: index) else { return pod.node == nil ? pod : nil }
+        guard let node = self.state.node(of: index) else {
+            if pod.node != nil { pod.schedulingPhase = .bound(NodeName("")) }
+            return pod
+        }
         pod.schedulingPhase = .bound(self.snapshot.nodes[node].name)
         pod.knownDevices = self.state.devices(of: index)
         pod.claimedDevices = self.state.claimedDevices(of: index)
