@@ -51,6 +51,20 @@ struct CoverInstance {
 
 @Suite("Cover")
 struct CoverTests {
+    @Test("exchanging nodes for cheaper ones of a nearly full pool leaves no pod without a node")
+    func exchangeWithinLimit() {
+        let problem = CoverProblem(
+            shapes: [DemandShape(pod: .gpu("", count: 8), pods: [0, 1, 2])],
+            offerings: [Shop.offering("dear", price: 2, gpus: 8), Shop.offering("cheap", price: 1, gpus: 8)],
+            costs: [2, 1], pools: ([0, 1], [10, 1]))
+        var stock = Stock(problem)
+        stock.buy(.init(offering: 0, counts: [.init(shape: 0, pods: 1)]), count: 3)
+        var improvement = CoverImprovement(problem: problem, stock: stock)
+        improvement.run()
+        #expect(improvement.stock.left == [0])
+        #expect(improvement.stock.cost(problem) == 5)
+    }
+
     @Test("plans cost at most 2 % more than proven optima on average, and the lower bounds are correct")
     func gaps() throws {
         let instances = try CoverInstance.all()

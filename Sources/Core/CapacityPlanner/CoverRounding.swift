@@ -67,7 +67,8 @@ struct CoverRounding {
 struct Stock {
     private(set) var nodes: [(pattern: CoverProblem.Pattern, count: Int)] = []
     private(set) var left: [Int]
-    private var headroom: [Int]
+    /// How many more nodes each pool may have.
+    private(set) var headroom: [Int]
     private let poolByOffering: [Int]
 
     init(_ problem: CoverProblem) {
@@ -106,7 +107,7 @@ struct Stock {
     }
 
     /// Removes one node of an entry; its pods need nodes again.
-    mutating func giveBackOne(of entry: Int) {
+    mutating func removeOne(of entry: Int) {
         let pattern = self.nodes[entry].pattern
         self.nodes[entry].count -= 1
         self.headroom[self.poolByOffering[pattern.offering]] += 1
@@ -141,8 +142,11 @@ struct CoverImprovement {
             let (pattern, count) = self.stock.nodes[entry]
             guard let cheaper = self.cheapest(holding: pattern.counts, below: self.problem.costs[pattern.offering])
             else { continue }
-            for _ in 0..<count { self.stock.giveBackOne(of: entry) }
-            self.stock.buy(.init(offering: cheaper, counts: pattern.counts), count: count)
+            let pools = self.problem.poolByOffering
+            let exchanged =
+                pools[cheaper] == pools[pattern.offering] ? count : min(count, self.stock.headroom[pools[cheaper]])
+            for _ in 0..<exchanged { self.stock.removeOne(of: entry) }
+            self.stock.buy(.init(offering: cheaper, counts: pattern.counts), count: exchanged)
             return true
         }
         return false
@@ -159,8 +163,8 @@ struct CoverImprovement {
                 let cost = self.problem.costs[one.offering] + self.problem.costs[other.offering]
                 let counts = Self.sum(one.counts, other.counts)
                 guard let cheaper = self.cheapest(holding: counts, below: cost) else { continue }
-                self.stock.giveBackOne(of: first)
-                self.stock.giveBackOne(of: second)
+                self.stock.removeOne(of: first)
+                self.stock.removeOne(of: second)
                 self.stock.buy(.init(offering: cheaper, counts: counts), count: 1)
                 return true
             }
