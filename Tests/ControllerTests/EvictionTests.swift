@@ -23,6 +23,16 @@ struct EvictionTests {
         try await self.cluster.client.list(ClusterEvent.path("default")).objects.map(\.value)
     }
 
+    @Test("an event on a node is stored in `default`, and names no namespace for the node, as kubectl describe expects")
+    func nodeEvent() async throws {
+        let event = ClusterEvent(
+            apiVersion: "v1", kind: "Node", namespace: "", name: "n1", uid: "u", reason: "DisruptionBlocked",
+            note: "kept", isWarning: false)
+        try await event.create(with: self.cluster.client, at: "2026-01-01T00:00:00.000000Z", by: "test")
+        let node = try #require(try await self.events().first?["regarding"])
+        #expect(node["name"]?.string == "n1" && node["namespace"]?.string ?? "" == "")
+    }
+
     @Test("an event on the evicted pod names the pod that it was evicted for")
     func told() async throws {
         try await self.cluster.addPod("low")

@@ -41,7 +41,7 @@ extension Controller {
             let key = ManifestObject.Key(namespace: "", name: node.node.rawValue)
             self.reporting.events.append(
                 ClusterEvent(
-                    apiVersion: "v1", kind: "Node", namespace: "default", name: node.node.rawValue,
+                    apiVersion: "v1", kind: "Node", namespace: "", name: node.node.rawValue,
                     uid: self.cache.object(.nodes, key)?.uid ?? "", reason: "DisruptionBlocked", note: node.sentence,
                     isWarning: false, action: "ScalingDown"))
         }

@@ -5,6 +5,7 @@ import KubernetesClient
 struct ClusterEvent {
     let apiVersion: String
     let kind: String
+    /// Empty for an object without a namespace, such as a node.
     let namespace: String
     let name: String
     let uid: String
@@ -22,13 +23,16 @@ struct ClusterEvent {
     func create(
         with client: KubernetesClient, at timestamp: String, by instance: String
     ) async throws(KubernetesError) {
-        try await client.create(self.tree(at: timestamp, by: instance), in: Self.path(self.namespace))
+        try await client.create(self.tree(at: timestamp, by: instance), in: Self.path(self.eventNamespace))
     }
+
+    /// Events about objects without a namespace are stored in `default`.
+    private var eventNamespace: String { self.namespace.isEmpty ? "default" : self.namespace }
 
     private func tree(at timestamp: String, by instance: String) -> JSONTree {
         [
             "apiVersion": "events.k8s.io/v1", "kind": "Event",
-            "metadata": ["generateName": "berth-", "namespace": .string(self.namespace)],
+            "metadata": ["generateName": "berth-", "namespace": .string(self.eventNamespace)],
             "eventTime": .string(timestamp), "reportingController": "berth.dev/controller",
             "reportingInstance": .string(String(instance.prefix(128))), "action": .string(self.action),
             "reason": .string(self.reason), "type": self.isWarning ? "Warning" : "Normal", "note": .string(self.note),
