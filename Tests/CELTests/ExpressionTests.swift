@@ -127,6 +127,7 @@ struct ExpressionTests {
         "ip('10.1.2.3').family() == 4 && ip('2001:DB8:0:0::1') == ip('2001:db8::1')": "true",
         "string(ip('1:0:0:2:0:0:0:3')) + ' ' + string(ip('::')) + ' ' + string(ip('64:ff9b::1.2.3.4'))":
             "'1:0:0:2::3 :: 64:ff9b::102:304'",
+        "isIP('::-0') || isIP('::+1')": "false",
         "isIP('10.0.0.01') || isIP('::ffff:1.2.3.4') || isIP('fe80::1%eth0') || isIP('1::2::3') || isIP('1.2.3')":
             "false",
         "ip.isCanonical('2001:db8::1') && !ip.isCanonical('2001:DB8::1')": "true",

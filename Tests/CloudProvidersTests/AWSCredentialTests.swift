@@ -71,6 +71,7 @@ struct AWSCredentialTests {
             ["AWS_CONTAINER_CREDENTIALS_FULL_URI": "http://example.com/credentials"],
             ["AWS_CONTAINER_CREDENTIALS_FULL_URI": "http://127.example.com/credentials"],
             ["AWS_CONTAINER_CREDENTIALS_FULL_URI": "http://127.0.0.1@example.com/"],
+            ["AWS_CONTAINER_CREDENTIALS_FULL_URI": "http://localhost:80@example.com/"],
             ["AWS_CONTAINER_CREDENTIALS_FULL_URI": "ftp://127.0.0.1/"],
         ])
     func half(variables: [String: String]) {

@@ -76,6 +76,19 @@ struct RefusedWorkloadTests {
         #expect(why == nil ? field == nil : field.map { why?.contains($0) ?? false } ?? false)
     }
 
+    @Test(
+        "the restricted standard lets a container add only NET_BIND_SERVICE", arguments: ["NET_BIND_SERVICE", "CHOWN"])
+    func addedCapability(name: String) {
+        let namespace = """
+            {apiVersion: v1, kind: Namespace, metadata: {name: ml, labels: {pod-security.kubernetes.io/enforce: restricted}}}
+            """
+        let containers = """
+            , containers: [{name: c, image: i, securityContext: {allowPrivilegeEscalation: false, runAsNonRoot: true,
+              seccompProfile: {type: RuntimeDefault}, capabilities: {drop: [ALL], add: [\(name)]}}}]
+            """
+        #expect((self.refusal(namespace, Self.deployment(pod: containers)) == nil) == (name == "NET_BIND_SERVICE"))
+    }
+
     @Test("quotas that count objects and storage")
     func quotas() {
         func quota(_ name: String) -> String {

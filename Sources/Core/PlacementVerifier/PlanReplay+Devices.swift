@@ -16,7 +16,7 @@ extension PlanReplay {
         var kinds = self.listViolations(devices, on: node)
         var left = devices
         if let sets = self.constraints(of: pod).value.deviceChoices[self.snapshot.nodes[node].name],
-            !sets.contains(where: { set in devices.allSatisfy { set.contains($0.index) } })
+            !sets.contains(where: { set in devices.allSatisfy { $0.index >= 0 && set.contains($0.index) } })
         {
             kinds += devices.map { .deviceNotChosen($0.resource, index: $0.index) }
         }

@@ -67,7 +67,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
                 groups += [UInt16(bits >> 16), UInt16(truncatingIfNeeded: bits)]
                 continue
             }
-            guard (1...4).contains(part.utf8.count), part.utf8.first != UInt8(ascii: "+"),
+            guard (1...4).contains(part.utf8.count), part.allSatisfy(\.isHexDigit),
                 let group = UInt16(part, radix: 16)
             else { return nil }
             groups.append(group)

@@ -51,7 +51,7 @@ struct PodSecurity {
             }
             if security?["privileged"]?.boolean == true { return "containers.securityContext.privileged" }
             let added = security?["capabilities"]?["add"]?.elements.compactMap(\.string) ?? []
-            if added.contains(where: { !Self.harmless.contains($0) }) {
+            if added.contains(where: { !self.allowedCapabilities.contains($0) }) {
                 return "containers.securityContext.capabilities"
             }
             if self.level == .restricted, let field = Self.missing(container, spec) { return field }
@@ -59,7 +59,12 @@ struct PodSecurity {
         return nil
     }
 
-    private static let harmless: Set = [
+    /// The capabilities that a container may add.
+    private var allowedCapabilities: Set<String> {
+        self.level == .restricted ? ["NET_BIND_SERVICE"] : Self.baselineCapabilities
+    }
+
+    private static let baselineCapabilities: Set = [
         "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "SETFCAP",
         "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT",
     ]

@@ -48,7 +48,7 @@ struct RollingUpdate {
         let running = pods.filter { !["Succeeded", "Failed"].contains($0.value["status"]?["phase"]?.string) }
             .sorted { $0.key < $1.key }
         let spec = workload.value["spec"]
-        let replicas = Int(clamping: spec?["replicas"]?.integer ?? 1)
+        let replicas = max(0, Int(clamping: spec?["replicas"]?.integer ?? 1))
         guard workload.kind == "StatefulSet" else {
             let current = running.filter { self.isMade($0, by: workload) }
             // Pods without a node are removed first.
@@ -78,10 +78,10 @@ struct RollingUpdate {
         let replicas = spec?["replicas"]?.integer ?? 1
         let unavailable = strategy?["rollingUpdate"]?["maxUnavailable"]
         let surge = strategy?["rollingUpdate"]?["maxSurge"]
-        if self.isZero(surge) { return false }
+        if replicas <= 0 || self.isZero(surge) { return false }
         if let count = unavailable?.integer { return count == 0 }
         let share = unavailable?.string.flatMap { Int64($0.prefix { $0 != "%" }) } ?? 25
-        return replicas * min(share, 100) < 100
+        return Double(replicas) * Double(min(share, 100)) < 100
     }
 
     private static func isZero(_ count: JSONValue?) -> Bool {

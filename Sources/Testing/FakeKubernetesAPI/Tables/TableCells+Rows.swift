@@ -14,7 +14,8 @@ extension TableCells {
         case ("string", .string), ("boolean", .boolean), ("integer", .integer), ("number", .integer),
             ("number", .number):
             value
-        case ("integer", .number(let number)): .integer(Int64(number))
+        case ("integer", .number(let number)):
+            Int64(exactly: number.rounded(.towardZero)).map(JSONTree.integer) ?? .null
         case ("string", _): .string(value.text)
         default: .null
         }

@@ -54,7 +54,7 @@ extension Validation {
         case "v1.Sysctl":
             let name = value["name"]?.string ?? ""
             if name.isEmpty { return [.required("\(path).name", "")] }
-            let isGood = name.utf8.allSatisfy { $0 > 32 && !"A".utf8.contains($0) } && !name.contains(" ")
+            let isGood = name.utf8.allSatisfy { $0 > 32 } && name == name.lowercased()
             return isGood ? [] : [.invalid("\(path).name", "\"\(name)\": must be the name of a sysctl")]
         case "v1.PodTemplateSpec":
             return self.podSpec(value["spec"] ?? [:], at: "\(path).spec", isPod: false)

@@ -37,6 +37,8 @@ struct ContainerCredentials: TemporaryCredentials {
     }
 
     private static func isOwn(_ authority: String) -> Bool {
+        // What precedes an `@` is a user name and password, not the host.
+        guard !authority.contains("@") else { return false }
         let host: Substring =
             authority.hasPrefix("[")
             ? authority.dropFirst().prefix { $0 != "]" } : authority.prefix { $0 != ":" }
