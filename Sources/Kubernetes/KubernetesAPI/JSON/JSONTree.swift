@@ -33,8 +33,7 @@ public enum JSONTree: Sendable, Equatable {
         self.init(document.root)
     }
 
-    /// - Complexity: O(*n*) for *n* values, plus O(*k*²) for each object with *k* members. Recursive; the document
-    ///   limits the depth.
+    /// - Complexity: O(*n*) for *n* values. Recursive; the document limits the depth.
     public init(_ value: JSONValue) {
         switch value.kind {
         case .null: self = .null
@@ -45,9 +44,17 @@ public enum JSONTree: Sendable, Equatable {
         case .string: self = .string(value.string ?? "")
         case .array: self = .array(value.elements.map(JSONTree.init))
         case .object:
-            var tree = JSONTree.object([])
-            for (key, member) in value.members { tree[key] = JSONTree(member) }
-            self = tree
+            var members: [Member] = []
+            var positions: [String: Int] = [:]
+            for (key, member) in value.members {
+                if let position = positions[key] {
+                    members[position].value = JSONTree(member)
+                } else {
+                    positions[key] = members.count
+                    members.append(Member(key, JSONTree(member)))
+                }
+            }
+            self = .object(members)
         }
     }
 
