@@ -1,4 +1,5 @@
 import Foundation
+import ServingAdvisor
 import Testing
 
 @testable import Berth
@@ -79,6 +80,23 @@ struct InputFileTests {
             for path in ["\(folder)/dump", "-"] {
                 let found = try InputFile.paths(at: path)
                 #expect(found == [path])
+            }
+        }
+    }
+
+    @Test("traffic in one JSON document is read the same when compressed, in UTF-16 or with a byte order mark")
+    func trafficDocument() throws {
+        let text = "{\n\"data\": [{\"ts\": 1700000000}, {\"ts\": 1700000090}]\n}\n"
+        let packed: [UInt8] = [
+            0x1F, 0x8B, 0x08, 0x00, 0x00, 0x00, 0x00, 0x00, 0x02, 0x03, 0xAB, 0xE6, 0x52, 0x4A, 0x49, 0x2C, 0x49, 0x54,
+            0xB2, 0x52, 0x88, 0xAE, 0x56, 0x2A, 0x29, 0x06, 0xD2, 0x86, 0xE6, 0x06, 0x50, 0x50, 0xAB, 0xA3, 0x80, 0x26,
+            0x66, 0x69, 0x50, 0x1B, 0xCB, 0x55, 0xCB, 0x05, 0x00, 0x90, 0x05, 0xC5, 0x22, 0x35, 0x00, 0x00, 0x00,
+        ]
+        let utf16: [UInt8] = [0xFF, 0xFE] + text.utf8.flatMap { [$0, 0] }
+        try self.withFolder([]) { folder in
+            for bytes in [Array(text.utf8), packed, utf16, [0xEF, 0xBB, 0xBF] + text.utf8] {
+                try Data(bytes).write(to: URL(filePath: "\(folder)/traffic"))
+                #expect(try TrafficFile.load("\(folder)/traffic").traffic.requestCount == 2)
             }
         }
     }

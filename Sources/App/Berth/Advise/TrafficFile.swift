@@ -40,6 +40,7 @@ enum TrafficFile {
         var reader = TrafficReader(options: options)
         var inflater: GzipInflater?
         var text = TrafficText()
+        var lines = TrafficLines(path: path)
         var part = [UInt8](repeating: 0, count: Self.partSize)
         var partCount = 0
         do {
@@ -52,23 +53,19 @@ enum TrafficFile {
                     let way = command.isEmpty ? "" : ": \(command) FILE | berth advise --traffic -"
                     throw InputError(path: path, found: name, expected: "text, plain or gzip\(way)")
                 }
-                if partCount == 0, JSONTraffic.isDocument(Array(part.prefix(count))) {
-                    let document = try Self.document(part.prefix(count), descriptor, path)
-                    try Array(document.utf8).withUnsafeBufferPointer { try reader.append($0) }
-                    break
-                }
                 if partCount == 0, GzipReader.isGzip(Array(part.prefix(2))) { inflater = try GzipInflater(path: path) }
                 partCount += 1
                 try part.withUnsafeBufferPointer { bytes in
                     let bytes = UnsafeBufferPointer(rebasing: bytes[..<count])
                     if let inflater {
-                        try inflater.inflate(bytes) { try text.decode($0) { try reader.append($0) } }
+                        try inflater.inflate(bytes) { try text.decode($0) { try lines.pass($0, to: &reader) } }
                     } else {
-                        try text.decode(bytes) { try reader.append($0) }
+                        try text.decode(bytes) { try lines.pass($0, to: &reader) }
                     }
                 }
             }
             try inflater?.finish()
+            try lines.finish(&reader)
             let traffic = try reader.finish()
             var loaded = LoadedTraffic(
                 traffic: traffic, badRowCount: reader.badRowCount, isIncomplete: reader.badRowCount > 0,
@@ -90,25 +87,6 @@ enum TrafficFile {
         } catch {
             throw InputError(path: path, found: "\(error)", expected: "a readable file")
         }
-    }
-
-    /// The rows of a JSON document, which has to be read completely.
-    private static func document(_ start: ArraySlice<UInt8>, _ descriptor: Int32, _ path: String) throws -> String {
-        var (bytes, part) = (Array(start), [UInt8](repeating: 0, count: Self.partSize))
-        while true {
-            let count = part.withUnsafeMutableBytes { Self.fill($0, from: descriptor) }
-            guard count >= 0 else { throw Self.unreadable(path) }
-            guard count > 0 else { break }
-            bytes += part.prefix(count)
-            guard bytes.count <= JSONTraffic.byteLimit else {
-                throw InputError(
-                    path: path, found: "a JSON document of more than 256 MiB", expected: "one object per line")
-            }
-        }
-        guard let lines = JSONTraffic.lines(bytes) else {
-            throw InputError(path: path, found: "JSON without a list of rows", expected: "objects with a time stamp")
-        }
-        return lines
     }
 
     private static func warnings(_ reader: TrafficReader, _ path: String) -> [String] {
