@@ -60,7 +60,7 @@ struct StuckPodTests {
         #expect(pending.fix == .createAgain(pods: [pending.pod]))
         let detail = try #require(pending.evidence.detail)
         #expect(detail.contains("released to node n2") && detail.contains("ml/web"))
-        #expect(detail.contains("1 of at least 2 pods"))
+        #expect(detail.contains("needs 2 bound pods and has 1"))
     }
 
     @Test("a pod without a controller whose node was deleted gets advice that its user can follow")

@@ -74,7 +74,7 @@ struct YAMLTests {
             ("a: &a [1]\nx: {*a : 1}", ["f: found a collection as key at line 4, expected a plain key"]),
             (
                 "x: {<<: 5}",
-                ["f: found something else at line 3, expected a mapping, or a list of them, after <<"]
+                ["f: found a value that cannot be merged at line 3, expected a mapping, or a list of them, after <<"]
             ),
             ("x: !!int a", ["f: found \"a\" at line 3, expected a value that fits its tag tag:yaml.org,2002:int"]),
             (
@@ -95,7 +95,7 @@ struct YAMLTests {
         }
         #expect(
             summary(of: text) == [
-                "f: found more at line 7, expected anchors and aliases that expand to at most 128 MiB per file"
+                "f: found aliases that expand beyond the limit at line 7, expected anchors and aliases that expand to at most 128 MiB per file"
             ])
     }
 }

@@ -135,7 +135,7 @@ struct ExtenderBindingTests {
         // Each pod is planned alone on its node.
         #expect(
             try await Self.bind(extender, registry, "p", "c")
-                == "not enough capacity left after reserving it for planned pods")
+                == "the pod does not fit in the capacity that is not reserved for other pods")
         let (roomy, others) = try Self.world(
             self.nodes + [.gpu("d", count: 8)], [.gpu("p", count: 8), .gpu("q", count: 8)])
         #expect(try Self.fits(roomy, "q", "d"))
@@ -143,7 +143,7 @@ struct ExtenderBindingTests {
         #expect(try !Self.fits(roomy, "q", "d"))
         #expect(
             try await Self.bind(roomy, others, "q", "d")
-                == "not enough capacity left after reserving it for planned pods")
+                == "the pod does not fit in the capacity that is not reserved for other pods")
         #expect(others["q"]?.node == nil)
     }
 
@@ -175,7 +175,7 @@ struct ExtenderBindingTests {
         ])
         #expect(
             try await Self.bind(extender, registry, "new", "a")
-                == "not enough capacity left after reserving it for planned pods")
+                == "the pod does not fit in the capacity that is not reserved for other pods")
         #expect(try await Self.bind(extender, registry, "new", "b") == "")
         #expect(try await Self.bind(extender, registry, "member", "b") == "the gang cannot be placed as a whole yet")
         #expect(try await Self.bind(extender, registry, "plain", "a") == "")

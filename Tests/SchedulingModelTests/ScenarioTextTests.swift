@@ -68,7 +68,7 @@ struct ScenarioTextTests {
         arguments: [
             ("node a gpus=8 rak=r1", "x.txt:2: node: unknown word rak"),
             ("node a gpus=eight", "x.txt:2: node: gpus=eight: expected an integer"),
-            ("node a\nnode a", "x.txt:3: node: a stands twice"),
+            ("node a\nnode a", "x.txt:3: node: a is defined twice"),
             ("pod ml/a on=b", "x.txt:2: pod: ml/a is on b, which no line above it names"),
             ("pod a gpus=1", "x.txt:2: pod: a: expected namespace/name"),
             ("pod ml/a spread=often", "x.txt:2: pod: spread=often: cannot be read"),

@@ -203,6 +203,6 @@ struct IntervalTests {
     func runningNumber() {
         let text = "time,RequestCount\n" + (0..<20).map { "\(1_700_000_040 + $0 * $0),\(7000 + $0)\n" }.joined()
         let error = #expect(throws: TrafficProblem.self) { try read(text) }
-        #expect(error?.found.contains("running number") ?? false)
+        #expect(error?.found.contains("row numbers") ?? false)
     }
 }

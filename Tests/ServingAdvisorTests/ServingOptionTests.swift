@@ -131,7 +131,7 @@ struct ServingOptionTests {
             Issue.record("a request of 300 s ran on Container Apps")
             return
         }
-        #expect(limit == .limit("time of a request", "s", needed: 300, most: 240))
+        #expect(limit == .limit("request duration", "s", needed: 300, most: 240))
         let gpu = Self.trial(traffic, Self.workload([.gpuMemory: 8192]))
         #expect(
             gpu.serverlessOptions().compactMap { $0.figures == nil ? nil : $0.name } == [
@@ -140,7 +140,7 @@ struct ServingOptionTests {
         let refusals = gpu.kubernetesOptions().compactMap { option -> Refusal? in
             if case .cannotRun(let refusal) = option.outcome { refusal } else { nil }
         }
-        #expect(refusals == [.limit("GPUs of a node", "", needed: 1, most: 0), .notSold])
+        #expect(refusals == [.limit("GPUs per node", "", needed: 1, most: 0), .notSold])
     }
 
     @Test("one paid instance at 80 % use makes requests wait as long as in an M/D/1 queue")

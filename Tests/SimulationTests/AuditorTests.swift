@@ -19,7 +19,7 @@ struct AuditorTests {
     @Test(
         "a deliberately broken rule is found",
         arguments: [
-            (BrokenRule.forgetsRefusals, "is bought again"), (.keepsIdleNodes, "is paid for nothing"),
+            (BrokenRule.forgetsRefusals, "is bought again"), (.keepsIdleNodes, "is empty and was not scaled down"),
             (.ignoresSuccessors, "is in no claim"),
         ])
     func finds(rule: BrokenRule, words: String) {
@@ -28,12 +28,12 @@ struct AuditorTests {
 
     @Test("NodeClaims that stay after one of their gang was lost are found")
     func restOfGang() {
-        #expect(Self.finds(.keepsRestOfGang, "is launched and not written down") { $0.seller = .karpenter })
+        #expect(Self.finds(.keepsRestOfGang, "is launched without a launch claim") { $0.seller = .karpenter })
     }
 
     @Test("a ProvisioningRequest that brings nodes after it was abandoned is found")
     func request() {
-        #expect(Self.finds(.keepsRequests, "is launched and not written down") { $0.seller = .autoscaler })
+        #expect(Self.finds(.keepsRequests, "is launched without a launch claim") { $0.seller = .autoscaler })
     }
 
     @Test("a device in two claims is found")

@@ -31,7 +31,7 @@ struct NoticeService: Service {
             for problem in batch.problems { self.journal.log(.warning, "unreadable notice", [("problem", problem)]) }
             try await self.queue.acknowledge(batch, except: unsettled)
         } catch {
-            self.journal.log(.warning, "no notices", [("error", "\(error)")])
+            self.journal.log(.warning, "cannot read or acknowledge interruption notices", [("error", "\(error)")])
             try? await Task.sleep(for: .seconds(10))
         }
     }

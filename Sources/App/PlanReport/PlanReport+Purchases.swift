@@ -102,7 +102,7 @@ public struct PurchaseReport: Sendable {
     func section(_ style: TableStyle) -> [String] {
         guard !self.plan.purchases.isEmpty || !self.plan.unserved.isEmpty else { return [] }
         var columns = AlignedColumns()
-        columns.add("NODES", "INSTANCE TYPE", "ZONE", "TERMS", "USD/HOUR", "ON DEMAND", "FOR")
+        columns.add("NODES", "INSTANCE TYPE", "ZONE", "CAPACITY TYPE", "USD/HOUR", "ON DEMAND", "FOR")
         for purchase in self.plan.purchases {
             columns.add(
                 String(purchase.nodeCount), purchase.offering.instanceType, purchase.offering.zone,

@@ -51,7 +51,7 @@ extension ReasonText {
         let isPartitioned =
             !resource.rawValue.contains("mig-")
             && self.snapshot.nodes.contains { $0.pool(for: resource)?.migProfile != nil }
-        return isPartitioned ? "; some devices are MIG partitions, and the pod needs whole cards" : ""
+        return isPartitioned ? "; some devices are MIG partitions, and the pod needs whole GPUs" : ""
     }
 
     private static func insufficient(

@@ -54,7 +54,7 @@ struct UnmatchedLabels: Hashable, Sendable {
         let values = Set(nodes.compactMap { $0.labels[key] })
         guard !values.isEmpty else {
             let alike = nodes.lazy.flatMap(\.labels.keys).first { $0.lowercased() == key.lowercased() }
-            return "no node has the label \(key)" + (alike.map { ", but \($0)" } ?? "")
+            return "no node has the label \(key)" + (alike.map { " (did you mean \($0)?)" } ?? "")
         }
         var wanted: [String] = []
         if case .isIn(let names) = requirement.condition { wanted = names.map { $0.lowercased() } }

@@ -44,7 +44,7 @@ extension ExtenderView {
         }
     }
 
-    private static let noCapacity = "not enough capacity left after reserving it for planned pods"
+    private static let noCapacity = "the pod does not fit in the capacity that is not reserved for other pods"
 
     private mutating func move(_ pod: Int, _ state: PodState, to name: NodeName) -> BindingVerdict {
         // Choose the devices with a pending copy of the pod, because for a placed pod the solver may only have guessed

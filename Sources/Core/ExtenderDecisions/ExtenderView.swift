@@ -128,7 +128,7 @@ package struct ExtenderView: Sendable {
             switch self {
             case .gangWaits: "the gang cannot be placed as a whole yet"
             case .gangElsewhere: "the gang member is planned for another node"
-            case .keptForPlanned: "kept for planned pods"
+            case .keptForPlanned: "the free capacity is reserved for other pods in Berth's plan"
             case .nodeNotSeen: "the node is not in Berth's plan yet"
             case .nameTaken: "the plan still has another pod with this name"
             case .resourceUnknown: "no node has a resource that the pod asks for"

@@ -219,7 +219,7 @@ struct Diagnosis {
                 let all = self.search.state.domainFits(of: top, on: nil).first
             {
                 explanation.evidence.detail =
-                    "each subgroup needs a single \(self.snapshot.topology.name(of: axis)), and that way "
+                    "each subgroup needs a single \(self.snapshot.topology.name(of: axis)); with this constraint, only "
                     + "\(all.fittingMembers) of \(all.neededMembers) members fit"
             }
         }

@@ -36,7 +36,7 @@ extension ServingTrial {
         }
         let cards = machines.compactMap { $0.pool(for: .nvidiaGPU) }
         let limits: [(what: String, unit: String, needed: Double, most: Double)] = [
-            ("GPUs of a node", "", Double(self.workload.gpuCount), Double(cards.map(\.deviceCount).max() ?? 0)),
+            ("GPUs per node", "", Double(self.workload.gpuCount), Double(cards.map(\.deviceCount).max() ?? 0)),
             (
                 "GPU memory", "MiB", self.workload[.gpuMemory],
                 Double(cards.compactMap(\.memoryMiBPerDevice).max() ?? 0)

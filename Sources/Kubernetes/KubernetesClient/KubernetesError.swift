@@ -42,7 +42,7 @@ public enum KubernetesError: Error, Sendable, Equatable, CustomStringConvertible
         switch self {
         case .transport(let error): "\(error)"
         case .refused(let status): "\(status)"
-        case .unreadable(let what): "unreadable answer: \(what)"
+        case .unreadable(let what): "cannot parse the response: \(what)"
         case .credentials(let why): "no credentials: \(why)"
         case .fenced: "not sent: another replica may be the leader"
         }

@@ -21,7 +21,7 @@ extension Auditor {
             self.report("\(token) makes \(count) machines of at most \(pool.maxNodes) in \(name) at \(now)")
         }
         if world.store.claims[token] == nil, !self.removedClaims.contains(token) {
-            self.report("\(token) is launched and not written down at \(now)")
+            self.report("\(token) is launched without a launch claim at \(now)")
         }
     }
 
@@ -91,7 +91,9 @@ extension Auditor {
         let leaving = Set(world.store.claims.values.flatMap(\.machines).filter { $0.phase == .leaving }.map(\.id))
         let used = Set(living.map(\.id)).subtracting(empty.map(\.id)).subtracting(leaving)
         let kept = max(pool.warmNodes, pool.minNodes - used.count)
-        if empty.count > kept, let machine = empty.first { return "machine \(machine.id) is paid for nothing" }
+        if empty.count > kept, let machine = empty.first {
+            return "machine \(machine.id) is empty and was not scaled down"
+        }
         // Berth counts untraceable machines towards the pool's size, although it cannot delete them.
         let untraceable = world.cloud.living.count { $0.pool == pool.name && self.isUntraceable($0, world.cloud) }
         if living.count + untraceable >= pool.maxNodes || empty.count + untraceable >= kept { return nil }

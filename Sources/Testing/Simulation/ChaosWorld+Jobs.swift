@@ -92,7 +92,8 @@ extension Auditor {
             }
             if lost > left {
                 self.report(
-                    "Job \(retries.job) fails for \(target.key), evicted as \(reason), and could have lived, at \(now)")
+                    "Job \(retries.job) fails for \(target.key), evicted as \(reason), although that was avoidable, at \(now)"
+                )
             }
         }
     }

@@ -42,7 +42,7 @@ extension ScenarioWorld {
 
     private mutating func append(_ group: PodGroup, _ line: ScenarioLine) throws(ScenarioError) {
         guard !self.groups.contains(where: { $0.key == group.key }) else {
-            throw line.error("\(group.key) stands twice")
+            throw line.error("\(group.key) is defined twice")
         }
         self.groups.append(group)
     }

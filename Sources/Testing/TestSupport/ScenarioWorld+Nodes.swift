@@ -14,7 +14,7 @@ extension ScenarioWorld {
             node.name = NodeName(count == nil ? name : "\(name)-\(number)")
             node.labels["kubernetes.io/hostname"] = node.name.rawValue
             guard !self.nodes.contains(where: { $0.name == node.name }) else {
-                throw line.error("\(node.name) stands twice")
+                throw line.error("\(node.name) is defined twice")
             }
             self.nodes.append(node)
         }

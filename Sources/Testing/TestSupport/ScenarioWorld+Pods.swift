@@ -21,7 +21,7 @@ extension ScenarioWorld {
     }
 
     mutating func append(_ pod: PodState, _ line: ScenarioLine) throws(ScenarioError) {
-        guard !self.pods.contains(where: { $0.key == pod.key }) else { throw line.error("\(pod.key) stands twice") }
+        guard !self.pods.contains(where: { $0.key == pod.key }) else { throw line.error("\(pod.key) is defined twice") }
         if let node = pod.node, !self.nodes.contains(where: { $0.name == node }) {
             throw line.error("\(pod.key) is on \(node), which no line above it names")
         }

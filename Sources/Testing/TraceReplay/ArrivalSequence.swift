@@ -101,7 +101,7 @@ public struct ArrivalSequence: Sendable, Hashable {
         }
         guard Set(ranks).count == nodeCount else {
             throw TraceError(
-                file: file, line: 1, field: nil, found: "a rank that stands twice", expected: "each rank once")
+                file: file, line: 1, field: nil, found: "a duplicate rank", expected: "each rank once")
         }
     }
 }

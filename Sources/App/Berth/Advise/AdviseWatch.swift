@@ -12,7 +12,7 @@ struct AdviseWatchOptions: ParsableArguments {
     @Flag(help: "Keep reading from Prometheus, and print when the recommendation changes.")
     var watch = false
 
-    @Option(help: "Seconds between two looks.")
+    @Option(help: "Seconds between two analyses.")
     var every = 3600
 
     @Option(help: "HOST:PORT for /metrics: cost, latency and GPU use of the service by option.")

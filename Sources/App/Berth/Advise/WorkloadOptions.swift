@@ -25,7 +25,7 @@ struct WorkloadOptions: ParsableArguments {
     @Option(help: "Memory of a replica, such as 2Gi.")
     var memory: String?
 
-    @Option(help: "GPUs of a replica; 0 for a service without any.")
+    @Option(help: "GPUs per replica; 0 for a service without any.")
     var gpus: String?
 
     @Option(help: "GPU memory that a replica needs on each of its GPUs, such as 16Gi; 0 for a service without a GPU.")

@@ -14,7 +14,7 @@ final class GzipInflater {
         self.stream.initialize(to: z_stream())
         // Adding 16 to the window size makes zlib expect a gzip header.
         guard inflateInit2_(self.stream, 15 + 16, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
-            throw InputError(path: path, found: "a zlib that cannot start", expected: "zlib \(ZLIB_VERSION)")
+            throw InputError(path: path, found: "a zlib initialization error", expected: "zlib \(ZLIB_VERSION)")
         }
     }
 

@@ -275,7 +275,7 @@ class ListView {
     if (short.length) lines.push(this.#shortfalls(short, best));
     lines.push(element('p', {}, entry.message));
     if (best?.fittingMembers && page.cluster.plan.summary.placedPods)
-      lines.push(element('p', {}, 'Counted at its turn: workloads that start after it may use these GPUs on the map.'));
+      lines.push(element('p', {}, 'Counted when this gang was planned. Workloads planned later may use these GPUs.'));
     const byReason = Object.entries(evidence.nodesByReason)
       .slice(0, 3)
       .map(

@@ -67,7 +67,10 @@ public struct ClusterAPIProvider: NodePoolProvider {
         // Until a Machine has infrastructure, its ID is its own name. A caller that still uses that name does not know
         // the Machine's node or the pods on it, so the Machine is not deleted.
         guard provided.isEmpty else {
-            throw NodePoolError(.transient, "\(provided.joined(separator: ", ")) got infrastructure meanwhile")
+            throw NodePoolError(
+                .transient,
+                "\(provided.joined(separator: ", ")): not deleted, because provisioning finished after the list was read"
+            )
         }
     }
 

@@ -83,7 +83,7 @@ struct GroupCapacity {
         let key = Self.prefix + name
         guard let text = self.group.annotations[key] else { return nil }
         if let quantity = try? Quantity(parsing: text), !quantity.isNegative { return quantity.units(rounding: .down) }
-        self.refuse(key, text, "an amount from 0")
+        self.refuse(key, text, "a quantity of 0 or more")
         return nil
     }
 

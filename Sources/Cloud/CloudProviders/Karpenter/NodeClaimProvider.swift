@@ -72,7 +72,10 @@ public struct NodeClaimProvider: NodePoolProvider {
         // machine's node or the pods on it, so the claim is not deleted.
         let launched = claims.filter { !machines.contains($0.id) && machines.contains(MachineID($0.name)) }
         guard launched.isEmpty else {
-            throw NodePoolError(.transient, "\(launched.map(\.name).joined(separator: ", ")) got a machine meanwhile")
+            throw NodePoolError(
+                .transient,
+                "\(launched.map(\.name).joined(separator: ", ")): not deleted, because the launch finished after the list was read"
+            )
         }
     }
 

@@ -89,11 +89,11 @@ extension ControlLoop {
             detail += "; a pod cannot change its node, and Job \(job) would fail if it lost this one"
             fix = .raiseBackoffLimit(job: "\(key.namespace)/\(job)")
         } else {
-            detail += "; it is evicted, and its controller creates a new pod"
+            detail += "; the pod is evicted, and its controller creates a new pod"
         }
         if let group, let minimum = self.groups[group]?.minMember {
             let count = surroundings.memberCounts[group] ?? 0
-            if count < minimum { detail += ". Gang \(group) runs with \(count) of at least \(minimum) pods" }
+            if count < minimum { detail += ". Gang \(group) needs \(minimum) bound pods and has \(count)" }
         }
         return PendingPod(
             pod: key, group: group, reason: .pinnedNodeUnavailable, evidence: Evidence(detail: detail), fix: fix)
@@ -109,6 +109,7 @@ extension ControlLoop {
         guard !holders.isEmpty else { return "cannot take it" }
         let others = holders.count - Self.namedPods
         let names = holders.prefix(Self.namedPods).map(\.description).joined(separator: ", ")
-        return "has no capacity left for it beside \(names)" + (others > 0 ? " and \(others) more" : "")
+        return "has too little free capacity for the pod; the node runs \(names)"
+            + (others > 0 ? " and \(others) more" : "")
     }
 }

@@ -65,7 +65,7 @@ struct ServerlessPlatform: Sendable {
         if workload.needsGPU {
             guard let gpuMemoryMiB else { return .noGPU }
             if workload.gpuCount > 1 {
-                return .limit("GPUs of a replica", "", needed: Double(workload.gpuCount), most: 1)
+                return .limit("GPUs per replica", "", needed: Double(workload.gpuCount), most: 1)
             }
             if workload[.gpuMemory] > gpuMemoryMiB {
                 return .limit("GPU memory", "MiB", needed: workload[.gpuMemory], most: gpuMemoryMiB)
@@ -77,7 +77,7 @@ struct ServerlessPlatform: Sendable {
         }
         if let maxCPU, instance.cpu > maxCPU { return .limit("CPU", "cores", needed: instance.cpu, most: maxCPU) }
         if let maxSeconds, longestSeconds > maxSeconds {
-            return .limit("time of a request", "s", needed: longestSeconds, most: maxSeconds)
+            return .limit("request duration", "s", needed: longestSeconds, most: maxSeconds)
         }
         if case .unknown = self.billing { return .noPrice }
         return nil

@@ -22,7 +22,7 @@ struct IntervalTally {
     func traffic(isRate: Bool, notes: inout [TrafficNote]) throws(TrafficProblem) -> Traffic {
         guard !self.isNumbering else {
             throw TrafficProblem(
-                line: 0, found: "counts that rise by one with each row, as a running number does",
+                line: 0, found: "counts that rise by one with each row, like row numbers",
                 expected: "--rows request, or --count-column with another column")
         }
         var rows = self.joined(&notes)

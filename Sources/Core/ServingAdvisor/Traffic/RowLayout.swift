@@ -150,7 +150,7 @@ struct LayoutFinder {
         let row = self.fields.prefix(4).map(\.text).joined(separator: " ")
         throw TrafficProblem(
             line: self.line, found: "no time stamp in \"\(row)\"",
-            expected: "one in every row: name its column with --time-column", kind: .noTime)
+            expected: "a time stamp in every row: name its column with --time-column", kind: .noTime)
     }
 
     static func ambiguity(_ reading: TimestampParser.Reading, _ field: Bytes, line: Int) -> TrafficProblem {

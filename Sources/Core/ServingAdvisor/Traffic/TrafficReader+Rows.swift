@@ -42,7 +42,7 @@ extension TrafficReader {
         var tokens = 0.0
         if let column = layout.tokens, column < row.fields.count, !row.fields[column].isEmpty {
             guard let number = row.fields[column].number(decimalComma: false), number >= 0 else {
-                return self.leaveOut("\(row.fields[column].text) tokens", "a number from 0")
+                return self.leaveOut("\(row.fields[column].text) tokens", "a number of 0 or more")
             }
             guard number <= 1e7 else {
                 return self.leaveOut("\(row.fields[column].text) tokens", "at most ten million")
@@ -74,7 +74,7 @@ extension TrafficReader {
                 layout.meaning != .rate
                 ? field.count(decimalComma: row.hasDecimalComma) : field.amount(decimalComma: row.hasDecimalComma)
             guard let number, number >= 0, number < 1e12 else {
-                return self.leaveOut(field.text, "a number from 0 without a unit")
+                return self.leaveOut(field.text, "a number of 0 or more, without a unit")
             }
             interval.count += number / layout.rateSeconds
             if layout.meaning == .counter { readings.append((column, number)) }

@@ -359,7 +359,7 @@ public final class IncrementalImporter {
             (WorkloadObject.kindsByName[owner.kind] ?? []).lazy
                 .compactMap { self.objects.entry($0, pod.key.namespace, owner.name) }.first
         }
-        return (maker?.object.origin ?? ManifestOrigin(file: "pods that controllers would make"), "Pod \(pod.key)")
+        return (maker?.object.origin ?? ManifestOrigin(file: "pods that controllers would create"), "Pod \(pod.key)")
     }
 
     func markChanged(_ pod: TrackedPod) {

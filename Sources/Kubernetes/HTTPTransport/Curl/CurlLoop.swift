@@ -195,7 +195,7 @@ final class CurlLoop: @unchecked Sendable {
         let error =
             exchange.connection == nil
             ? HTTPTransportError(.connectFailed, "no connection after \(waited)")
-            : HTTPTransportError(.timedOut, "no complete answer after \(waited)")
+            : HTTPTransportError(.timedOut, "no complete response after \(waited)")
         self.end(exchange.handle, .failure(error))
     }
 }

@@ -56,7 +56,7 @@ public enum ManifestReader {
         if let western {
             reading.warn(
                 found: "text that is not UTF-8",
-                expected: "UTF-8; it is read as \(western.guess), which may garble umlauts")
+                expected: "UTF-8; it is read as \(western.guess), which may corrupt non-ASCII characters")
         }
         let text = if let western { western.bytes.withUnsafeBytes { PastedText($0) } } else { PastedText(bytes) }
         text?.notes.forEach { reading.note($0) }
@@ -365,7 +365,7 @@ private struct ManifestReading {
         self.refuse(found: "\(error.found) at line \(line)", expected: error.expected + advice)
     }
 
-    private static let cutOff = "; if the file was cut off, write it again"
+    private static let cutOff = "; if the file was cut off, export it again"
 
     /// Whether the text ends here, or inside a string that starts here.
     private func isEnd(_ offset: Int) -> Bool {

@@ -31,7 +31,7 @@ enum ObjectCollector {
         if self.isCutOff(value) {
             return contents.refuse(
                 origin, field: "kind", found: "nothing after the items of a list",
-                expected: "the end of the list: the file was cut off, so write it again")
+                expected: "the end of the list: the file was cut off, so export it again")
         }
         let inherited = inherited ?? self.kustomization(value) ?? self.unnamedKind(value)
         guard let kind = self.text("kind", of: value, default: inherited?.kind, origin, &contents),

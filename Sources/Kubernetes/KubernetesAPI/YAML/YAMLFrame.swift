@@ -42,7 +42,8 @@ struct YAMLFrame {
     mutating func endMerge(_ json: [UInt8], line: Int) throws(YAMLError) {
         let mappings = json.first == UInt8(ascii: "[") ? WrittenJSON.elements(of: json).map(Array.init) : [json]
         guard mappings.allSatisfy({ $0.first == UInt8(ascii: "{") }) else {
-            throw YAMLError(line: line, found: "something else", expected: "a mapping, or a list of them, after <<")
+            throw YAMLError(
+                line: line, found: "a value that cannot be merged", expected: "a mapping, or a list of them, after <<")
         }
         self.merged += mappings
         self.place = .key

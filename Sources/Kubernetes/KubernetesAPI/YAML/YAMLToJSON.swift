@@ -173,7 +173,7 @@ struct YAMLToJSON {
     private mutating func spend(_ count: Int, line: Int) throws(YAMLError) {
         guard count <= self.budget else {
             let limit = "anchors and aliases that expand to at most \(Self.aliasBudget >> 20) MiB per file"
-            throw YAMLError(line: line, found: "more", expected: limit)
+            throw YAMLError(line: line, found: "aliases that expand beyond the limit", expected: limit)
         }
         self.budget -= count
     }

@@ -119,7 +119,8 @@ extension FakeAPIServer {
             throw .notFound(kind, name)
         }
         if kind == .pods, object[path: ["spec", "serviceAccountName"]]?.string != account {
-            throw .badRequest("cannot bind token for serviceaccount \"\(account)\" to pod running with another one")
+            throw .badRequest(
+                "cannot bind token for serviceaccount \"\(account)\" to pod running with a different service account")
         }
         if let uid = bound["uid"], uid != object["metadata"]?["uid"] {
             throw .conflict(kind, name, "the UID in the bound object reference does not match the UID in record")

@@ -179,7 +179,7 @@ extension FakeAPIServer {
         let new = try Self.merged(old, kind, request)
         if let why = Validation.unreadable(kind, new) { throw .unreadablePatch(why) }
         if new["kind"] != old["kind"] || new["apiVersion"] != old["apiVersion"] {
-            throw .unreadablePatch("the patch makes another kind of the object")
+            throw .unreadablePatch("a patch may not change kind or apiVersion")
         }
         let unknown = self.unknownFields(new, kind)
         if target.options["fieldValidation"] == "Strict", let field = unknown.first {

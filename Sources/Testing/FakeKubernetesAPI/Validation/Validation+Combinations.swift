@@ -145,7 +145,7 @@ extension Validation {
         let isPrivileged = context["privileged"] == .boolean(true)
         let isAdministrator = context[path: ["capabilities", "add"]]?.elements.contains("CAP_SYS_ADMIN") ?? false
         return [isPrivileged, isAdministrator].filter(\.self).map { _ in
-            .invalid(path, "cannot set `allowPrivilegeEscalation` to false beside higher privileges")
+            .invalid(path, "cannot set `allowPrivilegeEscalation` to false together with higher privileges")
         }
     }
 
