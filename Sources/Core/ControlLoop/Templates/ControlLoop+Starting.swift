@@ -7,7 +7,7 @@ struct StartingNode {
     var state: NodeState
     /// The launch that the node belongs to; nil for a node that was usable before, or that Berth did not launch.
     var token: String?
-    /// Until when the node counts as starting.
+    /// The node's start-up deadline. The node counts as starting until then.
     var untilMillis: Int64
 }
 
@@ -28,7 +28,7 @@ extension ControlLoop {
                 guard let node = self.cluster.node(of: machine.id) else { continue }
                 claimed.insert(node.name)
                 guard let offering, claim.phase == .launched, machine.phase != .leaving else { continue }
-                // A node that no longer answers is not starting.
+                // An unreachable node does not count as starting.
                 guard !node.taints.contains(where: { $0.key == Taint.unreachableKey }) else { continue }
                 let isExpected = machine.phase == .expected
                 let mayStart = self.lastMillis < until && self.scaleDowns[node.name] == nil
@@ -74,8 +74,8 @@ extension ControlLoop {
 
     // MARK: Learning
 
-    /// The labels that the pods on each node select. The node had them when the pods were bound, even if they were
-    /// removed since.
+    /// The `nodeSelector` labels of the pods on each node. The node had these labels when the pods were bound, even if
+    /// the labels have been removed since.
     private static func selectedLabels(
         on nodes: Set<NodeName>, _ snapshot: ClusterSnapshot
     ) -> [NodeName: [String: String]] {
@@ -134,8 +134,8 @@ extension NodeState {
     ///
     /// - Parameters:
     ///   - template: The offering's expected node, without DaemonSet and static pods.
-    ///   - overhead: What those pods request once all are there.
-    ///   - owned: What those pods request already.
+    ///   - overhead: The total requests of all DaemonSet and static pods that the node is expected to run.
+    ///   - owned: The total requests of the DaemonSet and static pods that are already on the node.
     fileprivate mutating func complete(by template: NodeState, overhead: ResourceAmounts, owned: ResourceAmounts) {
         self.labels.merge(template.labels) { real, _ in real }
         self.taints.removeAll { $0.isOfStart(besides: template) || $0.key == Taint.notReady.key }

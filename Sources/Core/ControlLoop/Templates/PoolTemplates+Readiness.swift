@@ -54,8 +54,8 @@ extension PoolTemplates {
         return shortfall
     }
 
-    /// Whether agents have not labelled the node yet, or have tainted it again: some agents start only after it has
-    /// been usable for a moment.
+    /// Whether a ready node still lacks expected labels, or has all its devices but also a start-up taint. Some node
+    /// agents add their labels or taints only after the node has been usable for a moment.
     func isIncomplete(_ node: NodeState, _ offering: NodeOffering) -> Bool {
         if node.taints.contains(where: { $0.key == Taint.notReady.key }) { return false }
         return offering.template.labels.contains { node.labels[$0.key] == nil }

@@ -4,8 +4,8 @@ import SchedulingModel
 /// Predicts the next node of each offering. It starts from the node that the settings and the catalogue describe,
 /// corrects it by existing and earlier nodes of the pool, and subtracts what DaemonSets request.
 ///
-/// Deleted nodes are remembered until the pool's settings or DaemonSets change: what did not fit on them would not fit
-/// on the next one either.
+/// Deleted nodes are remembered until the pool's settings or DaemonSets change: a pod that did not fit on a deleted
+/// node would not fit on the next node either.
 struct PoolTemplates: Sendable {
     /// The pools as the settings and the catalogue describe them.
     private(set) var declared: [NodePool] = []
@@ -83,7 +83,8 @@ struct PoolTemplates: Sendable {
         self.pool(named: pool)?.offerings.first { $0.key == key }
     }
 
-    /// The offering that matches the node's labels, in its own pool or, if it names none, in any.
+    /// The offering that matches the node's labels. Searches the pool that the node's pool label names, or all pools if
+    /// the label is missing or names an unknown pool.
     func offering(of node: NodeState) -> NodeOffering? {
         let own = self.pools.filter { $0.name == node.labels[NodePool.label] }
         return (own.isEmpty ? self.pools : own).lazy.compactMap { pool in
@@ -93,7 +94,7 @@ struct PoolTemplates: Sendable {
 
     func text(of pool: String) -> String { self.texts[pool] ?? "" }
 
-    /// The node that the settings and the catalogue promise.
+    /// The expected node according to the settings and the catalogue alone, without corrections from existing nodes.
     func declaredNode(_ key: OfferingKey, in pool: String, _ name: NodeName, _ launch: String) -> NodeState? {
         self.declared.first { $0.name == pool }?.expectedNode(key, as: name, launch: launch)
     }
@@ -158,8 +159,8 @@ struct PoolTemplates: Sendable {
         // While the newest node starts, it may lack pods that nodes in other zones have.
         for node in likes where like?.isSettled == false || node == like { owned.formMaximum(node.owned) }
         if likes.isEmpty {
-            // Ports that no DaemonSet declares were added by a webhook or belong to static pods, whatever the machine
-            // type.
+            // Host ports that no DaemonSet declares were added by a webhook or belong to static pods. They are expected
+            // on every instance type of the pool.
             owned.ports.formUnion(
                 Set(peers.flatMap(\.owned.ports)).subtracting(pool.daemons.flatMap(\.constraints.hostPorts)))
         }
@@ -213,7 +214,8 @@ extension NodeState {
                 self.claimableDevices = published
             }
         }
-        // A device that has failed on one machine works on the next, so only a node with all devices counts.
+        // A failed device on one machine does not predict a failure on the next machine. Device counts are therefore
+        // copied only from a node that has all expected devices.
         let isWhole = self.devicePools.allSatisfy { real.allocatable[$0.resource] >= self.allocatable[$0.resource] }
         guard isWhole, isCurrent || devices.allSatisfy({ pool.declaredAllocatable[$0] == 0 }) else { return }
         for resource in devices { self.allocatable[resource] = real.allocatable[resource] }
@@ -234,11 +236,11 @@ extension NodeState {
         }
     }
 
-    /// Drops expected labels that the node never got. On a node of another machine type only labels from the pool's
-    /// settings count.
+    /// Drops expected labels that the node `seen` never got. If `seen` has another instance type, only labels from the
+    /// pool's settings are dropped.
     ///
-    /// - Parameter peers: Nodes of the pool. If one of them has the label, the pool's nodes do get it, and it was
-    ///   removed from the node that lacks it.
+    /// - Parameter peers: Nodes of the pool. A label that any of these nodes has is kept: new nodes do get the label,
+    ///   and it was only removed from `seen`.
     fileprivate mutating func dropLabels(
         missingOn seen: SeenNode, _ pool: NodePool, isCurrent: Bool, isSameType: Bool, presentOn peers: [SeenNode]
     ) {

@@ -7,7 +7,7 @@ struct SeenNode: Hashable {
         var pool: String
         var instanceType: String
         var zone: String
-        /// Nil if no label of the node shows it.
+        /// Nil if the node has no label that shows its capacity type.
         var capacityType: CapacityType?
     }
 
@@ -16,9 +16,9 @@ struct SeenNode: Hashable {
     var owned = OwnedPods()
     /// The taints that the node kept after it had joined.
     var taints: [Taint] = []
-    /// When the node was launched, as far as known. The newest node of a kind counts.
+    /// When the node was launched, as far as known. The newest node of a kind is used for predictions.
     var sinceMillis: Int64 = 0
-    /// The digest of the pool's settings for its nodes at the launch; empty if unknown.
+    /// The digest of the pool's node settings at the time this node was launched; empty if unknown.
     var template = ""
     /// Whether the node's start-up deadline has passed. Labels or devices that are still missing are no longer
     /// expected.

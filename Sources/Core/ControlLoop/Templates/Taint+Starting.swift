@@ -12,8 +12,8 @@ extension Taint {
         "berth.dev/", "ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupt",
     ]
 
-    /// Whether the taint's name shows that it is temporary: Kubernetes' conditions, and taints that agents keep on a
-    /// node until they run there.
+    /// Whether the taint's key shows that the taint is temporary. This holds for Kubernetes' node condition taints, and
+    /// for start-up taints that an agent removes once it runs on the node.
     private var saysThatItEnds: Bool {
         self.key.hasPrefix("node.kubernetes.io/") || Self.beginnings.contains { self.key.lowercased().contains($0) }
     }
@@ -24,8 +24,8 @@ extension Taint {
 
     /// Whether a node with this taint is still starting, given the taints that nodes of its kind keep.
     ///
-    /// Any taint that the pool does not declare may be temporary, even a cordon: health checks close new nodes until
-    /// they have passed. A taint named after a device resource, such as `nvidia.com/gpu`, is permanent.
+    /// Any taint that the pool does not declare may be temporary, even a cordon: health checks cordon new nodes until
+    /// the checks have passed. A taint named after a device resource, such as `nvidia.com/gpu`, is permanent.
     func isOfStart(besides template: NodeState) -> Bool {
         self.isHard && !self.isDecision && template.allocatable[ResourceName(self.key)] == 0
             && !template.taints.contains { $0.key == self.key && $0.effect == self.effect }

@@ -19,7 +19,8 @@ struct AllocationBound {
     private let rowCount: Int
     /// For each pool, the rows in which demand exceeds capacity. Other rows have price 0.
     private let shortRowsByPool: [[Int]]
-    /// The first row of each pool in the linear program: amounts, then units, then groups of devices.
+    /// The first row of each pool in the linear program. A pool has rows for its `amounts`, `units` and `parts`, in
+    /// that order.
     private var firstRowByPool: [Int] = []
     private var program = LinearProgram()
     private var known: Set<[Int]> = []
@@ -28,7 +29,8 @@ struct AllocationBound {
     private static let roundLimit = 60
     private static let iterationsPerRound = 4_000
     private static let tolerance: Float = 1e-5
-    /// The number of additional fillings per device group, with randomly changed gains. They save rounds.
+    /// The number of additional columns tried per device group and round, each with randomly changed gains. The
+    /// additional columns reduce the number of rounds.
     private static let blurredFillings = 6
     /// The search ends when the bound is within this fraction of the linear program's value, or has not improved for
     /// `idleRoundLimit` rounds.
@@ -109,8 +111,8 @@ struct AllocationBound {
         return sum
     }
 
-    /// For each shape its value minus the price of its pod and amounts in the pool. Negative if the shape is not
-    /// allowed there.
+    /// The gain of each pod shape in the pool: the shape's value, minus the prices of its demand and of the resources
+    /// that it requests. Negative if the shape is not allowed in the pool or requests no devices.
     private func gains(pool: Int, prices: [Double]) -> [Double] {
         let first = self.firstRowByPool[pool]
         let isAllowed = self.problem.classes[self.pools[pool].nodeClass].isAllowed

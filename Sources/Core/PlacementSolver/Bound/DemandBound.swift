@@ -93,15 +93,17 @@ extension SolverState {
     /// How many devices a demand requests, how many it got, and a proven upper bound on what it could have got from the
     /// free capacity of this state.
     ///
-    /// Pods count by their requests: a part of a device by its size, a slot by its share of the card. The bound ignores
-    /// affinity between pods, ports, and how amounts divide among equal nodes. Ignoring these makes the bound larger,
-    /// never smaller.
+    /// Pods count by their requests: a fraction of a device by its size, a slot on a shared device by its share of that
+    /// device. The bound ignores affinity between pods, ports, and how amounts divide among equal nodes. Ignoring these
+    /// makes the bound larger, never smaller.
     ///
     /// - Parameters:
     ///   - demand: Pods without a node in this state.
-    ///   - provesBound: Whether to compute the bound. Otherwise it is the requested number.
+    ///   - provesBound: Whether to compute the bound. If false, the number of requested devices is reported as the
+    ///     bound.
     ///   - isServed: Whether the pod got a node in the plan that is evaluated.
-    /// - Complexity: Tens to hundreds of milliseconds for a hundred shapes. Nothing if all pods were served.
+    /// - Complexity: Tens to hundreds of milliseconds for a hundred shapes. The bound is not computed if all pods were
+    ///   served.
     public mutating func servedDevices(of demand: [Int], provesBound: Bool, isServed: (Int) -> Bool) -> ServedDevices {
         DemandBound.servedDevices(of: demand, provesBound: provesBound, &self, isServed: isServed)
     }

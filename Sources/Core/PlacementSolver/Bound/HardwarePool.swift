@@ -1,5 +1,5 @@
 /// Nodes merged into one large node with their total free capacity. Any pods that fit on the separate nodes also fit on
-/// it.
+/// the merged node.
 struct HardwarePool {
     /// Devices with the same free share.
     struct PartGroup {
@@ -10,11 +10,11 @@ struct HardwarePool {
 
     /// Position in `FillProblem.classes`.
     let nodeClass: Int
-    /// Shares of a device, one per `FillProblem.resourceRows`.
+    /// The free amount of each resource in `FillProblem.resourceRows`, divided by the cluster's amount per device.
     var amounts: [Double]
-    /// One per `FillProblem.unitRows`.
+    /// The free units (whole devices, slots or MIG slices) for each entry of `FillProblem.unitRows`.
     var units: [Double]
-    /// Largest free share first.
+    /// The devices that can serve fractional requests, grouped by free share. The largest free share comes first.
     var parts: [PartGroup]
 
     /// The maximum number of residual capacities that stay separate. If there are more, nodes of equal hardware are

@@ -1,11 +1,11 @@
-/// The largest total gain of parts on one device, for every possible number of free thousandths.
+/// The largest total gain of fractional requests (parts) on one device, for every possible number of free thousandths.
 ///
 /// Each part may be used any number of times, so the result is never too low.
 ///
 /// - Complexity: O(1000 · distinct sizes).
 struct PartKnapsack {
     struct Part {
-        /// The shape's number in `items`.
+        /// The pod shape that `items(left:)` returns for this part.
         let shape: Int
         /// Thousandths of a device, 1 … 1000.
         let size: Int32
@@ -37,7 +37,7 @@ struct PartKnapsack {
 
     func gain(left: Int32) -> Double { self.gains[Int(left)] }
 
-    /// The shapes of a best filling, one entry per part.
+    /// The pod shapes that achieve `gain(left:)` on a device with `left` free thousandths, one entry per part.
     func items(left: Int32) -> [Int] {
         var items: [Int] = []
         var left = Int(left)

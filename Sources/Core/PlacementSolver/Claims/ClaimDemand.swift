@@ -22,7 +22,8 @@ struct ClaimDemand: Sendable {
         let amounts: [Int: [Int64]]
         /// Positions of the request's constraints in `ClaimDemand.constraints`.
         let constraints: [Int]
-        /// Whether a request for all devices can never be served: there are none, one has a taint, or some are unknown.
+        /// Whether this is a request for all devices that can never be served: no device matches, a matching device has
+        /// an untolerated taint, or a driver has not published all its devices.
         let isHopeless: Bool
     }
 
@@ -32,7 +33,7 @@ struct ClaimDemand: Sendable {
         let values: [Int]
     }
 
-    /// For each request of all claims, its alternatives. In the pod's order.
+    /// The alternatives of each request, for all claims of the pod. Claims and requests are in the pod's order.
     let requests: [[Choice]]
     let constraints: [Constraint]
     /// Whether the search needs the capacity that shared devices had left before this pod took any. A request for all

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Nodes on which kube-scheduler would currently fail with an error on a shape's claims. It then stops trying to place
-/// the pod, instead of skipping the node.
+/// Nodes on which kube-scheduler would currently fail with an error on a shape's claims. kube-scheduler then stops
+/// trying to place the pod, instead of skipping the node.
 struct ClaimFailures: Sendable {
     /// The nodes that kube-scheduler would check.
     let nodes: NodeBitset

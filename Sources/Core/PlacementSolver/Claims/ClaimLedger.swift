@@ -10,7 +10,7 @@ struct ClaimLedger: Sendable {
         /// The slots of the devices, in the same order as `devices`.
         let slots: [Int]
         let devices: [ClaimedDevice]
-        /// The node on which the devices have the positions in `devices`.
+        /// The node whose inventory the device positions in `devices` refer to.
         let node: Int
         var userCount: Int
 
@@ -22,7 +22,7 @@ struct ClaimLedger: Sendable {
     let layouts: [InventoryLayout]
     /// Empty if no node has devices.
     let layoutByNode: [Int32]
-    /// Where the devices and the counters of a node begin in the arrays below.
+    /// For each node, the position of its first device in `slots`. `firstCounter` is the same for `counterSlots`.
     let firstDevice: [Int]
     let firstCounter: [Int]
     /// The cluster-wide number (slot) of each device of each node. A device that several nodes reach has one slot.
@@ -34,11 +34,11 @@ struct ClaimLedger: Sendable {
     private(set) var holders: [Int32]
     private(set) var counters: [Int64]
     private(set) var capacities: [Int64]
-    /// Free devices that only this node reaches.
+    /// For each node, the number of free devices that no other node can use.
     private(set) var idleByNode: [Int32]
     private(set) var sharedClaims: [String: SharedClaim] = [:]
-    /// Whether the input contradicts itself: pods with the same claim have different devices, or run where these cannot
-    /// be used. The result then depends on the order of booking.
+    /// Whether the input contradicts itself: pods that share a claim have different devices, or run on a node that
+    /// cannot use the claim's devices. The result then depends on the order of booking.
     private(set) var hasContradictions = false
 
     /// Whether no node has devices to claim.
@@ -138,7 +138,8 @@ struct ClaimLedger: Sendable {
         let slots = devices.map { self.slots[self.firstDevice[node] + $0.device] }
         if let known = self.sharedClaims[claim] {
             guard known.slots == slots || known.slots.sorted() == slots.sorted() else {
-                // A reservation may give a claim other devices than its terminating pod still holds. Both count.
+                // Capacity reserved for a pending pod may give a claim other devices than a terminating pod still holds
+                // through that claim. Both sets of devices are booked.
                 self.hasContradictions = true
                 return self.join(Self.variant(of: claim, slots), devices, on: node)
             }

@@ -8,8 +8,8 @@ extension DeviceSearch {
         var spoiled: Int64
         /// The device's size, or what would be left of it. The smallest suitable device is preferred.
         var size: Int64
-        /// 0 if the device is in the same near group as the pod's other devices, 1 if in the same wide group, 2
-        /// otherwise.
+        /// 0 if the device shares its smallest hardware unit (such as a PCIe root) with a device already chosen for the
+        /// pod, 1 if it shares only a NUMA node, 2 otherwise. 0 for the pod's first device.
         var distance: Int
         /// The number of free devices that would remain in the device's NUMA node and in its smallest hardware unit.
         /// Very large if too few are free there, so that the device sorts last.
@@ -22,11 +22,13 @@ extension DeviceSearch {
         }
     }
 
-    /// The position in `open` of the device to try first: the one that harms later pods least. Of equals, the first.
+    /// The position in `open` of the device to try first: the one that harms later pods least. Ties go to the first
+    /// position.
     ///
     /// - Parameter count: The number of devices needed.
     func preferred(among open: [Int], _ count: Int, _ choice: ClaimDemand.Choice) -> Int {
-        // All of them are needed, or the choice does not matter.
+        // Takes the first device if all are needed, if the request has admin access, or to match kube-scheduler's
+        // choice.
         if open.count == count || choice.hasAdminAccess || choice.takesFirst { return 0 }
         let near = Self.sizes(of: open, by: self.layout.nearGroup)
         let wide = Self.sizes(of: open, by: self.layout.wideGroup)

@@ -56,7 +56,7 @@ struct DeviceSearch {
         self.values = Array(repeating: [], count: demand.constraints.count)
     }
 
-    /// The devices by claim, request and position; nil if no solution was found.
+    /// The chosen devices, sorted by claim, request and position; nil if no solution was found.
     mutating func run() -> [ClaimedDevice]? {
         guard self.serve(0) else { return nil }
         return self.chosen.sorted { ($0.claim, $0.request, $0.device) < ($1.claim, $1.request, $1.device) }
@@ -87,7 +87,7 @@ struct DeviceSearch {
         self.capacitiesBefore == nil ? choice.devices : choice.devices.filter { self.hadLeft($0, for: choice) }
     }
 
-    /// Whether a shared device had enough left before the pod took any.
+    /// Whether a shared device had enough free capacity for the request before any of this pod's requests were booked.
     private func hadLeft(_ device: Int, for choice: ClaimDemand.Choice) -> Bool {
         guard let capacities = self.capacitiesBefore, let amounts = choice.amounts[device] else { return true }
         let first = self.layout.firstCapacity[device]

@@ -7,7 +7,7 @@ struct ShapeClaims: Sendable {
     let demands: [ClaimDemand]
     /// Whether a claim may already have devices, or is only needed on some nodes.
     let haveSpecialCases: Bool
-    /// Whether some suitable nodes serve the claims better than others: see `SolverState.nodeByClaims`.
+    /// Whether some suitable nodes serve the claims better than others: see `NodeSearch.nodeByClaims`.
     let tellNodesApart: Bool
     /// The number of accelerators that the claims get with their first matching alternatives. If inventories differ,
     /// the largest such number.

@@ -70,13 +70,13 @@ extension SolverState {
 
     // MARK: Booking
 
-    /// For a pod that runs on a node.
+    /// Books the claimed devices of a bound pod. If the devices are unknown, queues the pod for `assumeHeldClaims`.
     mutating func bookClaims(of pod: Int) {
         if self.claims.isEmpty { return }
         let node = Int(self.occupancy.places.nodeByPod[pod])
         var devices = self.snapshot.pods[pod].claimedDevices
         if devices.isEmpty { return self.podsWithUnknownClaims.append(pod) }
-        // The node may publish fewer devices than when they were chosen.
+        // The node may now publish fewer devices than it did when the claim was allocated.
         let count = self.claims.layout(of: node).deviceCount
         if devices.contains(where: { $0.device >= count }) { devices.removeAll { $0.device >= count } }
         self.holdClaims(devices, of: pod, on: node)

@@ -1,4 +1,4 @@
-/// The number of pods per shape.
+/// The number of pods per shape. A shape is a class of pods with equal requests and constraints.
 ///
 /// As an estimate of future demand it counts all pods that have arrived, placed or not. It uses no knowledge of the
 /// future.
@@ -23,9 +23,9 @@ public struct DemandMix: Sendable {
 }
 
 extension SolverState {
-    /// Adds one pod.
+    /// Counts one pod in `mix`. Pods with device claims are not counted.
     ///
-    /// - Parameter weight: The number of such pods that it represents.
+    /// - Parameter weight: The number of equal pods that this pod represents.
     public mutating func observe(_ pod: Int, weight: Double = 1, in mix: inout DemandMix) {
         let shape = self.shape(of: pod)
         // The fill plan reserves no places for claimed devices.

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Builds one fill plan. First it places pods without devices, then it keeps the patterns that nodes have from the
-/// previous plan, and then the planner fills the rest.
+/// Builds one `FillPlan` in three steps. It reserves places for pods without devices, reuses each node's pattern (its
+/// planned pods) from the previous plan, and runs `FillPlanner` for the remaining capacity.
 struct FillAssembly {
     private let builder: FillProblemBuilder
     private let state: SolverState
@@ -65,7 +65,8 @@ struct FillAssembly {
 
     // MARK: Pods without devices
 
-    /// Best-fit decreasing on nodes that have no devices left for any pod.
+    /// Reserves places for pods without devices, by best-fit decreasing. Uses only nodes on which no pod with devices
+    /// fits.
     private mutating func placePodsWithoutDevices() {
         guard let row = self.scarcestRow() else { return }
         let shapes = self.problem.shapes.indices.filter { self.problem.shapes[$0].device == .none }
@@ -172,7 +173,8 @@ struct FillAssembly {
 
     // MARK: Places
 
-    /// Creates the places of a pattern. Parts use the last idle devices, because whole-device requests use the first.
+    /// Reserves a place on the node for each pod of a pattern. Fractional requests use the last idle devices, because
+    /// whole-device requests use the first.
     private mutating func keep(_ items: [FillItem], on node: Int) {
         let devices = self.builder.devices(ofPartsOn: node)
         let idle = self.state.idlePartDevices(on: node, of: self.problem.partRow)
@@ -201,7 +203,8 @@ struct FillAssembly {
         if case .units(_, let count) = self.problem.shapes[shape].device { self.unitSlack[node] -= Int32(count) }
     }
 
-    /// Devices in use come before idle ones, then nodes with the smallest free share of devices, then node order.
+    /// Sorts the places of a shape. Places that need no idle device for a fraction come first. The order is then:
+    /// smallest share of idle devices on the node, lowest node index.
     private mutating func sortPlaces(of shape: Int) {
         let keys = self.places[shape].map { place -> (Int, Double, Int32) in
             let node = Int(place.node)

@@ -1,9 +1,10 @@
 /// The search limits of the fill planner. None depends on a particular workload.
 struct FillConfiguration: Sendable {
-    /// Whether the sizes of parts are rounded down and free shares rounded up, so that anything that fits is counted as
-    /// fitting.
+    /// Whether fractional requests are rounded down and the free shares of devices rounded up, so that rounding never
+    /// excludes a pod that fits.
     var roundsPartsDown = false
-    /// The maximum number of residual capacities replanned in one plan. The others keep their patterns.
+    /// The maximum number of distinct `ResidualCapacity` values (free capacities of nodes) that one plan covers again.
+    /// The other nodes keep their pods from the previous plan.
     var residualLimit = 150
     /// The maximum number of shapes in a plan. Those with the largest demand in devices are chosen.
     var shapeLimit = 512
@@ -22,10 +23,11 @@ struct FillConfiguration: Sendable {
     /// by value.
     var pricedDraws = 8
     var pricedOrders = 12
-    /// The number of the best fills that become columns.
+    /// The maximum number of fills that become columns of the linear program, per `ResidualCapacity` and round. The
+    /// fills with the highest gain are chosen.
     var columnsPerRound = 8
-    /// The minimum and maximum number of pricing rounds. In between it is `residualRounds` divided by the number of
-    /// residual capacities.
+    /// The minimum and maximum number of pricing rounds. Within these limits, the number of rounds is `residualRounds`
+    /// divided by the number of residual capacities.
     var fewestRounds = 6
     var mostRounds = 40
     var residualRounds = 4_000
@@ -36,7 +38,8 @@ struct FillConfiguration: Sendable {
     /// The minimum gain of a new column over the price of its node, in devices.
     var leastReducedValue = 1e-3
 
-    /// For pending pods that do not all fit. It may take longer, because no further pods are waiting to be placed.
+    /// The configuration for pending pods that do not all fit. Planning may take longer, because no further pods are
+    /// waiting to be placed.
     static var thorough: FillConfiguration {
         var configuration = FillConfiguration()
         configuration.pricedDraws = 16
@@ -49,14 +52,15 @@ struct FillConfiguration: Sendable {
         return configuration
     }
 
-    /// For a few nodes that are refilled repeatedly.
+    /// The configuration for `Refill`, which plans a few nodes at a time and runs repeatedly.
     static var ofRefill: FillConfiguration {
         var configuration = FillConfiguration()
         configuration.residualLimit = 80
         return configuration
     }
 
-    /// For a bound: includes every shape, and counts everything that fits.
+    /// The configuration for computing an upper bound. It includes every shape, and rounds so that no pod that fits is
+    /// excluded.
     static var ofBound: FillConfiguration {
         var configuration = FillConfiguration()
         configuration.roundsPartsDown = true

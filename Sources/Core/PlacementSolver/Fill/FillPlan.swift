@@ -3,12 +3,12 @@ import SchedulingModel
 /// Places on nodes that are reserved for expected pods, by shape.
 ///
 /// A place is only a preference: any pod may still go to any node where it fits. Pods first use the places of their own
-/// shape, then those of a similar one. A pod without a place reduces its node's slack: the free capacity that no place
-/// reserves.
+/// shape, then those of a similar one. A pod that uses no place reduces its node's slack. Slack is the free capacity
+/// that no place reserves.
 struct FillPlan: Sendable {
     struct Place: Hashable, Sendable {
         let node: Int32
-        /// The device for a part; -1 if any device fits.
+        /// The index of the device for a fractional request; -1 if the place needs no particular device.
         let device: Int32
         var isTaken = false
     }
@@ -16,7 +16,7 @@ struct FillPlan: Sendable {
     /// One place of one plan. Later plans ignore the reference.
     struct PlaceReference: Hashable, Sendable {
         fileprivate let plan: Int32
-        /// Position in `shapes`.
+        /// Position in `problem.shapes`.
         let shape: Int32
         let index: Int32
     }
@@ -37,7 +37,7 @@ struct FillPlan: Sendable {
     /// The number of pods expected to arrive until no free devices are left.
     let expectedPods: Double
 
-    /// By shape, best place first.
+    /// The places of each shape in `problem.shapes`, best place first.
     private(set) var places: [[Place]]
     /// For each shape the number of used places at the start of `places`.
     private var takenPrefix: [Int]
@@ -48,7 +48,7 @@ struct FillPlan: Sendable {
     private(set) var slack: [Int64]
     /// The free whole devices of each node that are not reserved by a place. May be negative.
     private(set) var unitSlack: [Int32]
-    /// By solver shape. Computed when first needed.
+    /// For each solver shape, the similar shapes whose places it can use. Nil until first needed.
     private var substitutes: [[Int]?] = []
 
     /// - Parameters:
@@ -188,7 +188,7 @@ struct FillPlan: Sendable {
         return self.slack[node * rowCount + row] + self.problem.needs[shape * rowCount + row]
     }
 
-    /// How far an amount exceeds the node's slack, as a share of a device.
+    /// How far an amount exceeds the node's slack (unreserved capacity), divided by the cluster's amount per device.
     @inline(__always)
     func overdraft(node: Int, solverRow: Int, amount: Int64) -> Double {
         let row = Int(self.planRowBySolverRow[solverRow])
@@ -207,9 +207,9 @@ struct FillPlan: Sendable {
     struct Profile {
         let device: FillShape.Device
         let value: Double
-        /// One per `problem.resourceRows`.
+        /// The requested amount of each resource in `problem.resourceRows`.
         let needs: [Int64]
-        /// One per `problem.classes`.
+        /// Whether each node class in `problem.classes` allows the shape.
         let isAllowed: [Bool]
     }
 
@@ -242,7 +242,8 @@ struct FillPlan: Sendable {
         self.substitutes[shape] = near.prefix(Self.mostSubstitutes).map(\.shape)
     }
 
-    /// The loss if such a pod uses a place of `other`, as a share of a device. Nil if it never fits.
+    /// The cost, in devices, if a pod with this profile uses a place reserved for the shape `other`. Nil if the pod's
+    /// device request does not fit that place.
     private func distance(from profile: Profile, to other: Int) -> Double? {
         var distance = 0.0
         switch (profile.device, self.problem.shapes[other].device) {

@@ -84,7 +84,8 @@ struct FillPlanner {
         }
     }
 
-    /// Whether a new pattern is worth more than the current prices of its node and pods.
+    /// Adds patterns that are worth more than the current prices of their node and pods. Returns whether any pattern
+    /// was added.
     private mutating func addPricedPatterns() -> Bool {
         let shapes = self.problem.shapes
         let prices = self.program.prices
@@ -143,7 +144,7 @@ struct FillPlanner {
 
     // MARK: Draws and orders
 
-    /// New random draws for each class, with shapes in proportion to `weights`.
+    /// Draws a new random list of pod shapes for each node class. Shapes occur in proportion to `weights`.
     private mutating func draw(weights: [Double]) {
         for nodeClass in self.problem.classes.indices {
             let isAllowed = self.problem.classes[nodeClass].isAllowed
@@ -169,8 +170,8 @@ struct FillPlanner {
         }
     }
 
-    /// Several orders of the useful shapes for each class, by value per device. Each uses a different price for the
-    /// other resources, and some random noise.
+    /// For each node class, several orders of the shapes that have a positive gain, highest gain per device first. Each
+    /// order uses a different random price for resources other than devices. Most orders also add random noise.
     private mutating func pricedOrders(_ gains: [Double]) -> [[[Int16]]] {
         let sizes = self.problem.dominantShares
         return self.problem.classes.indices.map { nodeClass in

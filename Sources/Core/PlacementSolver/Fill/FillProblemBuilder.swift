@@ -68,7 +68,8 @@ struct FillProblemBuilder {
         return weights.firstIndex(of: most)
     }
 
-    /// Nil for shapes that the planner ignores: those with several kinds of devices, several parts, or host ports.
+    /// Nil for shapes that the planner ignores: for example shapes with several device requests, fractions of several
+    /// devices, or host ports.
     static func device(of shape: Int, in state: SolverState, partRow: Int?) -> FillShape.Device? {
         let constraints = state.classes.shapes[shape].constraints
         guard constraints.hostPorts.isEmpty, constraints.deviceChoices.isEmpty else { return nil }
@@ -81,16 +82,17 @@ struct FillProblemBuilder {
         }
     }
 
-    /// A small share of a device, so that such pods have little weight, but more than none.
+    /// The value of a pod that requests no devices: at most 0.1 devices, so that such pods have a small but positive
+    /// weight in the plan.
     private static func valueWithoutDevices(of shape: Int, in state: SolverState, perDevice: [Double]) -> Double {
         let shares = state.classes.shapes[shape].requests.map { Double($0.amount) / perDevice[$0.row] }
         return 0.1 * min(1, shares.max() ?? 0)
     }
 
-    /// The requested devices of a pod of the shape. The size of parts is measured on the first node that allows the
-    /// shape.
+    /// The number of devices that one pod of the shape requests. The size of a fractional request is measured on the
+    /// first node that allows the shape.
     ///
-    /// - Parameter unitValues: One per pool row.
+    /// - Parameter unitValues: The value of one unit of each pool row, in devices; see `unitValues(_:)`.
     static func deviceValue(of shape: Int, in state: SolverState, unitValues: [Double], roundsDown: Bool) -> Double {
         let node = state.classes.shapes[shape].allowedNodes.first
         return state.classes.shapes[shape].deviceRequests.reduce(0) { sum, request in
@@ -110,7 +112,7 @@ struct FillProblemBuilder {
     /// The size of a fractional request in thousandths of a device, at least 1: the larger of its declared share and
     /// its share of the device's memory.
     ///
-    /// - Parameter roundsDown: Uses only the memory if it is known, and never returns more than the real size.
+    /// - Parameter roundsDown: If true, only the share of memory counts if it is known, and the result is rounded down.
     private static func partSize(_ request: DeviceRequest, _ pool: DevicePool?, roundsDown: Bool) -> Int32 {
         let declared = Int64(request.thousandthsPerDevice ?? 0)
         guard let pool, let memory = pool.memoryMiBPerDevice, memory > 0, let asked = request.memoryMiB(on: pool) else {
@@ -277,7 +279,7 @@ struct FillProblemBuilder {
         }
     }
 
-    /// The devices of the part row, in the order of `ResidualCapacity.parts`.
+    /// The indexes of the node's devices that serve fractional requests, in the order of `ResidualCapacity.parts`.
     func devices(ofPartsOn node: Int) -> [Int32] {
         let left = self.state.partsLeft(on: node, row: self.partRow)
         return left.indices.sorted { left[$0] != left[$1] ? left[$0] > left[$1] : $0 < $1 }.map { Int32($0) }

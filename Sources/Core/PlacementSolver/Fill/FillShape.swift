@@ -8,14 +8,15 @@ struct FillShape {
         case none
         /// Whole devices, slots or slices. Only the number of free ones matters.
         case units(row: Int, count: Int)
-        /// A part of one device of the part row, whose devices are tracked individually.
+        /// A fraction of one device. The planner tracks the free share of each such device; see `FillProblem.partRow`.
         case part
     }
 
     /// Position in `PodClasses.shapes`.
     let shape: Int
     let device: Device
-    /// In devices. For pods without devices a small share of one, so that they have little weight, but more than none.
+    /// The value of placing one pod, in devices. A pod without devices counts as a small share of a device, so that it
+    /// has a small but positive weight.
     let value: Double
     /// The number of expected pods, including pending ones.
     var demand: Double
@@ -39,8 +40,8 @@ struct ResidualCapacity: Hashable {
     let amounts: [Int64]
     /// Free units, one per `FillProblem.unitRows`.
     let units: [Int32]
-    /// The free thousandths of each device of the part row, largest first. 1000 is an idle device; only idle devices
-    /// serve whole-device requests.
+    /// The free thousandths of each device that serves fractional requests, largest first. 1000 is an idle device; only
+    /// idle devices serve whole-device requests.
     let parts: [Int32]
 }
 
@@ -59,13 +60,16 @@ struct FillProblem {
     let resourceRows: [Int]
     /// `needs[shape * resourceRows.count + row]`, in the resource's unit.
     let needs: [Int64]
-    /// For each of these rows the cluster's amount per device. It is the unit for differences between shapes.
+    /// For each entry of `resourceRows`, the cluster's allocatable amount divided by its number of devices. Differences
+    /// between shapes are measured in this unit.
     let amountPerDevice: [Double]
     /// For each shape the largest of its amounts, relative to the cluster's amount per device.
     let dominantShares: [Double]
-    /// Rows of free units, without the part row.
+    /// The rows of the device resources that shapes request in whole units (devices, slots or MIG slices), except
+    /// `partRow`.
     let unitRows: [Int]
-    /// The row whose devices are tracked individually, if any shape requests parts.
+    /// The row of the device resource that serves fractional requests. Its devices are tracked individually. Nil if no
+    /// shape requests a fraction.
     let partRow: Int?
     let classes: [NodeClass]
     /// The distinct free capacities of nodes on which at least one shape with devices fits.

@@ -5,7 +5,8 @@ import SchedulingModel
 /// Protocol of use, for each pod: 1. `planIfDue`; 2. `place`.
 ///
 /// A new plan is made when the number of arrivals has grown by two fifths, because the estimate of the demand has then
-/// changed, or when a twentieth of the expected pods has arrived. At least 20 arrivals lie between two plans.
+/// changed. A new plan is also made when a twentieth of the expected pods, and at least 20 pods, have arrived since the
+/// last plan.
 public struct OnlinePlacer: Sendable {
     public private(set) var state: SolverState
     public private(set) var mix = DemandMix()

@@ -32,7 +32,7 @@ enum Refill {
     }
 
     /// Largest device requests first, then most CPU, then pod order. Pods that claim devices have no planned places.
-    /// Among them the least CPU comes first, so that as many as possible get a node.
+    /// Among those pods, the smallest CPU request comes first, so that as many as possible get a node.
     private static func bySize(_ pods: [Int], _ state: SolverState) -> [Int] {
         let keys = pods.map { pod -> (Int64, Int64, Int) in
             let spec = state.snapshot.pods[pod]
@@ -83,7 +83,8 @@ extension SolverState {
             && self.snapshot.pods[pod].nominatedNode == nil
     }
 
-    /// Chooses nodes to refill at random. Nodes with more free devices are chosen more often. Ascending.
+    /// Chooses nodes to refill at random. Nodes with more free devices are chosen more often. The result is sorted by
+    /// node index.
     ///
     /// - Parameter nodes: The nodes to choose from.
     public func nodesToRefill(among nodes: [Int], count: Int, using generator: inout SeededGenerator) -> [Int] {

@@ -1,8 +1,8 @@
 import SchedulingModel
 
 extension CountableLeaf {
-    /// Places the first `count` pods on nodes of a cell. They use the fewest domains, in ring order along the topology
-    /// tree.
+    /// Places the first `count` pods on nodes of a cell. The pods use the fewest topology domains, and their ring order
+    /// follows the order of the nodes in the topology tree.
     func fill(count: Int, cell: Int, _ cells: TopologyCells, _ capacity: [Int32], _ state: inout SolverState) -> Bool {
         let nodes = state.cluster.nodesAlongTree.filter { capacity[$0] > 0 && cells.cellByNode[$0] == Int32(cell) }
         let slots = self.shares(of: count, nodes: nodes, capacity: capacity, &state)

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Pods of one shape that only need free capacity: how many fit on a node does not depend on other nodes.
 struct CountableLeaf {
-    /// In ring order.
+    /// In ring order: by rank, then by key.
     let pods: [Int]
     let shape: Int
 }
@@ -39,7 +39,8 @@ extension CountableLeaf {
         return capacity
     }
 
-    /// Looks only at nodes with free devices, of which a full cluster has few.
+    /// How many such pods fit on each node, computed from its free amounts and devices. For pods with devices, only
+    /// nodes with enough free devices are examined; a full cluster has few such nodes.
     private func countedCapacity(in nodes: NodeBitset, _ state: SolverState) -> [Int32] {
         var capacity = [Int32](repeating: 0, count: state.nodeCount)
         let rule = state.classes.rules[self.shape]

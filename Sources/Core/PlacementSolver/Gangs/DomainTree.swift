@@ -7,7 +7,7 @@ import SchedulingModel
 /// between domains of a division as often as it uses domains there. The cost is therefore the ring's number of hops; a
 /// hop between blocks also counts as one between racks.
 struct DomainTree {
-    /// Widest first.
+    /// The topology levels and NVLink domains that divide the nodes, widest first.
     let divisions: [AxisDomains]
     /// The number of pods that fit on each node.
     let capacity: [Int32]

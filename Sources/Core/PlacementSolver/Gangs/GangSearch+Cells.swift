@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Divides the nodes into the cells that a group may use.
+/// Divides the nodes into cells: sets of nodes of which one must hold the whole group. See `TopologyCells`.
 extension GangSearch {
     /// The axes to try for a group, narrowest first. Nil stands for no common domain.
     ///

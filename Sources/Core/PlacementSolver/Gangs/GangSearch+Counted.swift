@@ -27,7 +27,8 @@ extension GangSearch {
         return false
     }
 
-    /// The number of all members, or the most that fit in one allowed cell. Nil if that is not enough for the group.
+    /// The number of members to place: all pending members in mode `all`, otherwise the most that fit in one allowed
+    /// cell. Nil if that number is too small for the group.
     private func wantedCount(
         _ leaf: CountableLeaf, _ capacity: [Int32], _ group: Int, in required: TopologyCells, _ state: inout SolverState
     ) -> Int? {

@@ -3,9 +3,9 @@ import SchedulingModel
 extension GangSearch {
     /// Tries assignments of the group's pending members to `nodes` until one satisfies the whole subtree.
     ///
-    /// The search is depth-first: large members first, nodes in index order. It places at least `search.wantedCount`
-    /// members. Interchangeable members of a leaf group go to nodes in ascending order, so that each combination is
-    /// tried once. The search ends when `stepsLeft` is used up.
+    /// The search is depth-first: large members first, nodes in index order. It places at least `wantedCount` members.
+    /// Interchangeable members of a leaf group go to nodes in ascending order, so that each combination is tried once.
+    /// The search ends when `state.stepsLeft` is used up.
     func placeExhaustively(_ group: Int, in nodes: NodeBitset, _ state: inout SolverState) -> Bool {
         let leaves = state.groups.subtree(of: group).filter { state.groups.childrenByGroup[$0].isEmpty }
         var members: [ExhaustiveMember] = []
@@ -96,7 +96,7 @@ extension GangSearch {
         return count >= self.minimum(of: group, state.groups) && self.hasEnoughPods(group, state)
     }
 
-    /// Whether enough pods in the subgroups have nodes for the group's own minimum of pods.
+    /// Whether at least `minPods` pods of the group and its subgroups have nodes.
     func hasEnoughPods(_ group: Int, _ state: SolverState) -> Bool {
         let minimum = state.groups.groups[group].minPods
         return minimum == 0 || state.placedCount(below: group) >= minimum

@@ -30,7 +30,7 @@ extension GangSearch {
         return self.placeWhatFits(group, in: state.everyNode, &state)
     }
 
-    /// Places all members, or as many as fit if that is enough.
+    /// Places all members of the group, or as many as fit if they reach the group's minimum.
     private func placeWhatFits(_ group: Int, in nodes: NodeBitset, _ state: inout SolverState) -> Bool {
         var search = self
         for mode in [Mode.all, .atLeastMinimum] {
@@ -76,7 +76,7 @@ extension GangSearch {
 
 extension SolverState {
     /// The first subgroup that the gang needs and that does not fit even alone. If that subgroup has subgroups itself,
-    /// the innermost such one.
+    /// returns the innermost subgroup that does not fit.
     public mutating func subgroupWithoutRoom(below top: Int, _ query: GangQuery) -> Int? {
         guard !self.groups.childrenByGroup[top].isEmpty else { return nil }
         self.stepsLeft = query.stepLimit

@@ -1,8 +1,9 @@
 import SchedulingModel
 
-/// A search for nodes for one top-level group. It places members in the state that its functions are given.
+/// A search for nodes for one top-level group. Its functions assume members on nodes in the `SolverState` that they
+/// receive.
 ///
-/// Recursive calls use copies with other parameters.
+/// Recursive calls use copies of the search with other parameters, such as another `mode`.
 struct GangSearch {
     enum Mode {
         /// Every pending member gets a node.

@@ -4,7 +4,7 @@ import SchedulingModel
 enum MemberOrder {
     /// The pending members of a leaf group, grouped by shape. Shapes with required affinity to other kinds of pods come
     /// last. Otherwise the order is: most selective claims, most devices, most device memory, most CPU, most memory.
-    /// Pods of one shape are in ring order.
+    /// Pods of one shape are in ring order: by rank, then by key.
     static func runs(of group: Int, _ state: inout SolverState) -> [[Int]] {
         var runs: [(shape: Int, pods: [Int])] = []
         var positions: [Int: Int] = [:]

@@ -1,10 +1,12 @@
 public import SchedulingModel
 
-/// Orders the members of a placed gang so that neighbours in its ring are close to each other.
+/// Orders the members of a placed gang so that neighbours in its ring are close to each other in the topology. The ring
+/// is the members in rank order; the last member is a neighbour of the first.
 enum RingOrder {
     /// Reassigns interchangeable members among their nodes, so that the ranks follow the order of the topology tree.
     ///
-    /// The nodes and devices in use, and the order of the decisions, do not change. Only the pods that use them do.
+    /// The nodes and devices in use, and the order of the decisions, stay the same. Only the assignment of pods to them
+    /// changes.
     ///
     /// - Parameter decided: Pods assumed for one group, in the order of the decisions.
     /// - Returns: The pods that now use the same sequence of placements.

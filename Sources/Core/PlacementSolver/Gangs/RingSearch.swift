@@ -11,13 +11,13 @@ struct RingSearch {
     let ring: [Int]
     /// The free units that each member needs, by position in the ring.
     let units: [Int]
-    /// The divisions below the domain that holds the gang, widest first.
+    /// The topology levels and NVLink domains inside the domain that holds the gang, widest first.
     let divisions: [AxisDomains]
     /// The number of remaining trial placements.
     var fitsLeft: Int
 
-    /// Randomizes some choices after the first attempts. The seed depends only on the gang, so the result is
-    /// reproducible.
+    /// Randomizes some choices after the first attempts. The seed depends only on the number of members, so the result
+    /// is reproducible.
     var generator: SeededGenerator
     var isChancy = false
 
@@ -50,7 +50,8 @@ struct RingSearch {
 }
 
 extension GangSearch {
-    /// The search parameters. Nil if the members are equal, depend on each other, or prefer some nodes.
+    /// Creates a ring search for a leaf group in mode `all`. Nil if the members are equal, depend on each other or
+    /// prefer some nodes, or if no topology level lies below `axis`.
     func ringSearch(_ group: Int, below axis: TopologyAxis?, _ state: inout SolverState) -> RingSearch? {
         guard self.mode == .all, state.groups.childrenByGroup[group].isEmpty else { return nil }
         var divisions = state.domainDivisions()
@@ -152,8 +153,8 @@ extension RingSearch {
         return walk.count - left.count
     }
 
-    /// The domain that can hold the longest piece. If several can hold the whole rest, the one with the least capacity,
-    /// otherwise the first.
+    /// The domain that can hold the most members from the start of `walk`. If several domains can hold all of `walk`,
+    /// the one with the fewest free units wins, then the first.
     private mutating func longestPiece(
         _ walk: ArraySlice<Int>, _ domains: [ArraySlice<Int>], besides last: Int?, depth: Int,
         _ state: inout SolverState
@@ -173,7 +174,7 @@ extension RingSearch {
         return best?.domain
     }
 
-    /// The number of members from the start of the pass whose required units are free.
+    /// The number of members from the start of the pass that fit together in `free` units.
     private static func longest(_ walk: ArraySlice<Int>, free: Int, _ units: [Int]) -> Int {
         var (count, left) = (0, free)
         for position in walk {

@@ -4,7 +4,8 @@ extension DeviceLedger {
     /// The reason why the pool cannot serve a request. For a request for several devices it counts devices, because
     /// each must be different. For a single device it counts free slots.
     ///
-    /// - Parameter avoided: Devices that siblings hold. The node does not fit if a plugin may pick one of them.
+    /// - Parameter avoided: Devices that the pod may not use, such as those of other members of its gang. The node does
+    ///   not fit if a device plugin may pick one of these devices.
     func rejection(of request: DeviceRequest, avoiding avoided: Set<Int>) -> RejectionReason {
         let candidates = self.candidates(for: request)
         var usable = candidates.filter { !avoided.contains($0) }
@@ -32,8 +33,9 @@ extension DeviceLedger {
             resource: resource, requested: Int64(asked / 10), free: Int64(free / 10), allocatable: 100)
     }
 
-    /// Returns a reason if the device is always too small, or if enough devices are usable but none has enough free
-    /// memory. The reported free memory is the largest of any device, or the smallest if a plugin may pick any of them.
+    /// Returns a reason if even an idle device has too little memory, or if enough devices are usable but none has
+    /// enough free memory. The reported free memory is the largest of any device, or the smallest if a plugin may pick
+    /// any of them.
     private func memoryRejection(
         _ request: DeviceRequest, _ usable: [Int]
     ) -> RejectionReason? {

@@ -1,7 +1,7 @@
 public import SchedulingModel
 
 /// Why a pod may not run on each node of a cluster. An answer is the list of rejection reasons for one node. A large
-/// cluster has few distinct answers, so nodes share them and callers evaluate each only once.
+/// cluster has few distinct answers, so nodes share them and callers evaluate each answer only once.
 public struct NodeRejections: Sendable {
     /// In the order of the first node of each answer. Empty for nodes on which the pod may run. Equal answers may occur
     /// more than once.
@@ -10,7 +10,7 @@ public struct NodeRejections: Sendable {
     public private(set) var nodeCounts: [Int] = []
     /// The lowest node index with each answer.
     public private(set) var firstNodes: [Int] = []
-    /// Positions in `answers`.
+    /// For each node, the position of its answer in `answers`.
     public private(set) var answerByNode: [Int32] = []
 
     init(nodeCount: Int) { self.answerByNode.reserveCapacity(nodeCount) }

@@ -44,7 +44,7 @@ extension RejectionSearch {
         var siblings: Int32 = 0
     }
 
-    /// All inputs of the answer for a node.
+    /// Everything that determines the pod's rejection reasons on a node.
     private struct RejectionKey: Hashable {
         let fingerprint: UInt64
         let filterState: FilterState

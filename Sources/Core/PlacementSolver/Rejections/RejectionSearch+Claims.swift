@@ -59,7 +59,7 @@ private struct ShortageExplainer {
         return shortage
     }
 
-    /// Adds the reason if the numbers alone do not explain the shortage.
+    /// Adds details to the shortage if the counts of requested, matching and free devices do not explain it.
     private func addDetails(
         to shortage: inout DeviceShortage, of alternative: DeviceClaim.Alternative, _ choice: ClaimDemand.Choice,
         _ matching: [Int], _ requestCount: Int

@@ -20,7 +20,8 @@ struct RejectionSearch {
         return self.firstShortAmount(on: node, state) ?? self.changingRejections(on: node, state).first
     }
 
-    /// For a node that taints, selectors and volumes allow: only reasons that depend on other pods.
+    /// The rejection reasons that depend on other pods. Use only for a node whose taints, labels and volumes allow the
+    /// pod.
     private func changingRejections(on node: Int, _ state: SolverState) -> [RejectionReason] {
         var reasons: [RejectionReason] = []
         if let port = state.takenPort(self.shape, on: node) { reasons.append(.hostPortConflict(port)) }
@@ -32,7 +33,7 @@ struct RejectionSearch {
         return reasons
     }
 
-    /// First insufficient amounts, then unsuitable devices.
+    /// The reasons that concern capacity: first insufficient resources, then unsuitable devices.
     private func roomRejections(on node: Int, _ state: SolverState) -> [RejectionReason] {
         let short = self.shortAmounts(on: node, state)
         let isShortOfDevices = short.contains { $0.code == .insufficientGPUs }
@@ -129,7 +130,7 @@ struct RejectionSearch {
         }
         var taken = state.siblingDevices(of: self.pod, on: node, in: pool)
         let sets = state.snapshot.pods[self.pod].constraints.deviceChoices[state.snapshot.nodes[node].name]
-        // If there are several sets, the reason describes only the first.
+        // If the pod may choose among several sets of devices on this node, the reason describes only the first set.
         if let set = sets?.first { taken.formUnion(set.inverted) }
         let avoided = Set(taken.indices)
         if ledger.choose(request, avoiding: avoided) != nil { return nil }

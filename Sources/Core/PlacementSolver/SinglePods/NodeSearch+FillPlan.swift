@@ -6,7 +6,7 @@ extension NodeSearch {
     private static let ownPlaceLimit = 64
     private static let substitutePlaceLimit = 8
 
-    /// An unused place that the plan reserves for the pod's own shape.
+    /// An unused place that the fill plan reserves for the pod's own shape. Nil if none of the examined places fits.
     func ownPlace(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
         guard let own = state.fillPlan.position(ofShape: self.shape) else { return nil }
         var held = HeldDevices.none

@@ -1,6 +1,7 @@
 import SchedulingModel
 
-/// A search for the best node for one pod. It leaves no pod booked in the state that its functions are given.
+/// A search for the best node for one pod. Its functions undo any trial placements in the `SolverState` that they
+/// receive.
 struct NodeSearch {
     let pod: Int
     /// The pod's position in `PodClasses.shapes`.
@@ -106,12 +107,14 @@ struct NodeSearch {
 extension SolverState {
     /// The best node for one pod, or nil if it currently fits on none.
     ///
-    /// Without preferences the pod goes to the node that is left with the fewest free devices (best fit), lowest index
-    /// among equals. A slot or fraction uses devices configured for sharing before a whole one. A pod without devices
-    /// uses nodes without devices first, then those with the fewest free ones.
+    /// Without preferences the pod goes to the node that is left with the fewest free devices (best fit). Ties go to
+    /// the node with the lowest level of free CPU, then to the lowest index. A slot or fraction uses devices configured
+    /// for sharing before a whole one. A pod without devices uses nodes without devices first, then those with the
+    /// fewest free ones.
     ///
-    /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) the highest score wins, with the same
-    /// order among equals. A pod with a nominated node goes there if it fits.
+    /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) the highest score wins. Ties go to
+    /// nodes with shared devices for a slot or fraction, then to the fewest free devices, then to the lowest index. A
+    /// pod with a nominated node goes there if it fits.
     ///
     /// - Parameter allowed: The nodes to consider; nil for all.
     /// - Complexity: Nearly constant for the first fitting node of the fullest bucket. O(*n*) with preferences.

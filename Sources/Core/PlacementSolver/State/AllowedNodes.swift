@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// The nodes that would fit a pod if they were empty, by their taints, labels, volumes and kinds of devices.
+/// The nodes whose taints, labels, volumes and kinds of devices allow a pod, regardless of their free capacity.
 struct AllowedNodes {
     private(set) var allowed: NodeBitset
     /// The allowed nodes on which the pod's requested devices are configured for sharing.
@@ -29,7 +29,7 @@ struct AllowedNodes {
         }
     }
 
-    /// Removes all other nodes.
+    /// Removes all nodes that are not in `nodes`.
     mutating func restrict(to nodes: NodeBitset) {
         self.allowed.formIntersection(nodes)
         self.shared.formIntersection(nodes)

@@ -102,7 +102,7 @@ struct ClusterTables: Sendable {
         return resources
     }
 
-    /// Counts the pods that request each resource after a change of pods.
+    /// Updates the number of pods that request each resource, for pods that are about to be added or removed.
     ///
     /// - Parameters:
     ///   - added: The requests of pods that are not in `pods`.

@@ -144,7 +144,7 @@ struct DeviceTable: Sendable {
         return count
     }
 
-    /// The thousandths of a device that are free for parts: 1000 for an idle device, less for any other.
+    /// The thousandths of a device that are free for fractional requests: 1000 for an idle device, less for any other.
     func partLeft(in pool: Int, at device: Int) -> Int32 {
         let load = self.loads[self.devices(of: pool).lowerBound + device]
         if load.isTakenWhole { return 0 }
@@ -160,7 +160,8 @@ struct DeviceTable: Sendable {
         return min(999, left)
     }
 
-    /// The thousandths of a device that are free for parts by the least restrictive measure: memory if it is known.
+    /// The thousandths of a device that are free for fractional requests, by the least restrictive measure: only free
+    /// memory counts if the device's memory is known.
     func mostLeft(in pool: Int, at device: Int) -> Int32 {
         let load = self.loads[self.devices(of: pool).lowerBound + device]
         if load.isTakenWhole { return 0 }

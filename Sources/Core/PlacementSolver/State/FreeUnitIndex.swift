@@ -13,8 +13,8 @@ struct FreeUnitIndex: Sendable {
 
     private let wordCount: Int
     private let summaryCount: Int
-    /// The start of each bucket in `words`; -1 if the bucket has never contained a node. The bucket number is
-    /// `units * levelCount + level`.
+    /// The storage position of each bucket: its words start at this value times `wordCount`. -1 if the bucket has never
+    /// contained a node. The bucket number is `units * levelCount + level`.
     private var storage: [Int32] = []
     private var words: [UInt64] = []
     /// Bit *w* is set if word *w* of the bucket is not zero.
@@ -24,7 +24,7 @@ struct FreeUnitIndex: Sendable {
     private var bucketByNode: [Int32]
     private var countByBucket: [Int32] = []
 
-    /// - Parameter nodeCount: The capacity. `update` adds the nodes.
+    /// - Parameter nodeCount: The number of nodes in the cluster. The index starts empty; `update` adds the nodes.
     init(nodeCount: Int) {
         self.wordCount = (nodeCount + 63) / 64
         self.summaryCount = (self.wordCount + 63) / 64
@@ -36,7 +36,7 @@ struct FreeUnitIndex: Sendable {
     @inline(__always)
     static func level(of amount: Int64) -> Int {
         guard amount > 0 else { return 0 }
-        // Levels start at 64; smaller amounts are negligible.
+        // Levels start at the amount 64; smaller amounts are negligible and get level 0.
         let shifted = max(UInt64(amount) >> 4, 4)
         let exponent = 63 - shifted.leadingZeroBitCount
         let mantissa = Int(shifted >> UInt64(exponent - 2)) & 3

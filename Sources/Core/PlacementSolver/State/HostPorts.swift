@@ -2,7 +2,8 @@ import SchedulingModel
 
 /// The host ports that pods use on each node. Unused ports and nodes have no entry.
 struct HostPorts: Sendable, Equatable {
-    /// The number of pods that use each port. Bound pods may conflict.
+    /// The number of pods that use each port. The number can exceed 1, because pods that are already bound may
+    /// conflict.
     private(set) var countsByNode: [Int: [HostPort: Int]] = [:]
 
     /// The first of these ports that another pod uses or that the node reserves.

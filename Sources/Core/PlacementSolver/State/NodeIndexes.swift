@@ -6,9 +6,10 @@ import SchedulingModel
 struct NodeIndexes: Sendable {
     /// Free whole devices or free slots: `freeUnits[row * nodeCount + node]`.
     private(set) var freeUnits: [Int32]
-    /// One per pool row.
+    /// For each device resource (pool row), the nodes indexed by their free units.
     private(set) var units: [FreeUnitIndex]
-    /// One per pool row. Nil if no fractions are requested.
+    /// For each device resource (pool row), the nodes indexed by the free shares of their devices. An entry is nil if
+    /// no pod requests a fraction of that resource.
     private(set) var parts: [PartIndex?]
     /// Nodes by the free units of all their devices: pods without devices go first to nodes without devices, then to
     /// those with the fewest free units.
@@ -19,7 +20,7 @@ struct NodeIndexes: Sendable {
     private(set) var fingerprintByNode: [UInt64]
     private let nodeCount: Int
 
-    /// The devices of a node that pods can claim.
+    /// The numbers of free and of all claimable devices of a node.
     typealias ClaimableCounts = (idle: Int, all: Int)
 
     init(nodeCount: Int, poolRowCount: Int, hasClaimableDevices: Bool) {

@@ -14,7 +14,7 @@ struct Occupancy: Sendable {
     private(set) var volumes = VolumeLedger()
     private(set) var indexes: NodeIndexes
 
-    /// An empty cluster.
+    /// Creates the state of the cluster with no pods booked.
     init(_ snapshot: ClusterSnapshot, _ cluster: ClusterTables, hasClaimableDevices: Bool) {
         self.free = cluster.allocatable
         self.devices = DeviceTable(snapshot.nodes, rowByResource: cluster.poolRowByResource)

@@ -1,4 +1,5 @@
-/// An index of nodes by the free share of their devices in use. It finds the fullest device on which a part fits.
+/// An index of nodes by the free share of their devices in use. It finds the fullest device on which a fractional
+/// request fits.
 ///
 /// A node is in one bucket for each distinct free share of its devices in the row. Idle and full devices are left out.
 /// Buckets are 16 thousandths wide.

@@ -2,7 +2,8 @@ import SchedulingModel
 
 /// The number of matching pods in each domain of one label key.
 ///
-/// Used for pod affinity, anti-affinity and topology spread. `SolverState.assume` and `rollback` keep it up to date.
+/// Used for pod affinity, anti-affinity and topology spread. `SolverState.assume`, `release` and `rollback` keep the
+/// counter up to date.
 struct PodCounter {
     /// Which pods are counted.
     enum Subject: Hashable {

@@ -30,7 +30,7 @@ struct PodCounters: Sendable {
 
     // MARK: Counting
 
-    /// Counts a pod that gets a node, or no longer counts it with `delta` -1.
+    /// Adds a pod to the counters when it gets a node (`delta` 1), or removes it when it loses the node (`delta` -1).
     mutating func count(_ pod: Int, on node: Int, _ delta: Int32, in snapshot: ClusterSnapshot) {
         for index in self.affected(by: pod, in: snapshot) {
             let domain = self.labelDomains[self.counters[index].labelRow].domainByNode[node]
@@ -85,8 +85,8 @@ struct PodCounters: Sendable {
             eligible: eligible, nodeByPod, in: snapshot)
     }
 
-    /// Collects the required anti-affinity terms of all pods. Each excludes matching pods from the domain of the pod
-    /// that has it.
+    /// Collects the required anti-affinity terms of all pods. Each term excludes matching pods from the topology domain
+    /// of the pod that declares the term.
     mutating func compileHeldTerms(_ nodeByPod: [Int32], in snapshot: ClusterSnapshot) {
         var terms: [PodAffinityTerm] = []
         var holders: [PodAffinityTerm: Set<Int32>] = [:]

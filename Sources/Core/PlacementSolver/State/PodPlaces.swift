@@ -61,7 +61,7 @@ struct PodPlaces: Sendable {
         self.bookings[pod].creationSeconds = pods[pod].creationSeconds
     }
 
-    /// Forgets the kind of a pod that changes.
+    /// Clears the cached kind of a pod that is changed or removed. `classify` computes the kind again.
     mutating func forgetKind(of pod: Int) { self.bookings[pod].kind = -1 }
 
     // MARK: Devices

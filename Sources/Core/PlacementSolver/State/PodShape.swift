@@ -40,7 +40,7 @@ extension DeviceRequest.Kind {
     var isMIG: Bool { if case .mig = self { true } else { false } }
 }
 
-/// The part of a pod that determines its shape, stored as the first pod found with it.
+/// The fields of a pod that determine its shape. The key stores the first pod found with that shape as an example.
 struct ShapeKey: PodClassKey {
     private let example: PodState
     private let looksAtPods: Bool

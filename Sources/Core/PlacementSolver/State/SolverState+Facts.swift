@@ -26,7 +26,8 @@ extension SolverState {
         self.assumeHeldDevices(unknown)
     }
 
-    /// - Returns: False if the pod's devices are unknown.
+    /// - Returns: False if the pod's devices are unknown. The pod is booked without them; pass it to
+    ///   `assumeHeldDevices`.
     private mutating func bookFact(_ pod: Int, on node: Int) -> Bool {
         self.occupancy.classify(pod, in: self.snapshot.pods, self.cluster)
         self.occupancy.enter(pod, on: node, self.classes, self.cluster, self.snapshot)
@@ -54,7 +55,7 @@ extension SolverState {
         self.occupancy.assumeHeld(kind.device, in: pool, by: pod, isOnlyRequest: true)
     }
 
-    /// For a pod with several device requests.
+    /// Books the devices that a bound pod with several device requests is assumed to hold.
     private mutating func assumeSeveralHeld(_ pod: Int, on node: Int) {
         var held = HeldDevices()
         for request in self.snapshot.pods[pod].deviceRequests {

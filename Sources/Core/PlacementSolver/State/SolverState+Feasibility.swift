@@ -59,7 +59,8 @@ extension SolverState {
         return nil
     }
 
-    /// The shape must take all its devices on the node from one of these sets. Nil if it may use any device.
+    /// The sets of devices that the shape may use on the node. A pod must take all its devices from one set. Nil if the
+    /// shape may use any device.
     func deviceSets(of shape: Int, on node: Int) -> [DeviceSet]? {
         let choices = self.classes.shapes[shape].constraints.deviceChoices
         return choices.isEmpty ? nil : choices[self.snapshot.nodes[node].name]

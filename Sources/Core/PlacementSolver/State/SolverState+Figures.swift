@@ -40,7 +40,7 @@ extension SolverState {
         return idle
     }
 
-    /// Unused devices per resource of the node; the key nil stands for claimed devices.
+    /// Unused devices per resource of the node; a nil resource stands for the devices that pods get through claims.
     public func idleDevicesByResource(on node: Int) -> [(resource: ResourceName?, idle: Int)] {
         var counts: [(resource: ResourceName?, idle: Int)] = self.occupancy.devices.pools(of: node).map {
             (self.occupancy.devices.kind(of: $0).resource, self.occupancy.devices.idleCount(of: $0))
@@ -76,8 +76,8 @@ extension SolverState {
     /// A number that is equal for pods that the solver treats as interchangeable.
     public mutating func shapeIdentity(of pod: Int) -> Int { self.shape(of: pod) }
 
-    /// A number shared by pods that get the same answer on every node. Nil if the answer depends on the pod's labels
-    /// and on other pods.
+    /// A number shared by pods that fit on the same nodes and get the same rejection reasons. Nil if the result depends
+    /// on the pod's labels and on other pods.
     ///
     /// - Precondition: The pod is in no group.
     public mutating func independentShape(of pod: Int) -> Int? {
@@ -111,9 +111,9 @@ extension SolverState {
         return self.occupancy.free[node * self.cluster.rowCount + row]
     }
 
-    /// The first position from `start` of a node whose allocatable capacity contains these amounts.
+    /// The first position in `nodes`, from `start` on, of a node whose allocatable resources cover these amounts.
     ///
-    /// - Parameter amounts: Without `pods`.
+    /// - Parameter amounts: Must not include the resource `pods`.
     public func firstPosition(in nodes: [Int], from start: Int, offering amounts: ResourceAmounts) -> Int? {
         var wanted: [(row: Int, amount: Int64)] = []
         for entry in amounts.entries {

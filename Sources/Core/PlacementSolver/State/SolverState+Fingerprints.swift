@@ -3,8 +3,8 @@ import SchedulingModel
 extension SolverState {
     /// A hash of the node's free amounts and device loads. It is recomputed only after the node has changed.
     ///
-    /// Different nodes can have the same hash by chance. In a cluster with a hundred thousand different nodes this
-    /// happens once in some billions of clusters; one of the two nodes then gets the other's rejection reason.
+    /// Different nodes can have the same hash by chance. With 100,000 different nodes, the probability is about one in
+    /// a few billion. One of the two nodes then gets the other's rejection reason.
     mutating func fingerprint(of node: Int) -> UInt64 {
         // A device that several nodes reach may be taken without a change to the other nodes, so the cached value
         // cannot be used.

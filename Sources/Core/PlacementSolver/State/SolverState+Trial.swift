@@ -6,7 +6,8 @@ extension SolverState {
         fileprivate let length: Int
     }
 
-    /// Whether any pod was placed or released since the state was created.
+    /// Whether any decision can be rolled back: a pod was placed or released, or a domain was reserved, since the state
+    /// was created or `forgetHistory` was called.
     public var hasDecisions: Bool { !self.log.isEmpty }
 
     public var checkpoint: Checkpoint { Checkpoint(length: self.log.count) }
@@ -45,9 +46,9 @@ extension SolverState {
         self.log.append(.released(pod: pod, node: node, held: held, place: place))
     }
 
-    /// Marks booked pods as waiting for other pods to leave, or removes the mark. While a device plugin's pool has such
-    /// clients, none of its devices is given to other pods: which device the plugin picks next depends on all present
-    /// clients.
+    /// Marks booked pods as waiting for other pods to leave, or removes the mark. While a marked pod is booked in a
+    /// device plugin's pool, no other pod gets a device from that pool. The plugin's next choice depends on all pods
+    /// that use the pool.
     ///
     /// - Precondition: None of the pods is released before the mark is removed.
     public mutating func expectLater(_ pods: [Int], _ isLater: Bool) {

@@ -5,7 +5,8 @@ public import SchedulingModel
 /// Protocol of use: 1. `bestNode`, `fit` and `placeGroup` search for a placement; 2. `assume` books it; 3. `checkpoint`
 /// and `rollback` undo all later decisions, newest first.
 ///
-/// Each part keeps its own state. A decision changes several of them, so the log that undoes decisions is here.
+/// Each component, such as `occupancy` or `claims`, keeps its own data. A decision changes several components, so this
+/// type keeps the log that undoes decisions.
 ///
 /// The searches are types of their own, such as `NodeSearch`, `GangSearch` and `RejectionSearch`. They take the state
 /// as an argument; the public methods here only start them.
@@ -28,7 +29,8 @@ public struct SolverState: Sendable {
     var claims: ClaimLedger
     /// Devices held through claims, by pod.
     var claimedByPod: [Int: [ClaimedDevice]] = [:]
-    /// By shape. Only for shapes whose claims may make kube-scheduler fail.
+    /// For each shape, the nodes on which its claims make kube-scheduler fail with an error. Only shapes whose claims
+    /// can cause such an error have an entry.
     var claimFailures: [Int: ClaimFailures] = [:]
     /// Used while bound pods are booked: pods whose claims have no devices yet, or whose devices are unknown.
     var podsWithUnknownClaims: [Int] = []

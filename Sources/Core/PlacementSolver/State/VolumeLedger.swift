@@ -7,7 +7,7 @@ import SchedulingModel
 struct VolumeLedger: Sendable, Equatable {
     private struct Mount: Hashable, Sendable {
         let use: VolumeUse
-        /// The free volume that a claim uses. Nil for any other use.
+        /// The available PersistentVolume that an unbound claim would bind to. Nil for any other use.
         let taken: String?
     }
 
