@@ -1,7 +1,8 @@
-import CapacityPlanner
 import SchedulingModel
 import TestSupport
 import Testing
+
+@testable import CapacityPlanner
 
 @Suite("Scale-down planning")
 struct ScaleDownPlanningTests {
@@ -92,5 +93,10 @@ struct ScaleDownPlanningTests {
         var limits = ConsolidationPlanner.Limits()
         limits.podBudgets = [.init(pods: [pods[0].key, pods[1].key], allowedDisruptions: 1)]
         #expect(try self.given(roomy, pods, groups: [group], owned: [self.owned("a")], limits: limits) == [])
+    }
+
+    @Test("the lost work of a pod that claims GPUs is valued at its share of the node")
+    func claimedShare() {
+        #expect(ConsolidationPlanner.share(of: [.claiming("a", 2)], on: .claimable("n", .gpus(8))) == 0.25)
     }
 }

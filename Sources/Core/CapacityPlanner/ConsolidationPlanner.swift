@@ -116,17 +116,18 @@ public struct ConsolidationPlanner: Sendable {
     /// lose, and their Jobs' back-off before they create new pods. Both are valued at the node's price per device, so a
     /// gang on many nodes counts with all of its devices.
     private func pays(_ node: OwnedNode, moving pods: [Int], _ snapshot: ClusterSnapshot) -> Bool {
-        let pools = snapshot.nodeIndex(of: node.name).map { snapshot.nodes[$0].devicePools } ?? []
+        let state = snapshot.nodeIndex(of: node.name).map { snapshot.nodes[$0] } ?? NodeState(name: node.name)
         let moved = pods.map { snapshot.pods[$0] }
         let waitHours = Double(JobLosses(snapshot.pods).waitSeconds(afterEvicting: moved)) / 3600
-        return self.savingHours > (self.lostWorkHours + waitHours) * Self.share(of: moved, on: pools)
+        return self.savingHours > (self.lostWorkHours + waitHours) * Self.share(of: moved, on: state)
     }
 
     /// The share of a node's devices that the pods hold, with at least one device counted. The share can exceed 1 if
     /// the pods also hold devices on other nodes.
-    static func share(of pods: [PodState], on pools: [DevicePool]) -> Double {
-        let held = pods.reduce(0) { sum, pod in sum + pod.deviceRequests.reduce(0) { $0 + $1.count } }
-        let all = pools.reduce(0) { $0 + $1.deviceCount * $1.slotsPerDevice }
+    static func share(of pods: [PodState], on node: NodeState) -> Double {
+        let held = pods.reduce(0) { $0 + $1.deviceCount }
+        let claimable = node.claimableDevices?.cardCount ?? 0
+        let all = node.devicePools.reduce(claimable) { $0 + $1.deviceCount * $1.slotsPerDevice }
         return Double(max(1, held)) / Double(max(1, all))
     }
 }

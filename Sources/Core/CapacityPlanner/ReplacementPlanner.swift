@@ -79,7 +79,7 @@ public struct ReplacementPlanner: Sendable {
     /// Whether the savings over `savingHours` exceed the cost of the replacement. That cost is the lost work at the old
     /// price, plus the time in which both nodes are paid for.
     private func pays(_ candidate: NodeOffering, over offering: NodeOffering, moving pods: [PodState]) -> Bool {
-        let share = ConsolidationPlanner.share(of: pods, on: offering.template.devicePools)
+        let share = ConsolidationPlanner.share(of: pods, on: offering.template)
         let lost = self.cost(offering) * share * (self.interruptions.lostWorkHours + self.interruptions.restartHours)
         let both = self.cost(candidate) * self.interruptions.restartHours
         return (self.cost(offering) - self.cost(candidate)) * self.savingHours > lost + both
