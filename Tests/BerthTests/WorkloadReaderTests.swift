@@ -42,6 +42,22 @@ struct WorkloadReaderTests {
         #expect(reader.sources.map(\.title) == ["Deployment ml/r"])
     }
 
+    @Test(
+        "claimed GPUs are counted, and a claim without its template counts as one",
+        arguments: [("two-gpus", 2), ("elsewhere", 1)])
+    func claimedGPUs(template: String, count: Int) throws {
+        let reader = try Self.read(
+            """
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: r}, spec: {template: {spec: {
+              containers: [{name: c, image: i}], resourceClaims: [{name: g, resourceClaimTemplateName: \(template)}]}}}}
+            ---
+            {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: two-gpus}, spec: {spec: {
+              devices: {requests: [{name: g, exactly: {deviceClassName: gpu.nvidia.com, count: 2}},
+                {name: n, exactly: {deviceClassName: dra.net}}]}}}}
+            """)
+        #expect(reader.workload.gpuCount == count)
+    }
+
     @Test("the model server of an InferenceService is read as its container")
     func inferenceService() throws {
         let reader = try Self.read(

@@ -20,14 +20,14 @@ struct ServiceManifest {
         objects.filter { Self.kinds.contains($0.kind) && ($0.kind != "Service" || $0.group == "serving.knative.dev") }
     }
 
-    /// - Parameter others: Further objects, which may contain the object's HorizontalPodAutoscaler.
+    /// - Parameter others: Further objects, which may contain the object's HorizontalPodAutoscaler and claim templates.
     init(_ object: ManifestObject, besides others: [ManifestObject] = []) {
         self.title = object.title
         let spec = object.value["spec"]
         let predictor = spec?["predictor"]
         let template = spec?["template"]
         let pod = predictor.map(Self.podSpec(ofPredictor:)) ?? template?["spec"].map { JSONTree($0) } ?? [:]
-        self.readPod(pod)
+        self.readPod(pod, claimedGPUs: Self.claimedGPUs(of: pod, others))
         let annotations = template?["metadata"]?["annotations"]
         if let least = Self.leastReplicas(object, annotations, others), least >= 0 {
             self.values.append((.minReplicas, Double(least)))
@@ -87,12 +87,12 @@ struct ServiceManifest {
             ])
         }
         var pod: JSONTree = ["containers": .array(containers)]
-        pod["nodeSelector"] = predictor["nodeSelector"].map { JSONTree($0) }
+        for key in ["nodeSelector", "resourceClaims"] { pod[key] = predictor[key].map { JSONTree($0) } }
         return pod
     }
 
     /// Reads the replica's resource requests with the importer that reads the pods of a cluster.
-    private mutating func readPod(_ spec: JSONTree) {
+    private mutating func readPod(_ spec: JSONTree, claimedGPUs: Double) {
         let manifest: JSONTree = [
             "apiVersion": "v1", "kind": "Pod", "metadata": ["name": "replica", "namespace": "advise"], "spec": spec,
         ]
@@ -103,15 +103,30 @@ struct ServiceManifest {
         if memory > 0 { self.values.append((.memory, (Double(memory) / 1_048_576).rounded(.up))) }
         let selector = spec["nodeSelector"]
         self.machine = selector?["node.kubernetes.io/instance-type"]?.string
-        self.readDevices(pod, selector)
+        self.readDevices(pod, selector, claimedGPUs: claimedGPUs)
         self.needsCustomDrivers = (spec["containers"]?.elements ?? []).contains {
             $0[path: ["securityContext", "privileged"]] == .boolean(true)
         }
     }
 
-    private mutating func readDevices(_ pod: PodState, _ selector: JSONTree?) {
-        let count = pod.deviceRequests.reduce(0) { $0 + $1.count }
-        self.values.append((.gpus, Double(count)))
+    /// The GPUs in the pod's resource claims. A claim whose template is not among `others` counts as one GPU.
+    private static func claimedGPUs(of pod: JSONTree, _ others: [ManifestObject]) -> Double {
+        (pod["resourceClaims"]?.elements ?? []).reduce(0) { sum, reference in
+            let template = others.first {
+                $0.kind == "ResourceClaimTemplate" && $0.key.name == reference["resourceClaimTemplateName"]?.string
+            }
+            guard let requests = template?.value["spec"]?["spec"]?["devices"]?["requests"] else { return sum + 1 }
+            return requests.elements.reduce(sum) { sum, request in
+                let wanted = request["exactly"] ?? request["firstAvailable"]?.elements.first { _ in true } ?? request
+                let isGPU = ["gpu", "mig"].contains { wanted["deviceClassName"]?.string?.contains($0) ?? false }
+                return isGPU ? sum + Double(max(1, wanted["count"]?.integer ?? 1)) : sum
+            }
+        }
+    }
+
+    private mutating func readDevices(_ pod: PodState, _ selector: JSONTree?, claimedGPUs: Double) {
+        let count = pod.deviceRequests.reduce(claimedGPUs) { $0 + Double($1.count) }
+        self.values.append((.gpus, count))
         guard count > 0 else { return }
         let product =
             selector?["nvidia.com/gpu.product"]?.string ?? selector?["cloud.google.com/gke-accelerator"]?.string
