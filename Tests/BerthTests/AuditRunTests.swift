@@ -35,7 +35,7 @@ struct AuditRunTests {
                 web/chat-x  n2    -     -      2026-12-01T08:00:03Z  -   another scheduler
 
                 Log: 4 audit lines, none missing or changed
-                  berth-0: no later line confirms the end; the controller still runs, crashed, or lines were cut off
+                  berth-0: the end of its log cannot be verified; the controller is still running, it crashed, or the last lines were removed
 
                 """)
     }

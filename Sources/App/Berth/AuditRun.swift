@@ -78,7 +78,7 @@ struct AuditRun {
         }
         lines += ["", Self.verdict(on: trail)] + trail.chains.filter { !$0.isWhole }.flatMap(Self.faults)
         lines += trail.chains.filter(\.hasOpenEnd).map {
-            "  \($0.replica ?? $0.name): no later line confirms the end; the controller still runs, crashed, or lines were cut off"
+            "  \($0.replica ?? $0.name): the end of its log cannot be verified; the controller is still running, it crashed, or the last lines were removed"
         }
         return lines.joined(separator: "\n") + "\n"
     }

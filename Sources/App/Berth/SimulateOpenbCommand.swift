@@ -36,7 +36,10 @@ struct SimulateOpenbCommand: ParsableCommand {
     @Option(help: "The placement policy.")
     var policy: OpenbRun.Policy = .berth
 
-    @Option(help: "File for one line per arrival: its number, pod row, node row or -1, and the GPUs it got.")
+    @Option(
+        help:
+            "Write one line per arriving pod to this file: its number, its row in --pods, its row in --nodes (-1 if it was not placed), and its GPUs."
+    )
     var placements: String?
 
     @Flag(

@@ -11,8 +11,8 @@ public struct PurchaseReport: Sendable {
         self.hoursPerWeek = hoursPerWeek
     }
 
-    /// The paid hours per week. Hours in which the pool's minimum keeps the nodes count fully. Of the other hours, only
-    /// the share in use counts, assuming that use is spread evenly over the week.
+    /// The paid hours per week: all hours in which the nodes run to meet the pool's minimum size, plus the hours of use
+    /// outside those. Use is assumed to be spread evenly over the week.
     private func hours(of purchase: Purchase) -> Double {
         guard let kept = purchase.keptHoursPerWeek else { return self.hoursPerWeek }
         return purchase.pods.isEmpty ? kept : kept + self.hoursPerWeek * (1 - kept / 168)

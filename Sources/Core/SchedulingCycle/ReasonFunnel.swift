@@ -133,7 +133,7 @@ struct ReasonFunnel {
             if let shortage = reason.deviceShortage {
                 let requested = shortage.requested ?? shortage.matching
                 guard shortage.cause == .noMatch else { return sum + Int64(max(0, requested - shortage.free)) }
-                // Too few matching devices, even if all are in use, are closer to a fit than none.
+                // A node with some matching devices, even if all are in use, is closer to a fit than a node with none.
                 return sum + (shortage.matching == 0 ? Int64(Int32.max) : Int64(max(0, requested - shortage.matching)))
             }
             guard case .insufficient(let resource, let requested, let free, _) = reason, resource.isAccelerator else {

@@ -28,8 +28,9 @@ public struct ReplayFigures: Sendable {
     public private(set) var nanoseconds: [Int64] = []
     /// The total time for learning and planning between placements.
     public private(set) var preparationNanoseconds: Int64 = 0
-    /// Indexed by the arrived demand in whole percent: the number of arrivals at that percentage, and the sum of the
-    /// allocated percentages after those arrivals.
+    /// The data for the means in `allocatedPercent(atArrived:)`. The index is the GPUs requested so far, as a rounded
+    /// percentage of the cluster's GPUs. Each arriving pod adds 1 to `count`, and the percentage of GPUs then allocated
+    /// to `allocated`.
     private var sums: [(allocated: Double, count: Int)] = []
 
     init(clusterGPUMillis: Int) {

@@ -19,7 +19,8 @@ struct ClaimFailures: Sendable {
 }
 
 extension SolverState {
-    /// Whether the pod's claims can make kube-scheduler fail, but currently do so on no node.
+    /// True if the pod has claims that could cause an allocation error in kube-scheduler, but no node would cause that
+    /// error now. False for a pod without such claims.
     public func canNoLongerFail(onClaimsOf pod: Int) -> Bool {
         guard !self.claimFailures.isEmpty, let failures = self.claimFailures[self.classes.known(pod)] else {
             return false

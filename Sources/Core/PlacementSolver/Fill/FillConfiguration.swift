@@ -3,8 +3,8 @@ struct FillConfiguration: Sendable {
     /// Whether fractional requests are rounded down and the free shares of devices rounded up, so that rounding never
     /// excludes a pod that fits.
     var roundsPartsDown = false
-    /// The maximum number of distinct `ResidualCapacity` values (free capacities of nodes) that one plan covers again.
-    /// The other nodes keep their pods from the previous plan.
+    /// The maximum number of node groups that are planned again at a time. Nodes with the same free capacity
+    /// (`ResidualCapacity`) form one group. The other nodes keep their pods from the previous plan.
     var residualLimit = 150
     /// The maximum number of shapes in a plan. Those with the largest demand in devices are chosen.
     var shapeLimit = 512

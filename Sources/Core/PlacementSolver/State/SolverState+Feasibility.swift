@@ -82,7 +82,8 @@ extension SolverState {
         return HeldDevices(pool: Int32(pool), devices: chosen)
     }
 
-    /// - Parameter pod: The pod whose siblings' devices are avoided. Nil for a pod without siblings.
+    /// - Parameter pod: The requesting pod. Devices that other members of its gang hold are avoided. Nil if there are
+    ///   no other members.
     func chooseSeveralDevices(
         _ requests: [DeviceRequest], of pod: Int?, on node: Int, outside closed: DeviceSet = DeviceSet()
     ) -> HeldDevices? {

@@ -20,7 +20,7 @@ struct RowSplitter {
     /// The keys of the last line, if it is JSON or `key=value` pairs.
     private(set) var keys: [Key] = []
     private(set) var fields: [Bytes] = []
-    /// The nested objects of the last line.
+    /// The keys of the nested JSON objects in the most recently split line. `Key.parent` is an index into this array.
     private var objects: [Key] = []
 
     private static let quote = UInt8(ascii: "\"")
