@@ -227,6 +227,26 @@ struct LostMachineTests {
         #expect(world.briefs.contains("record t-1 1 in a launched [new expected]"))
     }
 
+    @Test("a machine that vanished before it joined gets a replacement, also if the controller restarts in between")
+    func restartAfterUncertainLoss() throws {
+        var claim = LaunchClaim(
+            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 2, sinceMillis: 999_990_000,
+            phase: .launched,
+            machines: [.init(id: MachineID("m1"), phase: .leaving), .init(id: MachineID("m2"), phase: .joined)],
+            version: 5)
+        claim.unrelatedMachines = []
+        func world(_ claim: LaunchClaim, besides other: ListedMachine) -> CapacityWorld {
+            CapacityWorld(
+                nodes: [CapacityWorld.node("m2")], pods: [], pool: Self.groupPool, claims: [claim],
+                machines: [other, Self.listed("m2", token: "old-1")])
+        }
+        var first = world(claim, besides: Self.listed("m1", token: "old-1"))
+        for action in first.asked where action.kind.brief == "delete m1" { first.answer(action, .succeeded) }
+        first.write()
+        let restarted = world(try #require(first.written["old-1"]), besides: Self.listed("new"))
+        #expect(restarted.briefs.contains { $0.hasSuffix("launched [new expected]") })
+    }
+
     @Test("a machine whose launch the provider has forgotten still counts")
     func forgottenToken() {
         var world = CapacityWorld.bought(1, pods: [Self.running("a")])

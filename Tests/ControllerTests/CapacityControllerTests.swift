@@ -121,6 +121,7 @@ struct CapacityControllerTests {
         claim.restsUntilMillis = 23_456
         claim.minCount = 1
         claim.lost = [MachineID("i-3"), MachineID("i-4")]
+        claim.perhapsLost = [MachineID("i-5")]
         claim.succeeds = MachineID("i-0")
         claim.unrelatedMachines = []
         let text = LaunchClaimObject.json(claim, namespace: "default").text

@@ -51,6 +51,7 @@ struct ChaosTests {
             (940_001_151, "a machine that was considered gone registered again and was in no claim"),
             (941_001_153, "two pods without a node kept each other's shared claim allocated"),
             (712_345_683, "a label that had returned to the pool's only node was not expected on the next"),
+            (1_226_000_249, "a restart forgot that a machine which had never joined might get a successor"),
         ])
     func onceFailed(seed: UInt64, why: String) {
         #expect(

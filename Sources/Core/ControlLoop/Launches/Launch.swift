@@ -59,7 +59,7 @@ struct Launch: Hashable {
     /// Whether no further machine can appear with this launch's client token.
     var isSettled: Bool { self.claim.phase != .launching && self.listedMillis >= self.uncertainUntil }
 
-    var awaitsSuccessors: Bool { !self.claim.lost.isEmpty || !(self.successors?.perhapsLost.isEmpty ?? true) }
+    var awaitsSuccessors: Bool { !self.claim.lost.isEmpty || !self.claim.perhapsLost.isEmpty }
 
     // MARK: Machines
 
@@ -86,11 +86,10 @@ struct Launch: Hashable {
     /// had no node, or was about to be reclaimed, may have been lost first and so may have a successor.
     mutating func expectSuccessor(of machine: LaunchClaim.Machine, _ now: Int64) {
         var search = SuccessorSearch(sinceMillis: now)
-        search.perhapsLost = self.successors?.perhapsLost ?? []
         if machine.phase != .leaving {
             self.claim.lost.insert(machine.id)
         } else if !self.closedFirst.contains(machine.id) {
-            search.perhapsLost.insert(machine.id)
+            self.claim.perhapsLost.insert(machine.id)
         } else {
             return
         }
@@ -102,16 +101,24 @@ struct Launch: Hashable {
         self.claim.unrelatedMachines = self.unrelatedMachines ?? self.claim.unrelatedMachines
     }
 
+    /// Starts the search for a claim without machines that an earlier leader left behind. Its machines may have been
+    /// lost before the claim recorded them, or during their deletion. Their names are unknown, so placeholders are made
+    /// from the claim's token.
+    mutating func expectSuccessorsOfUnknownMachines(_ now: Int64) {
+        self.successors = SuccessorSearch(sinceMillis: now)
+        self.claim.perhapsLost = Set((0..<self.claim.count).map { MachineID("\(self.claim.token)/\($0)") })
+    }
+
     /// - Parameter succeeded: Lost machines whose successors have a written claim.
     /// - Returns: Whether the pool is to be listed now.
     mutating func searchSuccessors(besides succeeded: Set<MachineID>, _ now: Int64) -> Bool {
         var search = self.successors ?? SuccessorSearch(sinceMillis: now)
         defer { self.successors = search }
         self.claim.lost.subtract(succeeded)
-        search.perhapsLost.subtract(succeeded)
+        self.claim.perhapsLost.subtract(succeeded)
         if search.isOver(atMillis: now) { self.claim.lost = [] }
         // Stop expecting uncertain successors only if a list that was requested late enough does not show them.
-        if search.isUnlikely(atMillis: max(self.listedMillis, search.sinceMillis)) { search.perhapsLost = [] }
+        if search.isUnlikely(atMillis: max(self.listedMillis, search.sinceMillis)) { self.claim.perhapsLost = [] }
         return search.isDue(atMillis: now)
     }
 }

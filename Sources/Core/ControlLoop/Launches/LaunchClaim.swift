@@ -65,6 +65,8 @@ public struct LaunchClaim: Hashable, Sendable {
     /// Lost machines whose replacements (successors) have not been found yet. Only for node groups that replace lost
     /// machines by themselves.
     public var lost: Set<MachineID> = []
+    /// Machines that Berth deleted, but that the cloud may have reclaimed first. They may or may not get successors.
+    public var perhapsLost: Set<MachineID> = []
     /// The lost machine that this claim's machine replaces, if a group created it as a successor.
     public var succeeds: MachineID?
     /// Machines that Berth did not buy and that were already in the pool before a machine was lost. None of them can be

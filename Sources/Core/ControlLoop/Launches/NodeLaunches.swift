@@ -133,7 +133,7 @@ struct NodeLaunches: Sendable {
         launch.failsAsWhole = view.failsAsWhole(claim)
         if claim.phase != .launched { launch.uncertainUntil = view.now + self.configuration.doubtMillis }
         if claim.machines.isEmpty, claim.lost.isEmpty, view.replacesLostMachines(claim.pool) {
-            launch.successors = SuccessorSearch(ofUnknownMachinesOf: claim, sinceMillis: view.now)
+            launch.expectSuccessorsOfUnknownMachines(view.now)
         }
         self.byToken[claim.token] = launch
         outbox.requestCycle()

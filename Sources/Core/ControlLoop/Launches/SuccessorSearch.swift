@@ -1,5 +1,3 @@
-import SchedulingModel
-
 /// How long, and how often, Berth looks for the successors of lost machines.
 ///
 /// Auto Scaling groups and Cluster API keep their size: they replace a lost machine by themselves. The replacement is
@@ -7,8 +5,6 @@ import SchedulingModel
 /// runs pending pods or is scaled down like any other machine.
 struct SuccessorSearch: Hashable {
     var sinceMillis: Int64
-    /// Machines that Berth deleted, but that the cloud may have reclaimed first. They may or may not get successors.
-    var perhapsLost: Set<MachineID> = []
     /// When the lost machine was launched, in milliseconds since 1970; nil if it had joined.
     var launchedMillis: Int64?
     private(set) var nextMillis: Int64
@@ -20,18 +16,10 @@ struct SuccessorSearch: Hashable {
         self.nextMillis = sinceMillis + 10_000
     }
 
-    /// For a claim without machines that an earlier leader left behind. Its machines may have been lost before the
-    /// claim recorded them, or during their deletion. Their names are unknown, so placeholders are made from the
-    /// claim's token.
-    init(ofUnknownMachinesOf claim: LaunchClaim, sinceMillis: Int64) {
-        self.init(sinceMillis: sinceMillis)
-        self.perhapsLost = Set((0..<claim.count).map { MachineID("\(claim.token)/\($0)") })
-    }
-
     /// Whether to stop searching. A node group whose zone has no capacity may need hours to create a successor.
     func isOver(atMillis now: Int64) -> Bool { now - self.sinceMillis >= 86_400_000 }
 
-    /// Whether to stop expecting successors for `perhapsLost`. The node group would have created them by now.
+    /// Whether to stop expecting successors for `LaunchClaim.perhapsLost`. They would exist by now.
     func isUnlikely(atMillis now: Int64) -> Bool { now - self.sinceMillis >= 120_000 }
 
     /// Whether to list the pool now: every 30 seconds for the first 15 minutes, then every five minutes.

@@ -45,9 +45,7 @@ struct UnclaimedMachines: Sendable {
         }
         // A machine that was certainly lost has a successor; one that was deleted without a node may have none.
         let lost = waiting.flatMap { launch in launch.claim.lost.sorted().map { (launch, $0) } }
-        let perhapsLost = waiting.flatMap { launch in
-            (launch.successors?.perhapsLost ?? []).sorted().map { (launch, $0) }
-        }
+        let perhapsLost = waiting.flatMap { launch in launch.claim.perhapsLost.sorted().map { (launch, $0) } }
         var successors: [Successor] = []
         for (launch, machine) in lost + perhapsLost where !succeeded.contains(machine) {
             guard let before = launch.claim.unrelatedMachines ?? self.unrelated[pool],

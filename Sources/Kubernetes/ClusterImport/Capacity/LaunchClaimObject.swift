@@ -28,6 +28,7 @@ package enum LaunchClaimObject {
         if !claim.taints.isEmpty { data["taints"] = .string(claim.taints.map(Self.text).joined(separator: ",")) }
         if claim.restsUntilMillis > 0 { data["restsUntil"] = .string(String(claim.restsUntilMillis)) }
         if !claim.lost.isEmpty { data["lost"] = Self.text(claim.lost) }
+        if !claim.perhapsLost.isEmpty { data["perhapsLost"] = Self.text(claim.perhapsLost) }
         if let machine = claim.succeeds { data["succeeds"] = .string(machine.rawValue) }
         if let unrelated = claim.unrelatedMachines { data["strangers"] = Self.text(unrelated) }
         return ["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data]
@@ -54,6 +55,7 @@ package enum LaunchClaimObject {
             version: object.revision)
         claim.minCount = min(count, text("minCount").flatMap { Int($0) } ?? count)
         claim.lost = text("lost").map(Self.ids) ?? []
+        claim.perhapsLost = text("perhapsLost").map(Self.ids) ?? []
         claim.succeeds = text("succeeds").map { MachineID($0) }
         claim.unrelatedMachines = text("strangers").map(Self.ids)
         claim.replaces = text("replaces").map { NodeName($0) }
