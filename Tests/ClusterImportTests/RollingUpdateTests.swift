@@ -34,9 +34,9 @@ struct RollingUpdateTests {
         return [cluster.snapshot.pods.count - waiting.count, waiting.count]
     }
 
-    @Test("a negative number of replicas crashes nothing", arguments: [-1, Int64.min])
+    @Test("a negative number of replicas leaves the pods as they are", arguments: [-1, Int64.min])
     func negativeReplicas(replicas: Int64) {
-        #expect(self.counts("Deployment", "replicas: \(replicas), \(Self.template(gpus: 4))")[0] == 0)
+        #expect(self.counts("Deployment", "replicas: \(replicas), \(Self.template(gpus: 4))")[0] == 2)
     }
 
     @Test("a change to an immutable field leaves the pods as they are")

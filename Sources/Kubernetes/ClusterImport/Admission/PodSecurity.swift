@@ -27,7 +27,8 @@ struct PodSecurity {
                 return Pod.Refusal(
                     rule, found: "a value that the Pod Security Standard \(self.level) forbids",
                     expected:
-                        "another namespace, or a less strict namespace label pod-security.kubernetes.io/enforce")
+                        "an allowed value, another namespace, or a less strict namespace label pod-security.kubernetes.io/enforce"
+                )
             }
             open += value.members.map(\.value).filter { $0.isObject || $0.kind == .array }
             open += value.elements.filter { $0.isObject || $0.kind == .array }
@@ -51,8 +52,8 @@ struct PodSecurity {
             }
             if security?["privileged"]?.boolean == true { return "containers.securityContext.privileged" }
             let added = security?["capabilities"]?["add"]?.elements.compactMap(\.string) ?? []
-            if added.contains(where: { !self.allowedCapabilities.contains($0) }) {
-                return "containers.securityContext.capabilities"
+            if let name = added.first(where: { !self.allowedCapabilities.contains($0) }) {
+                return "containers.securityContext.capabilities.add[\(name)]"
             }
             if self.level == .restricted, let field = Self.missing(container, spec) { return field }
         }

@@ -22,6 +22,8 @@ struct RollingUpdate {
         var freed: [String: ManifestObject] = [:]
         for workload in objects {
             guard let key = ObjectKey(workload), let pods = podsByOwner[key] else { continue }
+            // The API server refuses a negative number of replicas, so the pods keep running.
+            guard workload.value["spec"]?["replicas"]?.integer ?? 1 >= 0 else { continue }
             let leaving = Self.leaving(pods, of: workload)
             guard !leaving.isEmpty else { continue }
             gone.formUnion(leaving.map(\.uid))
@@ -34,7 +36,9 @@ struct RollingUpdate {
 
     private static func doubt(_ pods: [ManifestObject], _ workload: ManifestObject, keepsOne: Bool) -> InputDoubt {
         let names = pods.map(\.title).sorted()
-        let rest = keepsOne ? "; one of them runs until a new pod is ready, because maxUnavailable is 0" : ""
+        let rest =
+            keepsOne
+            ? "; one of them runs until a new pod is ready, because maxUnavailable is 0 or rounds down to 0" : ""
         return InputDoubt(
             .replacedPods,
             "\(InputDoubt.list(names)) \(names.count == 1 ? "is" : "are") not counted, because the changed \(workload.title) replaces or removes \(names.count == 1 ? "it" : "them")\(rest)",
@@ -48,7 +52,7 @@ struct RollingUpdate {
         let running = pods.filter { !["Succeeded", "Failed"].contains($0.value["status"]?["phase"]?.string) }
             .sorted { $0.key < $1.key }
         let spec = workload.value["spec"]
-        let replicas = max(0, Int(clamping: spec?["replicas"]?.integer ?? 1))
+        let replicas = Int(clamping: spec?["replicas"]?.integer ?? 1)
         guard workload.kind == "StatefulSet" else {
             let current = running.filter { self.isMade($0, by: workload) }
             // Pods without a node are removed first.
@@ -78,7 +82,7 @@ struct RollingUpdate {
         let replicas = spec?["replicas"]?.integer ?? 1
         let unavailable = strategy?["rollingUpdate"]?["maxUnavailable"]
         let surge = strategy?["rollingUpdate"]?["maxSurge"]
-        if replicas <= 0 || self.isZero(surge) { return false }
+        if replicas == 0 || self.isZero(surge) { return false }
         if let count = unavailable?.integer { return count == 0 }
         let share = unavailable?.string.flatMap { Int64($0.prefix { $0 != "%" }) } ?? 25
         return Double(replicas) * Double(min(share, 100)) < 100
