@@ -26,6 +26,24 @@ struct PlanReportTests {
         #expect(report.pageDocument(atSeconds: 0).text.contains(#""nodesWithoutGPUs":0,"nodes":[{"name":"dra""#))
     }
 
+    @Test("the page does not count a claimed network interface as a GPU")
+    func claimedInterface() {
+        let (gpu, nic) = (DeviceSelection(deviceClass: "gpu"), DeviceSelection(deviceClass: "nic"))
+        var node = NodeState(name: NodeName("dra"))
+        node.claimableDevices = DeviceInventory(
+            devices: ["gpu.nvidia.com", "dra.net"].map { ClaimableDevice(driver: $0, name: "d") },
+            selections: [gpu: SelectedDevices(matching: [0]), nic: SelectedDevices(matching: [1])])
+        var plan = Plan()
+        plan.pending = [SamplePlan.report.plan.pending[0]]
+        var pod = PodState(key: plan.pending[0].pod)
+        let requests = [gpu, nic].map {
+            DeviceClaim.Request(name: $0.deviceClass, alternatives: [.init(selection: $0, count: 1)])
+        }
+        pod.constraints.deviceClaims = [DeviceClaim(name: "c", requests: requests)]
+        let report = PlanReport(plan: plan, snapshot: ClusterSnapshot(nodes: [node], pods: [pod]))
+        #expect(report.pageDocument(atSeconds: 0).text.contains(#""waiting":[{"pod":"\#(pod.key)","gpus":1}]"#))
+    }
+
     @Test("the table shows gangs, single pods, pending pods grouped by reason, and the summary")
     func table() throws {
         #expect(try Golden.matches(SamplePlan.report.table(), "sample.txt"))

@@ -60,7 +60,7 @@ extension PlanReport {
             .init("nodesWithoutGPUs", .integer(self.snapshot.nodes.count - nodes.count)),
             .init("nodes", .array(nodes.map(self.value(of:)))),
             .init("pods", .array(self.holders(positions, nodes))),
-            .init("waiting", .array(self.plan.pending.compactMap(self.request(of:)))),
+            .init("waiting", .array(self.pendingRequests())),
         ])
     }
 
@@ -132,11 +132,32 @@ extension PlanReport {
         ])
     }
 
-    /// The number of devices that a pending pod requests; nil if it requests none.
-    private func request(of pending: PendingPod) -> ReportValue? {
-        let count = self.pod(pending.pod)?.deviceCount ?? 0
-        guard count > 0 else { return nil }
-        return .object([.init("pod", .string(pending.pod.description)), .init("gpus", .integer(count))])
+    /// The number of GPUs that each pending pod requests. Pods that request none are left out.
+    private func pendingRequests() -> [ReportValue] {
+        let others = self.selectionsWithoutAccelerators()
+        return self.plan.pending.compactMap { pending in
+            guard var pod = self.pod(pending.pod) else { return nil }
+            for index in pod.constraints.deviceClaims.indices {
+                pod.constraints.deviceClaims[index].requests.removeAll { request in
+                    request.alternatives.allSatisfy { others.contains($0.selection) }
+                }
+            }
+            guard pod.deviceCount > 0 else { return nil }
+            return .object([.init("pod", .string(pending.pod.description)), .init("gpus", .integer(pod.deviceCount))])
+        }
+    }
+
+    /// The device selections of claims that match other devices than accelerators, such as network interfaces.
+    private func selectionsWithoutAccelerators() -> Set<DeviceSelection> {
+        var found: Set<DeviceSelection> = []
+        for inventory in self.snapshot.nodes.compactMap(\.claimableDevices) {
+            for (selection, selected) in inventory.selections {
+                if let first = selected.matching.first, !inventory.devices[first].isAccelerator {
+                    found.insert(selection)
+                }
+            }
+        }
+        return found
     }
 
     /// A 64-bit FNV-1a hash, which is the same on every replica.
