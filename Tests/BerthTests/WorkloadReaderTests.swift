@@ -56,6 +56,7 @@ struct WorkloadReaderTests {
                 {name: n, exactly: {deviceClassName: dra.net}}]}}}}
             """)
         #expect(reader.workload.gpuCount == count)
+        #expect(reader.sources[0].title.contains("counts as 1 GPU") == (count == 1))
     }
 
     @Test("the model server of an InferenceService is read as its container")

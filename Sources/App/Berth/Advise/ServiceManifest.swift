@@ -27,7 +27,9 @@ struct ServiceManifest {
         let predictor = spec?["predictor"]
         let template = spec?["template"]
         let pod = predictor.map(Self.podSpec(ofPredictor:)) ?? template?["spec"].map { JSONTree($0) } ?? [:]
-        self.readPod(pod, claimedGPUs: Self.claimedGPUs(of: pod, others))
+        let claims = (pod["resourceClaims"]?.elements ?? []).map { Self.claimedGPUs(of: $0, others) }
+        if claims.contains(nil) { self.title += " (a claim whose template is not in the same file counts as 1 GPU)" }
+        self.readPod(pod, claimedGPUs: claims.reduce(0) { $0 + ($1 ?? 1) })
         let annotations = template?["metadata"]?["annotations"]
         if let least = Self.leastReplicas(object, annotations, others), least >= 0 {
             self.values.append((.minReplicas, Double(least)))
@@ -109,18 +111,16 @@ struct ServiceManifest {
         }
     }
 
-    /// The GPUs in the pod's resource claims. A claim whose template is not among `others` counts as one GPU.
-    private static func claimedGPUs(of pod: JSONTree, _ others: [ManifestObject]) -> Double {
-        (pod["resourceClaims"]?.elements ?? []).reduce(0) { sum, reference in
-            let template = others.first {
-                $0.kind == "ResourceClaimTemplate" && $0.key.name == reference["resourceClaimTemplateName"]?.string
-            }
-            guard let requests = template?.value["spec"]?["spec"]?["devices"]?["requests"] else { return sum + 1 }
-            return requests.elements.reduce(sum) { sum, request in
-                let wanted = request["exactly"] ?? request["firstAvailable"]?.elements.first { _ in true } ?? request
-                let isGPU = ["gpu", "mig"].contains { wanted["deviceClassName"]?.string?.contains($0) ?? false }
-                return isGPU ? sum + Double(max(1, wanted["count"]?.integer ?? 1)) : sum
-            }
+    /// The GPUs that an entry of a pod's `resourceClaims` requests; nil if its template is not among `others`.
+    private static func claimedGPUs(of reference: JSONTree, _ others: [ManifestObject]) -> Double? {
+        let template = others.first {
+            $0.kind == "ResourceClaimTemplate" && $0.key.name == reference["resourceClaimTemplateName"]?.string
+        }
+        guard let requests = template?.value["spec"]?["spec"]?["devices"]?["requests"] else { return nil }
+        return requests.elements.reduce(0.0) { sum, request in
+            let wanted = request["exactly"] ?? request["firstAvailable"]?.elements.first { _ in true } ?? request
+            let isGPU = ["gpu", "mig"].contains { wanted["deviceClassName"]?.string?.contains($0) ?? false }
+            return isGPU ? sum + Double(max(1, wanted["count"]?.integer ?? 1)) : sum
         }
     }
 

@@ -32,7 +32,8 @@ struct TrafficLines {
         guard self.form == .document else { return }
         guard let lines = JSONTraffic.lines(self.held) else {
             throw InputError(
-                path: self.path, found: "JSON without a list of rows", expected: "objects with a time stamp")
+                path: self.path, found: "JSON that is cut off, invalid, or has no list of rows",
+                expected: "objects with a time stamp")
         }
         try Array(lines.utf8).withUnsafeBufferPointer { try reader.append($0) }
     }
