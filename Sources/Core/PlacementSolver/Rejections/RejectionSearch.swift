@@ -25,16 +25,13 @@ struct RejectionSearch {
     private func changingRejections(on node: Int, _ state: SolverState) -> [RejectionReason] {
         var reasons: [RejectionReason] = []
         if let port = state.takenPort(self.shape, on: node) { reasons.append(.hostPortConflict(port)) }
-        reasons += self.roomRejections(on: node, state)
-        if let volume = state.volumeRejection(self.shape, on: node) { reasons.append(volume) }
-        if let claim = self.claimRejection(on: node, state) { reasons.append(claim) }
-        if let spread = state.spreadRejection(self.pod, self.shape, on: node) { reasons.append(spread) }
-        if let affinity = state.affinityRejection(self.pod, self.shape, on: node) { reasons.append(affinity) }
+        reasons += self.capacityRejections(on: node, state)
+        self.appendConflicts(on: node, to: &reasons, state)
         return reasons
     }
 
     /// The reasons that concern capacity: first insufficient resources, then unsuitable devices.
-    private func roomRejections(on node: Int, _ state: SolverState) -> [RejectionReason] {
+    private func capacityRejections(on node: Int, _ state: SolverState) -> [RejectionReason] {
         let short = self.shortAmounts(on: node, state)
         let isShortOfDevices = short.contains { $0.code == .insufficientGPUs }
         return short
@@ -55,18 +52,23 @@ struct RejectionSearch {
             reasons.append(.missingNodeFeature(feature))
         }
         if let port = state.takenPort(self.shape, on: node) { reasons.append(.hostPortConflict(port)) }
-        reasons += self.roomRejections(on: node, state)
+        reasons += self.capacityRejections(on: node, state)
         switch constraints.volumes {
         case .none: break
         case .unavailable(let claim, let why): reasons.append(.volumeUnavailable(claim: claim, why: why))
         case .nodes:
             if !constraints.volumes.allow(nodeState) { reasons.append(.volumeNodeAffinityMismatch) }
         }
+        self.appendConflicts(on: node, to: &reasons, state)
+        return reasons
+    }
+
+    /// Appends the reasons from volumes in use, claims, topology spread and pod affinity, in this order.
+    private func appendConflicts(on node: Int, to reasons: inout [RejectionReason], _ state: SolverState) {
         if let volume = state.volumeRejection(self.shape, on: node) { reasons.append(volume) }
         if let claim = self.claimRejection(on: node, state) { reasons.append(claim) }
         if let spread = state.spreadRejection(self.pod, self.shape, on: node) { reasons.append(spread) }
         if let affinity = state.affinityRejection(self.pod, self.shape, on: node) { reasons.append(affinity) }
-        return reasons
     }
 
     // Uses loops, because a closure that captures the state would copy it for every node.
