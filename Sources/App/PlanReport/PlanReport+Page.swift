@@ -134,12 +134,12 @@ extension PlanReport {
 
     /// The number of GPUs that each pending pod requests. Pods that request none are left out.
     private func pendingRequests() -> [ReportValue] {
-        let others = self.selectionsWithoutAccelerators()
+        let notGPUs = self.selectionsWithoutAccelerators()
         return self.plan.pending.compactMap { pending in
             guard var pod = self.pod(pending.pod) else { return nil }
             for index in pod.constraints.deviceClaims.indices {
                 pod.constraints.deviceClaims[index].requests.removeAll { request in
-                    request.alternatives.allSatisfy { others.contains($0.selection) }
+                    request.alternatives.allSatisfy { notGPUs.contains($0.selection) }
                 }
             }
             guard pod.deviceCount > 0 else { return nil }

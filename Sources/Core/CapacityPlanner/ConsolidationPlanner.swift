@@ -116,10 +116,10 @@ public struct ConsolidationPlanner: Sendable {
     /// lose, and their Jobs' back-off before they create new pods. Both are valued at the node's price per device, so a
     /// gang on many nodes counts with all of its devices.
     private func pays(_ node: OwnedNode, moving pods: [Int], _ snapshot: ClusterSnapshot) -> Bool {
-        let state = snapshot.nodeIndex(of: node.name).map { snapshot.nodes[$0] } ?? NodeState(name: node.name)
+        let nodeState = snapshot.nodeIndex(of: node.name).map { snapshot.nodes[$0] } ?? NodeState(name: node.name)
         let moved = pods.map { snapshot.pods[$0] }
         let waitHours = Double(JobLosses(snapshot.pods).waitSeconds(afterEvicting: moved)) / 3600
-        return self.savingHours > (self.lostWorkHours + waitHours) * Self.share(of: moved, on: state)
+        return self.savingHours > (self.lostWorkHours + waitHours) * Self.share(of: moved, on: nodeState)
     }
 
     /// The share of a node's devices that the pods hold, with at least one device counted. The share can exceed 1 if

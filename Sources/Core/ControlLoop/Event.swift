@@ -26,8 +26,7 @@ public enum Event: Hashable, Sendable {
     case noticed(InterruptionNotice)
     /// This process has become the leader. From now on the loop returns actions.
     case leadershipGained
-    /// This process is no longer the leader. The loop returns no more actions, and forgets those that have no result
-    /// yet.
+    /// This process is no longer the leader. The loop stops returning actions, and forgets unfinished ones.
     case leadershipLost
     /// The result of an action. Report exactly one result for each action. A result with an unknown ID is ignored.
     case finished(ActionID, ActionResult)

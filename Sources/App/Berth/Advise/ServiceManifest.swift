@@ -5,6 +5,7 @@ import ServingAdvisor
 
 /// Reads the needs of one replica from a Deployment, StatefulSet, Knative Service or InferenceService.
 struct ServiceManifest {
+    /// The object's name as the report shows it, with a remark if the number of GPUs is assumed.
     private(set) var title: String
     private(set) var values: [(value: Workload.Value, amount: Double)] = []
     private(set) var machine: String?
@@ -112,6 +113,7 @@ struct ServiceManifest {
     }
 
     /// The GPUs that an entry of a pod's `resourceClaims` requests; nil if its template is not among `others`.
+    /// The input has no devices to match against, so the name of the DeviceClass decides what counts as a GPU.
     private static func claimedGPUs(of reference: JSONTree, _ others: [ManifestObject]) -> Double? {
         let template = others.first {
             $0.kind == "ResourceClaimTemplate" && $0.key.name == reference["resourceClaimTemplateName"]?.string

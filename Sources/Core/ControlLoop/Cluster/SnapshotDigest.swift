@@ -3,7 +3,8 @@ import SchedulingModel
 /// A digest of what a plan depends on: nodes, pods, groups, budgets and the topology.
 ///
 /// Hashing the pods takes most of the time. Constraints that consecutive pods of one template share are therefore
-/// hashed only once.
+/// hashed only once. Of pod affinity and topology spread only the number of terms counts, and the node affinity of
+/// volumes is left out.
 struct SnapshotDigest {
     private var state: UInt64 = 0xCBF2_9CE4_8422_2325
     private var lastConstraints: (pod: PodState, digest: UInt64)?

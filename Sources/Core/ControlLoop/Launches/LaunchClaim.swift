@@ -12,8 +12,7 @@ public struct LaunchClaim: Hashable, Sendable {
         case launching
         /// The machines are known.
         case launched
-        /// No more machines are expected. A machine that still appears with this claim's token is deleted unless it is
-        /// in use.
+        /// The launch has ended. A machine that still appears with this claim's token is deleted unless it is in use.
         case closing
 
         public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rank < rhs.rank }

@@ -143,7 +143,7 @@ final class CurlExchange {
         let localPort: Int32
     }
 
-    /// When the request times out if no more data arrives. The idle limit does not apply while the transfer is paused
+    /// When the request times out unless new data arrives. The idle limit does not apply while the transfer is paused
     /// because the caller reads the body too slowly.
     var deadline: ContinuousClock.Instant? {
         let limits = self.transfer.request.limits
