@@ -259,3 +259,28 @@ let package = Package(
     ],
     cxxLanguageStandard: .cxx17
 )
+
+// `BERTH_TARGETS="ControlLoopTests Simulation"` reduces the package to these targets and what they import. SwiftPM links
+// all tests into one program, so this is the only way to run a module's tests without building every other module.
+if let wanted = Context.environment["BERTH_TARGETS"]?.split(separator: " ").map(String.init) {
+    var (kept, foreign, open) = (Set<String>(), Set<String>(), wanted)
+    while let name = open.popLast() {
+        guard kept.insert(name).inserted else { continue }
+        guard let target = package.targets.first(where: { $0.name == name }) else {
+            fatalError("BERTH_TARGETS: there is no target \(name)")
+        }
+        for dependency in target.dependencies {
+            if case .byNameItem(let name, _) = dependency { open.append(name) }
+            if case .productItem(_, let package?, _, _) = dependency { foreign.insert(package) }
+        }
+    }
+    package.targets.removeAll { !kept.contains($0.name) }
+    package.products.removeAll { product in
+        let targets = (product as? Product.Library)?.targets ?? (product as? Product.Executable)?.targets ?? []
+        return !kept.isSuperset(of: targets)
+    }
+    package.dependencies.removeAll { dependency in
+        guard case .sourceControl(_, let location, _) = dependency.kind else { return false }
+        return !foreign.contains { location.hasSuffix("/\($0)") }
+    }
+}
