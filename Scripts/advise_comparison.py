@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the table of docs/advise.md that holds a widely read comparison against today's prices.
+"""Prints the table of docs/reference/advise.md that holds a widely read comparison against today's prices.
 
 usage: advise_comparison.py BERTH
 """

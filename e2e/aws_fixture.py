@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Makes in moto what an operator makes in AWS before Berth runs, and prints it as JSON. Needs boto3, which comes with moto.
 
-The rights of the role and of the user `berth` are docs/aws-iam-policy.json as it stands: a call that it does not allow fails
+The rights of the role and of the user `berth` are docs/reference/aws-iam-policy.json as it stands: a call that it does not allow fails
 the tests, as moto checks signatures and rights from the end of this script on.
 
 aws_fixture.py http://127.0.0.1:PORT
@@ -21,7 +21,7 @@ TRUST = {
 
 
 def main(endpoint):
-    policy = (pathlib.Path(__file__).parent.parent / "docs" / "aws-iam-policy.json").read_text()
+    policy = (pathlib.Path(__file__).parent.parent / "docs" / "reference" / "aws-iam-policy.json").read_text()
 
     def client(service, **keys):
         keys = keys or {"aws_access_key_id": "setup", "aws_secret_access_key": "setup"}

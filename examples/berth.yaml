@@ -1,4 +1,4 @@
-# What docs/configuration.md describes; everything may be left out.
+# What docs/reference/configuration.md describes; everything may be left out.
 apiVersion: berth.dev/v1alpha1
 kind: BerthConfiguration
 topology:

@@ -45,7 +45,7 @@ struct MonitoringTests {
 
     @Test("the reference lists every metric, and says what to do about every alert")
     func documented() throws {
-        let reference = try Self.text("docs/metrics.md")
+        let reference = try Self.text("docs/reference/metrics.md")
         #expect(try Self.exported().filter { !reference.contains("`\($0)`") } == [])
         let alerts = try Self.text("charts/berth/files/alerts.yaml").matches(of: /alert: (\w+)/).map(\.output.1)
         #expect(alerts.count > 5)

@@ -13,7 +13,7 @@ struct PurchasesTests {
             configurationFile: examples.appending(path: pools).path)
     }
 
-    @Test("the example of docs/cost-model.md: 40 hours a week of 8 x A100 on spot and on demand")
+    @Test("the example of docs/reference/pools.md: 40 hours a week of 8 x A100 on spot and on demand")
     func costModel() {
         let spot = self.plan("pools-spot.yaml", .json)
         #expect(spot.standardError == "")

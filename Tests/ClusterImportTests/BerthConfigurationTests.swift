@@ -30,10 +30,10 @@ struct BerthConfigurationTests {
         #expect(ControlLoopConfiguration(settings.configuration).joinMillis == joinSeconds * 1000)
     }
 
-    @Test("the example in docs/configuration.md is valid and has the described values")
+    @Test("the example in docs/reference/configuration.md is valid and has the described values")
     func documentedExample() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
-            .appending(path: "../../docs/configuration.md").standardized
+            .appending(path: "../../docs/reference/configuration.md").standardized
         let text = try String(contentsOf: page, encoding: .utf8)
         let example = try #require(text.components(separatedBy: "```yaml\n").dropFirst().first)
         let yaml = try #require(example.components(separatedBy: "```").first)

@@ -12,7 +12,7 @@ replicas: 2
 # upgrade of an earlier release must not stop its controller.
 dryRun: false
 
-# berth.yaml, see docs/configuration.md.
+# berth.yaml, see docs/reference/configuration.md.
 configuration:
   apiVersion: berth.dev/v1alpha1
   kind: BerthConfiguration
@@ -40,7 +40,7 @@ provisioningRequests: false
 serviceMonitor: false
 # Labels for both: Prometheus takes only the objects that its selectors match, for kube-prometheus-stack those with `release: NAME`.
 monitoringLabels: {}
-# Alert rules for the Prometheus operator, and a dashboard for Grafana's sidecar: docs/metrics.md.
+# Alert rules for the Prometheus operator, and a dashboard for Grafana's sidecar: docs/reference/metrics.md.
 prometheusRule: false
 dashboard: false
 networkPolicy: true

@@ -4,7 +4,7 @@ metadata:
   name: berth
   namespace: berth-system
 data:
-  # See docs/configuration.md; an empty file is a valid one.
+  # See docs/reference/configuration.md; an empty file is a valid one.
   berth.yaml: |
     apiVersion: berth.dev/v1alpha1
     kind: BerthConfiguration

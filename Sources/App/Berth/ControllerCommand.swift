@@ -17,7 +17,7 @@ struct ControllerCommand: AsyncParsableCommand {
             pinned and ungated; pods with schedulerName berth are bound. --extender-listen also serves kube-scheduler.
             """)
 
-    @Option(name: .customLong("config"), help: "The configuration, see docs/configuration.md.")
+    @Option(name: .customLong("config"), help: "The configuration, see docs/reference/configuration.md.")
     var configurationFile: String?
 
     @Option(help: "The kubeconfig; without it the pod's service account, $KUBECONFIG or ~/.kube/config.")

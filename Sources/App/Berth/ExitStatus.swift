@@ -1,4 +1,4 @@
-/// The exit codes of `berth`. `docs/plan-output.md` documents them, so they must not change.
+/// The exit codes of `berth`. `docs/reference/plan-output.md` documents them, so they must not change.
 enum ExitStatus: Int32, Sendable {
     case success = 0
     case somethingPending = 3

@@ -45,7 +45,9 @@ struct ExplainCommand: AsyncParsableCommand {
     @Option(help: "The kubeconfig's context.", completion: ClusterNames.completion(of: .contexts))
     var context: String?
 
-    @Option(name: .customLong("config"), help: "The configuration, see docs/configuration.md.", completion: .file())
+    @Option(
+        name: .customLong("config"), help: "The configuration, see docs/reference/configuration.md.",
+        completion: .file())
     var configurationFile: String?
 
     func validate() throws {

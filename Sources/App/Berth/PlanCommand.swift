@@ -38,7 +38,9 @@ struct PlanCommand: AsyncParsableCommand {
         completion: ClusterNames.completion(of: .contexts))
     var context: String?
 
-    @Option(name: .customLong("config"), help: "The configuration, see docs/configuration.md.", completion: .file())
+    @Option(
+        name: .customLong("config"), help: "The configuration, see docs/reference/configuration.md.",
+        completion: .file())
     var configurationFile: String?
 
     @Option(

@@ -1,6 +1,7 @@
 import Synchronization
 
-/// Counters, gauges and histograms in Prometheus' text format. Names, units and meanings are in `docs/metrics.md`.
+/// Counters, gauges and histograms in Prometheus' text format. Names, units and meanings are in
+/// `docs/reference/metrics.md`.
 public final class Metrics: Sendable {
     public enum Kind: String, Sendable {
         case counter

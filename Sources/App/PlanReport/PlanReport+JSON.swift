@@ -1,7 +1,8 @@
 import SchedulingModel
 
 extension PlanReport {
-    /// The plan as `berth.dev/v1alpha1` JSON with a line break at the end; `docs/plan-output.md` describes every key.
+    /// The plan as `berth.dev/v1alpha1` JSON with a line break at the end; `docs/reference/plan-output.md` describes
+    /// every key.
     ///
     /// Each top-level key and each element of a top-level list has its own line, so that plans can be compared with
     /// `diff` and searched with `grep`.

@@ -10,8 +10,8 @@ import ServiceLifecycle
 import Synchronization
 import UnixSignals
 
-/// A Kubernetes API server with its state in memory, for demos and tests. `docs/fake-apiserver.md` lists what it
-/// supports.
+/// A Kubernetes API server with its state in memory, for demos and tests. `docs/reference/fake-apiserver.md` lists
+/// what it supports.
 @main
 struct FakeAPIServerCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -1,4 +1,4 @@
-# Prometheus alert rules. docs/metrics.md says what to do about each.
+# Prometheus alert rules. docs/reference/metrics.md says what to do about each.
 groups:
   - name: berth
     rules:

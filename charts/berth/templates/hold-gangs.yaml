@@ -22,7 +22,7 @@ spec:
     - name: is-for-a-scheduler-of-ours
       expression: >-
         !has(object.spec.schedulerName) || object.spec.schedulerName in {{ .Values.configuration.schedulerNames | default (list "default-scheduler" "berth" "berth-extended") | toJson }}
-    # docs/gangs.md lists these ways to declare a gang.
+    # docs/reference/gangs.md lists these ways to declare a gang.
     - name: is-gang-member
       expression: >-
         has(object.spec.schedulingGroup) || has(object.spec.workloadRef) || (has(object.metadata.labels) &&

@@ -9,7 +9,7 @@ struct AdviseCommand: AsyncParsableCommand {
         abstract: "Kubernetes, serverless or both: replays a service's traffic on each, and compares cost and latency.",
         discussion: """
             All values that describe the service are optional: the output says what was assumed and how much it matters.
-            docs/advise.md describes the file formats, the rules of the simulation and its limits.
+            docs/reference/advise.md describes the file formats, the rules of the simulation and its limits.
 
               berth advise --traffic requests.csv
               berth advise --prometheus http://127.0.0.1:9090 --service ml/recommender --days 14

@@ -130,7 +130,8 @@ struct AdviseRun {
         }
         guard !read.configuration.pools.isEmpty || read.configuration.prometheus != nil else {
             throw InputError(
-                path: configurationFile, found: "no pools", expected: "pools, as docs/configuration.md has them")
+                path: configurationFile, found: "no pools",
+                expected: "pools, as docs/reference/configuration.md has them")
         }
         return read.configuration
     }
