@@ -22,7 +22,7 @@ test: setup ## build and pass every test
 package: setup ## make the archive, Debian package, chart and image for this machine's architecture: dist/
 	@Scripts/package.sh
 
-lint: ## formatting, module borders and forbidden constructs
+lint: ## formatting, module borders, forbidden constructs; ruff, mypy and shellcheck
 	@Scripts/lint.sh
 
 format: ## format all Swift files in place

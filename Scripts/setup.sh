@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that the build needs and that are missing; says what it does.
 # With everything in place it does nothing, needs no network and prints nothing.
+# usage: setup.sh [PACKAGE...]      further packages to install
 set -euo pipefail
 
 # libsimdjson-dev: the JSON reader. zlib1g-dev: compressed traces. libcurl and OpenSSL: HTTP and signatures.
 packages=(libsimdjson-dev zlib1g-dev libcurl4-openssl-dev libssl-dev)
+packages+=("$@")
 
 if ! command -v swift >/dev/null; then
     echo "setup: no swift on PATH; Berth needs Swift 6.3 or later, see https://www.swift.org/install/linux/" >&2
