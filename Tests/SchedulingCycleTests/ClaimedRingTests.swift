@@ -13,7 +13,7 @@ struct ClaimedRingTests {
         var pods: [PodState] = [.pod("launcher", on: "cpu"), .claiming("w0", 4), .claiming("w1", 4)]
         for index in pods.indices { pods[index].group = gang.key }
         let racks = Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")])
-        let plan = try Planner().plan(ClusterSnapshot(nodes: nodes, pods: pods, groups: [gang], topology: racks))
+        let plan = try Planner().strictPlan(ClusterSnapshot(nodes: nodes, pods: pods, groups: [gang], topology: racks))
         #expect(plan.groups.map(\.placedCount) == [3])
         #expect(plan.groups.map(\.crossDomainHops) == [0])
     }

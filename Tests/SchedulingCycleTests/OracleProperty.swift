@@ -7,7 +7,7 @@ import TestSupport
 /// violation.
 enum OracleProperty {
     static func plan(_ snapshot: ClusterSnapshot) -> Result<Plan, RefusedPlan> {
-        Result { () throws(RefusedPlan) in try Planner().plan(snapshot) }
+        Result { () throws(RefusedPlan) in try Planner().strictPlan(snapshot) }
     }
 
     /// The plan without suggested fixes, which most properties do not need.

@@ -16,7 +16,7 @@ struct PreemptionTests {
         let groups = gangs.map { PodGroup(key: PodGroupKey(namespace: "ml", name: $0.key), minMember: $0.value) }
         let snapshot = ClusterSnapshot(
             nodes: nodes, pods: pods, groups: groups, topology: Topology(levels: levels), budgets: budgets)
-        return try Planner(configuration: configuration).plan(snapshot)
+        return try Planner(configuration: configuration).strictPlan(snapshot)
     }
 
     private static func victims(_ plan: Plan) -> [String] { plan.preemptions.flatMap(\.victims).map(\.name) }
@@ -270,7 +270,7 @@ struct PreemptionTests {
         configuration.preempts = true
         configuration.preemptionStepLimit = 0
         let pods: [PodState] = [.gpu("old", count: 8, on: "n1"), .gpu("new", count: 8, priority: 1)]
-        let plan = try Planner(configuration: configuration).plan(ClusterSnapshot(nodes: Self.node, pods: pods))
+        let plan = try Planner(configuration: configuration).strictPlan(ClusterSnapshot(nodes: Self.node, pods: pods))
         #expect(plan.preemptions.isEmpty && plan.summary.searchLimitReached)
     }
 

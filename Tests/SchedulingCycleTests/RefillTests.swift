@@ -33,7 +33,7 @@ struct RefillTests {
         var configuration = PlannerConfiguration()
         configuration.searchesFixes = false
         configuration.refillLimit = refillLimit
-        return try Planner(configuration: configuration).plan(snapshot)
+        return try Planner(configuration: configuration).strictPlan(snapshot)
     }
 
     @Test("serves more devices over many worlds, never fewer in one, and stays below the bound", .longCalculation)

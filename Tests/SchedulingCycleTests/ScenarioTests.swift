@@ -44,7 +44,7 @@ struct ScenarioTests {
         let snapshot = try scenario.snapshot()
         let renderer = ScenarioRenderer(snapshot: snapshot, options: try scenario.rendererOptions())
         do {
-            return renderer.lines(try Planner().plan(snapshot))
+            return renderer.lines(try Planner().strictPlan(snapshot))
         } catch {
             return ["refused: \(error)"]
         }

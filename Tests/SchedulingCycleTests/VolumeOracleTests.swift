@@ -93,7 +93,7 @@ struct VolumeOracleTests {
                     return oracle.allows(bound + [pod])
                 }
                 #expect(BruteForce(snapshot).feasibleNodes(for: pod.key) == allowed, "seed \(seed), pod \(index)")
-                let chosen = try Planner().plan(snapshot).assignments.first?.node
+                let chosen = try Planner().strictPlan(snapshot).assignments.first?.node
                 #expect(chosen.map(allowed.contains) ?? allowed.isEmpty, "seed \(seed), pod \(index)")
                 guard let chosen else {
                     pendingCount += 1

@@ -124,7 +124,7 @@ extension ReasonText {
             .insufficientDevices, .noMatchingDevices, .deviceConstraintUnsatisfied, .insufficientDeviceCounters,
             .insufficientDeviceCapacity, .untoleratedDeviceTaint, .incompleteDevicePool, .deviceSelectorFailed,
             .tooManyDevices, .claimMissing, .claimBeingDeleted, .deviceClassMissing, .claimAllocatedElsewhere,
-            .deviceSelectorUndecided:
+            .deviceSelectorUndecided, .placementRefused:
             "relax the constraint that causes this: \(ReasonText.words(for: reason))"
         }
     }

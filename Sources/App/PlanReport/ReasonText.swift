@@ -82,6 +82,7 @@ struct ReasonText: Sendable {
         case .noNodes: return evidence.detail ?? "the input has no nodes"
         case .searchLimitReached:
             return evidence.detail ?? "the search reached its limit before it found a node; there may be one"
+        case .placementRefused: return evidence.detail ?? "Berth's verifier refused the placement that Berth found"
         }
     }
 
@@ -282,6 +283,7 @@ struct ReasonText: Sendable {
         case .pinnedNodeUnavailable: "pinned node unavailable"
         case .noNodes: "no nodes"
         case .searchLimitReached: "search limit reached"
+        case .placementRefused: "placement refused"
         }
     }
 }
@@ -301,7 +303,7 @@ extension ReasonCode {
             .deviceSelectorUndecided:
             true
         case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced,
-            .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached:
+            .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused:
             false
         }
     }

@@ -96,7 +96,7 @@ struct CapacityDemand {
         switch reason {
         case .volumeUnavailable, .volumeInUse, .tooFewMembers, .groupInvalid, .invalidRequest, .pinnedNodeUnavailable,
             .incompleteDevicePool, .deviceSelectorFailed, .tooManyDevices, .claimMissing, .claimBeingDeleted,
-            .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided:
+            .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .placementRefused:
             false
         case .nodeUnschedulable, .nodeNotReady, .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict,
             .insufficientGPUs, .insufficientGPUMemory, .unsuitableGPUs, .insufficientCPU, .insufficientMemory,

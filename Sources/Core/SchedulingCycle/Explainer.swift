@@ -264,7 +264,7 @@ struct Explainer {
 
     // MARK: The result
 
-    private mutating func note(_ pods: [Int], _ explanation: Diagnosis.Explanation) {
+    mutating func note(_ pods: [Int], _ explanation: Diagnosis.Explanation) {
         self.answers.append(explanation)
         for pod in pods { self.answerByPod[pod] = self.answers.count - 1 }
     }

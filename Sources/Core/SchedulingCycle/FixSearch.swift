@@ -73,7 +73,7 @@ struct FixSearch {
         case .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .topologyDomainTooSmall, .domainOccupied,
             .tooFewMembers, .siblingsUnplaced, .deviceConstraintUnsatisfied,
             .untoleratedDeviceTaint, .incompleteDevicePool, .claimBeingDeleted, .claimAllocatedElsewhere,
-            .deviceSelectorUndecided:
+            .deviceSelectorUndecided, .placementRefused:
             return nil
         }
     }

@@ -15,8 +15,11 @@ public struct Planner: Sendable {
     /// Pods are placed by priority, then size, then age (`DemandUnit`). Pods that depend on other pods (pod affinity)
     /// are tried again until nothing changes.
     ///
-    /// - Throws: `RefusedPlan` if the verifier rejects the result. That is a bug in Berth; the error contains the
-    ///   evidence.
+    /// If the verifier rejects the result, the workloads that the violations name are set aside (`Plan.setAside`), and
+    /// the others are planned again.
+    ///
+    /// - Throws: `RefusedPlan` if setting workloads aside does not lead to a valid plan. That is a bug in Berth; the
+    ///   error contains the evidence.
     public func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> Plan {
         var compiled = CompiledCluster()
         return try self.plan(snapshot, on: &compiled)
@@ -31,10 +34,20 @@ public struct Planner: Sendable {
     ) throws(RefusedPlan) -> Plan {
         var facts = compiled.facts(of: snapshot, after: changes)
         facts.deallocateAbandonedClaims()
-        let plan = self.unverifiedPlan(facts)
-        let violations = PlacementVerifier(snapshot: facts.snapshot).violations(in: plan)
-        guard violations.isEmpty else { throw RefusedPlan(plan: plan, violations: violations) }
-        return plan
+        return try self.plan(facts, verifiedBy: PlacementVerifier(snapshot: facts.snapshot).violations(in:))
+    }
+
+    /// Plans until `verify` finds no violation. Each refusal sets aside the workloads that it names.
+    func plan(_ facts: SolverState, verifiedBy verify: (Plan) -> [Violation]) throws(RefusedPlan) -> Plan {
+        var containment = Containment()
+        while true {
+            let plan = self.unverifiedPlan(facts, without: containment)
+            let violations = verify(plan)
+            if violations.isEmpty { return plan }
+            guard containment.setAside(for: violations, in: plan, facts) else {
+                throw RefusedPlan(plan: plan, violations: violations)
+            }
+        }
     }
 
     /// The plan without verification. For tests and benchmarks of the search alone.
@@ -49,11 +62,13 @@ public struct Planner: Sendable {
         self.unverifiedPlan(compiled.facts(of: snapshot, after: changes))
     }
 
-    private func unverifiedPlan(_ facts: SolverState) -> Plan {
+    private func unverifiedPlan(_ facts: SolverState, without containment: Containment = Containment()) -> Plan {
         var cycle = PlanningCycle(facts.snapshot, facts, self.configuration)
         let before = ClusterFigures(cycle.state)
-        cycle.placeDemand()
-        return cycle.makePlan(before: before)
+        cycle.placeDemand(without: containment)
+        var plan = cycle.makePlan(before: before)
+        plan.setAside = containment.workloads(facts)
+        return plan
     }
 }
 

@@ -36,8 +36,12 @@ struct PlanningCycle {
     /// Places the pending pods and gangs in order, and repeats while a round places any pod. Only two kinds are tried
     /// again: those that depend on other pods, and those whose claims made kube-scheduler's allocator fail on a device
     /// that has since been allocated.
-    mutating func placeDemand() {
-        var units = DemandUnit.ordered(self.facts.demand(), &self.state)
+    mutating func placeDemand(without containment: Containment = Containment()) {
+        var units = DemandUnit.ordered(self.facts.demand(), &self.state).filter { unit in
+            guard let explanation = containment.explanation(of: unit.subject) else { return true }
+            self.explainer.note(unit.pods, explanation)
+            return false
+        }
         var progressed = true
         while progressed {
             let before = self.placedPods.count

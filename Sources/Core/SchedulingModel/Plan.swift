@@ -13,6 +13,9 @@ public struct Plan: Hashable, Sendable {
     public var preemptions: [Preemption]
     /// Nodes with accelerators that are cordoned or not ready, sorted by name.
     public var closedNodes: [ClosedNode] = []
+    /// Workloads that stay pending because the verifier refused the decisions about them, in the order of their first
+    /// pods. Empty unless Berth has a bug.
+    public var setAside: [SetAsideWorkload] = []
     public var summary: PlanSummary
 
     /// The maximum length of `fittingNodes` and `fixNodes`. Longer lists keep the first nodes in name order.

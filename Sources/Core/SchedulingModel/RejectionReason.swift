@@ -54,6 +54,8 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case pinnedNodeUnavailable = "PinnedNodeUnavailable"
     case noNodes = "NoNodes"
     case searchLimitReached = "SearchLimitReached"
+    /// The verifier refused what the planner had decided for the pod or its gang. That is a bug in Berth.
+    case placementRefused = "PlacementRefused"
 }
 
 /// Why one node currently rejects one pod.

@@ -180,6 +180,9 @@ struct Auditor {
             var configuration = PlannerConfiguration()
             configuration.preempts = true
             let plan = try Planner(configuration: configuration).plan(snapshot)
+            if let workload = plan.setAside.first {
+                return "the verifier refuses the last plan: \(workload.violations)"
+            }
             let open = plan.preemptions.first { preemption in
                 !preemption.reservations.contains { reservation in
                     world.replicas.contains { $0.loop.hasGivenUpEvicting(for: reservation.pod) }

@@ -87,6 +87,9 @@ extension ChaosWorld {
         if case .refused(let violations)? = self.replicas[index].loop.published?.verdict {
             self.auditor.report("the verifier refused a plan: \(violations)")
         }
+        if let workload = self.replicas[index].loop.published?.plan.setAside.first {
+            self.auditor.report("the planner set \(workload.pods) aside: \(workload.violations)")
+        }
         if let violations = self.replicas[index].loop.published?.purchaseViolations, !violations.isEmpty {
             self.auditor.report("the verifier refused a purchase: \(violations)")
         }
