@@ -45,9 +45,10 @@ struct CapacityWorld {
     /// Starts the loop with the given nodes and pods, after the provider was listed once.
     init(
         nodes: [NodeState] = [], pods: [ObservedPod], groups: [PodGroup] = [], pool: NodePool = Self.pool(),
-        claims: [LaunchClaim] = [], machines: [ListedMachine] = [], listed: Bool = true, preempts: Bool = false
+        claims: [LaunchClaim] = [], machines: [ListedMachine] = [], listed: Bool = true, preempts: Bool = false,
+        configuration: ControlLoopConfiguration = Self.configuration()
     ) {
-        var configuration = Self.configuration()
+        var configuration = configuration
         configuration.planner.preempts = preempts
         self.loop = ControlLoop(configuration: configuration)
         self.apply(.leadershipGained)
@@ -60,7 +61,8 @@ struct CapacityWorld {
     ///
     /// - Parameter taints: The taints of the first node.
     static func bought(
-        _ count: Int, pods: [ObservedPod], groups: [PodGroup] = [], pool: NodePool = Self.pool(), taints: [Taint] = []
+        _ count: Int, pods: [ObservedPod], groups: [PodGroup] = [], pool: NodePool = Self.pool(), taints: [Taint] = [],
+        configuration: ControlLoopConfiguration = Self.configuration()
     ) -> CapacityWorld {
         let names = (0..<count).map { "m\($0 + 1)" }
         return CapacityWorld(
@@ -71,7 +73,8 @@ struct CapacityWorld {
                     token: "t-\(name)", pool: "gpus", offering: self.spot, count: 1, sinceMillis: 999_990_000,
                     phase: .launched, machines: [.init(id: MachineID(name), phase: .joined)], version: 5)
             },
-            machines: names.map { .init(id: MachineID($0), offering: self.spot, token: "t-\($0)") })
+            machines: names.map { .init(id: MachineID($0), offering: self.spot, token: "t-\($0)") },
+            configuration: configuration)
     }
 
     static func node(_ name: String, taints: [Taint] = []) -> NodeState {

@@ -62,7 +62,7 @@ struct ScaleDownStateTests {
     @Test("consolidation waits longer after each failure, and skips workloads that it moved in vain")
     func consolidation() {
         var state = ConsolidationState()
-        let moved = AwaitedReturn(kind: .init(PodState.waiting("a")), count: 1, before: [])
+        let moved = AwaitedReturn(kind: .init(PodState.waiting("a")), count: 1)
         state.failed([moved], futileUntilMillis: 500, waitMillis: 10, 0)
         #expect(state.notBeforeMillis == 10)
         state.failed([], futileUntilMillis: 500, waitMillis: 10, 0)

@@ -28,7 +28,7 @@ extension ControlLoop {
         case .forget(let claim): self.launches.forgot(claim, result, id, &self.outbox, now)
         case .delete(let pool, let machines): self.launches.deleted(pool, machines, result, id, view, &self.outbox)
         case .list(let pool):
-            let used = view.replacesLostMachines(pool) ? self.machinesInUse : []
+            let used = view.replacesLostMachines(pool) ? self.machinesInUse(among: result) : []
             self.launches.listed(pool, result, askedAt: since, used: used, view, &self.outbox)
         case .taint(let node, _, _): self.taintWrites.finish(on: node, result, &self.outbox, now)
         case .mark(let target, let mark): self.checkpointMarks.finish(target, mark, result, &self.outbox, now)

@@ -20,19 +20,12 @@ extension ControlLoop {
         }
         if self.isLeader, case .accepted = verdict {
             self.place(plan)
-            self.evictFromUselessCapacity(plan, snapshot, isNews: changes?.isEmpty != true, now)
             self.preempt(plan, now)
         }
         var capacity = CapacityDecision()
-        var violations: [Violation] = []
-        do throws(RefusedPlan) {
-            if case .accepted = verdict {
-                capacity =
-                    self.isLeader
-                    ? try self.planCapacity(plan, snapshot, now) : try self.proposedCapacity(plan, snapshot, now)
-            }
-        } catch {
-            violations = error.violations
+        if case .accepted = verdict {
+            let survey = self.surveyCapacity(plan, snapshot, isNews: changes?.isEmpty != true, now)
+            capacity = self.act(on: survey, now)
         }
         // The snapshot's digest is only needed to record actions, and most cycles request none.
         let digest = asked < self.outbox.podActions.count ? SnapshotDigest.text(of: snapshot) : ""
@@ -49,6 +42,6 @@ extension ControlLoop {
         self.published?.newNodes = capacity.newNodes
         self.published?.keptNodes = capacity.keptNodes
         self.published?.startingNodes = capacity.startingNodes
-        self.published?.purchaseViolations = violations
+        self.published?.purchaseViolations = capacity.violations
     }
 }

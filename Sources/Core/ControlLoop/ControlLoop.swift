@@ -39,6 +39,8 @@ public struct ControlLoop: Sendable {
     var taintWrites = TaintWrites()
     var interruptions = Interruptions()
     var checkpointMarks = CheckpointMarks()
+    /// The commands of the survey in progress. Empty except on a survey's draft of the loop.
+    var issued: [CapacitySurvey.Step] = []
     private var cycleDueMillis: Int64?
     /// When the last cycle ran.
     private(set) var cycleMillis = Int64.min

@@ -44,6 +44,7 @@ extension ControlLoop {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
         self.cluster.take(pod, now)
+        self.scaleDowns.noteReturn(of: pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let group = pod.state.group,
             self.groups[group]?.isMinimumDeclared != true
         {

@@ -17,6 +17,16 @@ struct ObservedState: Sendable {
     /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]
 
+    /// The pods that are bound or pinned to each node, and the members of each leaf group.
+    private var podsByNode: [NodeName: Set<PodKey>] = [:]
+    private var podsByGroup: [PodGroupKey: Set<PodKey>] = [:]
+
+    /// The pods that are bound or pinned to the node, in no particular order.
+    func pods(on node: NodeName) -> [ObservedPod] { self.podsByNode[node]?.compactMap { self.pods[$0] } ?? [] }
+
+    /// The members of a leaf group, in no particular order.
+    func members(of group: PodGroupKey) -> [ObservedPod] { self.podsByGroup[group]?.compactMap { self.pods[$0] } ?? [] }
+
     func node(of machine: MachineID) -> NodeState? { self.nodeByMachine[machine].flatMap { self.nodes[$0] } }
 
     mutating func noteMachine(of node: NodeState) {
@@ -42,13 +52,18 @@ struct ObservedState: Sendable {
 
     mutating func take(_ pod: ObservedPod, _ now: Int64) {
         let key = pod.state.key
-        self.pods[key] = pod
+        self.index(key, from: self.pods.updateValue(pod, forKey: key), to: pod)
         if pod.state.isTerminating, self.terminatingSince[key] == nil { self.terminatingSince[key] = now }
     }
 
     mutating func remove(_ pod: PodKey) {
-        self.pods[pod] = nil
+        self.index(pod, from: self.pods.removeValue(forKey: pod), to: nil)
         self.terminatingSince[pod] = nil
+    }
+
+    private mutating func index(_ key: PodKey, from old: ObservedPod?, to new: ObservedPod?) {
+        self.podsByNode.move(key, from: old?.state.node ?? old?.pinnedNode, to: new?.state.node ?? new?.pinnedNode)
+        self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)
     }
 
     /// - Returns: Whether the group has changed.
@@ -59,4 +74,15 @@ struct ObservedState: Sendable {
     mutating func take(_ topology: Topology) { self.topology = topology }
 
     mutating func take(_ budgets: [DisruptionBudget]) { self.budgets = budgets }
+}
+
+extension Dictionary where Value == Set<PodKey> {
+    fileprivate mutating func move(_ pod: PodKey, from old: Key?, to new: Key?) {
+        guard old != new else { return }
+        if let old {
+            self[old]?.remove(pod)
+            if self[old]?.isEmpty == true { self[old] = nil }
+        }
+        if let new { self[new, default: []].insert(pod) }
+    }
 }

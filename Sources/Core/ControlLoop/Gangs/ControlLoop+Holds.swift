@@ -24,18 +24,18 @@ extension ControlLoop {
             } else if !self.budgetsAllow(members) {
                 // A PodDisruptionBudget forbids the eviction. Check again when the budgets change.
                 self.partialGangs.leave(group, isFutile: false)
-            } else if self.isUseful(toFree: members, comeBack: comeBack, plan, snapshot) {
+            } else if let waiting = self.podsHelped(byFreeing: members, comeBack: comeBack, plan, snapshot) {
                 let reason = comeBack ? EvictionReason.gangIncomplete(group) : .gangBroken(group)
                 for key in members where reasons[key] == nil { reasons[key] = reason }
+                let hierarchy = GroupHierarchy(snapshot.groups)
+                let groups = snapshot.groups.map(\.key).filter { hierarchy.gang(of: $0) == group }
+                return self.issue(.evict(reasons, groups: groups, waiting: waiting))
             } else {
                 self.partialGangs.leave(group, isFutile: true)
             }
         }
         for (key, reason) in reasons.sorted(by: { $0.key < $1.key }) {
-            guard let pod = self.pods[key], !self.isLeaving(pod), !self.decisions.isLeftAlone(key, now) else {
-                continue
-            }
-            self.evict(pod, because: reason)
+            self.issue(.evict([key: reason], groups: [], waiting: []))
         }
     }
 

@@ -43,16 +43,17 @@ extension ControlLoop {
         return status.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }
     }
 
-    /// Whether evicting these pods helps: a pending pod gets a node, or Berth can scale down nodes that it pays for.
+    /// The pending pods that get a node if these pods are evicted. Empty if the eviction helps because Berth can then
+    /// scale down nodes that it pays for; nil if it does not help.
     ///
     /// - Parameter comeBack: Whether controllers replace the evicted pods.
-    func isUseful(
-        toFree members: [PodKey], comeBack: Bool, _ plan: Plan, _ snapshot: ClusterSnapshot
-    ) -> Bool {
+    func podsHelped(
+        byFreeing members: [PodKey], comeBack: Bool, _ plan: Plan, _ snapshot: ClusterSnapshot
+    ) -> [PodKey]? {
         let waiting = Set(plan.pending.map(\.pod))
-        guard !members.isEmpty, !waiting.isEmpty else { return false }
+        guard !members.isEmpty, !waiting.isEmpty else { return nil }
         let bought = self.boughtNodes
-        if members.contains(where: { self.pods[$0]?.state.node.map(bought.contains) ?? false }) { return true }
+        if members.contains(where: { self.pods[$0]?.state.node.map(bought.contains) ?? false }) { return [] }
         let released = Set(members)
         let pods = snapshot.pods.compactMap { state -> PodState? in
             guard released.contains(state.key) else { return state }
@@ -64,7 +65,8 @@ extension ControlLoop {
         let without = ClusterSnapshot(
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
         let again = try? Planner(configuration: self.lookingAhead).plan(without)
-        return again?.assignments.contains { waiting.contains($0.pod) } ?? false
+        let helped = again?.assignments.map(\.pod).filter(waiting.contains) ?? []
+        return helped.isEmpty ? nil : helped
     }
 
     /// Top-level groups with a member that Berth did not place. Berth does not restart these gangs, even if they are

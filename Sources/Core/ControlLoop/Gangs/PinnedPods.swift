@@ -49,6 +49,13 @@ struct PinnedPods: Sendable {
         self.holds[pod]?.lookMillis = givenUp > now ? givenUp : .max
     }
 
+    /// Takes over the checks that a survey has made, for the pods that are still pinned.
+    mutating func adoptLooks(of surveyed: PinnedPods) {
+        for (pod, hold) in surveyed.holds where self.holds[pod]?.sinceMillis == hold.sinceMillis {
+            self.holds[pod] = hold
+        }
+    }
+
     var deadlines: [Int64] { self.holds.values.map(\.lookMillis) }
 }
 

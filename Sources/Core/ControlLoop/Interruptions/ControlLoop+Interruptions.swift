@@ -6,13 +6,11 @@ package import SchedulingModel
 extension ControlLoop {
     /// Decides for each gang with members on an interrupted node whether it shrinks, gets replacements or moves as a
     /// whole. A decision to move is final.
-    mutating func answerInterruptions(_ snapshot: ClusterSnapshot, _ now: Int64) {
+    mutating func answerInterruptions(_ snapshot: ClusterSnapshot) {
         let taken = Set(self.interruptions.notices.keys)
         let gangs =
             taken.isEmpty ? nil : InterruptedGangs(snapshot, taken: taken, restartsWithGang: self.restartsWithGang)
-        for gang in self.interruptions.answer(gangs?.answers ?? [:]) {
-            if let answer = self.interruptions.answers[gang] { self.record(answer, of: gang, now) }
-        }
+        self.issue(.answer(gangs?.answers ?? [:]))
     }
 
     /// Whether the pod's gang must restart as a whole when it loses a member: the pod declares that, or runs on a TPU
@@ -22,7 +20,7 @@ extension ControlLoop {
         return pod.restartsWithGang || self.place(of: pod).flatMap { self.nodes[$0]?.slice } != nil
     }
 
-    private mutating func record(_ answer: InterruptionAnswer, of gang: PodGroupKey, _ now: Int64) {
+    mutating func record(_ answer: InterruptionAnswer, of gang: PodGroupKey, _ now: Int64) {
         let nodes = self.holders(of: gang).compactMap(\.state.node).filter { self.interruptions.notices[$0] != nil }
         guard let node = nodes.min() else { return }
         self.outbox.record(
@@ -40,11 +38,11 @@ extension ControlLoop {
     }
 
     /// The gang's members that are bound to a node, and are neither terminating nor being evicted.
-    private func holders(of gang: PodGroupKey) -> [ObservedPod] {
+    func holders(of gang: PodGroupKey) -> [ObservedPod] {
         let hierarchy = GroupHierarchy(self.groups.values)
-        return self.pods.values.filter { pod in
+        let groups = Set(self.groups.keys.filter { hierarchy.gang(of: $0) == gang } + [gang])
+        return groups.flatMap(self.cluster.members).filter { pod in
             pod.state.node != nil && !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod)
-                && hierarchy.gang(of: pod.state) == gang
         }
         .sorted { $0.state.key < $1.state.key }
     }
@@ -80,16 +78,16 @@ extension ControlLoop {
             }
             self.interruptions.decide(.move, for: gang)
             let future = FutureCluster(self, plan, snapshot)
+            self.interruptions.decide(.replace, for: gang)
             let ahead = try Planner(configuration: planner.configuration).plan(future.snapshot)
             let moved = try planner.plan(
                 future.snapshot, leaving: ahead,
                 pools: self.countedPools.blocking(self.launches.backoff.blocked(atSeconds: now / 1000)),
                 atSeconds: self.wallSeconds)
             if moved.unserved.count < purchases.unserved.count, keys.isDisjoint(with: moved.unserved.map(\.pod)) {
-                self.record(.move, of: gang, now)
+                self.issue(.moveGang(gang))
                 return moved
             }
-            self.interruptions.decide(.replace, for: gang)
         }
         return nil
     }

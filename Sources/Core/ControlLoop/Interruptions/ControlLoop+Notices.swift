@@ -144,10 +144,7 @@ extension ControlLoop {
 
     /// The groups with pods that are on the node or about to be.
     func groups(on name: NodeName) -> Set<PodGroupKey> {
-        Set(
-            self.pods.values.compactMap { pod in
-                self.place(of: pod) == name ? pod.state.group : nil
-            })
+        Set(self.pods(on: name).compactMap(\.state.group))
     }
 
     /// Writes a checkpoint mark on every pod on a node that will or may be interrupted, and on the other members of
@@ -165,12 +162,13 @@ extension ControlLoop {
         for (name, notice) in self.interruptions.notices {
             for group in notice.groups { gangs[group, default: [:]][name] = self.wallMillis(notice.sinceMillis) / 1000 }
         }
-        for pod in self.pods.values {
-            guard let name = self.place(of: pod), names.contains(name), let group = pod.state.group else { continue }
+        let affected = names.flatMap(self.pods(on:))
+        for pod in affected {
+            guard let name = self.place(of: pod), let group = pod.state.group else { continue }
             gangs[group, default: [:]][name] = .max
             self.interruptions.add(group, on: name)
         }
-        for pod in self.pods.values
+        for pod in affected + gangs.keys.flatMap(self.cluster.members)
         where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
             var nodes = (pod.state.group.flatMap { gangs[$0] } ?? [:]).filter { pod.state.creationSeconds <= $0.value }
             if let name = pod.state.node, names.contains(name) { nodes[name] = .max }
@@ -195,10 +193,10 @@ extension ControlLoop {
             if self.liftIfOver(name, notice, now) { continue }
             guard notice.evictMillis <= now else { continue }
             if self.interruptions.beginEvicting(from: name) { self.record(name, notice, .evicting, now) }
-            guard self.pods.values.contains(where: { self.isToLeave($0, name) }) else { continue }
+            guard self.cluster.pods(on: name).contains(where: { self.isToLeave($0, name) }) else { continue }
             self.markInterruptedPods()
             self.evictMovingGangs(from: name)
-            let staying = self.pods.values.filter { self.isToLeave($0, name) }
+            let staying = self.cluster.pods(on: name).filter { self.isToLeave($0, name) }
             for pod in staying.sorted(by: { $0.state.key < $1.state.key }) {
                 self.evict(pod, because: .interrupted(name))
             }
@@ -213,7 +211,7 @@ extension ControlLoop {
     private mutating func endIfUnused(_ name: NodeName, _ notice: Interruptions.Notice, _ now: Int64) {
         guard now >= notice.sinceMillis + self.configuration.settleMillis, let node = self.nodes[name],
             node.taints.contains(where: { $0.key == Taint.interruptionKey && $0.isHard }), let machine = node.machine,
-            let token = self.launches.token(of: machine), !self.nodesInUse().contains(name)
+            let token = self.launches.token(of: machine), !self.isInUse(name)
         else { return }
         self.launches.delete(machine, of: token)
     }
@@ -236,9 +234,7 @@ extension ControlLoop {
     /// only because the nodes were idle.
     mutating func postponeNotices(_ now: Int64) {
         let early = self.interruptions.notices.filter { self.isFarAway($0.value.takenMillis, now) }
-        guard !early.isEmpty else { return }
-        let used = self.nodesInUse()
-        for (name, notice) in early.sorted(by: { $0.key < $1.key }) where used.contains(name) {
+        for (name, notice) in early.sorted(by: { $0.key < $1.key }) where self.isInUse(name) {
             self.scaleDowns.noteUse(of: name)
             self.lift(name, now)
             let source = notice.sources.min() ?? Self.cloud

@@ -58,12 +58,9 @@ extension ControlLoop {
     /// The claim's machines that may be deleted now. A machine with a node, such as a machine that joined late, is
     /// deleted only once that node is tainted and empty.
     private func deletable(_ claim: LaunchClaim) -> [MachineID] {
-        let leaving = claim.machines(.leaving)
-        guard leaving.contains(where: { self.cluster.node(of: $0) != nil }) else { return leaving }
-        let users = self.nodesInUse()
-        return leaving.filter { machine in
+        claim.machines(.leaving).filter { machine in
             guard let node = self.cluster.node(of: machine) else { return true }
-            return !users.contains(node.name) && node.taints.contains { $0.key == Taint.scaleDown.key }
+            return !self.isInUse(node.name) && node.taints.contains { $0.key == Taint.scaleDown.key }
         }
     }
 
@@ -74,8 +71,9 @@ extension ControlLoop {
         return self.interruptions.notices[node.name].map { $0.takenMillis > now + 5000 } ?? true
     }
 
-    var machinesInUse: Set<MachineID> {
-        let nodes = self.nodesInUse()
-        return Set(self.cluster.nodeByMachine.filter { nodes.contains($0.value) }.keys)
+    /// The machines of a provider's list whose nodes are in use.
+    func machinesInUse(among result: PoolResult) -> Set<MachineID> {
+        guard case .machines(let machines) = result else { return [] }
+        return Set(machines.map(\.id).filter { self.cluster.nodeByMachine[$0].map(self.isInUse) ?? false })
     }
 }

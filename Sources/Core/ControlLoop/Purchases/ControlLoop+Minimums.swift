@@ -111,12 +111,12 @@ extension ControlLoop {
             return nil
         }
         let count = min(count, pool.countWithinLimits(cheapest))
-        self.launches.buy(count, cheapest.key, of: pool.name, self.poolView)
         var purchase = Purchase(cheapest, of: pool, nodeCount: count, self.configuration.interruptions)
         purchase.deviceCount = cheapest.deviceCount
         // Use the configured pool: in `countedPools`, `minNodes` is the minimum that applies now.
         purchase.keptHoursPerWeek = self.templates.pool(named: pool.name)?
             .keptHoursPerWeek(ofNewest: count, atSeconds: self.wallSeconds)
+        self.issue(.buy(purchase, minCount: 1))
         return purchase
     }
 
@@ -142,7 +142,7 @@ extension ControlLoop {
             else { return false }
             return self.templates.isUsable(node, claim)
         }.prefix(count)
-        for name in kept { self.scaleDowns.cancel(name) }
+        for name in kept { self.issue(.keep(name)) }
         return kept.count
     }
 

@@ -2,17 +2,6 @@ import CapacityPlanner
 public import SchedulingCycle
 import SchedulingModel
 
-/// What one cycle decided about nodes.
-struct CapacityDecision {
-    /// Nil if there was nothing to decide.
-    var purchases: PurchasePlan?
-    /// For each pending pod that waits for a new node, the offering that is being bought or launched.
-    var newNodes: [PodKey: OfferingKey] = [:]
-    var keptNodes: [KeptNode] = []
-    /// For each pod that waits for a node that has joined but is still starting, that node.
-    var startingNodes: [PodKey: NodeName] = [:]
-}
-
 /// Decides once per cycle what to buy, for the pods that would still be pending after everything already bought has
 /// joined.
 extension ControlLoop {
@@ -26,21 +15,25 @@ extension ControlLoop {
             self.partialGangs.noteNoneOnTheirWay()
             return CapacityDecision()
         }
-        self.postponeNotices(now)
-        self.answerInterruptions(snapshot, now)
+        self.issue(.postponeNotices)
+        self.answerInterruptions(snapshot)
         self.learnTemplates(snapshot)
         self.purchaseTimes.tryAgain(atMillis: nil)
         let (future, ahead) = try self.lookAhead(plan, snapshot)
         self.noteGangsOnTheirWay(future.snapshot, ahead)
         let used = Set(ahead.assignments.map(\.node))
         self.purchaseTimes.awaitStartingNodes(untilMillis: used.compactMap { future.starting[$0]?.untilMillis }.min())
-        let tokens = Set(used.compactMap { future.tokens[$0] })
+        let podsByToken = Dictionary(grouping: ahead.assignments) { future.tokens[$0.node] }
         let empty = self.emptyCounts(future, used)
         let short = self.poolsInNeed(empty)
         for (token, launch) in self.launches.byToken where launch.tries == 0 {
-            let isWanted = tokens.contains(token) || short.contains(launch.claim.pool)
-            let isAwaited = self.awaitsMove(launch, now)
-            self.launches.note(token, isWanted: isWanted || isAwaited)
+            if short.contains(launch.claim.pool) || self.awaitsMove(launch, now) {
+                self.issue(.confirmLaunch(token: token, pods: []))
+            } else if let waiting = podsByToken[token] {
+                self.issue(.confirmLaunch(token: token, pods: waiting.map(\.pod)))
+            } else {
+                self.issue(.dropLaunch(token: token))
+            }
         }
         let placed = plan.assignments.map(\.node) + plan.preemptions.flatMap(\.reservations).map(\.node)
         try self.scaleDownIdleNodes(snapshot, wanted: used.union(placed), now)
@@ -131,10 +124,7 @@ extension ControlLoop {
         }
         self.addKeptHours(to: &purchases)
         for purchase in purchases.purchases {
-            let minCount = self.leastNodeCount(of: purchase, ahead)
-            self.launches.buy(
-                purchase.nodeCount, purchase.offering, of: purchase.pool, for: purchase.group, minCount: minCount,
-                self.poolView)
+            self.issue(.buy(purchase, minCount: self.leastNodeCount(of: purchase, ahead)))
         }
         try self.explainUnserved(&purchases)
         // Try again when the next back-off ends: that offering may serve these pods.

@@ -12,7 +12,7 @@ extension ControlLoop {
     mutating func bestPurchases(
         for ahead: Plan, _ future: FutureCluster, _ planner: CapacityPlanner, _ now: Int64
     ) throws(RefusedPlan) -> PurchasePlan {
-        self.launches.retryUnusable(after: self.templates.revisions)
+        self.issue(.retryUnusableOfferings)
         let completesGangs = self.interruptions.answers.values.contains { $0 != .shrink }
         let blocked = self.launches.backoff.blocked(atSeconds: now / 1000, forgivesFirst: completesGangs)
         let broken = self.launches.backoff.broken(atSeconds: now / 1000)

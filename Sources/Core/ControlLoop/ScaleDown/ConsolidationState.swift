@@ -46,8 +46,8 @@ struct AwaitedReturn: Hashable {
 
     var kind: Kind
     var count: Int
-    /// UIDs of the pods of this kind that existed before the eviction. None of them is a replacement.
-    var before: Set<String>
+    /// The pods of this kind that have appeared since the eviction.
+    var arrived: Set<PodKey> = []
 }
 
 /// All inputs, except time, to the decision whether a node can be emptied or replaced. A rejected node is tried again
@@ -125,6 +125,19 @@ struct ConsolidationState: Sendable {
     }
 
     mutating func noteTrial(of name: NodeName) { self.tried.insert(name) }
+
+    /// Takes over what a survey has seen and tried. Failures and moves since the survey began are kept.
+    ///
+    /// - Parameter forgetsTrials: Whether the nodes are tried again, because the result of a trial may have been dropped.
+    mutating func adopt(_ surveyed: ConsolidationState, forgetsTrials: Bool, _ now: Int64) {
+        self.occupancy = surveyed.occupancy
+        self.tried = surveyed.tried
+        self.question = forgetsTrials ? nil : surveyed.question
+        self.lookMillis = surveyed.lookMillis
+        self.notBeforeMillis = max(self.notBeforeMillis, surveyed.notBeforeMillis)
+        self.replacedUntil = self.replacedUntil.filter { surveyed.replacedUntil[$0.key] != nil }
+        _ = self.restingKinds(now)
+    }
 
     // MARK: Results
 

@@ -28,8 +28,8 @@ extension ControlLoop {
         let isCalm = !isBuying && self.isCalm && plan.preemptions.isEmpty
         if let due = emptying.first(where: { $0.value.isDue && $0.value.evictedMillis == nil }) {
             let isAlone = emptying.allSatisfy { $0.value.evictedMillis == nil }
-            guard isCalm, isAlone, !reserved.contains(due.key) else { return self.cancelEmptying(due.key, now) }
-            try self.empty(due.key, due.value, self.settled(plan, snapshot, closing: reserved), now)
+            guard isCalm, isAlone, !reserved.contains(due.key) else { return self.issue(.cancelEmptying(due.key)) }
+            try self.empty(due.key, self.settled(plan, snapshot, closing: reserved))
         } else if emptying.isEmpty, isCalm {
             try self.chooseNodeToEmpty(plan, snapshot, besides: reserved, now)
         }
@@ -93,8 +93,7 @@ extension ControlLoop {
             var open = limits
             open.closedNodes.subtract(self.replacements(of: node.name))
             if try self.move(off: node, snapshot, open, self.poolsWithoutLeaving) != nil {
-                self.scaleDowns.empty(node.name, Emptying())
-                return
+                return self.issue(.beginEmptying(node.name))
             }
             if try self.replace(node, snapshot, limits, now) { return }
         }

@@ -6,11 +6,9 @@ import SchedulingModel
 /// replacement pods have other nodes.
 extension ControlLoop {
     /// Checks again that the node's pods fit elsewhere. Then evicts either all of them or none.
-    mutating func empty(
-        _ name: NodeName, _ before: Emptying, _ snapshot: ClusterSnapshot, _ now: Int64
-    ) throws(RefusedPlan) {
+    mutating func empty(_ name: NodeName, _ snapshot: ClusterSnapshot) throws(RefusedPlan) {
         guard let node = self.nodes[name], let claim = self.claim(of: node) else {
-            return self.cancelEmptying(name, now)
+            return self.issue(.cancelEmptying(name))
         }
         let owned = self.owned(node, by: claim)
         // The node already counts as being scaled down. Add it back to the pool's count and budget, so that the trial
@@ -21,24 +19,32 @@ extension ControlLoop {
         var pools = self.poolsWithoutLeaving
         for index in pools.indices where pools[index].name == claim.pool { pools[index].nodeCount += 1 }
         guard let move = try self.move(off: owned, snapshot, limits, pools) else {
-            return self.cancelEmptying(name, now)
+            return self.issue(.cancelEmptying(name))
         }
-        var emptying = before
+        let moved = move.moves.compactMap { self.pods[$0.pod]?.state }
+        let waitMillis = Int64(JobLosses(snapshot.pods).waitSeconds(afterEvicting: moved)) * 1000
+        self.issue(
+            .move(.init(node: name, assignments: move.moves, jobWaitMillis: waitMillis, idle: limits.closedNodes)))
+    }
+
+    mutating func evict(for move: Command.Move, _ now: Int64) {
+        let name = move.node
+        guard case .emptying(var emptying)? = self.scaleDowns[name] else { return }
         emptying.isRemembered = false
         emptying.evictedMillis = now
-        for assignment in move.moves {
-            guard let pod = self.pods[assignment.pod] else { continue }
+        let moved = move.assignments.compactMap { self.pods[$0.pod] }
+        for pod in moved {
             emptying.evicted.insert(pod.uid)
             self.evict(pod, because: .consolidated(name))
         }
-        let moved = move.moves.compactMap { self.pods[$0.pod]?.state }
-        emptying.jobWaitMillis = Int64(JobLosses(snapshot.pods).waitSeconds(afterEvicting: moved)) * 1000
-        emptying.idle = limits.closedNodes
-        emptying.returns = self.awaitedReturns(of: move.moves.map(\.pod))
+        emptying.jobWaitMillis = move.jobWaitMillis
+        emptying.idle = move.idle
+        emptying.returns = Dictionary(grouping: moved) { AwaitedReturn.Kind($0.state) }
+            .map { AwaitedReturn(kind: $0.key, count: $0.value.count) }
         for awaited in emptying.returns {
             self.consolidation.rest(awaited.kind, untilMillis: now + self.configuration.restMillis)
         }
-        self.noteRest(on: Set(move.moves.map(\.node)), now)
+        self.noteRest(on: Set(move.assignments.map(\.node)), now)
         self.scaleDowns.empty(name, emptying)
     }
 
@@ -50,22 +56,10 @@ extension ControlLoop {
         for token in tokens { self.launches.rest(token, untilMillis: until) }
     }
 
-    private func awaitedReturns(of moved: [PodKey]) -> [AwaitedReturn] {
-        let kinds = moved.compactMap { self.pods[$0].map { AwaitedReturn.Kind($0.state) } }
-        let counts = kinds.reduce(into: [:]) { $0[$1, default: 0] += 1 }
-        var before: [AwaitedReturn.Kind: Set<String>] = [:]
-        for pod in self.pods.values {
-            let kind = AwaitedReturn.Kind(pod.state)
-            if counts[kind] != nil { before[kind, default: []].insert(pod.uid) }
-        }
-        return counts.map { AwaitedReturn(kind: $0.key, count: $0.value, before: before[$0.key] ?? []) }
-    }
-
     /// The nodes of the pods that replace the evicted ones.
     private func placesOfReturned(_ awaited: AwaitedReturn) -> [NodeName] {
-        self.pods.values.filter { pod in
+        awaited.arrived.compactMap { self.pods[$0] }.filter { pod in
             !pod.state.isTerminating && AwaitedReturn.Kind(pod.state) == awaited.kind
-                && !awaited.before.contains(pod.uid)
         }.compactMap(self.place)
     }
 
@@ -88,9 +82,7 @@ extension ControlLoop {
         guard let tainted = emptying.taintedMillis, now >= tainted + self.configuration.settleMillis else {
             return false
         }
-        let occupants = self.pods.values.filter { pod in
-            !pod.state.isDaemonOrStaticPod && self.place(of: pod) == name
-        }
+        let occupants = self.pods(on: name).filter { !$0.state.isDaemonOrStaticPod }
         guard let evicted = emptying.evictedMillis else {
             if occupants.isEmpty {
                 guard emptying.isRemembered else { return true }

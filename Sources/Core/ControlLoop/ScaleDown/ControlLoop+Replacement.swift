@@ -24,9 +24,7 @@ extension ControlLoop {
             atSeconds: self.wallSeconds)
         let headroom = self.countedPools.first { $0.name == found?.pool }?.headroom ?? 0
         guard let found, headroom > 0 else { return false }
-        self.launches.buy(1, found.key, of: found.pool, replacing: node.name, self.poolView)
-        self.consolidation.noteReplacement(
-            of: node.name, untilMillis: now + self.configuration.restMillis)
+        self.issue(.buyReplacement(of: node.name, found.id))
         return true
     }
 

@@ -8,8 +8,6 @@ extension ControlLoop {
     /// Continues each scale-down. The node is tainted first; its machine is deleted if no pod uses the node for a while
     /// after the taint was seen.
     mutating func settleScaleDowns(_ now: Int64) {
-        guard !self.scaleDowns.steps.isEmpty else { return }
-        let users = self.nodesInUse()
         for (name, step) in self.scaleDowns.steps.sorted(by: { $0.key < $1.key }) {
             guard let node = self.nodes[name], let machine = node.machine,
                 let token = self.launches.token(of: machine),
@@ -30,7 +28,7 @@ extension ControlLoop {
                 guard let tainted = self.scaleDowns.noteTaint(of: name, isTainted: isTainted, now),
                     now >= tainted + self.configuration.settleMillis
                 else { continue }
-                if users.contains(name) {
+                if self.isInUse(name) {
                     self.scaleDowns.cancel(name)
                     self.scaleDowns.noteUse(of: name)
                 } else {
@@ -65,12 +63,12 @@ extension ControlLoop {
             let price = self.price(of: launch.claim)
             for machine in launch.claim.machines(.joined) {
                 guard let name = self.cluster.nodeByMachine[machine], let node = self.nodes[name] else { continue }
-                if wanted.contains(name) || node.refusesDisruption { self.cancelEmptying(name, now) }
-                if wanted.contains(name) || node.refusesDisruption, case .draining? = self.scaleDowns[name] {
-                    self.scaleDowns.cancel(name)
-                    // The node accepts pods again. If its taint was never written, no watch event will trigger a cycle,
-                    // so request one.
-                    self.outbox.requestCycle()
+                if wanted.contains(name) || node.refusesDisruption {
+                    switch self.scaleDowns[name] {
+                    case .emptying: self.issue(.cancelEmptying(name))
+                    case .draining: self.issue(.keep(name))
+                    case .cancelled, nil: break
+                    }
                 }
                 guard !isArriving, !holders.contains(name), !wanted.contains(name), self.scaleDowns[name] == nil,
                     self.interruptions.notices[name] == nil
@@ -84,7 +82,7 @@ extension ControlLoop {
                         mustStay: node.refusesDisruption))
             }
         }
-        self.scaleDowns.noteIdle(idle)
+        self.issue(.noteIdle(idle))
         guard owned.contains(where: { ($0.emptySinceSeconds ?? .max) < 0 }) else { return }
         var planner = ConsolidationPlanner(configuration: self.configuration.planner)
         planner.emptyDelaySeconds = 0
@@ -93,6 +91,14 @@ extension ControlLoop {
             atSeconds: now / 1000)
         let ending = Set(given.compactMap { self.nodes[$0.node]?.slice })
         let hosts = owned.map(\.name).filter { self.nodes[$0]?.slice.map(ending.contains) ?? false }
-        for name in given.map(\.node) + hosts { self.scaleDowns.drain(name) }
+        let leaving = Set(given.map(\.node) + hosts)
+        let warm = owned.filter {
+            !leaving.contains($0.name) && self.templates.pool(named: $0.pool)?.warmNodes ?? 0 > 0
+        }
+        for node in owned.filter({ leaving.contains($0.name) }).sorted(by: { $0.name < $1.name }) {
+            let slice = self.nodes[node.name]?.slice
+            let others = slice == nil ? [] : snapshot.nodes.filter { $0.slice == slice }.map(\.name)
+            self.issue(.drain(node.name, unused: others + warm.filter { $0.pool == node.pool }.map(\.name)))
+        }
     }
 }

@@ -37,9 +37,7 @@ extension ControlLoop {
             !node.refusesDisruption,
             now >= since + self.configuration.unreadyMillis, self.scaleDowns[node.name] == nil
         else { return false }
-        return !self.pods.values.contains { pod in
-            !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod) && self.place(of: pod) == node.name
-        }
+        return self.pods(on: node.name).allSatisfy { $0.state.isDaemonOrStaticPod || self.isLeaving($0) }
     }
 
     var deadNodeDeadlines: [Int64] {

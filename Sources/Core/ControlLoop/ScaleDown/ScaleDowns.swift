@@ -42,6 +42,20 @@ struct ScaleDowns: Sendable {
         self.idleSince[name] = nil
     }
 
+    /// Notes a pod that may replace an evicted one.
+    ///
+    /// - Parameter known: What was known under the pod's name before.
+    mutating func noteReturn(of pod: ObservedPod, known: ObservedPod?) {
+        for case (let name, .emptying(var emptying)) in self.steps where !emptying.returns.isEmpty {
+            let kind = AwaitedReturn.Kind(pod.state)
+            guard known?.uid != pod.uid || known.map({ AwaitedReturn.Kind($0.state) }) != kind,
+                let index = emptying.returns.firstIndex(where: { $0.kind == kind })
+            else { continue }
+            emptying.returns[index].arrived.insert(pod.state.key)
+            self.steps[name] = .emptying(emptying)
+        }
+    }
+
     /// - Returns: Since when the taint of a draining node has been seen; nil if the node is not tainted.
     mutating func noteTaint(of name: NodeName, isTainted: Bool, _ now: Int64) -> Int64? {
         guard case .draining(let since)? = self.steps[name] else { return nil }

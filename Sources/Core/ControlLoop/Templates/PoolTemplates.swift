@@ -57,6 +57,11 @@ struct PoolTemplates: Sendable {
         self.describe()
     }
 
+    /// Takes over what a survey has learned about the same pools.
+    mutating func adoptLessons(of surveyed: PoolTemplates) {
+        if surveyed.revisions == self.revisions { self = surveyed }
+    }
+
     /// A node briefly lacks a DaemonSet pod while that pod is replaced. Such a node gets the DaemonSet requests of
     /// other or earlier nodes of its kind.
     private func withAllDaemons(_ nodes: [SeenNode]) -> [SeenNode] {

@@ -1,0 +1,64 @@
+import PlacementVerifier
+import SchedulingModel
+
+/// The result of the slow half of a cycle: what to buy, scale down and evict. It describes the cluster as it was when
+/// the survey began; `ControlLoop.act(on:_:)` carries out what still holds.
+struct CapacitySurvey: Sendable {
+    struct Step: Sendable {
+        var command: Command
+        var grounds: Grounds
+        /// The pods that the command is meant to help. It stays useful while some of them still wait.
+        var served: [PodKey: PodFacts] = [:]
+        /// The pods on the nodes to which the command moves others.
+        var neighbours: Set<String> = []
+
+        typealias PodFacts = (facts: Grounds.Pod, state: PodState)
+    }
+
+    /// The loop's state that a survey carries on: timers, and what it has learned and tried.
+    struct Memory: Sendable {
+        var templates: PoolTemplates
+        var vain: VainPurchases
+        var purchaseTimes: PurchaseTimes
+        var consolidation: ConsolidationState
+        var pinned: PinnedPods
+        var partialGangs: PartialGangs
+    }
+
+    /// The state on which all purchases and scale-downs of the survey rest.
+    struct Basis: Sendable {
+        var pools: [NodePool]
+        var budgets: [DisruptionBudget]
+        /// The launches that existed, and how many this process had begun.
+        var tokens: Set<String>
+        var tokenCount: Int
+        var blocked: Set<NodeOffering.ID>
+        var leeways: [String: PoolLeeway]
+    }
+
+    /// What to report if every step is carried out.
+    var decision = CapacityDecision()
+    var steps: [Step] = []
+    /// Nil on a replica that does not lead, whose survey is only reported.
+    var lead: (basis: Basis, memory: Memory)?
+}
+
+/// What one cycle decided about nodes.
+struct CapacityDecision: Sendable {
+    /// Nil if there was nothing to decide.
+    var purchases: PurchasePlan?
+    /// For each pending pod that waits for a new node, the offering that is being bought or launched.
+    var newNodes: [PodKey: OfferingKey] = [:]
+    var keptNodes: [KeptNode] = []
+    /// For each pod that waits for a node that has joined but is still starting, that node.
+    var startingNodes: [PodKey: NodeName] = [:]
+    /// Why the verifier rejected a trial, which is a bug in Berth. The survey ended there.
+    var violations: [Violation] = []
+
+    /// Corrects the report of a purchase that was reduced to `bought`, or dropped.
+    mutating func correct(_ planned: Purchase, to bought: Purchase?) {
+        for pod in Set(planned.pods).subtracting(bought?.pods ?? []) { self.newNodes[pod] = nil }
+        let index = self.purchases?.purchases.firstIndex(of: planned)
+        if let index { self.purchases?.purchases.replaceSubrange(index...index, with: bought.map { [$0] } ?? []) }
+    }
+}

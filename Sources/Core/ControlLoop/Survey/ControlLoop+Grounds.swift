@@ -1,0 +1,164 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Records what a command rests on, and checks later whether that still holds.
+extension ControlLoop {
+    func step(for command: Command) -> CapacitySurvey.Step {
+        var step = CapacitySurvey.Step(command: command, grounds: self.grounds(of: command))
+        for pod in command.servedPods.compactMap({ self.pods[$0] }) {
+            step.served[pod.state.key] = (self.facts(of: pod), pod.state)
+        }
+        if case .move(let move) = command { step.neighbours = Set(self.neighbours(of: move).map(\.uid)) }
+        return step
+    }
+
+    /// The step's command as far as it still holds; nil if it is stale. A purchase for single pods shrinks with them.
+    func revised(_ step: CapacitySurvey.Step) -> Command? {
+        guard self.grounds(of: step.command) == step.grounds else { return nil }
+        if case .move(let move) = step.command {
+            let neighbours = self.neighbours(of: move)
+            let isAsPlanned = neighbours.allSatisfy { step.neighbours.contains($0.uid) }
+            return isAsPlanned || self.fits(move, beside: neighbours) ? step.command : nil
+        }
+        let waiting = step.served.filter { self.pods[$0.key].map(self.facts) == $0.value.facts }
+        guard waiting.count < step.served.count else { return step.command }
+        guard !waiting.isEmpty else { return nil }
+        guard case .buy(let purchase, _) = step.command else { return step.command }
+        guard purchase.group == nil else { return nil }
+        return .buy(
+            purchase.reduced(from: step.served.values.map(\.state), to: waiting.values.map(\.state)), minCount: 1)
+    }
+
+    private func grounds(of command: Command) -> Grounds {
+        var grounds = Grounds()
+        switch command {
+        case .buy(let purchase, _):
+            if let gang = purchase.group {
+                grounds.groups[gang] = self.groups[gang]
+                grounds.answers[gang] = self.interruptions.answers[gang]
+            }
+        case .buyReplacement(let node, _), .beginEmptying(let node): self.addWithPods(node, to: &grounds)
+        case .drain(let node, let unused):
+            self.addWithPods(node, to: &grounds)
+            grounds.rules = unused.map { self.nodes[$0] != nil && !self.isInUse($0) }
+        case .move(let move):
+            let keys = move.assignments.map(\.pod)
+            self.addWithPods(move.node, to: &grounds)
+            self.addMembers(of: Set(keys.compactMap { self.pods[$0]?.state.group }), to: &grounds)
+            for target in Set(move.assignments.map(\.node)) { self.add(target, to: &grounds) }
+            grounds.rules = [self.decisions.isEvicting, self.budgetsAllow(keys)] + self.areReplaced(keys)
+        case .answer: grounds.answers = self.interruptions.answers
+        case .moveGang(let gang):
+            grounds.answers[gang] = self.interruptions.answers[gang]
+            let members = self.holders(of: gang)
+            for pod in members { grounds.pods[pod.state.key] = self.facts(of: pod) }
+            grounds.rules = self.areReplaced(members.map(\.state.key))
+        case .evict(let reasons, let groups, _):
+            let keys = reasons.keys.sorted()
+            for pod in keys.compactMap({ self.pods[$0] }) {
+                grounds.pods[pod.state.key] = self.facts(of: pod)
+                if pod.state.node == nil, let node = pod.pinnedNode { self.addWithPods(node, to: &grounds) }
+            }
+            self.addMembers(of: Set(groups), to: &grounds)
+            grounds.rules = [self.budgetsAllow(keys)] + self.areReplaced(keys)
+        // These commands harm nobody if they are stale, or check the present state themselves.
+        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices:
+            break
+        }
+        return grounds
+    }
+
+    private func facts(of pod: ObservedPod) -> Grounds.Pod {
+        Grounds.Pod(
+            uid: pod.uid, place: self.place(of: pod), isBound: pod.state.node != nil, isLeaving: self.isLeaving(pod),
+            isInterrupted: self.place(of: pod).map { self.interruptions.notices[$0] != nil } ?? false,
+            mayBeDisrupted: pod.isRecreated && !pod.state.refusesDisruption)
+    }
+
+    private func add(_ name: NodeName, to grounds: inout Grounds) {
+        grounds.nodes[name] = self.nodes[name].map {
+            Grounds.Node(state: $0, isInterrupted: self.interruptions.notices[name] != nil, step: self.scaleDowns[name])
+        }
+    }
+
+    private func addWithPods(_ name: NodeName, to grounds: inout Grounds) {
+        self.add(name, to: &grounds)
+        for pod in self.pods(on: name) where !pod.state.isDaemonOrStaticPod {
+            grounds.pods[pod.state.key] = self.facts(of: pod)
+        }
+    }
+
+    private func addMembers(of groups: Set<PodGroupKey>, to grounds: inout Grounds) {
+        for group in groups {
+            grounds.groups[group] = self.groups[group]
+            for pod in self.cluster.members(of: group) { grounds.pods[pod.state.key] = self.facts(of: pod) }
+        }
+    }
+
+    // MARK: Moves
+
+    /// The pods that stay on the nodes to which others move.
+    private func neighbours(of move: Command.Move) -> [ObservedPod] {
+        let moved = Set(move.assignments.map(\.pod))
+        return Set(move.assignments.map(\.node)).flatMap(self.pods(on:)).filter { !moved.contains($0.state.key) }
+    }
+
+    /// Whether the moved pods still fit on their planned nodes. Only these nodes are examined.
+    private func fits(_ move: Command.Move, beside neighbours: [ObservedPod]) -> Bool {
+        var states = neighbours.map { pod in
+            var state = pod.state
+            if let node = self.place(of: pod) { state.schedulingPhase = .bound(node) }
+            if let assignment = self.decisions.assignment(of: state.key) { state.holdDevices(of: assignment) }
+            return state
+        }
+        for var state in move.assignments.compactMap({ self.pods[$0.pod]?.state }) {
+            state.startAgain()
+            states.append(state)
+        }
+        for index in states.indices { states[index].group = nil }
+        let nodes = Set(move.assignments.map(\.node)).compactMap { self.nodes[$0] }
+        let snapshot = ClusterSnapshot(nodes: nodes, pods: states, topology: self.topology)
+        var solver = SolverState(snapshot)
+        for assignment in move.assignments {
+            guard let pod = snapshot.podIndex(of: assignment.pod), let node = snapshot.nodeIndex(of: assignment.node),
+                let place = solver.fit(pod, on: node)
+            else { return false }
+            solver.assume(pod, place)
+        }
+        return true
+    }
+}
+
+extension Command {
+    /// The pods for whose sake the command is given.
+    fileprivate var servedPods: [PodKey] {
+        switch self {
+        case .buy(let purchase, _): purchase.pods
+        case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
+        case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
+            .cancelEmptying, .move, .postponeNotices, .answer, .moveGang:
+            []
+        }
+    }
+}
+
+extension Purchase {
+    /// The purchase for the pods that still wait. It shrinks by the resource of which the least is left, and is rounded
+    /// down to at least one node: the next survey buys what is then missing.
+    fileprivate func reduced(from all: [PodState], to waiting: [PodState]) -> Purchase {
+        func total(_ pods: [PodState]) -> ResourceAmounts { pods.reduce(into: ResourceAmounts()) { $0.addPod($1) } }
+        let (before, left) = (total(all), total(waiting))
+        let amounts =
+            before.entries.map { (Double(left[$0.name]), Double($0.amount)) }
+            + [(waiting.reduce(0) { $0 + Double($1.deviceCount) }, all.reduce(0) { $0 + Double($1.deviceCount) })]
+        let counts = amounts.filter { $0.1 > 0 }.map { Int(Double(self.nodeCount) * $0.0 / $0.1) }
+        var purchase = self
+        purchase.nodeCount = max(1, counts.min() ?? 1)
+        purchase.pods = waiting.map(\.key).sorted()
+        func scaled(_ price: Int64) -> Int64 { price / Int64(self.nodeCount) * Int64(purchase.nodeCount) }
+        purchase.pricePerHourMicroUSD = scaled(self.pricePerHourMicroUSD)
+        purchase.expectedCostPerHourMicroUSD = scaled(self.expectedCostPerHourMicroUSD)
+        purchase.onDemandPricePerHourMicroUSD = self.onDemandPricePerHourMicroUSD.map(scaled)
+        return purchase
+    }
+}

@@ -1,0 +1,39 @@
+import SchedulingModel
+
+/// The facts that one command rests on. They are read when the survey issues the command, and again before the loop
+/// carries it out. They cover only what the command touches, so that changes elsewhere do not make it stale.
+struct Grounds: Equatable, Sendable {
+    struct Pod: Equatable {
+        var uid: String
+        /// The node on which the pod is or will be.
+        var place: NodeName?
+        var isBound: Bool
+        var isLeaving: Bool
+        var isInterrupted: Bool
+        var mayBeDisrupted: Bool
+    }
+
+    struct Node: Equatable {
+        var state: NodeState
+        var isInterrupted: Bool
+        var step: ScaleDowns.Step?
+    }
+
+    /// Pods and nodes that do not exist are left out.
+    var pods: [PodKey: Pod] = [:]
+    var nodes: [NodeName: Node] = [:]
+    var groups: [PodGroupKey: PodGroup] = [:]
+    var answers: [PodGroupKey: InterruptionAnswer] = [:]
+    /// The results of the other rules that apply, such as budgets.
+    var rules: [Bool] = []
+}
+
+/// What a pool may still give up.
+struct PoolLeeway: Sendable {
+    /// The nodes above the pool's minimum.
+    var spareCount: Int
+    /// The nodes that the pool's disruption budget still allows.
+    var budget: Int
+
+    func covers(_ other: PoolLeeway) -> Bool { self.spareCount >= other.spareCount && self.budget >= other.budget }
+}
