@@ -8,7 +8,7 @@ struct InterruptedNodeStateTests {
     private static let node = NodeName("n")
     private static let gang = PodGroupKey(namespace: "ml", name: "g")
 
-    private static func announcement(_ millis: Int64) -> AnnouncedNotices.Announcement {
+    private static func announcement(_ millis: Instant) -> AnnouncedNotices.Announcement {
         .init(atMillis: millis, comesBack: false, source: "cloud")
     }
 
@@ -94,7 +94,7 @@ struct InterruptedNodeStateTests {
 }
 
 extension CheckpointMarks {
-    fileprivate mutating func written(_ outbox: inout Outbox, at now: Int64) -> [CheckpointMark] {
+    fileprivate mutating func written(_ outbox: inout Outbox, at now: Instant) -> [CheckpointMark] {
         self.step(&outbox, now)
         return outbox.takePoolActions().compactMap { if case .mark(_, let mark) = $0.kind { mark } else { nil } }
     }

@@ -14,7 +14,7 @@ struct NodeLaunchesTests {
         self.launches.listed("gpus", .machines([]), askedAt: 0, Self.view(), &self.outbox)
     }
 
-    private static func view(at now: Int64 = 0) -> PoolView {
+    private static func view(at now: Instant = 0) -> PoolView {
         var templates = PoolTemplates()
         templates.declare([CapacityWorld.pool()])
         return PoolView(cluster: ObservedState(), templates: templates, now: now)
@@ -61,7 +61,7 @@ struct NodeLaunchesTests {
     @Test("a machine without a claim counts for its pool at once, and gets a claim from a list a minute later")
     mutating func orphan() {
         let list = PoolResult.machines([.init(id: self.machine, offering: CapacityWorld.spot, token: "old")])
-        for now: Int64 in [0, 59_999, 60_000] {
+        for now: Instant in [0, 59_999, 60_000] {
             self.launches.listed("gpus", list, askedAt: now, Self.view(at: now), &self.outbox)
             #expect(self.launches.countedPools(Self.view()).map(\.nodeCount) == [1])
             #expect(self.launches.token(of: self.machine) == (now == 60_000 ? "old" : nil))

@@ -21,16 +21,16 @@ private struct SurveyWorld {
     mutating func survey(after millis: Int64 = 0) throws -> CapacitySurvey {
         self.world.pass(millis)
         var loop = self.world.loop
-        let snapshot = loop.takeSnapshot(self.world.now).snapshot
+        let snapshot = loop.takeSnapshot(Instant(millis: self.world.now)).snapshot
         let plan = try Planner(configuration: loop.configuration.planner).plan(snapshot)
-        return loop.surveyCapacity(plan, snapshot, isNews: true, self.world.now)
+        return loop.surveyCapacity(plan, snapshot, isNews: true, Instant(millis: self.world.now))
     }
 
     @discardableResult
     mutating func act(on survey: CapacitySurvey, after events: [Event] = []) -> CapacityDecision {
         self.world.now += 1000
         self.world.apply(events)
-        let decision = self.world.loop.act(on: survey, self.world.now)
+        let decision = self.world.loop.act(on: survey, Instant(millis: self.world.now))
         self.asksAgain = self.world.loop.outbox.takeCycleRequest()
         self.world.apply(.tick)
         return decision

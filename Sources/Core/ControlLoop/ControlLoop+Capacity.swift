@@ -5,7 +5,7 @@ import SchedulingModel
 extension ControlLoop {
     /// Advances the scale-downs, interruptions, launches, taint writes and checkpoint marks. Each of these operations
     /// has at most one action in progress.
-    mutating func stepCapacity(_ now: Int64) {
+    mutating func stepCapacity(_ now: Instant) {
         guard self.isLeader, self.hasSynced else { return }
         self.settleScaleDowns(now)
         self.stepNotices(now)
@@ -15,7 +15,7 @@ extension ControlLoop {
     }
 
     /// Passes the result of a pool action to the component that requested it.
-    mutating func finishPool(_ id: ActionID, _ result: PoolResult, _ now: Int64) {
+    mutating func finishPool(_ id: ActionID, _ result: PoolResult, _ now: Instant) {
         guard let (kind, since) = self.outbox.finishPoolCall(id) else { return }
         let view = self.poolView
         switch kind {
@@ -40,7 +40,7 @@ extension ControlLoop {
 
     /// On becoming leader: adopts the launch claims, requests the provider's machine lists, and reads the interruption
     /// signals of all nodes.
-    mutating func takeOverCapacity(_ now: Int64) {
+    mutating func takeOverCapacity(_ now: Instant) {
         self.launches.takeOver(self.poolView, &self.outbox)
         for node in self.nodes.values.sorted(by: { $0.name < $1.name }) { self.noteNode(node, now) }
     }
@@ -57,7 +57,7 @@ extension ControlLoop {
     }
 
     /// The times at which a cycle must run because a decision about nodes may change.
-    var capacityCycleDeadlines: [Int64] {
+    var capacityCycleDeadlines: [Instant] {
         guard self.managesNodes else { return [] }
         var deadlines = self.scaleDowns.idleSince.values.map { $0 + self.configuration.idleMillis }
         deadlines += self.purchaseTimes.deadlines(delayMillis: self.configuration.purchaseDelayMillis)
@@ -67,7 +67,7 @@ extension ControlLoop {
     }
 
     /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.
-    var capacityDeadlines: [Int64] {
+    var capacityDeadlines: [Instant] {
         guard
             self.managesNodes || !self.checkpointMarks.isEmpty
                 || !self.interruptions.lifted.isEmpty

@@ -4,7 +4,7 @@ import SchedulingModel
 
 extension ControlLoop {
     /// One scheduling cycle: takes a snapshot, plans, and verifies the plan. A leader also requests the actions.
-    mutating func runCycle(_ now: Int64) {
+    mutating func runCycle(_ now: Instant) {
         if self.isLeader { self.markInterruptedPods() }
         let (snapshot, changes) = self.takeSnapshot(now)
         self.cycleCount += 1
@@ -31,10 +31,11 @@ extension ControlLoop {
         let digest = asked < self.outbox.podActions.count ? SnapshotDigest.text(of: snapshot) : ""
         if !digest.isEmpty { self.decisions.noteDigest(digest, of: self.cycleCount) }
         let decisions = self.outbox.podActions[asked...].map {
-            DecisionRecord(atMillis: now, cycle: self.cycleCount, snapshotDigest: digest, action: $0)
+            DecisionRecord(atMillis: now.millis, cycle: self.cycleCount, snapshotDigest: digest, action: $0)
         }
         self.published = PublishedPlan(
-            cycle: self.cycleCount, atMillis: now, snapshot: snapshot, plan: self.addingStuckPods(plan, snapshot),
+            cycle: self.cycleCount, atMillis: now.millis, snapshot: snapshot,
+            plan: self.addingStuckPods(plan, snapshot),
             verdict: verdict, decisions: decisions)
         let unbound = self.unboundPods
         self.published?.unbound = unbound

@@ -41,15 +41,15 @@ public struct ControlLoop: Sendable {
     var checkpointMarks = CheckpointMarks()
     /// The commands of the survey in progress. Empty except on a survey's draft of the loop.
     var issued: [CapacitySurvey.Step] = []
-    private var cycleDueMillis: Int64?
+    private var cycleDueMillis: Instant?
     /// When the last cycle ran.
-    private(set) var cycleMillis = Int64.min
+    private(set) var cycleMillis = Instant.min
     var cycleCount: UInt64 = 0
     var kept = KeptSnapshot()
     /// The planner's indexed form of the cluster, kept from the last cycle for reuse.
     var compiled = CompiledCluster()
     /// The time of the last event.
-    private(set) var lastMillis: Int64 = .min
+    private(set) var lastMillis: Instant = .min
 
     public init(configuration: ControlLoopConfiguration = ControlLoopConfiguration()) {
         self.configuration = configuration
@@ -79,7 +79,7 @@ public struct ControlLoop: Sendable {
         if self.isLeader {
             deadlines += self.decisions.deadlines + self.capacityDeadlines + self.preemptions.writeDeadlines
         }
-        return deadlines.min()
+        return deadlines.min()?.millis
     }
 
     /// Takes one event, runs a cycle if one is due, and returns the actions to perform now.
@@ -92,7 +92,7 @@ public struct ControlLoop: Sendable {
     /// - Complexity: A cycle runs the planner over the whole cluster. Recording one watch event is mostly a dictionary
     ///   write.
     public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
-        let now = max(time, self.lastMillis)
+        let now = max(Instant(millis: time), self.lastMillis)
         self.lastMillis = now
         for event in events { self.note(event, now) }
         self.passTime(now)
@@ -125,7 +125,7 @@ public struct ControlLoop: Sendable {
     /// after every `apply`.
     package mutating func takeLeftOverNodes() -> [LeftOverNode] { self.outbox.takeLeftOverNodes() }
 
-    private mutating func note(_ event: Event, _ now: Int64) {
+    private mutating func note(_ event: Event, _ now: Instant) {
         switch event {
         case .observed(let cluster): guard self.replaceAll(by: cluster, now) else { return }
         case .topologyChanged(let topology): self.cluster.take(topology)
@@ -175,14 +175,11 @@ public struct ControlLoop: Sendable {
 
     // MARK: Time
 
-    /// Converts an event time to milliseconds since 1970.
-    func wallMillis(_ now: Int64) -> Int64 { self.configuration.epochMillis + now }
-
     /// The wall-clock time of the last event, in seconds since 1970.
-    var wallSeconds: Int64 { self.wallMillis(self.lastMillis) / 1000 }
+    var wallSeconds: Int64 { self.configuration.wallTime(at: self.lastMillis).seconds }
 
     /// Handles everything that is due without an event.
-    private mutating func passTime(_ now: Int64) {
+    private mutating func passTime(_ now: Instant) {
         if self.isLeader {
             self.resumeDecisions(now)
             if self.preemptions.takeDueWrites(now) { self.outbox.requestCycle() }
@@ -195,7 +192,7 @@ public struct ControlLoop: Sendable {
     }
 
     /// Times after the last cycle at which a new cycle may decide differently, even if no event arrives.
-    private var cycleDeadlines: [Int64] {
+    private var cycleDeadlines: [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         if self.isLeader {
             deadlines += self.pinned.deadlines + self.partialGangs.deadlines
@@ -207,21 +204,21 @@ public struct ControlLoop: Sendable {
     }
 
     /// Schedules a requested cycle for `debounceMillis` from now. Events that arrive until then share that cycle.
-    private mutating func scheduleCycle(_ now: Int64) {
+    private mutating func scheduleCycle(_ now: Instant) {
         guard self.outbox.takeCycleRequest(), self.hasSynced, self.cycleDueMillis == nil else { return }
         self.cycleDueMillis = now + self.configuration.debounceMillis
     }
 
     // MARK: Leadership
 
-    private mutating func takeOver(_ now: Int64) {
+    private mutating func takeOver(_ now: Instant) {
         guard !self.isLeader else { return }
         self.isLeader = true
         self.takeOverCapacity(now)
         self.decisions.takeOver(now)
     }
 
-    private mutating func stepDown(_ now: Int64) {
+    private mutating func stepDown(_ now: Instant) {
         self.isLeader = false
         self.outbox.stepDown()
         self.decisions.stepDown(now)

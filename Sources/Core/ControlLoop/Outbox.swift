@@ -6,8 +6,8 @@ struct Outbox: Sendable {
     /// The actions on pods that the caller has not collected yet.
     private(set) var podActions: [Action] = []
     private var poolActions: [PoolAction] = []
-    private var podCalls: [ActionID: (action: Action, sinceMillis: Int64)] = [:]
-    private var poolCalls: [ActionID: (kind: PoolAction.Kind, sinceMillis: Int64)] = [:]
+    private var podCalls: [ActionID: (action: Action, sinceMillis: Instant)] = [:]
+    private var poolCalls: [ActionID: (kind: PoolAction.Kind, sinceMillis: Instant)] = [:]
     private var releaseRecords: [DecisionRecord] = []
     private var noticeRecords: [NoticeRecord] = []
     private var machineEvents: [MachineEvent] = []
@@ -24,14 +24,14 @@ struct Outbox: Sendable {
 
     // MARK: Requests
 
-    mutating func ask(_ kind: Action.Kind, _ now: Int64) -> ActionID {
+    mutating func ask(_ kind: Action.Kind, _ now: Instant) -> ActionID {
         let action = Action(id: self.nextActionID(), kind: kind)
         self.podCalls[action.id] = (action, now)
         self.podActions.append(action)
         return action.id
     }
 
-    mutating func ask(_ kind: PoolAction.Kind, _ now: Int64) -> ActionID {
+    mutating func ask(_ kind: PoolAction.Kind, _ now: Instant) -> ActionID {
         let id = self.nextActionID()
         self.poolCalls[id] = (kind, now)
         self.poolActions.append(PoolAction(id: id, kind: kind))
@@ -55,10 +55,11 @@ struct Outbox: Sendable {
     // MARK: Records
 
     /// Records a release for the audit log, under the cycle that decided it.
-    mutating func recordRelease(_ id: ActionID, of batch: ReleaseBatches.Batch, _ now: Int64) {
+    mutating func recordRelease(_ id: ActionID, of batch: ReleaseBatches.Batch, _ now: Instant) {
         guard let action = self.podCalls[id]?.action else { return }
         self.releaseRecords.append(
-            DecisionRecord(atMillis: now, cycle: batch.cycle, snapshotDigest: batch.snapshotDigest, action: action))
+            DecisionRecord(
+                atMillis: now.millis, cycle: batch.cycle, snapshotDigest: batch.snapshotDigest, action: action))
     }
 
     mutating func record(_ notice: NoticeRecord) { self.noticeRecords.append(notice) }
@@ -72,12 +73,12 @@ struct Outbox: Sendable {
     // MARK: Results
 
     /// - Returns: The action and when it was requested; nil if it is not in progress.
-    mutating func finishPodCall(_ id: ActionID) -> (action: Action, sinceMillis: Int64)? {
+    mutating func finishPodCall(_ id: ActionID) -> (action: Action, sinceMillis: Instant)? {
         self.podCalls.removeValue(forKey: id)
     }
 
     /// - Returns: The action and when it was requested; nil if it is not in progress.
-    mutating func finishPoolCall(_ id: ActionID) -> (kind: PoolAction.Kind, sinceMillis: Int64)? {
+    mutating func finishPoolCall(_ id: ActionID) -> (kind: PoolAction.Kind, sinceMillis: Instant)? {
         self.poolCalls.removeValue(forKey: id)
     }
 

@@ -2,7 +2,7 @@ import SchedulingModel
 
 extension ControlLoop {
     /// - Returns: Whether a plan could differ from the last one.
-    mutating func replaceAll(by cluster: ObservedCluster, _ now: Int64) -> Bool {
+    mutating func replaceAll(by cluster: ObservedCluster, _ now: Instant) -> Bool {
         let before = self.cluster
         self.kept = KeptSnapshot()
         self.cluster.replace(by: cluster)
@@ -28,7 +28,7 @@ extension ControlLoop {
     /// - Returns: Whether a plan could differ from the last one. A newer version with the same content is stored but
     ///   changes no plan.
     @discardableResult
-    mutating func see(_ pod: ObservedPod, _ now: Int64) -> Bool {
+    mutating func see(_ pod: ObservedPod, _ now: Instant) -> Bool {
         let key = pod.state.key
         let known = self.pods[key]
         if let known {
@@ -83,7 +83,7 @@ extension ControlLoop {
         return true
     }
 
-    mutating func noteNode(_ node: NodeState, _ now: Int64) {
+    mutating func noteNode(_ node: NodeState, _ now: Instant) {
         self.cluster.noteMachine(of: node)
         self.launches.noteIfLeftOver(node, self.poolView, &self.outbox)
         self.interruptions.forgetRecommendation(of: node.name)
@@ -93,7 +93,7 @@ extension ControlLoop {
         }
     }
 
-    mutating func noteNodeGone(_ name: NodeName, _ now: Int64) {
+    mutating func noteNodeGone(_ name: NodeName, _ now: Instant) {
         if self.isLeader { self.decisions.doubtPlacements(on: name, now) }
         self.cluster.forgetMachine(of: name)
         self.deadNodes.forget(name)

@@ -9,7 +9,7 @@ extension ControlLoop {
     /// reported it since the last cycle, or if a decision affects it in the last cycle or the current one.
     ///
     /// - Complexity: O(*k* log *n*) for *k* compared objects out of *n*, plus one pass over the pods.
-    mutating func takeSnapshot(_ now: Int64) -> (snapshot: ClusterSnapshot, changes: SnapshotChanges?) {
+    mutating func takeSnapshot(_ now: Instant) -> (snapshot: ClusterSnapshot, changes: SnapshotChanges?) {
         let decided = self.decidedFacts(now)
         var changes = self.kept.snapshot.map { self.changes(to: $0, decided, now) }
         var snapshot = self.kept.snapshot ?? self.snapshotWithoutGroups(decided, now)
@@ -31,14 +31,14 @@ extension ControlLoop {
         return (snapshot, changes)
     }
 
-    private func snapshotWithoutGroups(_ decided: DecidedFacts, _ now: Int64) -> ClusterSnapshot {
+    private func snapshotWithoutGroups(_ decided: DecidedFacts, _ now: Instant) -> ClusterSnapshot {
         ClusterSnapshot(
             nodes: self.nodes.values.map { Self.state($0, decided) },
             pods: self.pods.values.compactMap { self.fact($0, decided, now) }, topology: self.topology,
             budgets: self.budgets)
     }
 
-    private func changes(to snapshot: ClusterSnapshot, _ decided: DecidedFacts, _ now: Int64) -> SnapshotChanges {
+    private func changes(to snapshot: ClusterSnapshot, _ decided: DecidedFacts, _ now: Instant) -> SnapshotChanges {
         var changes = SnapshotChanges()
         let before = self.kept.decided
         let unsettled = before.unsettledGroups.union(decided.unsettledGroups)
@@ -68,7 +68,7 @@ extension ControlLoop {
 
     // MARK: Decisions
 
-    private mutating func decidedFacts(_ now: Int64) -> DecidedFacts {
+    private mutating func decidedFacts(_ now: Instant) -> DecidedFacts {
         var facts = DecidedFacts()
         let gathering = self.gatheringGroups(now)
         facts.gatheringGroups = gathering
@@ -116,7 +116,7 @@ extension ControlLoop {
     }
 
     /// The pod's state with its decisions applied; nil for a pod that neither holds capacity nor needs it any longer.
-    private func fact(_ pod: ObservedPod, _ decided: DecidedFacts, _ now: Int64) -> PodState? {
+    private func fact(_ pod: ObservedPod, _ decided: DecidedFacts, _ now: Instant) -> PodState? {
         guard var state = self.plannedState(pod, now) else { return nil }
         if state.schedulingPhase == .pending, let group = state.group, decided.gatheringGroups.contains(group) {
             state.schedulingPhase = .awaitingMembers
@@ -124,7 +124,7 @@ extension ControlLoop {
         return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
     }
 
-    private func plannedState(_ pod: ObservedPod, _ now: Int64) -> PodState? {
+    private func plannedState(_ pod: ObservedPod, _ now: Instant) -> PodState? {
         var state = pod.state
         if self.isLeaving(pod) {
             // The pod still holds its capacity, but must no longer count towards its gang's minimum.

@@ -12,7 +12,7 @@ struct ObservedState: Sendable {
     /// Whether a first list has arrived.
     private(set) var hasSynced = false
     /// Since when each terminating pod has been terminating.
-    private(set) var terminatingSince: [PodKey: Int64] = [:]
+    private(set) var terminatingSince: [PodKey: Instant] = [:]
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]
@@ -50,7 +50,7 @@ struct ObservedState: Sendable {
 
     mutating func remove(_ node: NodeName) { self.nodes[node] = nil }
 
-    mutating func take(_ pod: ObservedPod, _ now: Int64) {
+    mutating func take(_ pod: ObservedPod, _ now: Instant) {
         let key = pod.state.key
         self.index(key, from: self.pods.updateValue(pod, forKey: key), to: pod)
         if pod.state.isTerminating, self.terminatingSince[key] == nil { self.terminatingSince[key] = now }

@@ -8,7 +8,7 @@ extension ControlLoop {
     /// its gang can never be complete.
     ///
     /// - Parameter isNews: Whether the cluster may have changed since the last cycle.
-    mutating func evictFromUselessCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Int64) {
+    mutating func evictFromUselessCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) {
         self.notePartialGangs(plan, snapshot, isNews: isNews, now)
         var reasons: [PodKey: EvictionReason] = [:]
         for (key, reason) in self.uselessPins(isNews: isNews, now) { reasons[key] = reason }
@@ -44,7 +44,7 @@ extension ControlLoop {
     /// The pods to evict because they are pinned to a node that is gone or full. A pin (a required node affinity to one
     /// node) cannot be changed, so only a new pod helps. Pods that no controller would replace are not returned: they
     /// stay pending and report the reason (`addingStuckPods`).
-    private mutating func uselessPins(isNews: Bool, _ now: Int64) -> [(PodKey, EvictionReason)] {
+    private mutating func uselessPins(isNews: Bool, _ now: Instant) -> [(PodKey, EvictionReason)] {
         if isNews { self.pinned.lookAtStuck(now) }
         let useless = self.uselessPinsOfAll(now)
         if useless.isEmpty { return [] }
@@ -55,7 +55,7 @@ extension ControlLoop {
         return zip(useless, areReplaced).filter(\.1).map(\.0)
     }
 
-    private mutating func uselessPinsOfAll(_ now: Int64) -> [(PodKey, EvictionReason)] {
+    private mutating func uselessPinsOfAll(_ now: Instant) -> [(PodKey, EvictionReason)] {
         let due = self.pinned.takeDue(now)
         let waiting = self.pinned.holds.keys.sorted().compactMap { self.pods[$0] }.filter {
             !$0.state.isDaemonOrStaticPod

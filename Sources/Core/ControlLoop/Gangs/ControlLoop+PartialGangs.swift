@@ -6,7 +6,7 @@ import SchedulingModel
 extension ControlLoop {
     /// Chooses a gang to restart: the lowest priority first, then the youngest, then the last by key. Only one gang is
     /// restarted at a time, because its freed capacity may complete another gang.
-    mutating func gangToHoldAgain(_ snapshot: ClusterSnapshot, _ now: Int64) -> PodGroupKey? {
+    mutating func gangToHoldAgain(_ snapshot: ClusterSnapshot, _ now: Instant) -> PodGroupKey? {
         let due = self.partialGangs.takeDue(now)
         let hierarchy = GroupHierarchy(snapshot.groups)
         let ranks = due.filter { !self.partialGangs.isOnItsWay($0, within: self.configuration.joinMillis, now) }.map {
@@ -18,7 +18,7 @@ extension ControlLoop {
         return ranks.min { $0.importance != $1.importance ? $0.importance < $1.importance : $0.group > $1.group }?.group
     }
 
-    mutating func notePartialGangs(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Int64) {
+    mutating func notePartialGangs(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) {
         // Pods whose placement the API server refused do not count: they may be planned repeatedly and never be bound.
         let status = GangStatus(snapshot, plan, besides: self.decisions.refusals.keys, stuck: self.pinned.stuck)
         let incomplete = status.incompleteTopGroups.isEmpty ? [] : self.gangsToMend(status, snapshot)
@@ -82,7 +82,7 @@ extension ControlLoop {
 
     /// Leaf groups without a declared minimum that may still get members: a member was created recently, and no member
     /// has a node yet.
-    mutating func gatheringGroups(_ now: Int64) -> Set<PodGroupKey> {
+    mutating func gatheringGroups(_ now: Instant) -> Set<PodGroupKey> {
         let open = self.gathering.open(among: self.groups, now)
         guard !open.isEmpty else { return [] }
         let begun = self.pods.values.filter { pod in

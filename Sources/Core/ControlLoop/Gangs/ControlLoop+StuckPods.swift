@@ -13,11 +13,11 @@ extension ControlLoop {
 
     /// The time from which the gang can no longer become complete, because of a member that no controller replaces.
     /// That member is pinned to a node that is gone, or it has waited `leavingMillis` for a node on which it does not
-    /// fit. `Int64.max` if there is no such member.
-    func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot) -> Int64 {
+    /// fit. `Instant.max` if there is no such member.
+    func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot) -> Instant {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let losses = self.jobLosses
-        return self.pinned.holds.compactMap { key, pin -> Int64? in
+        return self.pinned.holds.compactMap { key, pin -> Instant? in
             guard let pod = self.pods[key], hierarchy.gang(of: pod.state) == group, let node = pod.pinnedNode,
                 !self.isLeaving(pod), !Self.isReplaced(pod, losses)
             else { return nil }

@@ -17,7 +17,7 @@ struct PartialGangs: Sendable {
     /// - Parameters:
     ///   - gangs: All gangs that are incomplete and could become complete.
     ///   - isNews: Whether the cluster has changed, so that an eviction may now help a pending pod.
-    mutating func note(_ gangs: [PodGroupKey], isNews: Bool, _ now: Int64) {
+    mutating func note(_ gangs: [PodGroupKey], isNews: Bool, _ now: Instant) {
         let look = now + self.patienceMillis
         self.holds = gangs.reduce(into: [:]) { holds, gang in
             var hold = self.holds[gang] ?? Hold(sinceMillis: now, lookMillis: look)
@@ -34,7 +34,7 @@ struct PartialGangs: Sendable {
     }
 
     /// - Returns: The gangs to check now.
-    mutating func takeDue(_ now: Int64) -> [PodGroupKey] {
+    mutating func takeDue(_ now: Instant) -> [PodGroupKey] {
         let due = self.holds.filter { $0.value.lookMillis <= now }.map(\.key)
         for gang in due { self.holds[gang]?.lookMillis = now + self.patienceMillis }
         return due
@@ -44,14 +44,14 @@ struct PartialGangs: Sendable {
     ///
     /// - Parameter isFutile: Whether evicting its members would help no other pod. If true, any change of the cluster
     ///   causes a new check; otherwise only a changed budget does.
-    mutating func leave(_ gang: PodGroupKey, untilMillis time: Int64 = .max, isFutile: Bool) {
+    mutating func leave(_ gang: PodGroupKey, untilMillis time: Instant = .max, isFutile: Bool) {
         self.holds[gang]?.lookMillis = time
         if isFutile { self.holds[gang]?.isFutile = true }
     }
 
     /// Schedules a new check of the gangs that were postponed indefinitely, such as those that a PodDisruptionBudget
     /// protected from eviction.
-    mutating func budgetsChanged(_ now: Int64) {
+    mutating func budgetsChanged(_ now: Instant) {
         for (gang, hold) in self.holds where hold.lookMillis == .max {
             self.holds[gang]?.lookMillis = now + self.patienceMillis
         }
@@ -66,7 +66,7 @@ struct PartialGangs: Sendable {
 
     /// Whether the missing members are expected soon, and the gang has not waited longer than a machine may take to
     /// join.
-    func isOnItsWay(_ gang: PodGroupKey, within joinMillis: Int64, _ now: Int64) -> Bool {
+    func isOnItsWay(_ gang: PodGroupKey, within joinMillis: Int64, _ now: Instant) -> Bool {
         self.onTheirWay.contains(gang) && self.holds[gang].map { now - $0.sinceMillis < joinMillis } ?? false
     }
 
@@ -76,5 +76,5 @@ struct PartialGangs: Sendable {
         self.onTheirWay = []
     }
 
-    var deadlines: [Int64] { self.holds.values.map(\.lookMillis) }
+    var deadlines: [Instant] { self.holds.values.map(\.lookMillis) }
 }

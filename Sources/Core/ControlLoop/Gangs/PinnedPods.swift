@@ -8,7 +8,7 @@ struct PinnedPods: Sendable {
 
     init(lookMillis: Int64) { self.lookMillis = lookMillis }
 
-    mutating func note(_ pod: ObservedPod, _ now: Int64) {
+    mutating func note(_ pod: ObservedPod, _ now: Instant) {
         let key = pod.state.key
         if pod.pinnedNode == nil || pod.state.node != nil || pod.state.isTerminating {
             self.holds[key] = nil
@@ -23,7 +23,7 @@ struct PinnedPods: Sendable {
     var stuck: Set<PodKey> { Set(self.holds.filter(\.value.isFutile).keys) }
 
     /// - Returns: The pods whose nodes are to be checked now.
-    mutating func takeDue(_ now: Int64) -> Set<PodKey> {
+    mutating func takeDue(_ now: Instant) -> Set<PodKey> {
         let due = Set(self.holds.filter { $0.value.lookMillis <= now }.keys)
         for pod in due { self.holds[pod]?.lookMillis = now + self.lookMillis }
         return due
@@ -33,7 +33,7 @@ struct PinnedPods: Sendable {
 
     /// Brings forward the next check of stuck pods. Called after the cluster has changed, because their nodes may have
     /// capacity again.
-    mutating func lookAtStuck(_ now: Int64) {
+    mutating func lookAtStuck(_ now: Instant) {
         for (pod, hold) in self.holds where hold.isFutile {
             self.holds[pod]?.lookMillis = min(hold.lookMillis, now + self.lookMillis)
         }
@@ -43,7 +43,7 @@ struct PinnedPods: Sendable {
     /// cluster changes.
     ///
     /// - Parameter patience: How long the gang waits for the pod.
-    mutating func rest(_ pod: PodKey, patienceMillis patience: Int64, _ now: Int64) {
+    mutating func rest(_ pod: PodKey, patienceMillis patience: Int64, _ now: Instant) {
         guard let hold = self.holds[pod] else { return }
         let givenUp = hold.sinceMillis + patience
         self.holds[pod]?.lookMillis = givenUp > now ? givenUp : .max
@@ -56,13 +56,13 @@ struct PinnedPods: Sendable {
         }
     }
 
-    var deadlines: [Int64] { self.holds.values.map(\.lookMillis) }
+    var deadlines: [Instant] { self.holds.values.map(\.lookMillis) }
 }
 
 /// Tracks a pinned pod or an incomplete gang that holds capacity without using it: since when, and when to check again.
 struct Hold: Hashable {
-    var sinceMillis: Int64
-    var lookMillis: Int64
+    var sinceMillis: Instant
+    var lookMillis: Instant
     /// The result of the last check. For a gang, true means that evicting its members would not help. For a pinned pod,
     /// true means that the pod did not fit on its node.
     var isFutile = false

@@ -8,14 +8,14 @@ import SchedulingModel
 struct AnnouncedNotices: Hashable, Sendable {
     struct Announcement: Hashable {
         /// When the cloud reclaims or stops the machine.
-        var atMillis: Int64
+        var atMillis: Instant
         /// Whether the machine comes back: a reboot, or maintenance. Berth then only notifies the node's pods in time,
         /// and does not evict them.
         var comesBack: Bool
         /// The origin of the notice: the cloud, or the key of a signal on the node.
         var source: String
-        /// When the cloud gave the notice; `Int64.min` if unknown.
-        var saidMillis = Int64.min
+        /// When the cloud gave the notice; `Instant.min` if unknown.
+        var saidMillis = Instant.min
         var isTold = false
     }
 

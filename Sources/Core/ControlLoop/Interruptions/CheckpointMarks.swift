@@ -14,7 +14,7 @@ struct CheckpointMarks: Sendable {
 
     var isEmpty: Bool { self.writes.isEmpty }
 
-    var deadlines: [Int64] { self.writes.values.filter { !$0.isDone }.compactMap(\.call.deadline) }
+    var deadlines: [Instant] { self.writes.values.filter { !$0.isDone }.compactMap(\.call.deadline) }
 
     /// Schedules writing the mark on the pod. If the pod already has a mark, only a mark with an earlier time replaces
     /// it.
@@ -36,7 +36,7 @@ struct CheckpointMarks: Sendable {
     }
 
     /// Requests the writes that are due, sorted by pod.
-    mutating func step(_ outbox: inout Outbox, _ now: Int64) {
+    mutating func step(_ outbox: inout Outbox, _ now: Instant) {
         let due = self.writes.filter { !$0.value.isDone && $0.value.call.isFree(now) }
         for (pod, write) in due.sorted(by: { $0.key < $1.key }) {
             self.writes[pod]?.call.begin(outbox.ask(.mark(write.target, write.mark), now))
@@ -45,7 +45,7 @@ struct CheckpointMarks: Sendable {
 
     /// Handles the result of writing a mark. The result is ignored if the pod has a different mark by now.
     mutating func finish(
-        _ target: PodTarget, _ mark: CheckpointMark, _ result: PoolResult, _ outbox: inout Outbox, _ now: Int64
+        _ target: PodTarget, _ mark: CheckpointMark, _ result: PoolResult, _ outbox: inout Outbox, _ now: Instant
     ) {
         guard let write = self.writes[target.key], write.target == target, write.mark == mark else { return }
         switch result {

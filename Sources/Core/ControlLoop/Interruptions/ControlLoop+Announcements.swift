@@ -7,7 +7,7 @@ extension ControlLoop {
     /// plus the time for the pods to terminate.
     private var noticeLeadMillis: Int64 { self.configuration.joinMillis + Interruptions.Notice.longestLeadMillis }
 
-    mutating func take(_ notice: InterruptionNotice, _ now: Int64) {
+    mutating func take(_ notice: InterruptionNotice, _ now: Instant) {
         guard self.isLeader else { return }
         if notice.isWithdrawn { return self.withdraw(notice, now) }
         if notice.hasEnded { return self.lookAfter(notice.machine, now) }
@@ -22,11 +22,11 @@ extension ControlLoop {
             }
             return
         }
-        guard let wallTime = notice.atMillis else {
+        guard let wallTime = notice.atMillis.map(WallTime.init(millis:)) else {
             self.interruptions.recommend(name)
             return self.markInterruptedPods()
         }
-        let time = wallTime - self.configuration.epochMillis
+        let time = self.configuration.instant(at: wallTime)
         // The announced time is long past and the node still exists, so the node was not reclaimed.
         guard time > now - Self.liftMillis else { return }
         guard notice.comesBack || self.isFarAway(time, now) else {
@@ -34,12 +34,17 @@ extension ControlLoop {
         }
         self.announce(
             .init(
-                atMillis: time, comesBack: notice.comesBack, source: Self.cloud, saidMillis: notice.saidMillis ?? .min),
+                atMillis: time, comesBack: notice.comesBack, source: Self.cloud,
+                saidMillis: self.saidMillis(notice) ?? .min),
             of: name, now)
     }
 
+    private func saidMillis(_ notice: InterruptionNotice) -> Instant? {
+        notice.saidMillis.map { self.configuration.instant(at: WallTime(millis: $0)) }
+    }
+
     /// Asks the provider whether one of Berth's machines still exists.
-    private mutating func lookAfter(_ machine: MachineID, _ now: Int64) {
+    private mutating func lookAfter(_ machine: MachineID, _ now: Instant) {
         guard let token = self.launches.token(of: machine), let pool = self.launches[token]?.claim.pool else {
             return
         }
@@ -53,12 +58,12 @@ extension ControlLoop {
         else {
             return false
         }
-        return !self.isFarAway(time - self.configuration.epochMillis, self.lastMillis)
+        return !self.isFarAway(self.configuration.instant(at: WallTime(millis: time)), self.lastMillis)
     }
 
     /// Handles a notice that was cancelled, or whose maintenance is over. A notice that Berth already acts on is not
     /// withdrawn, but expires later.
-    private mutating func withdraw(_ notice: InterruptionNotice, _ now: Int64) {
+    private mutating func withdraw(_ notice: InterruptionNotice, _ now: Instant) {
         self.interruptions.forget(notice.machine)
         guard let name = self.cluster.nodeByMachine[notice.machine],
             self.interruptions.announced.byNode[name]?.source == Self.cloud
@@ -68,25 +73,27 @@ extension ControlLoop {
 
     static let cloud = "cloud"
 
-    func isFarAway(_ time: Int64, _ now: Int64) -> Bool { time > now + self.noticeLeadMillis }
+    func isFarAway(_ time: Instant, _ now: Instant) -> Bool { time > now + self.noticeLeadMillis }
 
-    mutating func announce(_ announcement: AnnouncedNotices.Announcement, of name: NodeName, _ now: Int64) {
+    mutating func announce(_ announcement: AnnouncedNotices.Announcement, of name: NodeName, _ now: Instant) {
         guard self.interruptions.announce(announcement, of: name) else { return }
         self.outbox.record(
             NoticeRecord(
-                atMillis: self.wallMillis(now), node: name, source: announcement.source,
+                atMillis: self.configuration.wallTime(at: now).millis, node: name, source: announcement.source,
                 gangs: self.groups(on: name).sorted(),
-                kind: .announced(takenMillis: self.wallMillis(announcement.atMillis))))
+                kind: .announced(takenMillis: self.configuration.wallTime(at: announcement.atMillis).millis)))
     }
 
     // MARK: Machines without a node
 
     /// Whether the machine may still become a node of this cluster. The cloud's queue carries notices about all
     /// machines of an account.
-    private func mayJoin(_ notice: InterruptionNotice, _ now: Int64) -> Bool {
-        if let time = notice.atMillis, time - self.configuration.epochMillis <= now - Self.liftMillis { return false }
+    private func mayJoin(_ notice: InterruptionNotice, _ now: Instant) -> Bool {
+        if let time = notice.atMillis, self.configuration.instant(at: WallTime(millis: time)) <= now - Self.liftMillis {
+            return false
+        }
         if self.launches.tombstones.isGone(notice.machine) { return false }
-        let isRecent = notice.saidMillis.map { self.wallMillis(now) < $0 + self.configuration.joinMillis } ?? false
+        let isRecent = self.saidMillis(notice).map { now < $0 + self.configuration.joinMillis } ?? false
         return isRecent || self.launches.isExpected(notice.machine)
     }
 
@@ -105,19 +112,20 @@ extension ControlLoop {
 
     func taint(for announcement: AnnouncedNotices.Announcement) -> Taint {
         .announcement(
-            atSeconds: self.wallMillis(announcement.atMillis) / 1000, comesBack: announcement.comesBack)
+            atSeconds: self.configuration.wallTime(at: announcement.atMillis).seconds, comesBack: announcement.comesBack
+        )
     }
 
     // MARK: Time
 
     /// Nodes whose temporary stop (a reboot or maintenance) is near or has begun, with the time of the stop.
-    func pausingNodes(_ now: Int64) -> [NodeName: Int64] {
+    func pausingNodes(_ now: Instant) -> [NodeName: Instant] {
         self.interruptions.announced.byNode.filter { $0.value.comesBack && !self.isFarAway($0.value.atMillis, now) }
             .mapValues(\.atMillis)
     }
 
     /// Acts on announcements whose time is near, and on announcements for idle nodes.
-    mutating func stepAnnouncements(_ now: Int64) {
+    mutating func stepAnnouncements(_ now: Instant) {
         guard !self.interruptions.announced.isEmpty else { return }
         for notice in self.interruptions.announced.byMachine.values where !self.mayJoin(notice, now) {
             self.interruptions.forget(notice.machine)
@@ -143,7 +151,7 @@ extension ControlLoop {
     }
 
     /// When `stepAnnouncements` has to run.
-    var announcementDeadlines: [Int64] {
+    var announcementDeadlines: [Instant] {
         self.interruptions.announced.byNode.values.flatMap { announcement in
             [announcement.atMillis - self.noticeLeadMillis, announcement.atMillis + Self.liftMillis]
         }

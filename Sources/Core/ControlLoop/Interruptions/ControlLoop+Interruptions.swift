@@ -20,12 +20,13 @@ extension ControlLoop {
         return pod.restartsWithGang || self.place(of: pod).flatMap { self.nodes[$0]?.slice } != nil
     }
 
-    mutating func record(_ answer: InterruptionAnswer, of gang: PodGroupKey, _ now: Int64) {
+    mutating func record(_ answer: InterruptionAnswer, of gang: PodGroupKey, _ now: Instant) {
         let nodes = self.holders(of: gang).compactMap(\.state.node).filter { self.interruptions.notices[$0] != nil }
         guard let node = nodes.min() else { return }
         self.outbox.record(
             NoticeRecord(
-                atMillis: self.wallMillis(now), node: node, source: "berth", gangs: [gang], kind: .answered(answer)))
+                atMillis: self.configuration.wallTime(at: now).millis, node: node, source: "berth", gangs: [gang],
+                kind: .answered(answer)))
     }
 
     /// The existing nodes that pods will move to when the cloud reclaims their own node.
@@ -67,7 +68,8 @@ extension ControlLoop {
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     mutating func moveInstead(
-        of purchases: PurchasePlan, _ plan: Plan, _ snapshot: ClusterSnapshot, _ planner: CapacityPlanner, _ now: Int64
+        of purchases: PurchasePlan, _ plan: Plan, _ snapshot: ClusterSnapshot, _ planner: CapacityPlanner,
+        _ now: Instant
     ) throws(RefusedPlan) -> PurchasePlan? {
         let unserved = Set(purchases.unserved.map(\.pod))
         for gang in self.interruptions.answers.keys.sorted() where self.interruptions.answers[gang] == .replace {
@@ -82,7 +84,7 @@ extension ControlLoop {
             let ahead = try Planner(configuration: planner.configuration).plan(future.snapshot)
             let moved = try planner.plan(
                 future.snapshot, leaving: ahead,
-                pools: self.countedPools.blocking(self.launches.backoff.blocked(atSeconds: now / 1000)),
+                pools: self.countedPools.blocking(self.launches.backoff.blocked(atSeconds: now.seconds)),
                 atSeconds: self.wallSeconds)
             if moved.unserved.count < purchases.unserved.count, keys.isDisjoint(with: moved.unserved.map(\.pod)) {
                 self.issue(.moveGang(gang))

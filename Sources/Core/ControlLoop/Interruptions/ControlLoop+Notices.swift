@@ -6,7 +6,7 @@ import SchedulingModel
 extension ControlLoop {
     /// Acts on the interruption signals in the node's own taints. If a signal gives only a duration, the duration
     /// counts from when the signal is first seen.
-    mutating func takeSignals(of node: NodeState, _ now: Int64) {
+    mutating func takeSignals(of node: NodeState, _ now: Instant) {
         self.rememberNotice(node, now)
         let signals = NodeSignal.all(of: node)
         // A missing signal does not count as a withdrawn notice if the node is not ready, unreachable or being scaled
@@ -21,9 +21,9 @@ extension ControlLoop {
                 continue
             }
             switch signal.time {
-            case .at(let millis):
+            case .at(let wallTime):
                 self.takeNotice(
-                    node.name, atMillis: millis - self.configuration.epochMillis, from: signal.source, now)
+                    node.name, atMillis: self.configuration.instant(at: wallTime), from: signal.source, now)
             case .within(let millis):
                 guard self.interruptions.notices[node.name]?.sources.contains(signal.source) != true else { continue }
                 self.takeNotice(node.name, atMillis: now + millis, from: signal.source, now)
@@ -34,7 +34,7 @@ extension ControlLoop {
 
     /// Ends a notice that came from signals on the node, once those signals are gone. For example, Karpenter found no
     /// replacement, or a shutdown is over.
-    private mutating func endWithdrawnNotice(of name: NodeName, _ signals: [NodeSignal], _ now: Int64) {
+    private mutating func endWithdrawnNotice(of name: NodeName, _ signals: [NodeSignal], _ now: Instant) {
         let given = Set(signals.map(\.source))
         func isWithdrawn(_ sources: Set<String>) -> Bool {
             // If only Berth's own taint records a notice, its original source is unknown.
@@ -51,10 +51,10 @@ extension ControlLoop {
         self.lift(name, now)
     }
 
-    private mutating func announcePause(_ signal: NodeSignal, of name: NodeName, _ now: Int64) {
-        let time: Int64
+    private mutating func announcePause(_ signal: NodeSignal, of name: NodeName, _ now: Instant) {
+        let time: Instant
         switch signal.time {
-        case .at(let millis): time = millis - self.configuration.epochMillis
+        case .at(let wallTime): time = self.configuration.instant(at: wallTime)
         case .within(let millis):
             guard self.interruptions.announced.byNode[name]?.source != signal.source else { return }
             time = now + millis
@@ -64,7 +64,7 @@ extension ControlLoop {
     }
 
     /// Acts on a notice at once, or keeps it until its time is near.
-    mutating func takeNotice(_ name: NodeName, atMillis time: Int64, from source: String, _ now: Int64) {
+    mutating func takeNotice(_ name: NodeName, atMillis time: Instant, from source: String, _ now: Instant) {
         guard self.isLeader, self.nodes[name] != nil else { return }
         if self.interruptions.notices[name] == nil, self.isFarAway(time, now) {
             return self.announce(.init(atMillis: time, comesBack: false, source: source), of: name, now)
@@ -74,7 +74,7 @@ extension ControlLoop {
 
     /// Starts to act on a notice: keeps new pods off the node, requests a cycle to buy a replacement, and schedules the
     /// evictions. If there are two notices, the earlier time applies.
-    mutating func beginTaking(_ name: NodeName, atMillis time: Int64, from source: String, _ now: Int64) {
+    mutating func beginTaking(_ name: NodeName, atMillis time: Instant, from source: String, _ now: Instant) {
         var notice = self.interruptions.notices[name] ?? Interruptions.Notice(sinceMillis: now)
         notice.groups.formUnion(self.groups(on: name))
         // A notice that was restored from Berth's taint after a restart gets its original source back here, when that
@@ -100,7 +100,8 @@ extension ControlLoop {
         self.record(
             name, notice,
             .noticed(
-                takenMillis: self.wallMillis(notice.takenMillis), evictMillis: self.wallMillis(notice.evictMillis)),
+                takenMillis: self.configuration.wallTime(at: notice.takenMillis).millis,
+                evictMillis: self.configuration.wallTime(at: notice.evictMillis).millis),
             from: source, now)
         self.outbox.requestCycle()
     }
@@ -111,23 +112,23 @@ extension ControlLoop {
 
     mutating func record(
         _ name: NodeName, _ notice: Interruptions.Notice, _ kind: NoticeRecord.Kind, from source: String? = nil,
-        _ now: Int64
+        _ now: Instant
     ) {
         self.outbox.record(
             NoticeRecord(
-                atMillis: self.wallMillis(now), node: name,
+                atMillis: self.configuration.wallTime(at: now).millis, node: name,
                 source: source ?? notice.sources.sorted().joined(separator: ","), gangs: notice.groups.sorted(),
                 kind: kind)
         )
     }
 
     /// Restores a notice from the interruption taint that an earlier leader put on the node.
-    private mutating func rememberNotice(_ node: NodeState, _ now: Int64) {
+    private mutating func rememberNotice(_ node: NodeState, _ now: Instant) {
         guard !self.interruptions.lifted.contains(node.name), self.interruptions.notices[node.name] == nil,
             let taint = node.taints.first(where: { $0.key == Taint.interruptionKey }),
             let (seconds, comesBack) = taint.interruption, (0..<Self.endOfTime).contains(seconds)
         else { return }
-        let time = seconds * 1000 - self.configuration.epochMillis
+        let time = self.configuration.instant(at: WallTime(seconds: seconds))
         if self.isOver(time, node, now) {
             self.lift(node.name, now)
         } else if !taint.isHard {
@@ -160,7 +161,9 @@ extension ControlLoop {
         // notice need no checkpoint once the gang has left the node.
         var gangs: [PodGroupKey: [NodeName: Int64]] = [:]
         for (name, notice) in self.interruptions.notices {
-            for group in notice.groups { gangs[group, default: [:]][name] = self.wallMillis(notice.sinceMillis) / 1000 }
+            for group in notice.groups {
+                gangs[group, default: [:]][name] = self.configuration.wallTime(at: notice.sinceMillis).seconds
+            }
         }
         let affected = names.flatMap(self.pods(on:))
         for pod in affected {
@@ -175,7 +178,8 @@ extension ControlLoop {
             let marks = nodes.keys.map { name in
                 let evictMillis = self.interruptions.notices[name]?.evictMillis
                 return CheckpointMark(
-                    node: name, byMillis: (evictMillis ?? pausing[name]).map(self.wallMillis),
+                    node: name,
+                    byMillis: (evictMillis ?? pausing[name]).map { self.configuration.wallTime(at: $0).millis },
                     comesBack: evictMillis == nil && pausing[name] != nil)
             }
             if let first = marks.min(by: { ($0.byMillis ?? .max, $0.node) < ($1.byMillis ?? .max, $1.node) }) {
@@ -185,7 +189,7 @@ extension ControlLoop {
     }
 
     /// Evicts the pods of interrupted nodes at their eviction time, and deletes interrupted nodes that are empty.
-    mutating func stepNotices(_ now: Int64) {
+    mutating func stepNotices(_ now: Instant) {
         self.stepAnnouncements(now)
         for name in self.interruptions.notices.keys.sorted() {
             guard let notice = self.interruptions.notices[name] else { continue }
@@ -208,7 +212,7 @@ extension ControlLoop {
     }
 
     /// Deletes the machine if no pod uses the node and no binding to the node can still be in progress.
-    private mutating func endIfUnused(_ name: NodeName, _ notice: Interruptions.Notice, _ now: Int64) {
+    private mutating func endIfUnused(_ name: NodeName, _ notice: Interruptions.Notice, _ now: Instant) {
         guard now >= notice.sinceMillis + self.configuration.settleMillis, let node = self.nodes[name],
             node.taints.contains(where: { $0.key == Taint.interruptionKey && $0.isHard }), let machine = node.machine,
             let token = self.launches.token(of: machine), !self.isInUse(name)
@@ -223,7 +227,7 @@ extension ControlLoop {
     /// reclaimed after all, or came back after a redeployment.
     ///
     /// - Returns: Whether the notice was ended.
-    private mutating func liftIfOver(_ name: NodeName, _ notice: Interruptions.Notice, _ now: Int64) -> Bool {
+    private mutating func liftIfOver(_ name: NodeName, _ notice: Interruptions.Notice, _ now: Instant) -> Bool {
         guard let node = self.nodes[name], self.isOver(notice.takenMillis, node, now) else { return false }
         self.record(name, notice, .lifted, now)
         self.lift(name, now)
@@ -232,7 +236,7 @@ extension ControlLoop {
 
     /// Postpones acting on notices whose time is still far away, if their nodes are in use again. Berth had acted early
     /// only because the nodes were idle.
-    mutating func postponeNotices(_ now: Int64) {
+    mutating func postponeNotices(_ now: Instant) {
         let early = self.interruptions.notices.filter { self.isFarAway($0.value.takenMillis, now) }
         for (name, notice) in early.sorted(by: { $0.key < $1.key }) where self.isInUse(name) {
             self.scaleDowns.noteUse(of: name)
@@ -243,17 +247,17 @@ extension ControlLoop {
     }
 
     /// Ends the notice, so that the node is used normally again.
-    mutating func lift(_ name: NodeName, _ now: Int64) {
+    mutating func lift(_ name: NodeName, _ now: Instant) {
         self.interruptions.lift(name)
         self.checkpointMarks.noticeEnded(of: name)
         self.outbox.requestCycle()
     }
 
-    func isOver(_ takenMillis: Int64, _ node: NodeState, _ now: Int64) -> Bool {
+    func isOver(_ takenMillis: Instant, _ node: NodeState, _ now: Instant) -> Bool {
         now >= takenMillis + Self.liftMillis && !node.taints.contains { $0.key == Taint.notReady.key }
             && NodeSignal.all(of: node).isEmpty
     }
 
     /// When `liftIfOver` has to run.
-    func liftDeadline(_ notice: Interruptions.Notice) -> Int64 { notice.takenMillis + Self.liftMillis }
+    func liftDeadline(_ notice: Interruptions.Notice) -> Instant { notice.takenMillis + Self.liftMillis }
 }

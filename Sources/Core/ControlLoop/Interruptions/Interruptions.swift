@@ -16,9 +16,9 @@ struct Interruptions: Sendable {
 
     /// A node that is about to be reclaimed.
     struct Notice: Hashable {
-        var takenMillis = Int64.max
+        var takenMillis = Instant.max
         /// When this process first knew of the notice.
-        var sinceMillis: Int64
+        var sinceMillis: Instant
         /// Groups with members on the node, now or at any time since the notice.
         var groups: Set<PodGroupKey> = []
         /// Where the notice came from: `cloud`, or the keys of taints on the node.
@@ -30,7 +30,7 @@ struct Interruptions: Sendable {
         static let longestLeadMillis: Int64 = 30_000
 
         /// When the remaining pods are evicted. Until then a trainer may write its checkpoint.
-        var evictMillis: Int64 {
+        var evictMillis: Instant {
             let notice = max(0, self.takenMillis - self.sinceMillis)
             return max(self.sinceMillis, self.takenMillis - min(Self.longestLeadMillis, notice / 2))
         }

@@ -4,8 +4,7 @@ import SchedulingModel
 /// the node's conditions.
 struct NodeSignal: Hashable {
     enum Time: Hashable {
-        /// Milliseconds since 1970.
-        case at(millis: Int64)
+        case at(WallTime)
         /// The time that is left, counted from when the signal is first seen.
         case within(millis: Int64)
         /// The node has a higher risk of being reclaimed, or will be reclaimed at an unknown time. Neither case
@@ -55,7 +54,8 @@ struct NodeSignal: Hashable {
             if let time = Self.byTaint[taint.key] { return NodeSignal(source: taint.key, time: time) }
             guard let event = taint.scheduledEvent else { return nil }
             let source = "\(taint.key)=\(event.kind)"
-            let time = event.atSeconds.map { Time.at(millis: $0 * 1000) } ?? Self.byEvent[event.kind].map(Time.within)
+            let time =
+                event.atSeconds.map { Time.at(WallTime(seconds: $0)) } ?? Self.byEvent[event.kind].map(Time.within)
             return NodeSignal(source: source, time: time ?? .unknown, comesBack: event.kind == "Reboot")
         }
     }

@@ -35,7 +35,7 @@ extension ControlLoop {
 
     /// Updates the phases of the machines from their nodes. Scales down nodes that have been not ready for too long or
     /// did not become usable in time.
-    mutating func noteMachines(_ now: Int64) {
+    mutating func noteMachines(_ now: Instant) {
         guard !self.launches.all.isEmpty else { return }
         for machine in self.launches.all.flatMap({ $0.claim.machines(.joined) }) {
             if let node = self.cluster.node(of: machine), self.isGivenUp(node, now) { self.scaleDowns.drain(node.name) }
@@ -43,7 +43,7 @@ extension ControlLoop {
         for name in self.launches.noteNodes(self.poolView, &self.outbox) { self.scaleDowns.drain(name) }
     }
 
-    mutating func stepLaunches(_ now: Int64) {
+    mutating func stepLaunches(_ now: Instant) {
         self.launches.searchSuccessors(now)
         let view = self.poolView
         for token in self.launches.byToken.keys.sorted() {
@@ -66,7 +66,7 @@ extension ControlLoop {
 
     /// Whether the machine certainly still runs: it has a node, and the cloud does not reclaim it within the next five
     /// seconds.
-    private func isCertainlyThere(_ machine: MachineID, _ now: Int64) -> Bool {
+    private func isCertainlyThere(_ machine: MachineID, _ now: Instant) -> Bool {
         guard let node = self.cluster.node(of: machine) else { return false }
         return self.interruptions.notices[node.name].map { $0.takenMillis > now + 5000 } ?? true
     }

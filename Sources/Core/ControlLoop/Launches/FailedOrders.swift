@@ -15,7 +15,7 @@ struct FailedOrders: Sendable {
     private struct Order {
         let claim: LaunchClaim
         var missingCount: Int
-        let untilMillis: Int64
+        let untilMillis: Instant
         /// Nodes that existed when the order failed, or that have been reported.
         var knownNodes: Set<NodeName>
     }
@@ -24,7 +24,7 @@ struct FailedOrders: Sendable {
 
     var isEmpty: Bool { self.orders.isEmpty }
 
-    mutating func note(_ claim: LaunchClaim, untilMillis: Int64, _ view: PoolView) {
+    mutating func note(_ claim: LaunchClaim, untilMillis: Instant, _ view: PoolView) {
         let missingCount = claim.count - claim.machines.count
         guard view.takesOrders(claim.pool), missingCount > 0 else { return }
         self.orders.append(

@@ -10,7 +10,7 @@ struct Launch: Hashable {
     var wasRemovedMeanwhile = false
     var call = RetryState()
     /// When this process first saw the launch.
-    var seenMillis: Int64
+    var seenMillis: Instant
     /// Whether this process, or one before it, has tried to write the claim.
     var wasAsked = false
     /// How often this process has called the provider for the launch.
@@ -18,9 +18,9 @@ struct Launch: Hashable {
     /// Whether the provider has confirmed that it is creating the machines.
     var isOrdered = false
     /// Until when a call whose reply was lost may still buy machines.
-    var uncertainUntil = Int64.min
+    var uncertainUntil = Instant.min
     /// When Berth requested the most recent machine list that the provider has returned for the pool.
-    var listedMillis = Int64.min
+    var listedMillis = Instant.min
     /// Whether pending pods would run on the launch's nodes; nil before the first cycle that includes the launch.
     var isWanted: Bool?
     var isBlamed = false
@@ -29,9 +29,9 @@ struct Launch: Hashable {
     /// The search for machines that the node group creates to replace lost ones. Nil until a machine is lost.
     var successors: SuccessorSearch?
     /// When this process first saw each machine.
-    var machineSeen: [MachineID: Int64] = [:]
+    var machineSeen: [MachineID: Instant] = [:]
     /// Machines whose node no longer exists, and since when.
-    var missingSince: [MachineID: Int64] = [:]
+    var missingSince: [MachineID: Instant] = [:]
     /// Machines whose interruption was announced long in advance. Losing them does not mean that spot capacity is
     /// short.
     var retiring: Set<MachineID> = []
@@ -41,7 +41,7 @@ struct Launch: Hashable {
     /// launch. Nil until there is such a list.
     var unrelatedMachines: Set<MachineID>?
 
-    init(_ claim: LaunchClaim, _ now: Int64) {
+    init(_ claim: LaunchClaim, _ now: Instant) {
         self.claim = claim
         self.seenMillis = now
         for machine in claim.machines { self.machineSeen[machine.id] = now }
@@ -49,7 +49,7 @@ struct Launch: Hashable {
 
     /// Notes that Berth abandons a confirmed order without a final reply from the provider. Only a new machine list can
     /// show which of the ordered machines exist.
-    mutating func doubtOrder(_ now: Int64) {
+    mutating func doubtOrder(_ now: Instant) {
         if self.isOrdered { self.uncertainUntil = max(self.uncertainUntil, now) }
     }
 
@@ -64,7 +64,7 @@ struct Launch: Hashable {
     // MARK: Machines
 
     /// Adds machines to the claim. No machine goes back to an earlier phase.
-    mutating func add(_ machines: [MachineID], as phase: LaunchClaim.Machine.Phase, _ now: Int64) {
+    mutating func add(_ machines: [MachineID], as phase: LaunchClaim.Machine.Phase, _ now: Instant) {
         for id in machines {
             let known = self.claim.machines.first { $0.id == id }?.phase ?? phase
             self.claim.set(id, to: max(known, phase))
@@ -84,7 +84,7 @@ struct Launch: Hashable {
     /// Notes that a machine is gone, and starts to search for its successor: the replacement that its node group
     /// creates. There is no successor if Berth deleted the machine while it was still running. A deleted machine that
     /// had no node, or was about to be reclaimed, may have been lost first and so may have a successor.
-    mutating func expectSuccessor(of machine: LaunchClaim.Machine, _ now: Int64) {
+    mutating func expectSuccessor(of machine: LaunchClaim.Machine, _ now: Instant) {
         var search = SuccessorSearch(sinceMillis: now)
         if machine.phase != .leaving {
             self.claim.lost.insert(machine.id)
@@ -94,7 +94,7 @@ struct Launch: Hashable {
             return
         }
         // If a group replaces a machine that never joined, the time to join still counts from the first launch.
-        search.launchedMillis = machine.phase == .joined ? nil : self.claim.sinceMillis
+        search.launched = machine.phase == .joined ? nil : WallTime(millis: self.claim.sinceMillis)
         self.successors = search
         // The successor may have been listed before the loss was certain. Use the older list, so that the successor
         // does not count as an unrelated machine.
@@ -104,14 +104,14 @@ struct Launch: Hashable {
     /// Starts the search for a claim without machines that an earlier leader left behind. Its machines may have been
     /// lost before the claim recorded them, or during their deletion. Their names are unknown, so placeholders are made
     /// from the claim's token.
-    mutating func expectSuccessorsOfUnknownMachines(_ now: Int64) {
+    mutating func expectSuccessorsOfUnknownMachines(_ now: Instant) {
         self.successors = SuccessorSearch(sinceMillis: now)
         self.claim.perhapsLost = Set((0..<self.claim.count).map { MachineID("\(self.claim.token)/\($0)") })
     }
 
     /// - Parameter succeeded: Lost machines whose successors have a written claim.
     /// - Returns: Whether the pool is to be listed now.
-    mutating func searchSuccessors(besides succeeded: Set<MachineID>, _ now: Int64) -> Bool {
+    mutating func searchSuccessors(besides succeeded: Set<MachineID>, _ now: Instant) -> Bool {
         var search = self.successors ?? SuccessorSearch(sinceMillis: now)
         defer { self.successors = search }
         self.claim.lost.subtract(succeeded)

@@ -23,7 +23,7 @@ extension NodeLaunches {
     /// The pools with their current node counts, including nodes that Berth did not buy, and the minimum that applies
     /// now.
     func countedPools(_ view: PoolView) -> [NodePool] {
-        let seconds = (self.configuration.epochMillis + view.now) / 1000
+        let seconds = self.configuration.wallTime(at: view.now).seconds
         var pools = view.templates.pools
         for index in pools.indices { pools[index].nodeCount = 0 }
         let positions = Dictionary(pools.indices.map { (pools[$0].name, $0) }) { $1 }
@@ -74,17 +74,17 @@ extension NodeLaunches {
 
     /// When the machines were launched, by this process's clock. The clock of an earlier process that wrote the claim
     /// may be ahead.
-    func since(_ launch: Launch) -> Int64 {
-        min(launch.claim.sinceMillis - self.configuration.epochMillis, launch.seenMillis)
+    func since(_ launch: Launch) -> Instant {
+        min(self.configuration.instant(at: WallTime(millis: launch.claim.sinceMillis)), launch.seenMillis)
     }
 
     /// When Berth stops waiting for the launch's machines to become usable nodes.
-    func joinDeadline(_ launch: Launch) -> Int64 {
+    func joinDeadline(_ launch: Launch) -> Instant {
         self.since(launch) + self.configuration.joinMillis
     }
 
     /// When to ask the provider again whether machines without a node still exist.
-    func nextLook(at launch: Launch) -> Int64 {
+    func nextLook(at launch: Launch) -> Instant {
         max(launch.listedMillis, self.since(launch)) + self.listMillis(launch)
     }
 
@@ -95,7 +95,7 @@ extension NodeLaunches {
     }
 
     /// The times at which a launch or a list request has its next step due.
-    var deadlines: [Int64] {
+    var deadlines: [Instant] {
         var deadlines = self.lists.deadlines
         for launch in self.all {
             deadlines += [launch.call.deadline].compactMap(\.self)

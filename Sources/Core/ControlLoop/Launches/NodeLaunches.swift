@@ -59,7 +59,7 @@ struct NodeLaunches: Sendable {
     ) {
         var claim = LaunchClaim(
             token: self.nextToken(), pool: pool, offering: offering, count: count, group: group,
-            sinceMillis: self.configuration.epochMillis + view.now)
+            sinceMillis: self.configuration.wallTime(at: view.now).millis)
         claim.minCount = minCount
         claim.replaces = node
         claim.template = view.templates.text(of: pool)
@@ -83,20 +83,22 @@ struct NodeLaunches: Sendable {
         self.byToken[token]?.claim.set(machine, to: .leaving)
     }
 
-    /// - Parameter time: Until when the pods on the launch's nodes are not moved, in milliseconds since 1970.
-    mutating func rest(_ token: String, untilMillis time: Int64) { self.byToken[token]?.claim.restsUntilMillis = time }
+    /// - Parameter time: Until when the pods on the launch's nodes are not moved.
+    mutating func rest(_ token: String, until time: WallTime) {
+        self.byToken[token]?.claim.restsUntilMillis = time.millis
+    }
 
     mutating func noteRetiring(_ machine: MachineID, of token: String) { self.byToken[token]?.retiring.insert(machine) }
 
     /// Backs off from a spot offering because one of its machines was or will be lost. On-demand machines are ignored:
     /// losing one says nothing about the offering's capacity.
-    mutating func noteTaken(_ claim: LaunchClaim, _ now: Int64) {
+    mutating func noteTaken(_ claim: LaunchClaim, _ now: Instant) {
         guard claim.offering.capacityType == .spot, let launch = self.byToken[claim.token] else { return }
         self.backoff[claim.pool].machineTaken(
-            claim.offering, boughtAtSeconds: self.since(launch) / 1000, atSeconds: now / 1000)
+            claim.offering, boughtAtSeconds: self.since(launch).seconds, atSeconds: now.seconds)
     }
 
-    mutating func requestList(of pool: String, _ now: Int64) { self.lists.request(pool, atMillis: now) }
+    mutating func requestList(of pool: String, _ now: Instant) { self.lists.request(pool, atMillis: now) }
 
     // MARK: Watch events
 
@@ -139,7 +141,7 @@ struct NodeLaunches: Sendable {
         outbox.requestCycle()
     }
 
-    mutating func claimRemoved(_ token: String, _ now: Int64) {
+    mutating func claimRemoved(_ token: String, _ now: Instant) {
         self.observed[token] = nil
         guard var launch = self.byToken[token] else { return }
         self.lists.request(launch.claim.pool, atMillis: now + self.configuration.doubtMillis)
@@ -155,7 +157,7 @@ struct NodeLaunches: Sendable {
     }
 
     /// Forgets a launch whose claim was removed or is about to be.
-    private mutating func drop(_ token: String, _ now: Int64) {
+    private mutating func drop(_ token: String, _ now: Instant) {
         self.tombstones.add(claim: token, version: self.byToken.removeValue(forKey: token)?.claim.version ?? 0, now)
     }
 
@@ -209,13 +211,13 @@ struct NodeLaunches: Sendable {
     }
 
     /// Requests the provider's machine lists that are due.
-    mutating func stepLists(of pools: [NodePool], _ outbox: inout Outbox, _ now: Int64) {
+    mutating func stepLists(of pools: [NodePool], _ outbox: inout Outbox, _ now: Instant) {
         self.lists.requestFirst(of: pools, now)
         for pool in self.lists.due(now) { self.lists.begin(outbox.ask(.list(pool: pool), now), of: pool) }
     }
 
     /// Schedules machine lists for the pools whose node groups are expected to replace lost machines.
-    mutating func searchSuccessors(_ now: Int64) {
+    mutating func searchSuccessors(_ now: Instant) {
         guard self.all.contains(where: \.awaitsSuccessors) else { return }
         // Only a written claim ends the search: after a crash before the write, the successor would have no claim.
         let succeeded = Set(self.all.filter { $0.written != nil }.compactMap(\.claim.succeeds))
@@ -273,14 +275,14 @@ struct NodeLaunches: Sendable {
         launch.isBlamed = true
         self.backoff.block(launch.claim, because: .noCapacity, view)
         guard launch.claim.machines(.joined).isEmpty else { return }
-        self.backoff[launch.claim.pool].machineNeverJoined(launch.claim.offering, atSeconds: view.now / 1000)
+        self.backoff[launch.claim.pool].machineNeverJoined(launch.claim.offering, atSeconds: view.now.seconds)
         guard let shortfall = node.flatMap({ view.templates.shortfall(of: $0, launch.claim) }) else { return }
         let count = self.unusable.note(shortfall, revision: view.templates.revisions[shortfall.pool] ?? 0)
         // One failure may be a bad machine; two in a row suggest a fault in the pool. The offering is paused only for a
         // limited time, because Berth may not notice a fix such as a new image.
         guard count > 1 else { return }
         let pauseMillis = self.configuration.restMillis << min(count - 2, 3)
-        self.backoff[shortfall.pool].pause(shortfall.offering, untilSeconds: (view.now + pauseMillis) / 1000)
+        self.backoff[shortfall.pool].pause(shortfall.offering, untilSeconds: (view.now + pauseMillis).seconds)
     }
 
     /// Ends the back-off of offerings with unusable nodes if their pool's settings or DaemonSets have changed.
@@ -292,7 +294,7 @@ struct NodeLaunches: Sendable {
     }
 
     private mutating func watchJoined(
-        _ machine: MachineID, _ node: NodeState?, _ launch: inout Launch, _ now: Int64
+        _ machine: MachineID, _ node: NodeState?, _ launch: inout Launch, _ now: Instant
     ) {
         guard node == nil else {
             launch.missingSince[machine] = nil
@@ -309,7 +311,7 @@ struct NodeLaunches: Sendable {
     // MARK: Answers
 
     /// Ends the launch's current call. If the call failed, the next step waits for a back-off.
-    private mutating func endCall(_ token: String, failed: Bool, _ outbox: inout Outbox, _ now: Int64) {
+    private mutating func endCall(_ token: String, failed: Bool, _ outbox: inout Outbox, _ now: Instant) {
         guard var call = self.byToken[token]?.call else { return }
         if failed {
             call.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
@@ -319,7 +321,7 @@ struct NodeLaunches: Sendable {
         self.byToken[token]?.call = call
     }
 
-    mutating func recorded(_ claim: LaunchClaim, _ result: PoolResult, _ outbox: inout Outbox, _ now: Int64) {
+    mutating func recorded(_ claim: LaunchClaim, _ result: PoolResult, _ outbox: inout Outbox, _ now: Instant) {
         guard var launch = self.byToken[claim.token] else { return }
         switch result {
         case .recorded(let version):
@@ -336,7 +338,7 @@ struct NodeLaunches: Sendable {
             // Without a written claim nothing is bought. Once machines are bought, Berth keeps the launch even if the
             // claim cannot be written.
             self.drop(claim.token, now)
-            self.backoff[claim.pool].launchFailed(claim.offering, atSeconds: now / 1000)
+            self.backoff[claim.pool].launchFailed(claim.offering, atSeconds: now.seconds)
             return outbox.requestCycle()
         case .notFound:
             // The claim was removed by something else; the watch will show that.
@@ -355,7 +357,7 @@ struct NodeLaunches: Sendable {
         switch result {
         case .launched(let machines) where machines.count >= claim.minCount:
             launch.claim.phase = max(launch.claim.phase, .launched)
-            launch.claim.sinceMillis = self.configuration.epochMillis + now
+            launch.claim.sinceMillis = self.configuration.wallTime(at: now).millis
             launch.seenMillis = now
             launch.uncertainUntil = .min
             launch.add(machines.filter { !self.tombstones.isGone($0) }, as: .expected, now)
@@ -427,7 +429,7 @@ struct NodeLaunches: Sendable {
     }
 
     mutating func forgot(
-        _ claim: LaunchClaim, _ result: PoolResult, _ id: ActionID, _ outbox: inout Outbox, _ now: Int64
+        _ claim: LaunchClaim, _ result: PoolResult, _ id: ActionID, _ outbox: inout Outbox, _ now: Instant
     ) {
         // A delayed write may have created the claim again meanwhile. This reply is then about the old claim, so the
         // launch must be kept.
@@ -481,7 +483,7 @@ struct NodeLaunches: Sendable {
 
     /// - Parameter used: Machines with pods. Needed only if the pool replaces lost machines.
     mutating func listed(
-        _ pool: String, _ result: PoolResult, askedAt: Int64, used: Set<MachineID> = [], _ view: PoolView,
+        _ pool: String, _ result: PoolResult, askedAt: Instant, used: Set<MachineID> = [], _ view: PoolView,
         _ outbox: inout Outbox
     ) {
         guard case .machines(let machines) = result else {
@@ -517,7 +519,7 @@ struct NodeLaunches: Sendable {
     ///
     /// - Parameter present: All machines of the pool. A provider may forget which launch a machine belongs to.
     private mutating func compare(
-        _ token: String, with machines: [ListedMachine], _ present: Set<MachineID>, askedAt: Int64, _ view: PoolView,
+        _ token: String, with machines: [ListedMachine], _ present: Set<MachineID>, askedAt: Instant, _ view: PoolView,
         _ outbox: inout Outbox
     ) {
         let now = view.now
@@ -556,12 +558,12 @@ struct NodeLaunches: Sendable {
     }
 
     private mutating func adoptSuccessors(
-        among machines: [ListedMachine], in pool: String, used: Set<MachineID>, _ now: Int64, _ outbox: inout Outbox
+        among machines: [ListedMachine], in pool: String, used: Set<MachineID>, _ now: Instant, _ outbox: inout Outbox
     ) {
         for successor in self.unclaimed.takeSuccessors(among: machines, in: pool, of: self.all, used: used) {
             var claim = LaunchClaim(
                 token: self.nextToken(), pool: pool, offering: successor.machine.offering, count: 1,
-                sinceMillis: successor.launch.successors?.launchedMillis ?? self.configuration.epochMillis + now,
+                sinceMillis: (successor.launch.successors?.launched ?? self.configuration.wallTime(at: now)).millis,
                 phase: .launched, machines: [.init(id: successor.machine.id)])
             claim.succeeds = successor.lost
             claim.unrelatedMachines = successor.launch.claim.unrelatedMachines
@@ -585,7 +587,7 @@ struct NodeLaunches: Sendable {
         let machines = (orphan.machines + orphan.lost).sorted { $0.id < $1.id }
         let claim = LaunchClaim(
             token: token, pool: orphan.pool, offering: orphan.offering, count: machines.count,
-            sinceMillis: self.configuration.epochMillis + view.now, phase: .closing, machines: machines)
+            sinceMillis: self.configuration.wallTime(at: view.now).millis, phase: .closing, machines: machines)
         self.byToken[token] = Launch(claim, view.now)
         self.byToken[token]?.unrelatedMachines = orphan.unrelatedMachines
         for machine in orphan.lost { self.lose(machine.id, of: token, view, &outbox) }

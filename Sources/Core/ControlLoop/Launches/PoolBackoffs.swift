@@ -33,7 +33,7 @@ struct PoolBackoffs: Sendable {
             }
         }
         for key in Set(others + [claim.offering]).sorted() {
-            self[claim.pool].launchFailed(key, atSeconds: view.now / 1000)
+            self[claim.pool].launchFailed(key, atSeconds: view.now.seconds)
         }
     }
 

@@ -5,7 +5,7 @@ struct PoolLists: Sendable {
     private struct Query {
         var call = RetryState()
         /// Nil if no list is needed.
-        var dueMillis: Int64?
+        var dueMillis: Instant?
     }
 
     private var queries: [String: Query] = [:]
@@ -24,20 +24,20 @@ struct PoolLists: Sendable {
         pools.allSatisfy { self.has($0.name) || self.queries[$0.name]?.call.failures ?? 0 >= Self.attempts }
     }
 
-    mutating func request(_ pool: String, atMillis time: Int64) {
+    mutating func request(_ pool: String, atMillis time: Instant) {
         let due = self.queries[pool]?.dueMillis ?? .max
         self.queries[pool, default: Query()].dueMillis = min(due, time)
     }
 
     /// Requests lists of pools that have never been listed.
-    mutating func requestFirst(of pools: [NodePool], _ now: Int64) {
+    mutating func requestFirst(of pools: [NodePool], _ now: Instant) {
         for pool in pools where !self.has(pool.name) && self.queries[pool.name] == nil {
             self.request(pool.name, atMillis: now)
         }
     }
 
     /// - Returns: The pools to list now, sorted by name.
-    func due(_ now: Int64) -> [String] {
+    func due(_ now: Instant) -> [String] {
         self.queries.filter { $0.value.dueMillis ?? .max <= now && $0.value.call.isFree(now) }.keys.sorted()
     }
 
@@ -48,7 +48,7 @@ struct PoolLists: Sendable {
 
     func failures(of pool: String) -> Int { self.queries[pool]?.call.failures ?? 0 }
 
-    mutating func failed(_ pool: String, retryAtMillis time: Int64, _ now: Int64) {
+    mutating func failed(_ pool: String, retryAtMillis time: Instant, _ now: Instant) {
         self.queries[pool]?.call.fail(retryAtMillis: time)
         self.request(pool, atMillis: now)
     }
@@ -58,7 +58,7 @@ struct PoolLists: Sendable {
         self.answered.insert(pool)
     }
 
-    var deadlines: [Int64] {
+    var deadlines: [Instant] {
         self.queries.values.filter { $0.call.busy == nil }.compactMap { query in
             query.dueMillis.map { max($0, query.call.retryMillis) }
         }

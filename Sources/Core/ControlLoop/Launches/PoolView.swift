@@ -4,7 +4,7 @@ import SchedulingModel
 struct PoolView {
     let cluster: ObservedState
     let templates: PoolTemplates
-    let now: Int64
+    let now: Instant
 
     func replacesLostMachines(_ pool: String) -> Bool {
         self.templates.pool(named: pool)?.replacesLostMachines ?? false

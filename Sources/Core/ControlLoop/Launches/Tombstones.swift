@@ -3,9 +3,9 @@ import SchedulingModel
 /// Claims and machines that no longer exist. Events and replies that still show them are stale.
 struct Tombstones: Sendable {
     /// By token: the last version that was seen, and when the claim was removed.
-    private var claims: [String: (version: UInt64, sinceMillis: Int64)] = [:]
+    private var claims: [String: (version: UInt64, sinceMillis: Instant)] = [:]
     /// Since when each machine is gone.
-    private(set) var machines: [MachineID: Int64] = [:]
+    private(set) var machines: [MachineID: Instant] = [:]
     /// How long a tombstone is kept. No reply or event is delayed for longer than this.
     private static let memoryMillis: Int64 = 86_400_000
 
@@ -14,9 +14,9 @@ struct Tombstones: Sendable {
     /// The last known version of a removed claim; nil if the claim was not removed.
     func lastVersion(ofClaim token: String) -> UInt64? { self.claims[token]?.version }
 
-    mutating func add(_ machine: MachineID, _ now: Int64) { self.machines[machine] = now }
+    mutating func add(_ machine: MachineID, _ now: Instant) { self.machines[machine] = now }
 
-    mutating func add(claim token: String, version: UInt64, _ now: Int64) {
+    mutating func add(claim token: String, version: UInt64, _ now: Instant) {
         self.claims = self.claims.filter { now - $0.value.sinceMillis < Self.memoryMillis }
         self.claims[token] = (max(version, self.claims[token]?.version ?? 0), now)
     }
@@ -28,7 +28,7 @@ struct Tombstones: Sendable {
     /// machine exists; it may be a new one with the same name.
     ///
     /// - Parameter time: When the list was requested, or earlier.
-    mutating func noteListed(_ machines: [MachineID], atMillis time: Int64, doubtMillis doubt: Int64) {
+    mutating func noteListed(_ machines: [MachineID], atMillis time: Instant, doubtMillis doubt: Int64) {
         if self.machines.isEmpty { return }
         self.machines = self.machines.filter { time - $0.value < Self.memoryMillis }
         for machine in machines where self.machines[machine].map({ time >= $0 + doubt }) ?? false {

@@ -11,7 +11,7 @@ struct UnclaimedMachines: Sendable {
         var machines: [LaunchClaim.Machine]
         /// Machines of the launch that have disappeared since it was first listed.
         var lost: [LaunchClaim.Machine] = []
-        var sinceMillis: Int64
+        var sinceMillis: Instant
         /// Machines that Berth did not buy, as of the first list that showed the orphan.
         var unrelatedMachines: Set<MachineID>?
     }

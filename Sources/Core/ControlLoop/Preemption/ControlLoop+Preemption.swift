@@ -10,7 +10,7 @@ package import SchedulingModel
 extension ControlLoop {
     /// Carries out the plan's preemptions: writes changed nominations, and evicts victims that are not already
     /// terminating or being evicted.
-    mutating func preempt(_ plan: Plan, _ now: Int64) {
+    mutating func preempt(_ plan: Plan, _ now: Instant) {
         let configuration = self.configuration
         // Needed without preemption, too: an abandoned release may have left nominations.
         guard configuration.planner.preempts || configuration.nominatesReleases || configuration.nominatesPlannedPods
@@ -54,7 +54,7 @@ extension ControlLoop {
         }
     }
 
-    private mutating func nominate(_ reservations: [Assignment], _ now: Int64) {
+    private mutating func nominate(_ reservations: [Assignment], _ now: Instant) {
         let before = self.preemptions.nominations
         self.preemptions.nominate(reservations)
         let written = self.pods.values.filter { $0.state.nominatedNode != nil }.map(\.state.key)
@@ -70,7 +70,7 @@ extension ControlLoop {
 
     /// Handles the reply to a nomination write. Whatever the reply is, the nomination is written again if the watch
     /// does not show it soon.
-    mutating func settleNomination(_ key: PodKey, _ id: ActionID, _ now: Int64) {
+    mutating func settleNomination(_ key: PodKey, _ id: ActionID, _ now: Instant) {
         guard let failures = self.preemptions.failures(ofWrite: id, of: key) else { return }
         self.preemptions.endWrite(
             of: key, shown: self.pods[key]?.state.nominatedNode,
@@ -101,7 +101,7 @@ extension ControlLoop {
 
     /// Stores new PodDisruptionBudgets. Gangs below their minimum that a budget protected from eviction are checked
     /// again.
-    mutating func take(_ budgets: [DisruptionBudget], _ now: Int64) {
+    mutating func take(_ budgets: [DisruptionBudget], _ now: Instant) {
         guard self.budgets != budgets else { return }
         self.cluster.take(budgets)
         self.partialGangs.budgetsChanged(now)
@@ -124,13 +124,13 @@ extension ControlLoop {
 
     /// Whether the pod has been terminating for so long that the planner no longer expects its capacity to become free
     /// soon.
-    func isTerminationOverdue(_ key: PodKey, _ now: Int64) -> Bool {
+    func isTerminationOverdue(_ key: PodKey, _ now: Instant) -> Bool {
         self.cluster.terminatingSince[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
 
     /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
     func withPreemptionFacts(
-        _ state: PodState, _ pod: ObservedPod, _ unsettled: Set<PodGroupKey>, _ now: Int64
+        _ state: PodState, _ pod: ObservedPod, _ unsettled: Set<PodGroupKey>, _ now: Instant
     ) -> PodState {
         var state = state
         if state.isTerminating { state.isTerminationOverdue = self.isTerminationOverdue(state.key, now) }
@@ -147,7 +147,7 @@ extension ControlLoop {
     }
 
     /// When preemptors may choose victims again, and when terminating pods reach `leavingMillis`.
-    var preemptionDeadlines: [Int64] {
+    var preemptionDeadlines: [Instant] {
         self.preemptions.pauseEnds
             + self.cluster.terminatingSince.values.map { $0 + self.configuration.leavingMillis }
     }

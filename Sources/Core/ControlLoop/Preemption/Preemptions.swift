@@ -9,7 +9,7 @@ struct Preemptions: Sendable {
     /// The time for which a preemptor must not choose more victims. The pause is limited, because another pod may have
     /// taken the freed capacity.
     private struct Pause: Hashable {
-        var untilMillis: Int64
+        var untilMillis: Instant
         var count: Int
     }
 
@@ -33,7 +33,7 @@ struct Preemptions: Sendable {
         self.nominations = Dictionary(reservations.map { ($0.pod, $0.node) }) { $1 }
     }
 
-    func mayWrite(_ pod: PodKey, _ now: Int64) -> Bool { self.writes[pod]?.isFree(now) ?? true }
+    func mayWrite(_ pod: PodKey, _ now: Instant) -> Bool { self.writes[pod]?.isFree(now) ?? true }
 
     mutating func beginWrite(of pod: PodKey, _ id: ActionID) { self.writes[pod, default: RetryState()].begin(id) }
 
@@ -46,7 +46,7 @@ struct Preemptions: Sendable {
     /// has shown the nomination.
     ///
     /// - Parameter shown: The nomination that the watch has shown.
-    mutating func endWrite(of pod: PodKey, shown: NodeName?, retryMillis: Int64) {
+    mutating func endWrite(of pod: PodKey, shown: NodeName?, retryMillis: Instant) {
         if shown == self.nominations[pod] {
             self.writes[pod] = nil
         } else {
@@ -60,18 +60,18 @@ struct Preemptions: Sendable {
     }
 
     /// - Returns: Whether any writes are due; the next cycle repeats them.
-    mutating func takeDueWrites(_ now: Int64) -> Bool {
+    mutating func takeDueWrites(_ now: Instant) -> Bool {
         let due = self.writes.filter { $0.value.isDue(now) }.keys
         for pod in due { self.writes[pod]?.retryMillis = .min }
         return !due.isEmpty
     }
 
-    var writeDeadlines: [Int64] { self.writes.values.compactMap(\.deadline) }
+    var writeDeadlines: [Instant] { self.writes.values.compactMap(\.deadline) }
 
     // MARK: Pauses
 
     /// Notes that victims are evicted for these preemptors, and pauses further preemption for each preemptor.
-    mutating func pause(_ pods: [PodKey], _ configuration: ControlLoopConfiguration, _ now: Int64) {
+    mutating func pause(_ pods: [PodKey], _ configuration: ControlLoopConfiguration, _ now: Instant) {
         for pod in pods {
             let count = self.pauses[pod]?.count ?? 0
             let wait = min(
@@ -81,11 +81,11 @@ struct Preemptions: Sendable {
         }
     }
 
-    func isPaused(_ pod: PodKey, _ now: Int64) -> Bool { self.pauses[pod].map { $0.untilMillis > now } ?? false }
+    func isPaused(_ pod: PodKey, _ now: Instant) -> Bool { self.pauses[pod].map { $0.untilMillis > now } ?? false }
 
     /// Whether the preemptor has reached `preemptionLimit`. Berth then stops evicting pods for it.
     func hasGivenUp(_ pod: PodKey) -> Bool { self.pauses[pod]?.untilMillis == .max }
 
     /// When preemptors may choose victims again.
-    var pauseEnds: [Int64] { self.pauses.values.map(\.untilMillis).filter { $0 < .max } }
+    var pauseEnds: [Instant] { self.pauses.values.map(\.untilMillis).filter { $0 < .max } }
 }

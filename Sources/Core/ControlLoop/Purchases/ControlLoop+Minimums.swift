@@ -78,7 +78,7 @@ extension ControlLoop {
     /// - Parameter empty: Empty nodes per pool; nil while pending pods may need the remaining capacity below the pool's
     ///   limit.
     /// - Returns: What is bought.
-    mutating func fillUp(_ empty: [String: Int]?, _ now: Int64) -> [Purchase] {
+    mutating func fillUp(_ empty: [String: Int]?, _ now: Instant) -> [Purchase] {
         guard self.launches.areListed(self.templates.pools) else { return [] }
         var bought: [Purchase] = []
         for var pool in self.poolsWithoutLeaving {
@@ -96,10 +96,10 @@ extension ControlLoop {
         return bought
     }
 
-    private mutating func buyCheapest(_ count: Int, of pool: NodePool, _ now: Int64) -> Purchase? {
+    private mutating func buyCheapest(_ count: Int, of pool: NodePool, _ now: Instant) -> Purchase? {
         let backoff = self.launches.backoff[pool.name]
-        let blocked = backoff.blocked(atSeconds: now / 1000)
-        let broken = backoff.setbacks.broken(atSeconds: now / 1000)
+        let blocked = backoff.blocked(atSeconds: now.seconds)
+        let broken = backoff.setbacks.broken(atSeconds: now.seconds)
         let all = pool.offerings.filter {
             !blocked.contains($0.key) && $0.template.slice == nil && pool.countWithinLimits($0) > 0
         }
@@ -107,7 +107,7 @@ extension ControlLoop {
         let open = sound.isEmpty ? all : sound
         let costs = open.map { self.configuration.interruptions.expectedCostPerHour($0, count: 1, together: false) }
         guard let cheapest = zip(open, costs).min(by: { $0.1 < $1.1 })?.0 else {
-            self.purchaseTimes.tryAgain(atMillis: backoff.nextEnd(atSeconds: now / 1000).map { $0 * 1000 })
+            self.purchaseTimes.tryAgain(atMillis: backoff.nextEnd(atSeconds: now.seconds).map(Instant.init(seconds:)))
             return nil
         }
         let count = min(count, pool.countWithinLimits(cheapest))
@@ -174,11 +174,11 @@ extension ControlLoop {
     }
 
     /// When a schedule or a disruption budget of a pool next begins or ends.
-    var nextPoolChangeMillis: Int64? {
-        let since = max(self.cycleMillis, 0)
-        let seconds = self.wallMillis(since) / 1000
+    var nextPoolChangeMillis: Instant? {
+        let since = max(self.cycleMillis, .zero)
+        let seconds = self.configuration.wallTime(at: since).seconds
         return self.templates.pools.compactMap { $0.nextChange(afterSeconds: seconds) }.min()
-            .map { $0 * 1000 - self.configuration.epochMillis }
+            .map { self.configuration.instant(at: WallTime(seconds: $0)) }
     }
 }
 

@@ -9,7 +9,7 @@ extension ControlLoop {
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     mutating func planCapacity(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, _ now: Int64
+        _ plan: Plan, _ snapshot: ClusterSnapshot, _ now: Instant
     ) throws(RefusedPlan) -> CapacityDecision {
         guard self.managesNodes else {
             self.partialGangs.noteNoneOnTheirWay()
@@ -52,7 +52,7 @@ extension ControlLoop {
 
     /// What this replica would buy if it were the leader. Followers and dry runs show the result and buy nothing.
     func proposedCapacity(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, _ now: Int64
+        _ plan: Plan, _ snapshot: ClusterSnapshot, _ now: Instant
     ) throws(RefusedPlan) -> CapacityDecision {
         guard !plan.pending.isEmpty, !self.templates.declared.isEmpty else { return CapacityDecision() }
         var leader = self
@@ -107,7 +107,7 @@ extension ControlLoop {
     ///
     /// - Parameter present: The current cluster and its plan.
     private mutating func purchases(
-        for ahead: Plan, _ future: FutureCluster, _ present: (plan: Plan, snapshot: ClusterSnapshot), _ now: Int64
+        for ahead: Plan, _ future: FutureCluster, _ present: (plan: Plan, snapshot: ClusterSnapshot), _ now: Instant
     ) throws(RefusedPlan) -> PurchasePlan? {
         guard !ahead.pending.isEmpty, !self.templates.pools.isEmpty else {
             self.purchaseTimes.noteNoDemand()
@@ -129,18 +129,18 @@ extension ControlLoop {
         try self.explainUnserved(&purchases)
         // Try again when the next back-off ends: that offering may serve these pods.
         if !purchases.unserved.isEmpty {
-            let opens = self.launches.backoff.nextEnd(atSeconds: now / 1000).map { $0 * 1000 }
+            let opens = self.launches.backoff.nextEnd(atSeconds: now.seconds).map(Instant.init(seconds:))
             self.purchaseTimes.tryAgain(atMillis: [opens, self.endOfPatience(purchases)].compactMap(\.self).min())
         }
         return purchases
     }
 
     /// The earliest time at which a pod must stop waiting for spot capacity to meet its deadline.
-    private func endOfPatience(_ purchases: PurchasePlan) -> Int64? {
+    private func endOfPatience(_ purchases: PurchasePlan) -> Instant? {
         let waiting = purchases.unserved.filter { $0.reason == .waitsForSpot }
         let starts = waiting.compactMap { self.pods[$0.pod]?.state.deadline?.latestStartSeconds }
         return starts.min().map {
-            ($0 - self.configuration.interruptions.reserveSeconds) * 1000 - self.configuration.epochMillis
+            self.configuration.instant(at: WallTime(seconds: $0 - self.configuration.interruptions.reserveSeconds))
         }
     }
 

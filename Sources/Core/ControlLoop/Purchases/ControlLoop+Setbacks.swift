@@ -10,12 +10,12 @@ extension ControlLoop {
     /// While a gang needs replacement nodes, one reclaimed machine does not put its offering in back-off, so that the
     /// replacement can be in the same zone.
     mutating func bestPurchases(
-        for ahead: Plan, _ future: FutureCluster, _ planner: CapacityPlanner, _ now: Int64
+        for ahead: Plan, _ future: FutureCluster, _ planner: CapacityPlanner, _ now: Instant
     ) throws(RefusedPlan) -> PurchasePlan {
         self.issue(.retryUnusableOfferings)
         let completesGangs = self.interruptions.answers.values.contains { $0 != .shrink }
-        let blocked = self.launches.backoff.blocked(atSeconds: now / 1000, forgivesFirst: completesGangs)
-        let broken = self.launches.backoff.broken(atSeconds: now / 1000)
+        let blocked = self.launches.backoff.blocked(atSeconds: now.seconds, forgivesFirst: completesGangs)
+        let broken = self.launches.backoff.broken(atSeconds: now.seconds)
         let careful = try self.planPurchases(for: ahead, future, planner, blocked: blocked.union(broken))
         guard !careful.unserved.isEmpty, !broken.isSubset(of: blocked) else { return careful }
         let all = try self.planPurchases(for: ahead, future, planner, blocked: blocked)
@@ -23,8 +23,8 @@ extension ControlLoop {
     }
 
     /// Offerings that consolidation must not buy now as a cheaper replacement for a node.
-    func blockedForSavings(_ now: Int64) -> Set<NodeOffering.ID> {
-        self.launches.backoff.notForSavings(atSeconds: now / 1000)
+    func blockedForSavings(_ now: Instant) -> Set<NodeOffering.ID> {
+        self.launches.backoff.notForSavings(atSeconds: now.seconds)
     }
 }
 
@@ -44,13 +44,13 @@ extension ControlLoop {
     }
 
     /// When a terminating pod must have ended, by this process's clock.
-    private func endMillis(of key: PodKey) -> Int64? {
-        self.pods[key]?.terminatesBySeconds.map { $0 * 1000 - self.configuration.epochMillis }
+    private func endMillis(of key: PodKey) -> Instant? {
+        self.pods[key]?.terminatesBySeconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
     }
 
     /// When each terminating pod will be so far past its grace period that Berth buys nodes instead of waiting for the
     /// pod's capacity.
-    var overdueDeadlines: [Int64] {
+    var overdueDeadlines: [Instant] {
         guard !self.templates.pools.isEmpty else { return [] }
         return self.cluster.terminatingSince.keys.compactMap { key in
             self.endMillis(of: key).map { $0 + self.bootMillis + 1 }

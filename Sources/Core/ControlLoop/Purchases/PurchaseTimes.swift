@@ -1,13 +1,13 @@
 /// The times at which a purchase decision may change without any event.
 struct PurchaseTimes: Sendable {
     /// Since when there have been pending pods that fit on no existing or launching node.
-    private var demandSinceMillis: Int64?
-    private var startingEndMillis: Int64?
-    private var retryMillis: Int64?
+    private var demandSinceMillis: Instant?
+    private var startingEndMillis: Instant?
+    private var retryMillis: Instant?
 
     /// - Returns: Since when there has been demand without a break.
     @discardableResult
-    mutating func noteDemand(_ now: Int64) -> Int64 {
+    mutating func noteDemand(_ now: Instant) -> Instant {
         let since = self.demandSinceMillis ?? now
         self.demandSinceMillis = since
         return since
@@ -17,13 +17,13 @@ struct PurchaseTimes: Sendable {
 
     /// - Parameter time: When Berth stops waiting for the first node that is still starting, and buys another node. Nil
     ///   if no pod waits for a starting node.
-    mutating func awaitStartingNodes(untilMillis time: Int64?) { self.startingEndMillis = time }
+    mutating func awaitStartingNodes(untilMillis time: Instant?) { self.startingEndMillis = time }
 
     /// - Parameter time: When to retry a purchase that is not possible now; nil if only an event can change that.
-    mutating func tryAgain(atMillis time: Int64?) { self.retryMillis = time }
+    mutating func tryAgain(atMillis time: Instant?) { self.retryMillis = time }
 
     /// - Parameter delay: How long demand must last before nodes are bought.
-    func deadlines(delayMillis delay: Int64) -> [Int64] {
+    func deadlines(delayMillis delay: Int64) -> [Instant] {
         [self.demandSinceMillis.map { $0 + delay }, self.startingEndMillis, self.retryMillis].compactMap(\.self)
     }
 }

@@ -4,17 +4,17 @@ public import SchedulingModel
 /// A node whose pods are moved away, from the decision until its machine is deleted or its taint is removed.
 struct Emptying: Hashable {
     /// Since when the watch has shown the taint.
-    var taintedMillis: Int64?
+    var taintedMillis: Instant?
     /// Whether the next cycle must check that the pods still fit elsewhere, and then evict them.
     var isDue = false
     /// Whether this state was restored from the node's taint, so that it is unknown which pods an earlier process
     /// evicted.
     var isRemembered = false
-    var evictedMillis: Int64?
+    var evictedMillis: Instant?
     /// UIDs of the evicted pods.
     var evicted: Set<String> = []
     /// Since when no pod has been on the node.
-    var emptyMillis: Int64?
+    var emptyMillis: Instant?
     var returns: [AwaitedReturn] = []
     /// How long the Jobs of the evicted pods wait before they create new pods.
     var jobWaitMillis: Int64 = 0
@@ -74,7 +74,7 @@ struct ConsolidationQuestion: Hashable {
 struct ConsolidationState: Sendable {
     struct Occupancy: Hashable {
         var pods: Set<String>
-        var sinceMillis: Int64
+        var sinceMillis: Instant
     }
 
     /// The pods on each bought node, and since when that set of pods has not changed.
@@ -83,20 +83,20 @@ struct ConsolidationState: Sendable {
     private(set) var tried: Set<NodeName> = []
     private var question: ConsolidationQuestion?
     /// When the nodes are tried again; nil if only an event can change the result.
-    private(set) var lookMillis: Int64?
+    private(set) var lookMillis: Instant?
     /// No attempt begins before this time: trials cost time, and failed attempts disturb pods for nothing.
-    private(set) var notBeforeMillis = Int64.min
+    private(set) var notBeforeMillis = Instant.min
     private var failures = 0
     /// For each kind of pod that was moved, the time until which it is not moved again.
-    private(set) var resting: [AwaitedReturn.Kind: Int64] = [:]
+    private(set) var resting: [AwaitedReturn.Kind: Instant] = [:]
     /// For each kind of pod whose move saved nothing, the time until which it is not moved again. No cycle is scheduled
     /// for that time.
-    private var futile: [AwaitedReturn.Kind: Int64] = [:]
+    private var futile: [AwaitedReturn.Kind: Instant] = [:]
     /// For each node, the time until which no further replacement is bought for it.
-    private(set) var replacedUntil: [NodeName: Int64] = [:]
+    private(set) var replacedUntil: [NodeName: Instant] = [:]
 
     /// - Parameter pods: UIDs of the pods on each bought node.
-    mutating func noteOccupancy(_ pods: [NodeName: Set<String>], _ now: Int64) {
+    mutating func noteOccupancy(_ pods: [NodeName: Set<String>], _ now: Instant) {
         let before = self.occupancy
         self.occupancy = pods.reduce(into: [:]) { occupancy, entry in
             let known = before[entry.key].flatMap { $0.pods == entry.value ? $0 : nil }
@@ -107,7 +107,7 @@ struct ConsolidationState: Sendable {
     // MARK: Choosing
 
     /// - Parameter time: When to evaluate the nodes again; nil if only an event can change the result.
-    mutating func lookAgain(atMillis time: Int64?) { self.lookMillis = time }
+    mutating func lookAgain(atMillis time: Instant?) { self.lookMillis = time }
 
     /// - Returns: The nodes that have not been tried since the inputs (`question`) last changed.
     mutating func untried(
@@ -119,7 +119,7 @@ struct ConsolidationState: Sendable {
     }
 
     /// Schedules the next trials for `nextMillis`. Trials cost time, so each cycle tries only a few nodes.
-    mutating func beginTrials(nextMillis: Int64) {
+    mutating func beginTrials(nextMillis: Instant) {
         self.notBeforeMillis = nextMillis
         self.lookMillis = nextMillis
     }
@@ -129,7 +129,7 @@ struct ConsolidationState: Sendable {
     /// Takes over what a survey has seen and tried. Failures and moves since the survey began are kept.
     ///
     /// - Parameter forgetsTrials: Whether the nodes are tried again, because the result of a trial may have been dropped.
-    mutating func adopt(_ surveyed: ConsolidationState, forgetsTrials: Bool, _ now: Int64) {
+    mutating func adopt(_ surveyed: ConsolidationState, forgetsTrials: Bool, _ now: Instant) {
         self.occupancy = surveyed.occupancy
         self.tried = surveyed.tried
         self.question = forgetsTrials ? nil : surveyed.question
@@ -141,14 +141,14 @@ struct ConsolidationState: Sendable {
 
     // MARK: Results
 
-    mutating func rest(_ kind: AwaitedReturn.Kind, untilMillis time: Int64) { self.resting[kind] = time }
+    mutating func rest(_ kind: AwaitedReturn.Kind, untilMillis time: Instant) { self.resting[kind] = time }
 
     mutating func succeeded() { self.failures = 0 }
 
     /// Delays the next attempt, longer after each failure. Pods that were evicted for nothing are not moved again until
     /// `time`.
     mutating func failed(
-        _ moved: [AwaitedReturn], futileUntilMillis time: Int64, waitMillis wait: Int64, _ now: Int64
+        _ moved: [AwaitedReturn], futileUntilMillis time: Instant, waitMillis wait: Int64, _ now: Instant
     ) {
         for awaited in moved { self.futile[awaited.kind] = time }
         self.notBeforeMillis = now + wait << Int64(min(self.failures, 6))
@@ -156,7 +156,7 @@ struct ConsolidationState: Sendable {
     }
 
     /// The kinds of pods that must not be moved now, and until when.
-    mutating func restingKinds(_ now: Int64) -> [AwaitedReturn.Kind: Int64] {
+    mutating func restingKinds(_ now: Instant) -> [AwaitedReturn.Kind: Instant] {
         self.resting = self.resting.filter { $0.value > now }
         self.futile = self.futile.filter { $0.value > now }
         return self.resting.merging(self.futile) { max($0, $1) }
@@ -164,13 +164,13 @@ struct ConsolidationState: Sendable {
 
     // MARK: Replacements
 
-    mutating func noteReplacement(of name: NodeName, untilMillis time: Int64) { self.replacedUntil[name] = time }
+    mutating func noteReplacement(of name: NodeName, untilMillis time: Instant) { self.replacedUntil[name] = time }
 
     /// Notes that the launch of the node's replacement was refused. Berth may then try another offering, or try again
     /// later.
     mutating func replacementFailed(of name: NodeName) { self.replacedUntil[name] = nil }
 
-    mutating func forgetReplacements(_ now: Int64, isThere: (NodeName) -> Bool) {
+    mutating func forgetReplacements(_ now: Instant, isThere: (NodeName) -> Bool) {
         self.replacedUntil = self.replacedUntil.filter { $0.value > now && isThere($0.key) }
     }
 }

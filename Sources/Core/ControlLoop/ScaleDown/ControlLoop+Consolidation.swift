@@ -18,7 +18,7 @@ extension ControlLoop {
     ///   - reserved: Nodes that pods of interrupted nodes will need. They are not emptied, and no pod is moved there.
     ///   - isBuying: Whether this cycle buys nodes.
     mutating func consolidate(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, isBuying: Bool, _ now: Int64
+        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, isBuying: Bool, _ now: Instant
     ) throws(RefusedPlan) {
         self.noteOccupancy(now)
         let nodes = self.nodes
@@ -56,9 +56,9 @@ extension ControlLoop {
 
     /// When launches in progress stop delaying consolidation. The delay is limited because a launch may wait in a
     /// cloud's queue for days.
-    var launchPatienceDeadlines: [Int64] { self.launchesUnderWay.map(self.launches.joinDeadline) }
+    var launchPatienceDeadlines: [Instant] { self.launchesUnderWay.map(self.launches.joinDeadline) }
 
-    private mutating func noteOccupancy(_ now: Int64) {
+    private mutating func noteOccupancy(_ now: Instant) {
         let bought = self.boughtNodes
         var pods: [NodeName: Set<String>] = [:]
         for pod in self.pods.values where !pod.state.isDaemonOrStaticPod {
@@ -71,7 +71,7 @@ extension ControlLoop {
     // MARK: Choosing
 
     private mutating func chooseNodeToEmpty(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, _ now: Int64
+        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, _ now: Instant
     ) throws(RefusedPlan) {
         let candidates = self.candidates(now).filter { !reserved.contains($0.name) }
         let movableTimes = self.movableTimes(candidates, now)
@@ -103,7 +103,7 @@ extension ControlLoop {
 
     private func question(
         _ snapshot: ClusterSnapshot, _ candidates: [ConsolidationPlanner.OwnedNode], _ reserved: Set<NodeName>,
-        _ now: Int64
+        _ now: Instant
     ) -> ConsolidationQuestion {
         let fixed = snapshot.pods.filter { $0.refusesDisruption || self.pods[$0.key]?.isRecreated == false }
         return ConsolidationQuestion(
@@ -120,19 +120,21 @@ extension ControlLoop {
 
     /// The next time at which the result may change without an event: a node's pods have not changed for long enough,
     /// moved pods may be moved again, or an offering leaves back-off.
-    private func nextLook(_ movableTimes: [Int64], _ now: Int64) -> Int64? {
+    private func nextLook(_ movableTimes: [Instant], _ now: Instant) -> Instant? {
         let state = self.consolidation
         var times = movableTimes + state.resting.values
         if !movableTimes.isEmpty {
             times += state.replacedUntil.values
-            times += [self.launches.backoff.nextEnd(atSeconds: now / 1000)].compactMap { $0.map { $0 * 1000 } }
+            times += [self.launches.backoff.nextEnd(atSeconds: now.seconds)].compactMap {
+                $0.map(Instant.init(seconds:))
+            }
         }
         return times.filter { $0 > now }.min()
     }
 
     /// Bought nodes with pods, in pools that allow consolidation: most expensive first, then those with the fewest
     /// pods, then by name.
-    private mutating func candidates(_ now: Int64) -> [ConsolidationPlanner.OwnedNode] {
+    private mutating func candidates(_ now: Instant) -> [ConsolidationPlanner.OwnedNode] {
         let resting = self.nodesWithRestingPods(now)
         let pools = Set(self.templates.pools.filter(\.movesPods).map(\.name))
         var owned: [ConsolidationPlanner.OwnedNode] = []
@@ -140,7 +142,7 @@ extension ControlLoop {
             // If an earlier process moved pods to these nodes, only the claim records until when the pods must not move
             // again.
             let restsUntil = min(
-                launch.claim.restsUntilMillis - self.configuration.epochMillis,
+                self.configuration.instant(at: WallTime(millis: launch.claim.restsUntilMillis)),
                 launch.seenMillis + self.configuration.restMillis)
             if launch.tries == 0, restsUntil > now { continue }
             for machine in launch.claim.machines(.joined) {
@@ -165,7 +167,7 @@ extension ControlLoop {
     }
 
     /// Nodes with pods that were moved recently.
-    private mutating func nodesWithRestingPods(_ now: Int64) -> Set<NodeName> {
+    private mutating func nodesWithRestingPods(_ now: Instant) -> Set<NodeName> {
         let resting = self.consolidation.restingKinds(now)
         guard !resting.isEmpty else { return [] }
         return Set(self.pods.values.filter { resting[AwaitedReturn.Kind($0.state)] != nil }.compactMap(\.state.node))
@@ -173,12 +175,12 @@ extension ControlLoop {
 
     /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`. If
     /// a replacement node is ready, the pods may be moved now, because Berth is paying for both nodes.
-    private func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ now: Int64) -> [Int64] {
+    private func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ now: Instant) -> [Instant] {
         let ready = self.launches.all.filter { !$0.claim.machines(.joined).isEmpty }
         let replaced = Set(ready.filter { self.awaitsMove($0, now) }.compactMap(\.claim.replaces))
         return candidates.map { node in
             if replaced.contains(node.name) { return now }
-            let since = self.consolidation.occupancy[node.name]?.sinceMillis ?? .max / 2
+            let since = self.consolidation.occupancy[node.name]?.sinceMillis ?? .max
             return since + self.configuration.consolidateMillis
         }
     }

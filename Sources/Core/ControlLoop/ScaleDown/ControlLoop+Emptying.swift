@@ -27,7 +27,7 @@ extension ControlLoop {
             .move(.init(node: name, assignments: move.moves, jobWaitMillis: waitMillis, idle: limits.closedNodes)))
     }
 
-    mutating func evict(for move: Command.Move, _ now: Int64) {
+    mutating func evict(for move: Command.Move, _ now: Instant) {
         let name = move.node
         guard case .emptying(var emptying)? = self.scaleDowns[name] else { return }
         emptying.isRemembered = false
@@ -50,10 +50,10 @@ extension ControlLoop {
 
     /// Stores in the claims of the target nodes until when their pods must not be moved again. A restarted process does
     /// not know which pods were moved.
-    private mutating func noteRest(on nodes: Set<NodeName>, _ now: Int64) {
+    private mutating func noteRest(on nodes: Set<NodeName>, _ now: Instant) {
         let tokens = Set(nodes.compactMap { self.nodes[$0]?.machine }.compactMap(self.launches.token))
-        let until = self.wallMillis(now) + self.configuration.restMillis
-        for token in tokens { self.launches.rest(token, untilMillis: until) }
+        let until = self.configuration.wallTime(at: now + self.configuration.restMillis)
+        for token in tokens { self.launches.rest(token, until: until) }
     }
 
     /// The nodes of the pods that replace the evicted ones.
@@ -75,7 +75,7 @@ extension ControlLoop {
     /// Continues the emptying of a node as time passes and the watch shows changes.
     ///
     /// - Returns: Whether the node's machine can be deleted.
-    mutating func settleEmptying(_ name: NodeName, _ before: Emptying, isTainted: Bool, _ now: Int64) -> Bool {
+    mutating func settleEmptying(_ name: NodeName, _ before: Emptying, isTainted: Bool, _ now: Instant) -> Bool {
         var emptying = before
         emptying.taintedMillis = isTainted ? before.taintedMillis ?? now : nil
         self.scaleDowns.empty(name, emptying)
@@ -125,7 +125,7 @@ extension ControlLoop {
     }
 
     /// Stops emptying the node and removes its taint.
-    mutating func cancelEmptying(_ name: NodeName, _ now: Int64) {
+    mutating func cancelEmptying(_ name: NodeName, _ now: Instant) {
         guard case .emptying(let emptying)? = self.scaleDowns[name] else { return }
         self.scaleDowns.cancel(name)
         self.consolidation.failed(
@@ -135,7 +135,7 @@ extension ControlLoop {
     }
 
     /// The times at which `settleEmptying` must run even if no event arrives.
-    func deadlines(of emptying: Emptying) -> [Int64] {
+    func deadlines(of emptying: Emptying) -> [Instant] {
         let settled = emptying.taintedMillis.map { $0 + self.configuration.settleMillis }
         let late = emptying.evictedMillis.map { $0 + self.configuration.leavingMillis }
         let returned = emptying.emptyMillis.map { $0 + emptying.jobWaitMillis + self.configuration.returnMillis }

@@ -5,7 +5,7 @@ import SchedulingModel
 extension ControlLoop {
     /// Bought nodes that are kept although they are idle, with the reasons, sorted by name. A node is idle if it has
     /// been empty for `idleMillis`, or if its pods request no device and have not changed for `consolidateMillis`.
-    func keptNodes(_ now: Int64) -> [KeptNode] {
+    func keptNodes(_ now: Instant) -> [KeptNode] {
         var idle: [NodeName: LaunchClaim] = [:]
         for launch in self.launches.all where launch.claim.machines(.expected).isEmpty {
             for machine in launch.claim.machines(.joined) {
@@ -37,7 +37,7 @@ extension ControlLoop {
 
     /// Why an empty node is kept.
     private func reasonsToKeep(
-        _ node: NodeState, in pool: NodePool?, budget: Int?, _ now: Int64
+        _ node: NodeState, in pool: NodePool?, budget: Int?, _ now: Instant
     ) -> [KeptNode.Reason] {
         guard let since = self.scaleDowns.idleSince[node.name], now >= since + self.configuration.idleMillis
         else { return [] }
@@ -49,7 +49,7 @@ extension ControlLoop {
     }
 
     /// Why a node is kept although its pods use no device.
-    private func reasonsToKeep(_ pods: [ObservedPod], on node: NodeState, _ now: Int64) -> [KeptNode.Reason] {
+    private func reasonsToKeep(_ pods: [ObservedPod], on node: NodeState, _ now: Instant) -> [KeptNode.Reason] {
         guard let since = self.consolidation.occupancy[node.name]?.sinceMillis,
             now >= since + self.configuration.consolidateMillis
         else { return [] }

@@ -10,7 +10,7 @@ extension ControlLoop {
     /// - Returns: Whether a cheaper node is bought in place of this one.
     mutating func replace(
         _ node: ConsolidationPlanner.OwnedNode, _ snapshot: ClusterSnapshot, _ limits: ConsolidationPlanner.Limits,
-        _ now: Int64
+        _ now: Instant
     ) throws(RefusedPlan) -> Bool {
         let until = self.consolidation.replacedUntil[node.name] ?? .min
         guard until <= now, !self.isReplaced(node.name, now),
@@ -34,7 +34,7 @@ extension ControlLoop {
         return Set(claims.flatMap { $0.machines(.joined) }.compactMap { self.cluster.nodeByMachine[$0] })
     }
 
-    private func isReplaced(_ name: NodeName, _ now: Int64) -> Bool {
+    private func isReplaced(_ name: NodeName, _ now: Instant) -> Bool {
         self.launches.all.contains { launch in
             launch.claim.replaces == name && launch.claim.phase != .closing
                 && now < self.launches.since(launch) + self.configuration.restMillis
@@ -43,7 +43,7 @@ extension ControlLoop {
 
     /// Whether the launch still waits for the pods of the node that it replaces. It waits no longer than a machine may
     /// take to join.
-    func awaitsMove(_ launch: Launch, _ now: Int64) -> Bool {
+    func awaitsMove(_ launch: Launch, _ now: Instant) -> Bool {
         guard let node = launch.claim.replaces, self.nodes[node] != nil, self.interruptions.notices[node] == nil else {
             return false
         }
@@ -51,7 +51,7 @@ extension ControlLoop {
     }
 
     /// When replacement nodes stop waiting for the moved pods. After that, they are scaled down if they are idle.
-    var moveDeadlines: [Int64] {
+    var moveDeadlines: [Instant] {
         self.launches.all.filter { $0.claim.replaces != nil }.map(self.launches.joinDeadline)
     }
 

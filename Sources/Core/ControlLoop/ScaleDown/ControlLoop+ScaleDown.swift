@@ -7,7 +7,7 @@ import SchedulingModel
 extension ControlLoop {
     /// Continues each scale-down. The node is tainted first; its machine is deleted if no pod uses the node for a while
     /// after the taint was seen.
-    mutating func settleScaleDowns(_ now: Int64) {
+    mutating func settleScaleDowns(_ now: Instant) {
         for (name, step) in self.scaleDowns.steps.sorted(by: { $0.key < $1.key }) {
             guard let node = self.nodes[name], let machine = node.machine,
                 let token = self.launches.token(of: machine),
@@ -43,7 +43,7 @@ extension ControlLoop {
     ///
     /// - Parameter wanted: Nodes that pending pods will run on.
     mutating func scaleDownIdleNodes(
-        _ snapshot: ClusterSnapshot, wanted: Set<NodeName>, _ now: Int64
+        _ snapshot: ClusterSnapshot, wanted: Set<NodeName>, _ now: Instant
     ) throws(RefusedPlan) {
         let holders = Set(snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
         // The hosts of a TPU slice stay as long as one of them is needed.
@@ -54,7 +54,7 @@ extension ControlLoop {
             slices.isEmpty
             ? wanted : wanted.union(snapshot.nodes.filter { $0.slice.map(slices.contains) ?? false }.map(\.name))
         var owned: [ConsolidationPlanner.OwnedNode] = []
-        var idle: [NodeName: Int64] = [:]
+        var idle: [NodeName: Instant] = [:]
         for launch in self.launches.all {
             // A node is not idle while other nodes of its launch are still expected, or while it waits for moved pods.
             let isArriving =
@@ -88,7 +88,7 @@ extension ControlLoop {
         planner.emptyDelaySeconds = 0
         let given = try planner.plan(
             snapshot, owned: owned, pools: self.poolsWithoutLeaving, limits: self.scaleDownLimits,
-            atSeconds: now / 1000)
+            atSeconds: now.seconds)
         let ending = Set(given.compactMap { self.nodes[$0.node]?.slice })
         let hosts = owned.map(\.name).filter { self.nodes[$0]?.slice.map(ending.contains) ?? false }
         let leaving = Set(given.map(\.node) + hosts)

@@ -4,7 +4,7 @@ import SchedulingModel
 extension ControlLoop {
     /// Reconciles Berth's node taints with its decisions. A scale-down taint without a known decision was set by an
     /// earlier process, so that scale-down is resumed.
-    mutating func stepTaints(_ now: Int64) {
+    mutating func stepTaints(_ now: Instant) {
         guard self.configuration.taintsNodes else { return }
         var leaving: Set<NodeName> = []
         var joined: Set<NodeName> = []
@@ -32,7 +32,7 @@ extension ControlLoop {
                 }
             }
             if let notice = self.interruptions.notices[name] {
-                let wanted = Taint.interruption(atSeconds: self.wallMillis(notice.takenMillis) / 1000)
+                let wanted = Taint.interruption(atSeconds: self.configuration.wallTime(at: notice.takenMillis).seconds)
                 if !node.taints.contains(wanted) { self.askTaint(name, wanted, isPresent: true, now) }
             } else if let announcement = self.interruptions.announced.byNode[name] {
                 let wanted = self.taint(for: announcement)
@@ -47,7 +47,7 @@ extension ControlLoop {
         }
     }
 
-    private mutating func askTaint(_ node: NodeName, _ taint: Taint, isPresent: Bool, _ now: Int64) {
+    private mutating func askTaint(_ node: NodeName, _ taint: Taint, isPresent: Bool, _ now: Instant) {
         self.taintWrites.write(taint, on: node, isPresent: isPresent, &self.outbox, now)
     }
 

@@ -5,7 +5,7 @@ import SchedulingModel
 struct ScaleDowns: Sendable {
     enum Step: Hashable {
         /// The node is tainted or about to be. The value is when the watch first showed the taint.
-        case draining(taintedMillis: Int64?)
+        case draining(taintedMillis: Instant?)
         /// The node's pods are moved away first.
         case emptying(Emptying)
         /// A pod uses the node or is about to, or the scale-down was abandoned: the taint is removed.
@@ -14,7 +14,7 @@ struct ScaleDowns: Sendable {
 
     private(set) var steps: [NodeName: Step] = [:]
     /// Since when no pod has used or needed each bought node.
-    private(set) var idleSince: [NodeName: Int64] = [:]
+    private(set) var idleSince: [NodeName: Instant] = [:]
 
     subscript(_ name: NodeName) -> Step? { self.steps[name] }
 
@@ -57,7 +57,7 @@ struct ScaleDowns: Sendable {
     }
 
     /// - Returns: Since when the taint of a draining node has been seen; nil if the node is not tainted.
-    mutating func noteTaint(of name: NodeName, isTainted: Bool, _ now: Int64) -> Int64? {
+    mutating func noteTaint(of name: NodeName, isTainted: Bool, _ now: Instant) -> Instant? {
         guard case .draining(let since)? = self.steps[name] else { return nil }
         let tainted = isTainted ? since ?? now : nil
         self.steps[name] = .draining(taintedMillis: tainted)
@@ -65,7 +65,7 @@ struct ScaleDowns: Sendable {
     }
 
     /// - Parameter idle: All nodes that no pod uses or needs now.
-    mutating func noteIdle(_ idle: [NodeName: Int64]) { self.idleSince = idle }
+    mutating func noteIdle(_ idle: [NodeName: Instant]) { self.idleSince = idle }
 
     mutating func noteUse(of name: NodeName) { self.idleSince[name] = nil }
 }

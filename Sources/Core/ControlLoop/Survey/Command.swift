@@ -21,7 +21,7 @@ enum Command: Sendable {
     // MARK: Scale-downs
 
     /// Records since when each bought node has been idle.
-    case noteIdle([NodeName: Int64])
+    case noteIdle([NodeName: Instant])
     /// Scales down an empty node.
     ///
     /// - Parameter unused: Other nodes that must still be empty: the hosts of its TPU slice, and its pool's warm nodes.

@@ -10,7 +10,7 @@ extension ControlLoop {
     ///   - plan: The accepted plan for `snapshot`.
     ///   - isNews: Whether the cluster may have changed since the last survey that the loop acted on.
     /// - Complexity: Several plans for the whole cluster.
-    func surveyCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Int64) -> CapacitySurvey {
+    func surveyCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> CapacitySurvey {
         var survey = CapacitySurvey()
         // Each command takes effect on the draft at once, so that later decisions see the earlier ones.
         var draft = self
@@ -29,7 +29,7 @@ extension ControlLoop {
         survey.lead = (
             CapacitySurvey.Basis(
                 pools: self.templates.declared, budgets: self.budgets, tokens: Set(self.launches.byToken.keys),
-                tokenCount: self.launches.tokenCount, blocked: self.launches.backoff.blocked(atSeconds: now / 1000),
+                tokenCount: self.launches.tokenCount, blocked: self.launches.backoff.blocked(atSeconds: now.seconds),
                 leeways: survey.steps.contains(where: \.command.givesUpNode) ? self.leeways : [:]),
             CapacitySurvey.Memory(
                 templates: draft.templates, vain: draft.vain, purchaseTimes: draft.purchaseTimes,
@@ -47,7 +47,7 @@ extension ControlLoop {
     /// Carries out the parts of a survey that still hold. If any part is stale, requests another cycle.
     ///
     /// - Complexity: Proportional to what the commands touch. A survey that scales down also counts the nodes.
-    mutating func act(on survey: CapacitySurvey, _ now: Int64) -> CapacityDecision {
+    mutating func act(on survey: CapacitySurvey, _ now: Instant) -> CapacityDecision {
         var decision = survey.decision
         guard let (basis, memory) = survey.lead else { return decision }
         guard self.isLeader else { return CapacityDecision() }
@@ -56,7 +56,7 @@ extension ControlLoop {
         let mayBuy =
             hasSamePools && self.launches.tokenCount == basis.tokenCount
             && self.launches.byToken.keys.allSatisfy(basis.tokens.contains)
-        let blocked = self.launches.backoff.blocked(atSeconds: now / 1000).subtracting(basis.blocked)
+        let blocked = self.launches.backoff.blocked(atSeconds: now.seconds).subtracting(basis.blocked)
         let leeways = basis.leeways.isEmpty ? [:] : self.leeways
         func mayGiveUp(_ name: NodeName) -> Bool {
             guard hasSamePools, let pool = self.nodes[name].flatMap(self.claim)?.pool else { return false }
@@ -101,7 +101,7 @@ extension ControlLoop {
         }
     }
 
-    private mutating func perform(_ command: Command, _ now: Int64) {
+    private mutating func perform(_ command: Command, _ now: Instant) {
         switch command {
         case .buy(let purchase, let minCount):
             self.launches.buy(

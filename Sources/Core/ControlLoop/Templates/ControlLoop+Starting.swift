@@ -8,7 +8,7 @@ struct StartingNode {
     /// The launch that the node belongs to; nil for a node that was usable before, or that Berth did not launch.
     var token: String?
     /// The node's start-up deadline. The node counts as starting until then.
-    var untilMillis: Int64
+    var untilMillis: Instant
 }
 
 /// Nodes that have joined and still lack labels or devices. Until their start-up deadline, purchases are planned as if
@@ -59,9 +59,8 @@ extension ControlLoop {
     }
 
     /// The start-up deadline of a node that Berth did not launch.
-    private func startEnd(of node: NodeState) -> Int64 {
-        node.creationSeconds.multipliedSaturated(by: 1000).subtractingSaturated(self.configuration.epochMillis)
-            .addingSaturated(self.configuration.joinMillis)
+    private func startEnd(of node: NodeState) -> Instant {
+        self.configuration.instant(at: WallTime(seconds: node.creationSeconds)) + self.configuration.joinMillis
     }
 
     private static func owned(on nodes: Set<NodeName>, _ snapshot: ClusterSnapshot) -> [NodeName: OwnedPods] {
@@ -156,13 +155,5 @@ extension NodeState {
         var missing = overhead
         missing.reduce(by: owned)
         self.allocatable.reduce(by: missing)
-    }
-}
-
-extension Int64 {
-    /// The product, or the largest value on overflow: a creation time is input and may be any number.
-    func multipliedSaturated(by factor: Int64) -> Int64 {
-        let (product, isOver) = self.multipliedReportingOverflow(by: factor)
-        return isOver ? .max : product
     }
 }
