@@ -1,6 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 import TestSupport
+import Testing
 
 @testable import ClusterImport
 
@@ -71,7 +72,7 @@ struct ChangingWorld {
         let uid = "uid: u\(self.number(0...1))"
         if kind == .pod { return self.pod(name, namespace, uid) }
         if kind == .node { return self.node(name, uid) }
-        let group = kind.rawValue.split(separator: ".", maxSplits: 1).dropFirst().first.map { "\($0)/" } ?? ""
+        let group = kind.group.isEmpty ? "" : "\(kind.group)/"
         let owner = Self.makers[kind].map { maker in
             "ownerReferences: [{apiVersion: v1, kind: \(maker.name), name: \(maker.name.lowercased())\(number), controller: true}], "
         }
@@ -161,7 +162,13 @@ struct ChangingWorld {
         case .rayJob: "spec: {rayClusterSpec: \(Self.ray(number, template))}"
         case .rayService: "spec: {rayClusterConfig: \(Self.ray(number, template))}"
         case .volcanoJob: "spec: {minAvailable: 1, \(topology), tasks: [{name: a, replicas: \(number), \(template)}]}"
+        default: Self.missingBody(kind)
         }
+    }
+
+    private static func missingBody(_ kind: ObjectKind) -> String {
+        Issue.record("ChangingWorld.body has no example of \(kind.title)")
+        return "spec: {}"
     }
 
     /// A slice of a pool, which may have further slices, older ones, or devices for several nodes.

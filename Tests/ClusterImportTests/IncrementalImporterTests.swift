@@ -47,6 +47,25 @@ struct IncrementalImporterTests {
         #expect(bound.groups.isEmpty)
     }
 
+    @Test("workloads are expanded again if a cluster-wide object that they depend on changes")
+    func followsClusterWideObject() {
+        func objects(_ text: String) -> [ManifestObject] { ManifestReader.read(text, file: "test.yaml").objects }
+        let deployment = objects(
+            """
+            {apiVersion: apps/v1, kind: Deployment, metadata: {name: web, namespace: ml}, spec: {replicas: 1, \
+            template: {spec: {hostNetwork: true, containers: [{name: c}]}}}}
+            """)
+        let namespace = objects(
+            "{apiVersion: v1, kind: Namespace, metadata: {name: ml, labels: {pod-security.kubernetes.io/enforce: baseline}}}"
+        )
+        let importer = IncrementalImporter()
+        _ = importer.take(deployment)
+        let before = importer.cluster.snapshot
+        _ = importer.take(namespace)
+        #expect(importer.cluster.snapshot != before)
+        #expect(importer.cluster.snapshot == ClusterImporter().importCluster(deployment + namespace).snapshot)
+    }
+
     @Test("if workloads exceed the limit of pods, the first by namespace are expanded, whichever came first")
     func sharesRoom() {
         func deployment(_ namespace: String) -> [ManifestObject] {

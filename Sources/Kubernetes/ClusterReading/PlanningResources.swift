@@ -1,3 +1,4 @@
+import ClusterImport
 import KubernetesAPI
 public import KubernetesClient
 
@@ -27,44 +28,15 @@ public struct PlanningResources: Sendable {
     /// All API versions that the server has, such as `batch/v1`, except for the core `v1`.
     package let versions: Set<String>
 
-    /// Plural names by group.
-    private static let pluralsByGroup: [(group: String, plurals: Set<String>)] = [
-        ("scheduling.k8s.io", ["priorityclasses", "podgroups", "workloads", "compositepodgroups"]),
-        ("policy", ["poddisruptionbudgets"]),
-        ("storage.k8s.io", ["storageclasses", "csinodes", "csidrivers", "csistoragecapacities"]),
-        (
-            "resource.k8s.io",
-            ["deviceclasses", "resourceslices", "resourceclaims", "resourceclaimtemplates", "devicetaintrules"]
-        ),
-        ("resource.nvidia.com", ["computedomains"]),
-        ("apps", ["deployments", "replicasets", "statefulsets", "daemonsets"]),
-        ("batch", ["jobs", "cronjobs"]),
-        ("jobset.x-k8s.io", ["jobsets"]),
-        ("leaderworkerset.x-k8s.io", ["leaderworkersets"]),
-        ("kubeflow.org", ["pytorchjobs", "tfjobs", "xgboostjobs", "paddlejobs", "jaxjobs", "mpijobs"]),
-        ("trainer.kubeflow.org", ["trainjobs"]),
-        ("ray.io", ["rayclusters", "rayjobs", "rayservices"]),
-        ("batch.volcano.sh", ["jobs"]),
-        ("scheduling.x-k8s.io", ["podgroups"]),
-        ("scheduling.sigs.k8s.io", ["podgroups"]),
-        ("scheduling.volcano.sh", ["podgroups"]),
-        ("scheduling.run.ai", ["podgroups"]),
-        ("topology.volcano.sh", ["hypernodes"]),
-        ("kueue.x-k8s.io", ["topologies"]),
-        ("kai.scheduler", ["topologies"]),
-    ]
-
-    private static let core = ["namespaces", "persistentvolumes", "persistentvolumeclaims", "nodes", "pods"]
-
     /// Asks the server which of these collections it serves, and in which version.
     public init(servedBy client: KubernetesClient) async throws(KubernetesError) {
         let groups = try await client.send("GET", "/apis").root["groups"].map { Array($0.elements) } ?? []
         var paths: [ResourcePath] = []
-        for (group, plurals) in Self.pluralsByGroup {
+        for watched in WatchedCollections.all where !watched.group.isEmpty {
             // A group's preferred version need not serve all of its kinds: scheduling.k8s.io/v1 has PriorityClasses but
             // no PodGroups.
-            var missing = plurals
-            for version in Self.versions(of: group, groups) where !missing.isEmpty {
+            var missing = Set(watched.plurals)
+            for version in Self.versions(of: watched.group, groups) where !missing.isEmpty {
                 let resources = try await client.send("GET", "/apis/\(version)").root["resources"]
                 let names = resources.map { $0.elements.compactMap { $0["name"]?.string } } ?? []
                 paths += names.filter(missing.contains).sorted().map { ResourcePath(apiVersion: version, plural: $0) }
@@ -73,7 +45,8 @@ public struct PlanningResources: Sendable {
         }
         let versions = groups.flatMap { $0["versions"].map { Array($0.elements) } ?? [] }
         self.versions = Set(versions.compactMap { $0["groupVersion"]?.string })
-        self.paths = paths + Self.core.map { ResourcePath(apiVersion: "v1", plural: $0) }
+        let core = WatchedCollections.all.filter(\.group.isEmpty).flatMap(\.plurals)
+        self.paths = paths + core.map { ResourcePath(apiVersion: "v1", plural: $0) }
     }
 
     /// The group's versions as `group/version`, the preferred one first.

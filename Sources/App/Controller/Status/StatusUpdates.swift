@@ -1,3 +1,4 @@
+import ClusterImport
 import KubernetesAPI
 import KubernetesClient
 import PlanReport
@@ -101,7 +102,7 @@ extension StatusSubject {
 
     /// The object that declares the gang; nil if there is none, as with a Job.
     fileprivate init?(_ group: PodGroup, _ cache: ClusterCache, _ paths: [ResourcePath]) {
-        guard let kinds = Self.kinds(group.source) else { return nil }
+        guard let kinds = WatchedCollections.reporting(on: group.source) else { return nil }
         let key = ManifestObject.Key(namespace: group.key.namespace, name: group.key.name)
         for path in paths where kinds.plurals.contains(path.plural) && path.apiVersion.hasPrefix(kinds.group + "/") {
             guard let object = cache.object(path, key) else { continue }
@@ -112,17 +113,6 @@ extension StatusSubject {
             return
         }
         return nil
-    }
-
-    /// The API group and plural names of the objects that declare gangs, by how membership is declared.
-    private static func kinds(_ source: PodGroup.Source) -> (group: String, plurals: [String])? {
-        switch source {
-        case .schedulerPlugins: ("scheduling.x-k8s.io", ["podgroups"])
-        case .volcano: ("scheduling.volcano.sh", ["podgroups"])
-        case .kai: ("scheduling.run.ai", ["podgroups"])
-        case .kubernetes: (StatusWriter.kubernetes, ["podgroups", "compositepodgroups"])
-        case .berth, .kueue, .koordinator, .leaderWorkerSet, .jobSet, .kubeflow, .ray, .job, .yunikorn, .workload: nil
-        }
     }
 }
 

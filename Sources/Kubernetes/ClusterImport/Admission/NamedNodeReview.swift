@@ -32,11 +32,11 @@ struct NamedNodeReview {
     /// New pods from manifests that name a node.
     private static func manifests(in objects: [ManifestObject]) -> Set<PodKey> {
         let named = objects.filter { object in
-            ObjectKind(object) == .pod && object.uid.isEmpty && object.value["spec"]?["nodeName"]?.string != nil
+            ObjectKind.of(object) == .pod && object.uid.isEmpty && object.value["spec"]?["nodeName"]?.string != nil
                 && object.value["metadata"]?["creationTimestamp"]?.string == nil && object.value["status"] == nil
         }
         guard !named.isEmpty else { return [] }
-        let lists = Set(objects.filter { ObjectKind($0) == .node }.compactMap { Self.list(of: $0) })
+        let lists = Set(objects.filter { ObjectKind.of($0) == .node }.compactMap { Self.list(of: $0) })
         return Set(
             named.filter { pod in self.list(of: pod).map { !lists.contains($0) } ?? true }
                 .map(\.planKey))
@@ -48,7 +48,7 @@ struct NamedNodeReview {
             WorkloadObject(object) != nil && object.value["spec"]?["template"]?["spec"]?["nodeName"] != nil
         }
         guard hasTemplate else { return [] }
-        let existing = Set(objects.filter { ObjectKind($0) == .pod }.map(\.planKey))
+        let existing = Set(objects.filter { ObjectKind.of($0) == .pod }.map(\.planKey))
         return Set(snapshot.pods.filter { $0.node != nil && !existing.contains($0.key) }.map(\.key))
     }
 

@@ -9,11 +9,9 @@ struct ObjectQuota {
 
     /// Returns why the new workload is rejected if it exceeds an object count quota. Otherwise adds it to the usage.
     mutating func admit(_ workload: WorkloadObject) -> Pod.Refusal? {
-        guard workload.object.uid.isEmpty, let kind = ObjectKind(workload.object), !self.accounts.isEmpty else {
-            return nil
-        }
-        let plural = "\(kind.name.lowercased())s"
-        return self.take(["count/" + (kind.group.isEmpty ? plural : "\(plural).\(kind.group)"): .one])
+        guard workload.object.uid.isEmpty, !self.accounts.isEmpty else { return nil }
+        let (plural, group) = (workload.kind.plural, workload.kind.group)
+        return self.take(["count/" + (group.isEmpty ? plural : "\(plural).\(group)"): .one])
     }
 
     /// Checks the PersistentVolumeClaims that are created with the pod. Returns why the pod is rejected if a claim

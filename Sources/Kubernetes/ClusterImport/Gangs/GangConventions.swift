@@ -1,7 +1,7 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// All conventions by which pods name their gang, in order of precedence.
+/// Applies the conventions by which pods name their gang (`GangRule`), in order of precedence.
 ///
 /// A pod often follows several conventions: pods of a PyTorchJob may also have a PodGroup's label. The first matching
 /// convention decides which gang the pod belongs to. If that convention does not give the gang's size, the size may
@@ -12,37 +12,20 @@ struct GangConventions {
     /// Whether some node has a label that names its NVLink domain.
     var knowsNVLinkDomains = false
 
-    /// The gang that the pod declares or that its workload implies; nil if it is in none.
-    func claim(of pod: Pod) -> GangClaim? { self.declaredClaim(of: pod) ?? self.workloadClaim(of: pod) }
+    /// Subgroups nested deeper than this are merged into one.
+    static let maximumDepth = 8
 
-    /// A gang that is declared on the pod itself.
-    private func declaredClaim(of pod: Pod) -> GangClaim? {
-        let (labels, annotations) = (pod.metadata.labels, pod.metadata.annotations)
-        if let name = annotations[GangKeys.Berth.podGroup]?.nonEmpty ?? labels[GangKeys.Berth.podGroup]?.nonEmpty {
-            return Self.ownClaim(name, pod)
-        }
-        if let name = pod.spec.schedulingGroupName?.nonEmpty { return self.kubernetesClaim(name, pod) }
-        if let reference = pod.spec.workloadReference {
-            let parts = [reference.name, reference.podGroup, reference.podGroupReplicaKey].compactMap(\.self)
-            return GangClaim(
-                identity: pod.identity(.workload, parts.joined(separator: "-"), parts.joined(separator: "/")))
-        }
-        if let name = labels[GangKeys.SchedulerPlugins.podGroup]?.nonEmpty {
-            return GangClaim(identity: pod.identity(.schedulerPlugins, name))
-        }
-        if let name = pod.volcanoGroupName { return self.volcanoClaim(name, pod) }
-        if let name = labels[GangKeys.Kueue.podGroup]?.nonEmpty {
-            return GangClaim(identity: pod.identity(.kueue, name))
-        }
-        if let name = pod.koordinatorGroupName { return self.koordinatorClaim(name, pod) }
-        if let name = annotations[GangKeys.KAI.podGroup]?.nonEmpty { return self.kaiClaim(name, pod) }
-        return Self.yuniKornClaim(pod)
-    }
+    /// The gang that the pod declares or that its workload implies; nil if it is in none.
+    func claim(of pod: Pod) -> GangClaim? { self.firstClaim(of: pod, by: GangRule.all) }
 
     /// A gang that follows from the pod's workload.
-    func workloadClaim(of pod: Pod) -> GangClaim? {
-        self.leaderWorkerSetClaim(pod) ?? self.jobSetClaim(pod) ?? self.trainingJobClaim(pod) ?? self.rayClaim(pod)
-            ?? self.jobClaim(pod)
+    func workloadClaim(of pod: Pod) -> GangClaim? { self.firstClaim(of: pod, by: GangRule.inferred) }
+
+    private func firstClaim(of pod: Pod, by rules: [GangRule]) -> GangClaim? {
+        for rule in rules {
+            if let claim = rule.claim(self, pod) { return claim }
+        }
+        return nil
     }
 
     /// What is known about the group at `path` of a gang.
@@ -54,22 +37,7 @@ struct GangConventions {
         _ identity: GangIdentity, path: [String], members: [Pod], childCount: Int
     ) -> GangDeclaration {
         let group = GangGroup(identity: identity, path: path, members: members, childCount: childCount)
-        switch identity.source {
-        case .berth: return GangDeclaration()
-        case .schedulerPlugins: return self.coscheduling(group)
-        case .volcano: return self.volcano(group)
-        case .kubernetes: return self.kubernetes(group)
-        case .workload: return self.kubernetesWorkload(group)
-        case .kueue: return Self.kueue(group)
-        case .koordinator: return self.koordinator(group)
-        case .kai: return self.kai(group)
-        case .yunikorn: return Self.yuniKorn(group)
-        case .leaderWorkerSet: return self.leaderWorkerSet(group)
-        case .jobSet: return self.jobSet(group)
-        case .kubeflow: return self.trainingJob(group)
-        case .ray: return self.ray(group)
-        case .job: return self.job(group)
-        }
+        return identity.source.rule?.declaration(self, group) ?? GangDeclaration()
     }
 
     /// The gang's size according to the members' workload; nil if the members belong to different workloads.
@@ -83,6 +51,26 @@ struct GangConventions {
         }
         guard let identity else { return nil }
         return self.declaration(identity, path: [], members: members, childCount: 0)
+    }
+
+    /// The declaration for a gang whose defining object, such as its PodGroup, is not in the input. The size comes from
+    /// the members' workload, or else from the number of members.
+    func missingObject(_ kind: String, _ group: GangGroup) -> GangDeclaration {
+        var declaration = self.workloadDeclaration(of: group.members) ?? GangDeclaration()
+        declaration.isGang = true
+        declaration.missingObject = kind
+        return declaration
+    }
+
+    /// Exclusive placement: all pods of the group share one domain, and no other such group may use it.
+    func setExclusive(
+        _ annotation: String, _ group: GangGroup, _ owner: ObjectMeta?, _ declaration: inout GangDeclaration
+    ) {
+        let onPods = group.members.lazy.compactMap { $0.metadata.annotations[annotation]?.nonEmpty }.first
+        guard let key = onPods ?? owner?.annotations[annotation]?.nonEmpty else { return }
+        let axis = self.topology.axis(ofLabel: key)
+        declaration.exclusiveAxis = axis
+        declaration.topology = [TopologyConstraint(axis: axis, isRequired: true)]
     }
 }
 
@@ -107,6 +95,14 @@ struct GangGroup {
 
 extension Pod {
     var key: PodKey { PodKey(namespace: self.metadata.planNamespace, name: self.metadata.name) }
+
+    /// The number in a label; nil unless it is a valid index.
+    func index(inLabel key: String) -> Int? { self.metadata.labels[key].flatMap(Int.init(index:)) }
+
+    /// Membership in the gang that a label names; nil if the label is missing or empty.
+    func claim(_ source: PodGroup.Source, inLabel key: String) -> GangClaim? {
+        self.metadata.labels[key]?.nonEmpty.map { GangClaim(identity: self.identity(source, $0)) }
+    }
 
     func identity(_ source: PodGroup.Source, _ name: String, _ discriminator: String = "") -> GangIdentity {
         GangIdentity(

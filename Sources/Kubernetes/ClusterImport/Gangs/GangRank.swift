@@ -10,28 +10,11 @@ struct RankHint: Hashable, Comparable {
     var index: Int
 
     /// Nil if no label, annotation or environment variable gives the pod's position.
-    init?(_ pod: Pod) {
-        let labels = pod.metadata.labels
-        func number(_ key: String) -> Int? { labels[key].flatMap(Int.init(index:)) }
-        if let index = number(TrainingJobKeys.replicaIndex) {
-            let role = labels[TrainingJobKeys.replicaType] ?? labels[TrainingJobKeys.jobRole] ?? "worker"
-            self.role = TrainingJob.rankOrder(ofRole: role.lowercased())
-            self.index = index
-        } else if let index = pod.completionIndex {
-            self.job = number(JobSetKeys.jobGlobalIndex) ?? 0
-            self.index = index
-        } else if let index = number(LeaderWorkerSetKeys.workerIndex) ?? number(RayKeys.hostIndex)
-            ?? number(GangKeys.Kueue.podIndex) ?? number("apps.kubernetes.io/pod-index")
-        {
-            self.index = index
-        } else if let index = number(VolcanoKeys.taskIndex) {
-            self.role = TrainingJob.rankOrder(ofRole: labels[VolcanoKeys.task]?.lowercased() ?? "")
-            self.index = index
-        } else if let index = Self.environmentRank(pod) {
-            self.index = index
-        } else {
-            return nil
+    static func of(_ pod: Pod) -> RankHint? {
+        for rule in MemberRule.all {
+            if let hint = rule.rank(pod) { return hint }
         }
+        return self.environmentRank(pod).map { RankHint(index: $0) }
     }
 
     private static func environmentRank(_ pod: Pod) -> Int? {

@@ -45,27 +45,27 @@ struct TopologyWish: Hashable {
     /// - Parameter isOfJobSet: Whether a JobSet created the pod. A slice without a size is then one Job.
     init(_ annotations: [String: String], isOfJobSet: Bool = false) {
         if annotations.isEmpty { return }
-        self.levels.required = Self.list(annotations[GangKeys.Berth.topologyRequired])
-        self.levels.preferred = Self.list(annotations[GangKeys.Berth.topologyPreferred])
+        self.levels.required = Self.list(annotations[BerthKeys.topologyRequired])
+        self.levels.preferred = Self.list(annotations[BerthKeys.topologyPreferred])
         guard self.levels.isEmpty else { return }
         self.levels.required =
-            Self.list(annotations[GangKeys.Kueue.topologyRequired])
-            + Self.list(annotations[GangKeys.KAI.topologyRequired])
+            Self.list(annotations[KueueKeys.topologyRequired])
+            + Self.list(annotations[KAIKeys.topologyRequired])
         self.levels.preferred =
-            Self.list(annotations[GangKeys.Kueue.topologyPreferred])
-            + Self.list(annotations[GangKeys.KAI.topologyPreferred])
-        if !self.levels.isEmpty { self.kaiTopology = annotations[GangKeys.KAI.topology]?.nonEmpty }
-        self.podSetGroup = annotations[GangKeys.Kueue.podSetGroup]?.nonEmpty
+            Self.list(annotations[KueueKeys.topologyPreferred])
+            + Self.list(annotations[KAIKeys.topologyPreferred])
+        if !self.levels.isEmpty { self.kaiTopology = annotations[KAIKeys.topology]?.nonEmpty }
+        self.podSetGroup = annotations[KueueKeys.podSetGroup]?.nonEmpty
         (self.slices, self.problem) = TopologySlice.slices(annotations, isOfJobSet: isOfJobSet)
         self.isKueue =
-            !self.slices.isEmpty || self.problem != nil || annotations[GangKeys.Kueue.topologyRequired] != nil
-            || annotations[GangKeys.Kueue.topologyPreferred] != nil
+            !self.slices.isEmpty || self.problem != nil || annotations[KueueKeys.topologyRequired] != nil
+            || annotations[KueueKeys.topologyPreferred] != nil
         self.levels.naming = self.isKueue ? .kueue : .kai
     }
 
     /// Whether a pod has Berth's own annotations, which replace those of other projects for its gang.
     static func isStated(in annotations: [String: String]) -> Bool {
-        annotations[GangKeys.Berth.topologyRequired] != nil || annotations[GangKeys.Berth.topologyPreferred] != nil
+        annotations[BerthKeys.topologyRequired] != nil || annotations[BerthKeys.topologyPreferred] != nil
     }
 
     /// Whether the request comes from Kueue's annotations, which apply to each pod set separately.
@@ -119,13 +119,13 @@ struct TopologySlice: Hashable {
     static func slices(
         _ annotations: [String: String], isOfJobSet: Bool
     ) -> (slices: [TopologySlice], problem: String?) {
-        if let text = annotations[GangKeys.Kueue.sliceConstraints] { return self.layers(text) }
-        guard let level = annotations[GangKeys.Kueue.sliceTopology]?.nonEmpty else { return ([], nil) }
-        let text = annotations[GangKeys.Kueue.sliceSize]
+        if let text = annotations[KueueKeys.sliceConstraints] { return self.layers(text) }
+        guard let level = annotations[KueueKeys.sliceTopology]?.nonEmpty else { return ([], nil) }
+        let text = annotations[KueueKeys.sliceSize]
         if text == nil, isOfJobSet { return ([TopologySlice(level: level, size: Self.wholeJob)], nil) }
         guard let size = text.flatMap(Int.init(index:)), size > 0 else {
             let found = text.map { "\"\($0.prefix(80))\"" } ?? "nothing"
-            return ([], "\(GangKeys.Kueue.sliceSize): found \(found), expected a whole number above 0")
+            return ([], "\(KueueKeys.sliceSize): found \(found), expected a whole number above 0")
         }
         return ([TopologySlice(level: level, size: size)], nil)
     }
@@ -143,7 +143,7 @@ struct TopologySlice: Hashable {
         guard !layers.isEmpty, layers.count == elements.count, layers.count <= 3, isNested else {
             let expected =
                 "one to three layers with topology and size, widest first, each size a multiple of the next"
-            return ([], "\(GangKeys.Kueue.sliceConstraints): found \"\(text.prefix(120))\", expected \(expected)")
+            return ([], "\(KueueKeys.sliceConstraints): found \"\(text.prefix(120))\", expected \(expected)")
         }
         return (layers, nil)
     }

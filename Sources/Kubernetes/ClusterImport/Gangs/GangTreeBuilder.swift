@@ -80,7 +80,7 @@ struct GangTreeBuilder {
     }
 
     private func fill(_ node: inout GangNode, with pods: [Pod], _ declaration: GangDeclaration) {
-        let ranks = RankHint.ranks(pods.map(RankHint.init))
+        let ranks = RankHint.ranks(pods.map(RankHint.of))
         let wishes = pods.map(self.conventions.wish)
         node.members = pods.indices.map { index in
             GangNode.Member(
@@ -89,8 +89,8 @@ struct GangTreeBuilder {
                 rank: ranks[index])
         }
         // Berth's own annotations take precedence over every convention. If members differ, the largest number counts.
-        let ownMinimum = Self.largest(GangKeys.Berth.minMember, pods)
-        let ownSize = Self.largest(GangKeys.Berth.groupSize, pods)
+        let ownMinimum = Self.largest(BerthKeys.minMember, pods)
+        let ownSize = Self.largest(BerthKeys.groupSize, pods)
         let declared = ownMinimum ?? ownSize ?? declaration.minMember
         node.minMember = declared ?? pods.count
         node.isMinimumDeclared = declared != nil
@@ -116,7 +116,7 @@ struct GangTreeBuilder {
     /// The problem if a pod's `min-member` or `group-size` annotation is not a number. Such a gang must not start with
     /// a guessed size.
     private static func problem(ofNumbersOn pods: [Pod]) -> String? {
-        for key in [GangKeys.Berth.minMember, GangKeys.Berth.groupSize] {
+        for key in [BerthKeys.minMember, BerthKeys.groupSize] {
             let texts = pods.lazy.compactMap { $0.metadata.annotations[key] }
             if let text = texts.first(where: { Int(index: $0) == nil }) {
                 return "\(key): found \"\(text.prefix(80))\", expected a whole number"
@@ -155,36 +155,6 @@ struct GangNote {
     let expected: String
 }
 
-extension PodGroup.Source {
-    /// Whether such gangs are only implied by a workload, and not declared.
-    var isInferred: Bool {
-        switch self {
-        case .leaderWorkerSet, .jobSet, .kubeflow, .ray, .job: true
-        case .berth, .schedulerPlugins, .volcano, .kubernetes, .kueue, .koordinator, .kai, .yunikorn, .workload: false
-        }
-    }
-
-    /// If two gangs have the same name, the gang whose source has the lower number keeps the name.
-    var precedence: Int {
-        switch self {
-        case .berth: 0
-        case .kubernetes: 1
-        case .workload: 2
-        case .schedulerPlugins: 3
-        case .volcano: 4
-        case .kueue: 5
-        case .koordinator: 6
-        case .kai: 7
-        case .yunikorn: 8
-        case .leaderWorkerSet: 9
-        case .jobSet: 10
-        case .kubeflow: 11
-        case .ray: 12
-        case .job: 13
-        }
-    }
-}
-
 extension GangConventions {
     /// The topology that the pod's annotations request, or else the topology that its workload's annotations request.
     func wish(of pod: Pod) -> TopologyWish {
@@ -196,19 +166,13 @@ extension GangConventions {
             let wish = self.wish(ofA: controller.kind, named: controller.name, of: pod)
             if !wish.isEmpty { return wish }
         }
-        for (kind, label) in Self.makers {
+        for (kind, label) in WorkloadRule.podLabels {
             guard let name = metadata.labels[label] else { continue }
-            let wish = self.wish(ofA: kind, named: name, of: pod)
+            let wish = self.wish(ofA: kind.name, named: name, of: pod)
             if !wish.isEmpty { return wish }
         }
         return own
     }
-
-    /// Workloads that create pods through other workloads, and the pod label with their name.
-    private static let makers = [
-        ("JobSet", JobSetKeys.jobSetName), ("LeaderWorkerSet", LeaderWorkerSetKeys.name),
-        ("RayCluster", RayKeys.cluster),
-    ]
 
     /// The topology request in a workload's annotations. Kueue's annotations are ignored here, because Kueue reads them
     /// only from pod templates.

@@ -24,8 +24,9 @@ public struct ClusterImporter: Sendable {
         let importer = IncrementalImporter(configuration: self.configuration, besides: offers)
         if let listed { importer.setListed(listed) }
         let update = RollingUpdate(inventory.objects, changed: inventory.declaredWorkloads)
-        let placeholders = YuniKornPlaceholders(update.objects)
-        importer.load(placeholders.objects)
+        var (objects, standInDoubts) = (update.objects, [InputDoubt]())
+        for integration in Integration.all { standInDoubts += integration.removeStandIns(&objects) }
+        importer.load(objects)
         var cluster = importer.cluster
         cluster.snapshot = NamedNodeReview.reviewed(cluster.snapshot, inventory.objects)
         var further = inventory.findings + inventory.lost
@@ -45,7 +46,7 @@ public struct ClusterImporter: Sendable {
         if !further.isEmpty { cluster.findings = (cluster.findings + further).sorted(by: isOrdered) }
         cluster.ignoredKinds = inventory.ignoredKinds
         cluster.doubts =
-            update.doubts + placeholders.doubts
+            update.doubts + standInDoubts
             + self.doubts(inventory, importer, lost: nameless + importer.lostObjects(cluster.findings))
         return cluster
     }

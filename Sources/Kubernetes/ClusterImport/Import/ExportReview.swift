@@ -57,7 +57,7 @@ public enum ExportReview {
             for name in [owner, deployment] { counts[ObjectKey(.pod, pod.key.namespace, name), default: 0] += 1 }
         }
         let short = objects.filter { object in
-            guard !object.uid.isEmpty, [.deployment, .replicaSet, .statefulSet, .job].contains(ObjectKind(object))
+            guard !object.uid.isEmpty, [.deployment, .replicaSet, .statefulSet, .job].contains(ObjectKind.of(object))
             else {
                 return false
             }

@@ -59,7 +59,7 @@ extension IncrementalImporter {
             if object.hasPrefix("Pod ") { return unreadable.contains(object) || halfRead.contains(object) }
             if object.hasPrefix("Node ") { return true }
             let kind = ObjectKind.allCases.first { object.hasPrefix("\($0.name) ") }
-            return kind.map { WorkloadObject.kindsByName[String($0.name)] != nil } ?? false && !makers.contains(object)
+            return kind.map { WorkloadObject.kindsByName[$0.name] != nil } ?? false && !makers.contains(object)
         }
     }
 }

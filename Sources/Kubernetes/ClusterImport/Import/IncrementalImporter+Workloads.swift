@@ -26,10 +26,12 @@ extension IncrementalImporter {
         var podLimit = others.values.reduce(self.maximumExpandedPods) { $0 - $1.pods.count }
         for namespace in namespaces.sorted() {
             let existing = self.pods[namespace] ?? [:]
-            let made = WorkloadExpansion(
-                of: self.objects.declarations(in: namespace),
-                existingPods: existing.values.filter { $0.object != nil }.compactMap(\.wire),
-                namespace: self.objects.read(.namespace, "", namespace), podLimit: podLimit)
+            let (made, dependencies) = self.objects.recordingDependencies {
+                WorkloadExpansion(
+                    of: namespace, in: self.objects,
+                    existingPods: existing.values.filter { $0.object != nil }.compactMap(\.wire), podLimit: podLimit)
+            }
+            self.expansionDependencies[namespace] = dependencies.isEmpty ? nil : dependencies
             podLimit -= made.pods.count
             self.take(made, in: namespace)
         }

@@ -39,6 +39,8 @@ public final class IncrementalImporter {
 
     /// The pods that controllers would create, by namespace. Namespaces without any are left out.
     var expansions: [String: Expansion] = [:]
+    /// What the workloads of each namespace looked up when they were last expanded.
+    var expansionDependencies: [String: [Dependency]] = [:]
     var staleNamespaces: Set<String> = []
     /// Namespaces whose new pods were checked against quotas.
     var reviewedNamespaces: Set<String> = []
@@ -69,7 +71,7 @@ public final class IncrementalImporter {
     /// collection is empty, the cluster has no such object. Without this call the objects are assumed to come from
     /// files, which may omit whole kinds.
     public func setListed(_ plurals: Set<String>) {
-        let kinds = ObjectKind.allCases.filter { $0.storagePlural.map(plurals.contains) ?? false }
+        let kinds = ObjectKind.provenEmptyByList.filter { plurals.contains($0.plural) }
         self.objects.put(listedKinds: Set(kinds)).forEach(self.markDependentsStale)
     }
 
@@ -138,7 +140,7 @@ public final class IncrementalImporter {
 
     private func put(_ object: ManifestObject?, _ key: ObjectKey, _ changes: inout ClusterChanges) {
         if key.kind == .pod { return self.putPod(object, key) }
-        if key.kind.declaresTopology { self.mustReadDeclaredTopology = true }
+        if key.kind.subject == .topology { self.mustReadDeclaredTopology = true }
         let dependencies = self.objects.put(object, key)
         self.setFindings(self.objects.findings(about: key), about: key)
         if key.kind == .node || key.kind == .csiNode {
@@ -147,10 +149,14 @@ public final class IncrementalImporter {
             self.staleNodes.insert(key.name)
         } else {
             dependencies.forEach(self.markDependentsStale)
-            if key.kind.isAboutClaims {
+            if key.kind.subject == .devices {
                 self.devices.note(key)
             } else if !key.kind.isClusterWide {
                 self.staleNamespaces.insert(key.namespace)
+            } else {
+                for (namespace, used) in self.expansionDependencies where used.contains(where: dependencies.contains) {
+                    self.staleNamespaces.insert(namespace)
+                }
             }
         }
         // The empty list only marks the budgets as changed. `update` fills them in after all objects are stored.

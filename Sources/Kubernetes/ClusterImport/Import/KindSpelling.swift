@@ -29,9 +29,9 @@ enum KindSpelling {
 
     /// The object's kind, after correcting a misspelling; nil if plans do not need that kind.
     static func kind(of object: ManifestObject) -> ObjectKind? {
-        if let kind = ObjectKind(object) { return kind }
+        if let kind = ObjectKind.of(object) { return kind }
         guard case .corrected(let corrected, _) = self.read(object) else { return nil }
-        return ObjectKind(corrected)
+        return ObjectKind.of(corrected)
     }
 
     /// - Parameter object: An object whose kind is none of `ObjectKind`.
@@ -71,7 +71,7 @@ enum KindSpelling {
         let version = kind.group == object.group.lowercased() ? object.version.lowercased() : "v1"
         let apiVersion = kind.group.isEmpty ? version : "\(kind.group)/\(version)"
         let corrected = ManifestObject(
-            apiVersion: apiVersion, kind: String(kind.name), value: object.value, origin: object.origin,
+            apiVersion: apiVersion, kind: kind.name, value: object.value, origin: object.origin,
             resourceVersion: object.resourceVersion)
         return .corrected(
             corrected,
@@ -99,13 +99,5 @@ enum KindSpelling {
         let message = object.value["message"]?.string ?? "no message"
         return .error(
             nil, found: "an error from the API server (\(message))", expected: "the requested objects")
-    }
-}
-
-extension ObjectKind {
-    /// The API group; empty for the core group.
-    var group: String {
-        let parts = self.rawValue.split(separator: ".", maxSplits: 1)
-        return parts.count == 2 ? String(parts[1]) : ""
     }
 }

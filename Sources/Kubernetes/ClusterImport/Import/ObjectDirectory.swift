@@ -232,36 +232,7 @@ final class ObjectDirectory {
     static func findings(about object: ManifestObject) -> [Finding] { self.findings(in: Entry(object)) }
 
     private static func findings(in entry: Entry) -> [Finding] {
-        switch ObjectKind(entry.object) {
-        case .pod: _ = entry.read(Pod.self)
-        case .node: _ = entry.read(Node.self)
-        case .namespace: _ = entry.read(Namespace.self)
-        case .volume: _ = entry.read(PersistentVolume.self)
-        case .volumeClaim: _ = entry.read(PersistentVolumeClaim.self)
-        case .storageClass: _ = entry.read(StorageClass.self)
-        case .csiNode: _ = entry.read(CSINode.self)
-        case .csiDriver: _ = entry.read(CSIDriver.self)
-        case .storageCapacity: _ = entry.read(CSIStorageCapacity.self)
-        case .priorityClass: _ = entry.read(PriorityClass.self)
-        case .budget: _ = entry.read(PodDisruptionBudget.self)
-        case .runtimeClass: _ = entry.read(RuntimeClass.self)
-        case .resourceSlice: _ = entry.read(ResourceSlice.self)
-        case .deviceClass: _ = entry.read(DeviceClass.self)
-        case .deviceTaintRule: _ = entry.read(DeviceTaintRule.self)
-        case .resourceClaim: _ = entry.read(ResourceClaim.self)
-        case .resourceClaimTemplate: _ = entry.read(ResourceClaimTemplate.self)
-        case .computeDomain: _ = entry.read(ComputeDomain.self)
-        case .limitRange: _ = entry.read(LimitRange.self)
-        case .resourceQuota: _ = entry.read(ResourceQuota.self)
-        case .kubernetesPodGroup, .compositePodGroup: _ = entry.read(KubernetesPodGroup.self)
-        case .kubernetesWorkload: _ = entry.read(KubernetesWorkload.self)
-        case .coschedulingPodGroup, .koordinatorPodGroup: _ = entry.read(CoschedulingPodGroup.self)
-        case .volcanoPodGroup: _ = entry.read(VolcanoPodGroup.self)
-        case .kaiPodGroup: _ = entry.read(KAIPodGroup.self)
-        case .hyperNode: _ = entry.read(HyperNode.self)
-        case .kueueTopology, .kaiTopology: _ = entry.read(TopologyObject.self)
-        default: break
-        }
+        if let type = ObjectKind.of(entry.object)?.wireType { _ = entry.read(type) }
         return entry.findings
     }
 

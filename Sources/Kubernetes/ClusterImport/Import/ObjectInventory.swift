@@ -53,7 +53,7 @@ struct ObjectInventory {
 
     /// The object if plans need it; otherwise nil.
     private mutating func known(_ object: ManifestObject) -> ManifestObject? {
-        if ObjectKind(object) != nil { return object }
+        if ObjectKind.of(object) != nil { return object }
         switch KindSpelling.read(object) {
         case .corrected(let corrected, let problem):
             self.findings.append(problem.finding(at: (object.origin, object.title)))
@@ -101,12 +101,12 @@ struct ObjectInventory {
         let live = all.filter { !$0.uid.isEmpty }
         if !live.isEmpty, !typed.isEmpty {
             let existing = self.newest(live)
-            if [.pod, .node].contains(ObjectKind(existing)) {
+            if [.pod, .node].contains(ObjectKind.of(existing)) {
                 self.noteUnchangeable(typed, existing)
                 return existing
             }
             let wanted = self.newest(typed)
-            if ObjectKind(existing) == .job { self.noteChangedTemplate(of: wanted, existing) }
+            if ObjectKind.of(existing) == .job { self.noteChangedTemplate(of: wanted, existing) }
             if let field = Self.changedForGood(by: wanted, existing) {
                 self.findings.append(
                     Finding(
@@ -135,7 +135,7 @@ struct ObjectInventory {
 
     /// The first immutable field that a manifest changes.
     private static func changedForGood(by manifest: ManifestObject, _ existing: ManifestObject) -> String? {
-        guard [.deployment, .replicaSet, .statefulSet, .daemonSet].contains(ObjectKind(existing)) else { return nil }
+        guard [.deployment, .replicaSet, .statefulSet, .daemonSet].contains(ObjectKind.of(existing)) else { return nil }
         let (wanted, present) = (manifest.value["spec"], existing.value["spec"])
         if let selector = wanted?["selector"], let other = present?["selector"], !selector.isContained(in: other) {
             return "spec.selector"
@@ -189,7 +189,7 @@ struct ObjectInventory {
     /// Whether the two are different objects with the same name, and not two versions of one object.
     private mutating func areNamesakes(_ left: ManifestObject, _ kept: ManifestObject) -> Bool {
         guard !left.uid.isEmpty, !kept.uid.isEmpty, left.uid != kept.uid else { return false }
-        if ObjectKind(left)?.isClusterWide ?? false { self.namesakes.append(left.title) }
+        if ObjectKind.of(left)?.isClusterWide ?? false { self.namesakes.append(left.title) }
         self.findings.append(
             Finding(
                 .warning, origin: left.origin, object: left.title, field: "metadata.uid",
@@ -234,7 +234,7 @@ extension ManifestObject {
     }
 
     /// Whether the object is a workload whose controller replaces the pods when the template changes.
-    fileprivate var isReplaceable: Bool { [.deployment, .statefulSet].contains(ObjectKind(self)) }
+    fileprivate var isReplaceable: Bool { [.deployment, .statefulSet].contains(ObjectKind.of(self)) }
 
     fileprivate var namePrefix: String? {
         self.value["metadata"]?["generateName"]?.string.flatMap { $0.isEmpty ? nil : $0 }

@@ -1,69 +1,58 @@
 import KubernetesAPI
 
-/// The kinds that plans need, as `Kind.group`.
-enum ObjectKind: String, Hashable, Sendable, CaseIterable {
-    case pod = "Pod"
-    case node = "Node"
-    case namespace = "Namespace"
-    case volume = "PersistentVolume"
-    case volumeClaim = "PersistentVolumeClaim"
-    case storageClass = "StorageClass.storage.k8s.io"
-    case csiNode = "CSINode.storage.k8s.io"
-    case csiDriver = "CSIDriver.storage.k8s.io"
-    case storageCapacity = "CSIStorageCapacity.storage.k8s.io"
-    case priorityClass = "PriorityClass.scheduling.k8s.io"
-    case budget = "PodDisruptionBudget.policy"
-    case runtimeClass = "RuntimeClass.node.k8s.io"
-    case resourceSlice = "ResourceSlice.resource.k8s.io"
-    case deviceClass = "DeviceClass.resource.k8s.io"
-    case deviceTaintRule = "DeviceTaintRule.resource.k8s.io"
-    case resourceClaim = "ResourceClaim.resource.k8s.io"
-    case resourceClaimTemplate = "ResourceClaimTemplate.resource.k8s.io"
-    case computeDomain = "ComputeDomain.resource.nvidia.com"
-    case limitRange = "LimitRange"
-    case resourceQuota = "ResourceQuota"
+/// A kind of object that plans need. Each kind is one constant, and kinds are compared by identity.
+///
+/// Workloads and the objects that declare gangs are defined by their `Integration`.
+final class ObjectKind: Hashable, Sendable {
+    enum Subject {
+        /// Dynamic resource allocation (DRA). Such objects create no pods.
+        case devices
+        /// The topology of the nodes.
+        case topology
+    }
 
-    case kubernetesPodGroup = "PodGroup.scheduling.k8s.io"
-    case compositePodGroup = "CompositePodGroup.scheduling.k8s.io"
-    case kubernetesWorkload = "Workload.scheduling.k8s.io"
-    case coschedulingPodGroup = "PodGroup.scheduling.x-k8s.io"
-    case koordinatorPodGroup = "PodGroup.scheduling.sigs.k8s.io"
-    case volcanoPodGroup = "PodGroup.scheduling.volcano.sh"
-    case kaiPodGroup = "PodGroup.scheduling.run.ai"
-    case hyperNode = "HyperNode.topology.volcano.sh"
-    case kueueTopology = "Topology.kueue.x-k8s.io"
-    case kaiTopology = "Topology.kai.scheduler"
+    /// Without the API group, as in owner references.
+    let name: String
+    /// Empty for the core group.
+    let group: String
+    let plural: String
+    let isClusterWide: Bool
+    /// Whether a running cluster is asked for the objects. If not, they are only read from files.
+    let isWatched: Bool
+    let subject: Subject?
+    /// The type that each object is decoded as on arrival, to report its errors. Nil for workloads: their errors are
+    /// reported when their pods are generated.
+    let wireType: (any ObjectReadable.Type)?
+    /// Nil if objects of this kind create no pods that Berth plans.
+    let workload: WorkloadRule?
 
-    case autoscaler = "HorizontalPodAutoscaler.autoscaling"
-    case replicationController = "ReplicationController"
-    case deployment = "Deployment.apps"
-    case replicaSet = "ReplicaSet.apps"
-    case statefulSet = "StatefulSet.apps"
-    case daemonSet = "DaemonSet.apps"
-    case job = "Job.batch"
-    case cronJob = "CronJob.batch"
-    case jobSet = "JobSet.jobset.x-k8s.io"
-    case leaderWorkerSet = "LeaderWorkerSet.leaderworkerset.x-k8s.io"
-    case jaxJob = "JAXJob.kubeflow.org"
-    case mpiJob = "MPIJob.kubeflow.org"
-    case paddleJob = "PaddleJob.kubeflow.org"
-    case pyTorchJob = "PyTorchJob.kubeflow.org"
-    case tfJob = "TFJob.kubeflow.org"
-    case xgBoostJob = "XGBoostJob.kubeflow.org"
-    case trainJob = "TrainJob.trainer.kubeflow.org"
-    case rayCluster = "RayCluster.ray.io"
-    case rayJob = "RayJob.ray.io"
-    case rayService = "RayService.ray.io"
-    case volcanoJob = "Job.batch.volcano.sh"
+    /// - Parameter title: `Kind.group`, or only the kind for the core group.
+    init(
+        _ title: String, plural: String, isClusterWide: Bool = false, isWatched: Bool = true,
+        about subject: Subject? = nil, readAs wireType: (any ObjectReadable.Type)? = nil, workload: WorkloadRule? = nil
+    ) {
+        self.name = String(title.prefix { $0 != "." })
+        self.group = String(title.dropFirst(self.name.count + 1))
+        self.plural = plural
+        self.isClusterWide = isClusterWide
+        self.isWatched = isWatched
+        self.subject = subject
+        self.wireType = wireType
+        self.workload = workload
+    }
 
-    /// Nil for all other kinds.
-    init?(_ object: ManifestObject) {
+    /// Kubernetes' own kinds come first. So a `Job` or `PodGroup` without an API group means the built-in kind.
+    static let allCases: [ObjectKind] = {
+        let kinds = Integration.all.flatMap(\.kinds)
+        return ObjectKind.basic + kinds.filter(\.isBuiltIn) + kinds.filter { !$0.isBuiltIn }
+    }()
+
+    private static let byTitle = Dictionary(uniqueKeysWithValues: ObjectKind.allCases.map { ($0.title, $0) })
+
+    /// Nil if plans do not need objects of this kind.
+    static func of(_ object: ManifestObject) -> ObjectKind? {
         // A shortcut, because most objects are pods.
-        if object.kind == "Pod", object.apiVersion == "v1" {
-            self = .pod
-        } else {
-            self.init(rawValue: Self.title(object))
-        }
+        object.kind == "Pod" && object.apiVersion == "v1" ? .pod : self.byTitle[self.title(object)]
     }
 
     /// A kind's name for users: `ConfigMap`, `NetworkPolicy.networking.k8s.io`.
@@ -71,44 +60,13 @@ enum ObjectKind: String, Hashable, Sendable, CaseIterable {
         object.group.isEmpty ? object.kind : "\(object.kind).\(object.group)"
     }
 
-    /// Without the API group, as in owner references.
-    var name: Substring { self.rawValue.prefix { $0 != "." } }
+    var title: String { self.group.isEmpty ? self.name : "\(self.name).\(self.group)" }
 
-    /// The plural resource name. Nil unless the import has to distinguish an empty list of this kind from a list that
-    /// was not read.
-    var storagePlural: String? {
-        switch self {
-        case .volume: "persistentvolumes"
-        case .volumeClaim: "persistentvolumeclaims"
-        case .storageClass: "storageclasses"
-        case .csiNode: "csinodes"
-        case .csiDriver: "csidrivers"
-        case .storageCapacity: "csistoragecapacities"
-        case .resourceSlice: "resourceslices"
-        default: nil
-        }
-    }
+    private var isBuiltIn: Bool { !self.group.contains(".") || self.group.hasSuffix(".k8s.io") }
 
-    var isClusterWide: Bool {
-        switch self {
-        case .node, .namespace, .volume, .storageClass, .csiNode, .csiDriver, .priorityClass, .runtimeClass,
-            .resourceSlice, .deviceClass, .deviceTaintRule:
-            true
-        default: self.declaresTopology
-        }
-    }
+    static func == (lhs: ObjectKind, rhs: ObjectKind) -> Bool { lhs === rhs }
 
-    /// Whether the kind belongs to dynamic resource allocation (DRA). Such objects create no pods.
-    var isAboutClaims: Bool {
-        switch self {
-        case .resourceSlice, .deviceClass, .deviceTaintRule, .resourceClaim, .resourceClaimTemplate, .computeDomain:
-            true
-        default: false
-        }
-    }
-
-    /// Whether the kind declares the nodes' topology.
-    var declaresTopology: Bool { self == .hyperNode || self == .kueueTopology || self == .kaiTopology }
+    func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }
 
 /// Identifies an object in a cluster.
@@ -125,7 +83,7 @@ struct ObjectKey: Hashable {
 
     /// Nil if plans do not need objects of this kind.
     init?(_ object: ManifestObject) {
-        guard let kind = ObjectKind(object) else { return nil }
+        guard let kind = ObjectKind.of(object) else { return nil }
         let key = object.key
         self.init(kind, kind.isClusterWide ? "" : key.namespace.isEmpty ? "default" : key.namespace, key.name)
     }

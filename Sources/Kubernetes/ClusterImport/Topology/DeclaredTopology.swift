@@ -9,9 +9,8 @@ struct DeclaredTopology: Equatable {
     init() {}
 
     init(_ objects: ObjectDirectory) {
-        let kueue: [TopologyObject] = objects.all(.kueueTopology)
-        let kai: [TopologyObject] = objects.all(.kaiTopology)
-        self.ladders = (kueue + kai).map { object in object.nodeLabels.filter { $0 != "kubernetes.io/hostname" } }
+        let declared = Integration.all.flatMap { $0.topologyLabels(objects) }
+        self.ladders = declared.map { labels in labels.filter { $0 != "kubernetes.io/hostname" } }
             .filter { !$0.isEmpty }
         self.hyperNodes = HyperNodeTree(objects.all(.hyperNode))
     }

@@ -5,7 +5,7 @@ import SchedulingModel
 struct ExistingPods {
     private(set) var keys: Set<PodKey> = []
     private var byController: [WorkloadID: [Pod]] = [:]
-    private var byRayCluster: [PodKey: [Pod]] = [:]
+    private var byLabel: [WorkloadID: [Pod]] = [:]
     private var replicaSetsByDeployment: [PodKey: Set<WorkloadID>] = [:]
 
     init(_ pods: [Pod]) {
@@ -17,17 +17,17 @@ struct ExistingPods {
                 self.byController[id, default: []].append(pod)
                 self.noteReplicaSet(id, hash: pod.metadata.labels["pod-template-hash"])
             }
-            if let cluster = pod.metadata.labels["ray.io/cluster"] {
-                self.byRayCluster[PodKey(namespace: namespace, name: cluster), default: []].append(pod)
+            for (kind, label) in WorkloadRule.podLabels {
+                guard let name = pod.metadata.labels[label] else { continue }
+                self.byLabel[WorkloadID(namespace: namespace, kind: kind.name, name: name), default: []].append(pod)
             }
         }
     }
 
     func pods(madeBy controller: WorkloadID) -> [Pod] { self.byController[controller] ?? [] }
 
-    func rayPods(ofCluster name: String, in namespace: String) -> [Pod] {
-        self.byRayCluster[PodKey(namespace: namespace, name: name)] ?? []
-    }
+    /// The pods whose label names the workload (`WorkloadRule.podLabel`).
+    func pods(labelledFor workload: WorkloadID) -> [Pod] { self.byLabel[workload] ?? [] }
 
     /// The ReplicaSets that have pods and, according to these pods' template hash, belong to the Deployment.
     func replicaSets(ofDeployment name: String, in namespace: String) -> Set<WorkloadID> {

@@ -39,8 +39,5 @@ extension ManifestObject {
         }
     }
 
-    private static let ownManagers: Set = [
-        "kubernetes.io/job-controller", "jobset.sigs.k8s.io/jobset-controller", "kubeflow.org/training-operator",
-        "kubeflow.org/mpi-operator", "trainer.kubeflow.org/trainjob-controller", "ray.io/kuberay-operator",
-    ]
+    private static let ownManagers = Set(Integration.all.flatMap(\.controllerNames))
 }

@@ -14,7 +14,7 @@ struct RollingUpdate {
         self.objects = objects
         guard !changed.isEmpty else { return }
         var podsByOwner: [ObjectKey: [ManifestObject]] = [:]
-        for pod in objects where ObjectKind(pod) == .pod && !pod.uid.isEmpty {
+        for pod in objects where ObjectKind.of(pod) == .pod && !pod.uid.isEmpty {
             if let owner = Self.owner(of: pod), changed.contains(owner) { podsByOwner[owner, default: []].append(pod) }
         }
         guard !podsByOwner.isEmpty else { return }

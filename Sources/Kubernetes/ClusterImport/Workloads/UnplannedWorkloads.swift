@@ -26,13 +26,13 @@ struct UnplannedWorkloads {
                 "(managedBy: \(manager), so no controller in this cluster creates their pods)")
         }
         let timed = known.filter {
-            ObjectKind($0) == .cronJob && !Self.isSuspended($0) && Self.requestsAccelerator($0.value)
+            ObjectKind.of($0) == .cronJob && !Self.isSuspended($0) && Self.requestsAccelerator($0.value)
         }
         self.add(timed, "(run on a schedule); to include them, create a Job from the jobTemplate")
         let empty = known.filter { Self.wantsNoPods($0) && ($0.uid.isEmpty || Self.requestsAccelerator($0.value)) }
             .filter { !makers.isMade($0) }
         self.add(empty, "(0 replicas); to include them, set more replicas in a copy of the manifest")
-        let sets = known.filter { ObjectKind($0) == .daemonSet && $0.uid.isEmpty }
+        let sets = known.filter { ObjectKind.of($0) == .daemonSet && $0.uid.isEmpty }
         self.add(sets, "(new DaemonSets), although they will use resources on each node")
         let unknown = others.filter { object in
             !Self.isDeclaration(object) && Self.runsOnAccelerators(object) && !makers.hasPods(object)
@@ -58,7 +58,7 @@ struct UnplannedWorkloads {
     // MARK: Object properties
 
     private static func isWorkload(_ object: ManifestObject) -> Bool {
-        ObjectKind(object).map { WorkloadObject.kindsByName[String($0.name)] != nil } ?? false
+        ObjectKind.of(object).map { WorkloadObject.kindsByName[$0.name] != nil } ?? false
     }
 
     private static func isSuspended(_ object: ManifestObject) -> Bool {
@@ -70,14 +70,8 @@ struct UnplannedWorkloads {
 
     /// Whether the workload is scaled to 0.
     private static func wantsNoPods(_ object: ManifestObject) -> Bool {
-        let spec = object.value["spec"]
-        if object.isBeingDeleted { return false }
-        return switch ObjectKind(object) {
-        case .deployment, .replicaSet, .replicationController, .statefulSet, .leaderWorkerSet:
-            spec?["replicas"]?.integer == 0
-        case .job: spec?["parallelism"]?.integer == 0 && !self.isFinished(object)
-        default: false
-        }
+        guard !object.isBeingDeleted, let field = ObjectKind.of(object)?.workload?.scaleField else { return false }
+        return object.value["spec"]?[field]?.integer == 0 && !self.isFinished(object)
     }
 
     private static func isFinished(_ object: ManifestObject) -> Bool {

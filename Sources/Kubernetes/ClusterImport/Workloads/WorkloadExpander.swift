@@ -4,6 +4,8 @@ import SchedulingModel
 /// Collects the pods that the workloads of one namespace still lack.
 struct WorkloadExpander {
     let existing: ExistingPods
+    /// For objects that workloads refer to. The namespace is expanded again if an object that was looked up changes.
+    let objects: ObjectDirectory
     /// All workload objects of the input.
     let present: Set<WorkloadID>
     /// The workload objects of the input, by the controller that they name.
@@ -23,10 +25,11 @@ struct WorkloadExpander {
     private var taken: Set<PodKey>
 
     init(
-        existing: ExistingPods, workloads: [WorkloadObject], claims: Set<PodKey>, minimums: [WorkloadID: Int],
-        security: PodSecurity?, quotas: [ResourceQuota], podLimit: Int
+        namespace: String, objects: ObjectDirectory, existing: ExistingPods, workloads: [WorkloadObject],
+        claims: Set<PodKey>, minimums: [WorkloadID: Int], quotas: [ResourceQuota], podLimit: Int
     ) {
-        self.security = security
+        self.objects = objects
+        self.security = PodSecurity(objects.read(.namespace, "", namespace))
         self.quota = ObjectQuota(quotas)
         self.minimums = minimums
         self.existing = existing
@@ -42,9 +45,11 @@ struct WorkloadExpander {
     }
 
     mutating func expand(_ workload: WorkloadObject) {
-        guard !workload.object.isBeingDeleted, workload.object.foreignManager == nil else { return }
+        guard !workload.object.isBeingDeleted, workload.object.foreignManager == nil,
+            !self.isPlannedByController(workload)
+        else { return }
         let first = self.pods.count
-        self.makePods(of: workload)
+        workload.rule.expand(&self, workload)
         guard first < self.pods.count else { return }
         let refusal =
             workload.object.refusal ?? self.security?.refusal(of: workload.object) ?? workload.object.replicaFailure
@@ -54,25 +59,11 @@ struct WorkloadExpander {
         }
     }
 
-    private mutating func makePods(of workload: WorkloadObject) {
-        switch workload.kind {
-        case .job: self.expandJob(workload)
-        case .jobSet: self.expandJobSet(workload)
-        case .replicaSet: self.expandReplicaSet(workload)
-        case .deployment: self.expandDeployment(workload)
-        case .statefulSet: self.expandStatefulSet(workload)
-        case .leaderWorkerSet: self.expandLeaderWorkerSet(workload)
-        case .trainingJob: self.expandTrainingJob(workload)
-        case .trainJob: self.reportUnlessResolved(trainJob: workload)
-        case .rayCluster: self.expandRayCluster(workload)
-        case .rayClusterOwner: self.expandRayClusterOwner(workload)
-        case .volcanoJob: self.expandVolcanoJob(workload)
-        }
-    }
-
-    /// Whether the controller of this workload is in the input and creates the pods itself.
-    func isMade(_ workload: WorkloadObject, byA kind: String) -> Bool {
-        workload.controller.map { $0.kind == kind && self.present.contains($0) } ?? false
+    /// Whether the controller of this workload is in the input, and its rule plans this workload's pods.
+    private func isPlannedByController(_ workload: WorkloadObject) -> Bool {
+        guard let controller = workload.controller, self.present.contains(controller) else { return false }
+        let kinds = WorkloadObject.kindsByName[controller.kind] ?? []
+        return kinds.contains { $0.workload?.plansPodsOf.contains(workload.kind) ?? false }
     }
 
     // MARK: Adding pods
@@ -152,6 +143,12 @@ extension Pod {
 }
 
 extension Int {
+    /// Parses an index from a label or annotation; nil unless the text is a whole number from 0 to `Int32.max`.
+    init?(index text: String) {
+        guard let number = Int32(text), number >= 0 else { return nil }
+        self = Int(number)
+    }
+
     /// The product, or the largest number if it overflows.
     func multipliedSaturated(by other: Int) -> Int {
         let (product, overflow) = self.multipliedReportingOverflow(by: other)

@@ -17,18 +17,16 @@ struct WorkloadExpansion {
     private(set) var isCut = false
 
     /// - Parameters:
-    ///   - objects: Objects of all kinds, each once, in any order. Kinds that create no pods are ignored.
     ///   - existingPods: The existing pods, including finished ones. Only metadata and phase are used.
-    ///   - namespace: The namespace, whose admission rules new pods have to meet; nil if it is not in the input.
     ///   - podLimit: The largest number of pods to add.
-    init(
-        of objects: [ManifestObject], existingPods: @autoclosure () -> [Pod], namespace: Namespace? = nil, podLimit: Int
-    ) {
+    init(of namespace: String, in directory: ObjectDirectory, existingPods: @autoclosure () -> [Pod], podLimit: Int) {
+        let objects = directory.declarations(in: namespace)
         let workloads = objects.compactMap(WorkloadObject.init).sorted(by: <)
         guard !workloads.isEmpty else { return }
         var expander = WorkloadExpander(
-            existing: ExistingPods(existingPods()), workloads: workloads, claims: Self.claims(objects),
-            minimums: Self.minimums(objects), security: PodSecurity(namespace), quotas: Self.quotas(objects),
+            namespace: namespace, objects: directory, existing: ExistingPods(existingPods()), workloads: workloads,
+            claims: Self.claims(objects),
+            minimums: Self.minimums(objects), quotas: Self.quotas(objects),
             podLimit: podLimit)
         for workload in workloads { expander.expand(workload) }
         self.pods = expander.pods
@@ -39,13 +37,13 @@ struct WorkloadExpansion {
     private static func quotas(_ objects: [ManifestObject]) -> [ResourceQuota] {
         // Findings about quotas are discarded here, because the importer reports them when it stores the quotas.
         var findings: [Finding] = []
-        return objects.filter { ObjectKind($0) == .resourceQuota }
+        return objects.filter { ObjectKind.of($0) == .resourceQuota }
             .compactMap { $0.read(ResourceQuota.self, into: &findings) }
     }
 
     private static func minimums(_ objects: [ManifestObject]) -> [WorkloadID: Int] {
         var minimums: [WorkloadID: Int] = [:]
-        for object in objects where ObjectKind(object) == .autoscaler {
+        for object in objects where ObjectKind.of(object) == .autoscaler {
             let (spec, target) = (object.value["spec"], object.value["spec"]?["scaleTargetRef"])
             guard let kind = target?["kind"]?.string, let name = target?["name"]?.string else { continue }
             let namespace = object.key.namespace.nonEmpty ?? "default"

@@ -2,33 +2,8 @@ import KubernetesAPI
 
 /// An object that creates pods, before it is decoded.
 struct WorkloadObject: Comparable {
-    /// Objects are expanded in this order.
-    enum Kind: Int, Comparable {
-        case job, jobSet, replicaSet, deployment, statefulSet, leaderWorkerSet, trainingJob, trainJob, rayCluster
-        case rayClusterOwner, volcanoJob
-
-        /// Nil for kinds that create no pods.
-        init?(_ kind: ObjectKind?) {
-            switch kind {
-            case .job: self = .job
-            case .jobSet: self = .jobSet
-            case .replicaSet, .replicationController: self = .replicaSet
-            case .deployment: self = .deployment
-            case .statefulSet: self = .statefulSet
-            case .leaderWorkerSet: self = .leaderWorkerSet
-            case .jaxJob, .mpiJob, .paddleJob, .pyTorchJob, .tfJob, .xgBoostJob: self = .trainingJob
-            case .trainJob: self = .trainJob
-            case .rayCluster: self = .rayCluster
-            case .rayJob, .rayService: self = .rayClusterOwner
-            case .volcanoJob: self = .volcanoJob
-            default: return nil
-            }
-        }
-
-        static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
-    }
-
-    let kind: Kind
+    let kind: ObjectKind
+    let rule: WorkloadRule
     let object: ManifestObject
     let namespace: String
     let name: String
@@ -36,17 +11,18 @@ struct WorkloadObject: Comparable {
     /// Nil for objects that create no pods or have no name.
     init?(_ object: ManifestObject) {
         let metadata = object.value["metadata"]
-        guard let kind = Kind(ObjectKind(object)), let name = metadata?["name"]?.string else {
+        guard let kind = ObjectKind.of(object), let rule = kind.workload, let name = metadata?["name"]?.string else {
             return nil
         }
         self.kind = kind
+        self.rule = rule
         self.object = object
         self.name = name
         self.namespace = metadata?["namespace"]?.string.flatMap { $0.isEmpty ? nil : $0 } ?? "default"
     }
 
     /// Kinds that create pods, by their name without the API group: `Job` is Kubernetes' own or Volcano's.
-    static let kindsByName = Dictionary(grouping: ObjectKind.allCases.filter { Kind($0) != nil }) { String($0.name) }
+    static let kindsByName = Dictionary(grouping: ObjectKind.allCases.filter { $0.workload != nil }, by: \.name)
 
     var id: WorkloadID { WorkloadID(namespace: self.namespace, kind: self.object.kind, name: self.name) }
 
@@ -60,8 +36,8 @@ struct WorkloadObject: Comparable {
     }
 
     static func < (lhs: Self, rhs: Self) -> Bool {
-        (lhs.kind, lhs.namespace, lhs.name, lhs.object.kind, lhs.object.apiVersion, lhs.object.origin)
-            < (rhs.kind, rhs.namespace, rhs.name, rhs.object.kind, rhs.object.apiVersion, rhs.object.origin)
+        (lhs.rule.order, lhs.namespace, lhs.name, lhs.object.kind, lhs.object.apiVersion, lhs.object.origin)
+            < (rhs.rule.order, rhs.namespace, rhs.name, rhs.object.kind, rhs.object.apiVersion, rhs.object.origin)
     }
 
     static func == (lhs: Self, rhs: Self) -> Bool { !(lhs < rhs) && !(rhs < lhs) }

@@ -10,7 +10,7 @@ extension ObjectReader {
     }
 
     /// Whether `status.conditions` has one of these types with the status `True`.
-    func hasTrueCondition(_ types: Set<String>) -> Bool {
+    package func hasTrueCondition(_ types: Set<String>) -> Bool {
         let conditions = self.object("status")?.objects("conditions") ?? []
         return conditions.contains { condition in
             condition.string("status") == "True" && condition.string("type").map(types.contains) == true

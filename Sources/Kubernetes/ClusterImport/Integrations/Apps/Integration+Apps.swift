@@ -1,0 +1,32 @@
+import KubernetesAPI
+
+extension Integration {
+    /// Kubernetes' workloads that keep a number of replicas running. They imply no gangs.
+    static let apps = Integration(
+        kinds: [.autoscaler, .replicationController, .deployment, .replicaSet, .statefulSet, .daemonSet],
+        members: MemberRule(.ordinal, indexLabel: AppsKeys.podIndex))
+}
+
+extension ObjectKind {
+    static let autoscaler = ObjectKind(
+        "HorizontalPodAutoscaler.autoscaling", plural: "horizontalpodautoscalers", isWatched: false)
+    static let replicationController = ObjectKind(
+        "ReplicationController", plural: "replicationcontrollers", isWatched: false,
+        workload: WorkloadRule(order: 2, scaleField: "replicas") { $0.expandReplicaSet($1) })
+    static let replicaSet = ObjectKind(
+        "ReplicaSet.apps", plural: "replicasets",
+        workload: WorkloadRule(order: 2, scaleField: "replicas") { $0.expandReplicaSet($1) })
+    static let deployment = ObjectKind(
+        "Deployment.apps", plural: "deployments",
+        workload: WorkloadRule(order: 3, scaleField: "replicas", plansPodsOf: [.replicaSet, .replicationController]) {
+            $0.expandDeployment($1)
+        })
+    static let statefulSet = ObjectKind(
+        "StatefulSet.apps", plural: "statefulsets",
+        workload: WorkloadRule(order: 4, scaleField: "replicas") { $0.expandStatefulSet($1) })
+    static let daemonSet = ObjectKind("DaemonSet.apps", plural: "daemonsets")
+}
+
+enum AppsKeys {
+    static let podIndex = "apps.kubernetes.io/pod-index"
+}

@@ -1,0 +1,103 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension WorkloadExpander {
+    mutating func expandReplicaSet(_ workload: WorkloadObject) {
+        guard let set = workload.object.read(ReplicaWorkload.self, into: &self.findings) else { return }
+        self.fill(set, of: workload, made: self.existing.pods(madeBy: workload.id))
+    }
+
+    /// Adds the Deployment's missing pods. Pods of all its ReplicaSets count as existing, because old pods run during a
+    /// rollout until new pods are ready.
+    mutating func expandDeployment(_ workload: WorkloadObject) {
+        guard let deployment = workload.object.read(ReplicaWorkload.self, into: &self.findings),
+            !workload.object.isPausedBeforeItsStart
+        else { return }
+        let known = (self.children[workload.id] ?? []).filter { $0.kind == "ReplicaSet" }
+        let named = self.existing.replicaSets(ofDeployment: workload.name, in: workload.namespace)
+        let made = Set(known).union(named).flatMap { self.existing.pods(madeBy: $0) }
+        self.fill(deployment, of: workload, made: made)
+    }
+
+    private mutating func fill(_ set: ReplicaWorkload, of workload: WorkloadObject, made: [Pod]) {
+        // A pod that is being deleted is replaced at once.
+        let replicas = self.replicas(set.replicas, of: workload)
+        let missing = max(0, replicas - made.count { !$0.isTerminal && !$0.metadata.isTerminating })
+        guard self.admits(missing, of: workload, field: "spec.replicas") else { return }
+        let isOfFormerKind = workload.object.kind == "ReplicationController"
+        let owner = OwnerReference(
+            controllerOf: isOfFormerKind ? "v1" : "apps/v1",
+            kind: isOfFormerKind ? "ReplicationController" : "ReplicaSet", name: workload.name, uid: set.metadata.uid)
+        // `matchLabelKeys` uses this label to select pods of the same version.
+        let newest = made.max { ($0.metadata.creationSeconds ?? 0) < ($1.metadata.creationSeconds ?? 0) }
+        let hash = newest?.metadata.labels[Self.templateHash] ?? "\(workload.name.prefix(40))-new"
+        var next = 0
+        for _ in 0..<missing {
+            let name = self.freeName(workload.name, in: workload.namespace, next: &next)
+            var pod = set.template.pod(named: name, ownedBy: owner, of: set.metadata)
+            if workload.kind == .deployment { pod.setLabels([Self.templateHash: hash]) }
+            self.add(pod)
+        }
+    }
+
+    private static let templateHash = "pod-template-hash"
+
+    /// The number of replicas. For a new workload it is raised to the HorizontalPodAutoscaler's `minReplicas`. Existing
+    /// workloads have already been scaled, and the autoscaler ignores workloads with 0 replicas.
+    private func replicas(_ count: Int, of workload: WorkloadObject) -> Int {
+        guard workload.object.uid.isEmpty, count > 0, let minimum = self.minimums[workload.id] else { return count }
+        return max(count, minimum)
+    }
+
+    mutating func expandStatefulSet(_ workload: WorkloadObject) {
+        guard let set = workload.object.read(StatefulSet.self, into: &self.findings),
+            case let replicas = self.replicas(set.replicas, of: workload),
+            self.admits(replicas, of: workload, field: "spec.replicas")
+        else { return }
+        let group = self.kueueGroup(of: set, workload)
+        for ordinal in set.startOrdinal..<set.startOrdinal.addingSaturated(replicas) {
+            var pod = set.pod(ordinal: ordinal, claims: self.claims)
+            if let group {
+                pod.setLabels([KueueKeys.podGroup: group])
+                pod.setAnnotations([KueueKeys.totalCount: "\(replicas)"])
+            }
+            self.add(pod)
+        }
+    }
+
+    /// The Kueue pod group of the StatefulSet's pods; nil unless the StatefulSet is in a Kueue queue and its template
+    /// requests a topology. Kueue treats all replicas as one pod set, so they share one topology domain.
+    private func kueueGroup(of set: StatefulSet, _ workload: WorkloadObject) -> String? {
+        guard set.metadata.labels[KueueKeys.queue]?.nonEmpty != nil,
+            TopologyWish(set.template.metadata.annotations).isKueue
+        else { return nil }
+        let made = self.existing.pods(madeBy: workload.id)
+        return made.lazy.compactMap { $0.metadata.labels[KueueKeys.podGroup]?.nonEmpty }.first ?? workload.name
+    }
+}
+
+extension ManifestObject {
+    /// Whether the Deployment is new and paused. It then has no ReplicaSet and gets no pods.
+    var isPausedBeforeItsStart: Bool {
+        ObjectKind.of(self) == .deployment && self.uid.isEmpty && self.value["spec"]?["paused"]?.boolean == true
+    }
+}
+
+extension StatefulSet {
+    fileprivate func pod(ordinal: Int, claims: Set<PodKey>) -> Pod {
+        let name = "\(self.metadata.name)-\(ordinal)"
+        let owner = OwnerReference(
+            controllerOf: "apps/v1", kind: "StatefulSet", name: self.metadata.name, uid: self.metadata.uid)
+        var pod = self.template.pod(named: name, ownedBy: owner, of: self.metadata)
+        pod.setLabels([AppsKeys.podIndex: "\(ordinal)", "statefulset.kubernetes.io/pod-name": name])
+        for template in self.claimTemplates {
+            let volume = template.metadata.name
+            let claim = PodKey(namespace: self.metadata.planNamespace, name: "\(volume)-\(name)")
+            pod.spec.volumes.append(
+                Volume(
+                    name: volume, source: .persistentVolumeClaim(name: claim.name),
+                    claimTemplate: claims.contains(claim) ? nil : template))
+        }
+        return pod
+    }
+}

@@ -1,0 +1,37 @@
+import KubernetesAPI
+
+/// Everything that Berth knows about the workloads and gangs of one project.
+///
+/// Each project has one folder beside this file, and one entry in `all`. The watched collections follow from that list,
+/// and tests compare the RBAC rules and the admission policy with it.
+struct Integration: Sendable {
+    /// In order of precedence: the first gang rule that a pod matches decides its gang. Declared gangs come before
+    /// inferred ones, and a workload comes before the workloads that it creates.
+    static let all: [Integration] = [
+        .berth,
+        .kubernetesGangs,
+        .coscheduling,
+        .volcano,
+        .kueue,
+        .koordinator,
+        .kai,
+        .yuniKorn,
+        .leaderWorkerSet,
+        .kubeflowTrainer,
+        .jobSet,
+        .kubeflow,
+        .ray,
+        .apps,
+        .job,
+    ]
+
+    var kinds: [ObjectKind] = []
+    var gangs: [GangRule] = []
+    var members: MemberRule?
+    /// The values of `managedBy` that name the project's own controllers.
+    var controllerNames: [String] = []
+    /// The node label keys of each topology that the project's objects declare, widest level first.
+    var topologyLabels: @Sendable (ObjectDirectory) -> [[String]] = { _ in [] }
+    /// Removes pods from a one-time import that only hold capacity for other pods of the input, and reports them.
+    var removeStandIns: @Sendable (inout [ManifestObject]) -> [InputDoubt] = { _ in [] }
+}

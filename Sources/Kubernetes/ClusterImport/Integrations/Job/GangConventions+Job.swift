@@ -1,0 +1,42 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension GangConventions {
+    /// The gang of a Job's pod. A Job is a gang if it is indexed and its pods request accelerators, or if its pods
+    /// request a topology or claim a ComputeDomain.
+    func jobClaim(_ pod: Pod) -> GangClaim? {
+        guard let name = pod.jobName else { return nil }
+        let isIndexed = pod.completionIndex != nil && pod.requestsAccelerator
+        guard
+            isIndexed || !self.wish(of: pod).isEmpty || self.catalog.objects.computeDomain(claimedBy: pod) != nil
+        else { return nil }
+        return GangClaim(identity: pod.identity(.job, name))
+    }
+
+    func job(_ group: GangGroup) -> GangDeclaration {
+        let size = self.catalog.jobs[group.key]?.gangSize
+        return GangDeclaration(minMember: size, desiredMembers: size, countsFinished: size == nil, isGang: size != 1)
+    }
+}
+
+extension Job {
+    /// The number of pods that run at a time. Nil for a finished Job; the gang's size is then its number of pods.
+    var gangSize: Int? { self.activeCount > 0 ? self.activeCount : nil }
+}
+
+extension Pod {
+    /// The name of the Job that created the pod.
+    var jobName: String? {
+        if let controller = self.metadata.controller, controller.kind == "Job",
+            controller.apiVersion.hasPrefix("batch/") || controller.apiVersion.isEmpty
+        {
+            return controller.name
+        }
+        let labels = self.metadata.labels
+        return (labels[JobKeys.name] ?? labels[JobKeys.legacyName])?.nonEmpty
+    }
+}
+
+extension GangCatalog {
+    var jobs: Declared<Job> { self.all(.job) }
+}

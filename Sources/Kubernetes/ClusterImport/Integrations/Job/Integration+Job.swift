@@ -1,0 +1,28 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension Integration {
+    /// Kubernetes' Jobs.
+    static let job = Integration(
+        kinds: [.job, .cronJob],
+        gangs: [
+            GangRule(
+                .job, isInferred: true,
+                markers: [.label(JobKeys.completionIndex), .annotation(JobKeys.completionIndex)],
+                claim: { $0.jobClaim($1) }, declaration: { $0.job($1) })
+        ],
+        members: MemberRule(.completionIndex, rank: { pod in pod.completionIndex.map { RankHint(index: $0) } }),
+        controllerNames: ["kubernetes.io/job-controller"])
+}
+
+extension ObjectKind {
+    static let job = ObjectKind(
+        "Job.batch", plural: "jobs", workload: WorkloadRule(order: 0, scaleField: "parallelism") { $0.expandJob($1) })
+    static let cronJob = ObjectKind("CronJob.batch", plural: "cronjobs")
+}
+
+enum JobKeys {
+    static let name = "batch.kubernetes.io/job-name"
+    static let legacyName = "job-name"
+    static let completionIndex = "batch.kubernetes.io/job-completion-index"
+}

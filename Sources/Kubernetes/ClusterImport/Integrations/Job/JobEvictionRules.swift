@@ -1,0 +1,129 @@
+import KubernetesAPI
+import SchedulingModel
+
+/// What happens to a Job if its pods are evicted.
+///
+/// The Job controller counts an evicted pod as failed, unless a rule of `podFailurePolicy` says otherwise. A JobSet may
+/// recreate a failed Job, as far as its own failure policy allows.
+struct JobEvictionRules: Equatable {
+    private enum Outcome: Comparable {
+        case isIgnored, counts, failsIndex, failsJob
+    }
+
+    private let outcome: Outcome
+    private let backoffLimitPerIndex: Int?
+    private let isRestartedWhole: Bool
+    /// The retries that all pods of the Job share. Not used for pods whose retries are counted per index.
+    private let shared: JobRetries
+    /// The JobSet that created the Job.
+    let jobSet: String?
+
+    /// Nil if `managedBy` names a controller other than the built-in Job controller, because its rules are unknown.
+    ///
+    /// - Parameter set: The JobSet that created the Job.
+    init?(_ job: Job, of set: JobSet?) {
+        let policy = job.spec.failurePolicy
+        guard policy.managedBy == nil else { return nil }
+        let outcome = Self.outcome(policy.rules)
+        self.outcome = outcome
+        self.backoffLimitPerIndex = policy.backoffLimitPerIndex
+        self.isRestartedWhole = set?.restarts(job, failedBy: outcome == .failsJob) ?? false
+        self.jobSet = job.metadata.controller.flatMap { $0.kind == "JobSet" ? $0.name : nil }
+        let left: Int? =
+            switch outcome {
+            case .isIgnored: nil
+            case .counts, .failsIndex: max(0, policy.backoffLimit - job.status.failedCount)
+            case .failsJob: 0
+            }
+        self.shared = JobRetries(
+            job: job.metadata.name, evictionsLeft: self.isRestartedWhole ? nil : left,
+            lossCount: job.status.succeededCount == 0 ? job.status.failedCount : 0)
+    }
+
+    func retries(of pod: Pod) -> JobRetries {
+        guard let limit = self.backoffLimitPerIndex, let index = pod.completionIndex else { return self.shared }
+        let counted = Self.count("batch.kubernetes.io/job-index-failure-count", pod)
+        let ignored = Self.count("batch.kubernetes.io/job-index-ignored-failure-count", pod)
+        let left: Int? =
+            switch self.outcome {
+            case .isIgnored: nil
+            case .counts: max(0, limit - counted)
+            case .failsIndex, .failsJob: 0
+            }
+        return JobRetries(
+            job: self.shared.job, index: index, evictionsLeft: self.isRestartedWhole ? nil : left,
+            lossCount: counted + ignored)
+    }
+
+    private static func count(_ annotation: String, _ pod: Pod) -> Int {
+        pod.metadata.annotations[annotation].flatMap(Int.init(index:)) ?? 0
+    }
+
+    /// Exit codes of containers that do not handle signals: after SIGTERM, and after SIGKILL at the end of the grace
+    /// period.
+    private static let exitCodes: [Int64] = [143, 137]
+
+    /// The worst possible outcome of an eviction under these rules.
+    private static func outcome(_ rules: [JobFailurePolicy.Rule]) -> Outcome {
+        self.exitCodes.map { code in
+            let rule = rules.first { $0.matchesEviction(exitCode: code) }
+            return switch rule?.action {
+            case .ignore: Outcome.isIgnored
+            case .count, nil: .counts
+            case .failIndex: .failsIndex
+            case .failJob: .failsJob
+            }
+        }.max() ?? .counts
+    }
+}
+
+extension JobFailurePolicy.Rule {
+    fileprivate func matchesEviction(exitCode: Int64) -> Bool {
+        switch self.pattern {
+        case .exitCodes(let codes, let isNegated): codes.contains(exitCode) != isNegated
+        case .conditions(let conditions): conditions.contains { $0.type == "DisruptionTarget" && $0.status == "True" }
+        }
+    }
+}
+
+/// The eviction rules of all Jobs that have pods.
+///
+/// Pods depend on these rules and not on the Job object, because a Job's status changes often and its rules hardly
+/// ever.
+struct JobEvictionIndex {
+    private var rules: [PodGroupKey: JobEvictionRules] = [:]
+
+    static func dependency(_ key: PodGroupKey) -> Dependency { Dependency("what evictions mean to Job \(key)") }
+
+    mutating func rules(of key: PodGroupKey, _ objects: ObjectDirectory) -> JobEvictionRules? {
+        if let known = self.rules[key] { return known }
+        let rules = Self.read(key, objects)
+        self.rules[key] = rules
+        return rules
+    }
+
+    /// Recomputes the rules of the Jobs that a changed object affects.
+    ///
+    /// - Returns: The dependencies that changed.
+    mutating func update(_ key: ObjectKey, _ objects: ObjectDirectory) -> [Dependency] {
+        let jobs: [PodGroupKey]
+        switch key.kind {
+        case .job: jobs = [PodGroupKey(namespace: key.namespace, name: key.name)]
+        case .jobSet:
+            jobs = self.rules.filter { $0.key.namespace == key.namespace && $0.value.jobSet == key.name }.map(\.key)
+        default: return []
+        }
+        return jobs.filter { job in
+            let before = self.rules[job]
+            self.rules[job] = before == nil ? nil : Self.read(job, objects)
+            return before == nil || self.rules[job] != before
+        }.map(Self.dependency)
+    }
+
+    private static func read(_ key: PodGroupKey, _ objects: ObjectDirectory) -> JobEvictionRules? {
+        guard let job: Job = objects.stored(.job, key.namespace, key.name) else { return nil }
+        let owner = job.metadata.controller
+        let set: JobSet? = owner?.kind == "JobSet" ? objects.stored(.jobSet, key.namespace, owner?.name ?? "") : nil
+        return JobEvictionRules(job, of: set)
+    }
+}

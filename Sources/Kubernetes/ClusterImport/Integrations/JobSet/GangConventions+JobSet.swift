@@ -1,0 +1,46 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension GangConventions {
+    /// Each Job of the set is a gang. The whole set cannot be one, because some Jobs may only be created once others
+    /// run.
+    func jobSetClaim(_ pod: Pod) -> GangClaim? {
+        guard let set = pod.metadata.labels[JobSetKeys.jobSetName], let name = pod.jobName else { return nil }
+        // Jobs in the same Kueue pod set group share one domain, so they start together.
+        if let together = pod.metadata.annotations[KueueKeys.podSetGroup]?.nonEmpty {
+            return GangClaim(identity: pod.identity(.jobSet, "\(set)-\(together)"), path: [name])
+        }
+        // For Kueue, all Jobs of one template are one pod set. If the pod set requires a topology level, all these Jobs
+        // have to share one domain.
+        let labels = pod.metadata.labels
+        if pod.metadata.annotations[KueueKeys.topologyRequired]?.nonEmpty != nil,
+            let template = labels[JobSetKeys.replicatedJobName], labels[JobSetKeys.replicas] != "1"
+        {
+            return GangClaim(identity: pod.identity(.jobSet, "\(set)-\(template)"), path: [name])
+        }
+        return GangClaim(identity: pod.identity(.jobSet, name))
+    }
+
+    func jobSet(_ group: GangGroup) -> GangDeclaration {
+        if group.childCount > 0 { return GangDeclaration() }
+        let job = PodGroupKey(namespace: group.identity.namespace, name: group.path.last ?? group.identity.name)
+        let labels = group.members.first?.metadata.labels ?? [:]
+        let set = labels[JobSetKeys.jobSetName].flatMap {
+            self.catalog.jobSets[PodGroupKey(namespace: group.identity.namespace, name: $0)]
+        }
+        let replicated = set?.replicatedJobs.first { $0.name == labels[JobSetKeys.replicatedJobName] }
+        let size =
+            self.catalog.jobs[job]?.gangSize
+            ?? replicated.map { min($0.template.spec.parallelism, $0.template.spec.completions ?? .max) }
+        var declaration = GangDeclaration(minMember: size, desiredMembers: size, isGang: size != 1)
+        declaration.countsFinished = self.catalog.jobs[job] == nil
+        if group.members.first?.metadata.annotations[JobSetKeys.nodeSelector] == nil {
+            self.setExclusive(JobSetKeys.exclusiveTopology, group, set?.metadata, &declaration)
+        }
+        return declaration
+    }
+}
+
+extension GangCatalog {
+    var jobSets: Declared<JobSet> { self.all(.jobSet) }
+}

@@ -1,0 +1,73 @@
+import KubernetesAPI
+
+extension WorkloadExpander {
+    /// Adds the pods of Jobs that the JobSet has yet to create. Its existing Jobs are expanded separately, as Jobs.
+    mutating func expandJobSet(_ workload: WorkloadObject) {
+        guard let set = workload.object.read(JobSet.self, into: &self.findings), !set.isSuspended, !set.isFinished
+        else { return }
+        let podCount = set.replicatedJobs.reduce(0) { sum, replicated in
+            sum.addingSaturated(max(1, replicated.activeCount).multipliedSaturated(by: replicated.replicas))
+        }
+        guard self.admits(podCount, of: workload, field: "spec.replicatedJobs") else { return }
+        var globalIndex = 0
+        for replicated in set.replicatedJobs {
+            for index in 0..<replicated.replicas {
+                let job = set.job(of: replicated, index: index)
+                let id = WorkloadID(namespace: workload.namespace, kind: "Job", name: job.metadata.name)
+                if !self.present.contains(id) {
+                    self.expand(
+                        job, of: workload, labels: set.labels(of: replicated, index: index, globalIndex: globalIndex))
+                }
+                globalIndex += 1
+            }
+        }
+    }
+}
+
+extension JobSet.ReplicatedJob {
+    /// The number of pods of one replica that run at the same time.
+    fileprivate var activeCount: Int {
+        min(self.template.spec.parallelism, self.template.spec.completions ?? .max)
+    }
+}
+
+extension JobSet {
+    fileprivate func job(of replicated: ReplicatedJob, index: Int) -> Job {
+        var spec = replicated.template.spec
+        spec.completionMode = spec.completionMode ?? "Indexed"
+        spec.isSuspended = false
+        var metadata = ObjectMeta(
+            name: "\(self.metadata.name)-\(replicated.name)-\(index)", namespace: self.metadata.namespace)
+        for annotations in [self.metadata.annotations, replicated.template.metadata.annotations] {
+            guard let exclusive = annotations[JobSetKeys.exclusiveTopology] else { continue }
+            spec.template.metadata.annotations[JobSetKeys.exclusiveTopology] = exclusive
+            guard let strategy = annotations[JobSetKeys.nodeSelector] else { continue }
+            spec.template.metadata.annotations[JobSetKeys.nodeSelector] = strategy
+            spec.template.spec.nodeSelector[JobSetKeys.namespacedJob] = "\(metadata.planNamespace)_\(metadata.name)"
+            spec.template.spec.tolerations.append(
+                PodSpec.Toleration(key: JobSetKeys.noSchedule, effect: .noSchedule))
+        }
+        metadata.creationSeconds = self.metadata.creationSeconds
+        return Job(metadata: metadata, spec: spec)
+    }
+
+    /// The labels that JobSet sets on the pods of one Job. In a cluster, `job-key` is a hash. Here it is the Job's
+    /// name, which is also unique.
+    fileprivate func labels(of replicated: ReplicatedJob, index: Int, globalIndex: Int) -> [String: String] {
+        let prefix = "jobset.sigs.k8s.io/"
+        let jobCount = self.replicatedJobs.reduce(0) { $0.addingSaturated($1.replicas) }
+        var labels = [
+            prefix + "jobset-name": self.metadata.name,
+            JobSetKeys.replicatedJobName: replicated.name,
+            JobSetKeys.replicas: "\(replicated.replicas)",
+            prefix + "global-replicas": "\(jobCount)",
+            prefix + "job-index": "\(index)",
+            prefix + "job-global-index": "\(globalIndex)",
+            prefix + "job-key": "\(self.metadata.name)-\(replicated.name)-\(index)",
+            prefix + "group-name": replicated.groupName,
+            prefix + "restart-attempt": "0",
+        ]
+        if let uid = self.metadata.uid { labels[prefix + "jobset-uid"] = uid }
+        return labels
+    }
+}

@@ -1,0 +1,32 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension Integration {
+    /// The KAI Scheduler's PodGroups and Topology.
+    static let kai = Integration(
+        kinds: [.kaiPodGroup, .kaiTopology],
+        gangs: [
+            GangRule(
+                .kai, markers: [.annotation(KAIKeys.podGroup)], reportsOn: [.kaiPodGroup],
+                claim: { conventions, pod in
+                    pod.metadata.annotations[KAIKeys.podGroup]?.nonEmpty.map { conventions.kaiClaim($0, pod) }
+                },
+                declaration: { $0.kai($1) })
+        ],
+        topologyLabels: { $0.all(.kaiTopology).map(\TopologyObject.nodeLabels) })
+}
+
+extension ObjectKind {
+    static let kaiPodGroup = ObjectKind("PodGroup.scheduling.run.ai", plural: "podgroups", readAs: KAIPodGroup.self)
+    static let kaiTopology = ObjectKind(
+        "Topology.kai.scheduler", plural: "topologies", isClusterWide: true, about: .topology,
+        readAs: TopologyObject.self)
+}
+
+enum KAIKeys {
+    static let podGroup = "pod-group-name"
+    static let subgroup = "kai.scheduler/subgroup-name"
+    static let topology = "kai.scheduler/topology"
+    static let topologyRequired = "kai.scheduler/topology-required-placement"
+    static let topologyPreferred = "kai.scheduler/topology-preferred-placement"
+}

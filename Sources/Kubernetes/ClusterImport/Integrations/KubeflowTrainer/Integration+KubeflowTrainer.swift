@@ -1,0 +1,13 @@
+import KubernetesAPI
+
+extension Integration {
+    /// Kubeflow Trainer, which creates a JobSet for each TrainJob.
+    static let kubeflowTrainer = Integration(
+        kinds: [.trainJob], controllerNames: ["trainer.kubeflow.org/trainjob-controller"])
+}
+
+extension ObjectKind {
+    static let trainJob = ObjectKind(
+        "TrainJob.trainer.kubeflow.org", plural: "trainjobs",
+        workload: WorkloadRule(order: 7) { $0.reportUnlessResolved(trainJob: $1) })
+}

@@ -1,0 +1,37 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension Integration {
+    /// Kueue's pod groups, pod sets and Topology.
+    static let kueue = Integration(
+        kinds: [.kueueTopology],
+        gangs: [
+            GangRule(
+                .kueue, markers: [.label(KueueKeys.podGroup)],
+                claim: { _, pod in pod.claim(.kueue, inLabel: KueueKeys.podGroup) },
+                declaration: { GangConventions.kueue($1) })
+        ],
+        members: MemberRule(.ordinal, indexLabel: KueueKeys.podIndex),
+        topologyLabels: { $0.all(.kueueTopology).map(\TopologyObject.nodeLabels) })
+}
+
+extension ObjectKind {
+    static let kueueTopology = ObjectKind(
+        "Topology.kueue.x-k8s.io", plural: "topologies", isClusterWide: true, about: .topology,
+        readAs: TopologyObject.self)
+}
+
+enum KueueKeys {
+    static let podGroup = "kueue.x-k8s.io/pod-group-name"
+    static let queue = "kueue.x-k8s.io/queue-name"
+    static let totalCount = "kueue.x-k8s.io/pod-group-total-count"
+    static let podIndex = "kueue.x-k8s.io/pod-group-pod-index"
+    static let topologyRequired = "kueue.x-k8s.io/podset-required-topology"
+    static let topologyPreferred = "kueue.x-k8s.io/podset-preferred-topology"
+    static let sliceTopology = "kueue.x-k8s.io/podset-slice-required-topology"
+    static let sliceSize = "kueue.x-k8s.io/podset-slice-size"
+    static let sliceConstraints = "kueue.x-k8s.io/podset-slice-required-topology-constraints"
+    static let podSetGroup = "kueue.x-k8s.io/podset-group-name"
+    static let podSet = "kueue.x-k8s.io/podset"
+    static let role = "kueue.x-k8s.io/role-hash"
+}

@@ -1,0 +1,36 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension Integration {
+    /// LeaderWorkerSet: replicated groups of a leader and its workers.
+    static let leaderWorkerSet = Integration(
+        kinds: [.leaderWorkerSet],
+        gangs: [
+            GangRule(
+                .leaderWorkerSet, isInferred: true, markers: [.label(LeaderWorkerSetKeys.name)],
+                claim: { $0.leaderWorkerSetClaim($1) }, declaration: { $0.leaderWorkerSet($1) })
+        ],
+        members: MemberRule(
+            .groupIndex, indexLabel: LeaderWorkerSetKeys.workerIndex, podSet: { $0.leaderPodSet(of: $1) }))
+}
+
+extension ObjectKind {
+    static let leaderWorkerSet = ObjectKind(
+        "LeaderWorkerSet.leaderworkerset.x-k8s.io", plural: "leaderworkersets",
+        workload: WorkloadRule(
+            order: 5, scaleField: "replicas", podLabel: LeaderWorkerSetKeys.name, plansPodsOf: [.statefulSet]
+        ) { $0.expandLeaderWorkerSet($1) })
+}
+
+enum LeaderWorkerSetKeys {
+    static let name = "leaderworkerset.sigs.k8s.io/name"
+    static let groupIndex = "leaderworkerset.sigs.k8s.io/group-index"
+    static let workerIndex = "leaderworkerset.sigs.k8s.io/worker-index"
+    static let groupKey = "leaderworkerset.sigs.k8s.io/group-key"
+    static let subgroupIndex = "leaderworkerset.sigs.k8s.io/subgroup-index"
+    static let subgroupSize = "leaderworkerset.sigs.k8s.io/subgroup-size"
+    static let size = "leaderworkerset.sigs.k8s.io/size"
+    static let leaderName = "leaderworkerset.sigs.k8s.io/leader-name"
+    static let exclusiveTopology = "leaderworkerset.sigs.k8s.io/exclusive-topology"
+    static let subgroupExclusiveTopology = "leaderworkerset.sigs.k8s.io/subgroup-exclusive-topology"
+}

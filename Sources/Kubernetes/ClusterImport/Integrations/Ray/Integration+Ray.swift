@@ -1,0 +1,34 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension Integration {
+    /// KubeRay's clusters, and the jobs and services that create them.
+    static let ray = Integration(
+        kinds: [.rayCluster, .rayJob, .rayService],
+        gangs: [
+            GangRule(
+                .ray, isInferred: true, markers: [.label(RayKeys.cluster)], claim: { $0.rayClaim($1) },
+                declaration: { $0.ray($1) })
+        ],
+        members: MemberRule(.groupIndex, indexLabel: RayKeys.hostIndex), controllerNames: ["ray.io/kuberay-operator"])
+}
+
+extension ObjectKind {
+    static let rayCluster = ObjectKind(
+        "RayCluster.ray.io", plural: "rayclusters",
+        workload: WorkloadRule(order: 8, podLabel: RayKeys.cluster) { $0.expandRayCluster($1) })
+    static let rayJob = ObjectKind(
+        "RayJob.ray.io", plural: "rayjobs", workload: WorkloadRule(order: 9) { $0.expandRayClusterOwner($1) })
+    static let rayService = ObjectKind(
+        "RayService.ray.io", plural: "rayservices", workload: WorkloadRule(order: 9) { $0.expandRayClusterOwner($1) })
+}
+
+enum RayKeys {
+    static let cluster = "ray.io/cluster"
+    static let nodeType = "ray.io/node-type"
+    static let group = "ray.io/group"
+    static let isRayNode = "ray.io/is-ray-node"
+    static let replicaIndex = "ray.io/worker-group-replica-index"
+    static let hostIndex = "ray.io/replica-host-index"
+    static let headGroup = "headgroup"
+}

@@ -1,0 +1,45 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension Integration {
+    /// Volcano's PodGroups, Jobs and HyperNodes.
+    static let volcano = Integration(
+        kinds: [.volcanoJob, .volcanoPodGroup, .hyperNode],
+        gangs: [
+            GangRule(
+                .volcano,
+                markers: [
+                    .annotation(VolcanoKeys.groupName), .annotation(VolcanoKeys.ownGroupName),
+                    .label(VolcanoKeys.ownGroupName),
+                ],
+                reportsOn: [.volcanoPodGroup],
+                claim: { conventions, pod in pod.volcanoGroupName.map { conventions.volcanoClaim($0, pod) } },
+                declaration: { $0.volcano($1) })
+        ],
+        members: MemberRule(
+            .fallback,
+            rank: { pod in
+                guard let index = pod.index(inLabel: VolcanoKeys.taskIndex) else { return nil }
+                let task = pod.metadata.labels[VolcanoKeys.task]?.lowercased() ?? ""
+                return RankHint(role: TrainingJob.rankOrder(ofRole: task), index: index)
+            }))
+}
+
+extension ObjectKind {
+    static let volcanoJob = ObjectKind(
+        "Job.batch.volcano.sh", plural: "jobs", workload: WorkloadRule(order: 10) { $0.expandVolcanoJob($1) })
+    static let volcanoPodGroup = ObjectKind(
+        "PodGroup.scheduling.volcano.sh", plural: "podgroups", readAs: VolcanoPodGroup.self)
+    static let hyperNode = ObjectKind(
+        "HyperNode.topology.volcano.sh", plural: "hypernodes", isClusterWide: true, about: .topology,
+        readAs: HyperNode.self)
+}
+
+enum VolcanoKeys {
+    static let groupName = "scheduling.k8s.io/group-name"
+    /// Volcano reads this annotation if `groupName` is missing. Kubeflow Trainer writes it as a label.
+    static let ownGroupName = "scheduling.volcano.sh/group-name"
+    static let jobName = "volcano.sh/job-name"
+    static let task = "volcano.sh/task-spec"
+    static let taskIndex = "volcano.sh/task-index"
+}

@@ -1,0 +1,19 @@
+/// How objects of one kind create pods.
+struct WorkloadRule: Sendable {
+    /// Workloads are expanded in ascending order. It only decides which workload gets a contested pod name or the rest
+    /// of a quota, so new kinds can keep the default.
+    var order = Int.max
+    /// The field of `spec` that scales the workload. A plan warns if it is 0.
+    var scaleField: String?
+    /// The pod label with the workload's name, if pods may belong to the workload without being controlled by it.
+    var podLabel: String?
+    /// The kinds of workloads that this one creates, and whose pods `expand` includes. They are not expanded again.
+    var plansPodsOf: [ObjectKind] = []
+    /// Adds the pods that the workload still lacks.
+    let expand: @Sendable (inout WorkloadExpander, WorkloadObject) -> Void
+
+    /// The kinds that have a `podLabel`, in order of expansion.
+    static let podLabels: [(kind: ObjectKind, label: String)] = ObjectKind.allCases
+        .sorted { $0.workload?.order ?? .max < $1.workload?.order ?? .max }
+        .compactMap { kind in kind.workload?.podLabel.map { (kind, $0) } }
+}
