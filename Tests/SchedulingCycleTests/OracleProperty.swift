@@ -22,6 +22,15 @@ enum OracleProperty {
         return violations.isEmpty ? nil : "the verifier refuses: \(violations)\n\(plan.assignments)"
     }
 
+    static func firstPlanIsAccepted(_ snapshot: ClusterSnapshot) -> String? {
+        var configuration = PlannerConfiguration()
+        configuration.preempts = true
+        configuration.searchesFixes = false
+        configuration.provesBound = false
+        let plan = Planner(configuration: configuration).unverifiedPlan(snapshot)
+        return Self.refusal(of: plan, snapshot).map { "\($0)\n\(plan.preemptions)" }
+    }
+
     // MARK: Single pods
 
     static func singlePodIsPlacedIffItFits(_ snapshot: ClusterSnapshot) -> String? {

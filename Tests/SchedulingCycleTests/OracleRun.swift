@@ -6,12 +6,16 @@ import Testing
 /// A range of seeds, or the single seed in `BERTH_ORACLE_SEED`. `BERTH_ORACLE_FACTOR` multiplies the size of the range,
 /// and `BERTH_ORACLE_SHOWN` limits how many failing clusters are printed.
 struct OracleRun {
-    let demand: SmallWorld.Demand
+    private let cluster: (_ seed: UInt64) -> ClusterSnapshot
     let seeds: [UInt64]
     private let shownCount: Int
 
     init(demand: SmallWorld.Demand, count: UInt64) {
-        self.demand = demand
+        self.init(count: count) { SmallWorld(seed: $0, demand: demand).snapshot }
+    }
+
+    init(count: UInt64, cluster: @escaping (_ seed: UInt64) -> ClusterSnapshot) {
+        self.cluster = cluster
         let replayed = Self.number("BERTH_ORACLE_SEED").map { [$0] }
         self.seeds = replayed ?? Array(0..<count * min(Self.number("BERTH_ORACLE_FACTOR") ?? 1, 1000))
         self.shownCount = Int(min(Self.number("BERTH_ORACLE_SHOWN") ?? 3, 1000))
@@ -30,7 +34,7 @@ struct OracleRun {
     ) {
         var failing: [UInt64] = []
         for seed in self.seeds {
-            let snapshot = SmallWorld(seed: seed, demand: self.demand).snapshot
+            let snapshot = self.cluster(seed)
             let complaint = property(snapshot)
             if let reason = known[seed] {
                 #expect(complaint != nil, "seed \(seed) holds now, and was known to fail: \(reason)")

@@ -34,6 +34,11 @@ struct OracleTests {
         OracleRun(demand: .mixed, count: 1500).expect(OracleProperty.planIsValidAndMaximal)
     }
 
+    @Test("the verifier accepts the first plan for a crowded cluster, with preemption", .longCalculation)
+    func crowdedClusters() {
+        OracleRun(count: 100, cluster: CrowdedCluster.snapshot(seed:)).expect(OracleProperty.firstPlanIsAccepted)
+    }
+
     @Test("the order of the objects in the input changes nothing", .longCalculation)
     func order() {
         for seed in OracleRun(demand: .mixed, count: 400).seeds {

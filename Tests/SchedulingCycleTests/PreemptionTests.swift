@@ -19,6 +19,33 @@ struct PreemptionTests {
         return try Planner(configuration: configuration).strictPlan(snapshot)
     }
 
+    @Test("a gang that lacks a subgroup may lose a member above another subgroup's minimum")
+    func incompleteGang() throws {
+        let top = PodGroupKey(namespace: "ml", name: "serve")
+        let leaves = ["decode", "prefill"].map {
+            PodGroup(key: PodGroupKey(namespace: "ml", name: $0), parent: top, minMember: 1)
+        }
+        let pods: [PodState] = [
+            .gpu("decode-0", count: 4, on: "a", group: "decode"), .gpu("decode-1", count: 4, on: "a", group: "decode"),
+            .gpu("prefill-0", count: 8, group: "prefill"), .gpu("urgent", count: 4, priority: 5),
+        ]
+        var configuration = PlannerConfiguration()
+        configuration.preempts = true
+        let plan = try Planner(configuration: configuration).strictPlan(
+            ClusterSnapshot(
+                nodes: [.gpu("a", count: 8)], pods: pods, groups: leaves + [PodGroup(key: top, minMember: 2)]))
+        #expect(Self.victims(plan) == ["decode-1"])
+    }
+
+    @Test("a member that another scheduler has nominated does not count towards its gang's minimum")
+    func foreignMember() throws {
+        var foreign = PodState.gpu("g-0", count: 1, group: "g")
+        foreign.schedulingPhase = .foreignScheduler("other")
+        foreign.nominatedNode = NodeName("a")
+        let plan = try Self.plan([.gpu("a", count: 8)], [foreign, .gpu("g-1", count: 1, group: "g")], gangs: ["g": 2])
+        #expect(plan.pending.map(\.reason) == [.tooFewMembers])
+    }
+
     private static func victims(_ plan: Plan) -> [String] { plan.preemptions.flatMap(\.victims).map(\.name) }
 
     private static let node: [NodeState] = [.gpu("n1", count: 8)]

@@ -71,15 +71,17 @@ extension PlacementVerifier {
 
     /// A gang that loses members must either lose all of them or keep its minimums: that of the top-level group, and
     /// that of each leaf group that still has a member. The gang must not get new members in the same plan.
+    ///
+    /// A group that is already below its minimum may stay there, but must not fall further.
     private func tornGangs(_ plan: Plan, _ victims: Set<PodKey>) -> [Violation] {
         let forest = self.forest
         let roots = Set(self.pods(victims.sorted()).compactMap(\.group).map(forest.root(of:)))
         let fed = Set(self.pods(plan.assignments.map(\.pod)).compactMap(\.group).map(forest.root(of:)))
         var violations = roots.intersection(fed).sorted().map { Violation(.victimGangGrows, group: $0) }
-        func stays(_ index: Int) -> Bool {
-            let pod = self.snapshot.pods[index]
-            return pod.node != nil && !pod.isTerminating && !victims.contains(pod.key)
+        func runs(_ index: Int) -> Bool {
+            self.snapshot.pods[index].node != nil && !self.snapshot.pods[index].isTerminating
         }
+        func stays(_ index: Int) -> Bool { runs(index) && !victims.contains(self.snapshot.pods[index].key) }
         for root in roots.sorted() {
             let left = forest.members(under: root).filter(stays)
             guard !left.isEmpty else { continue }
@@ -89,7 +91,7 @@ extension PlacementVerifier {
             for key in [root] + Set(left.compactMap { self.snapshot.pods[$0].group }).sorted() {
                 let count = forest.isRooted(key) ? forest.satisfiedCount(of: key, isPlaced: stays) : 0
                 let minimum = forest[key]?.minMember ?? 0
-                if count < minimum {
+                if count < minimum, !forest.isRooted(key) || count < forest.satisfiedCount(of: key, isPlaced: runs) {
                     violations.append(Violation(.gangTorn(left: count, minMember: minimum), group: key))
                 }
             }

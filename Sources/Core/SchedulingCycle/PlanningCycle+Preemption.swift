@@ -147,10 +147,15 @@ extension PlanningCycle {
     /// Reserves the capacity of pods that another scheduler has nominated to a node, so that pods of lower priority do
     /// not take it. That scheduler has already evicted pods to free this capacity, and would evict more. kube-scheduler
     /// keeps the nomination even if the pod no longer fits there (`NominatedNodeNameForExpectation`, on since 1.35).
+    ///
+    /// A pod whose gang also has pending members gets no reservation, because the gang would count it as running.
     mutating func keepForeignRoom(from priority: Int) {
         while let pod = self.preemption.foreignNominees.last, Int(self.snapshot.pods[pod].priority) >= priority {
             self.preemption.foreignNominees.removeLast()
             guard let node = self.snapshot.pods[pod].nominatedNode.flatMap(self.snapshot.nodeIndex) else { continue }
+            let top = self.state.groups.topGroupByPod[pod]
+            let gang = top < 0 ? [] : self.state.groups.pods(below: top)
+            guard !gang.contains(where: { self.snapshot.pods[$0].schedulingPhase == .pending }) else { continue }
             let leaving = self.state.pods(on: node).filter {
                 self.snapshot.pods[$0].isLeaving || self.preemption.victims.contains($0)
             }

@@ -47,7 +47,8 @@ extension ClusterSnapshot {
         nodes: [NodeState]? = nil, pods: [PodState]? = nil, groups: [PodGroup]? = nil
     ) -> ClusterSnapshot {
         ClusterSnapshot(
-            nodes: nodes ?? self.nodes, pods: pods ?? self.pods, groups: groups ?? self.groups, topology: self.topology)
+            nodes: nodes ?? self.nodes, pods: pods ?? self.pods, groups: groups ?? self.groups, topology: self.topology,
+            budgets: self.budgets)
     }
 
     /// One line per object with its non-empty fields, for reading a failing case.
@@ -83,6 +84,7 @@ extension PodState {
                 + "thousandths=\($0.thousandthsPerDevice ?? -1)\($0.needsIdleDevices ? " idle" : "")"
         }
         if !self.knownDevices.isEmpty { parts.append("known=\(self.knownDevices.map(\.index))") }
+        if let nominatedNode { parts.append("nominated=\(nominatedNode)") }
         if self.isTerminating { parts.append("terminating") }
         if self.constraints != SchedulingConstraints() { parts.append("\(self.constraints)") }
         return parts.joined(separator: " ")
