@@ -21,6 +21,7 @@ mapfile -t all_swift < <(swift_files "${swift_paths[@]}")
 swift format lint --strict "${all_swift[@]}" || fail "formatting; 'make format' repairs most of it"
 
 Scripts/lint_imports.py || fail "imports; docs/architecture.md has the rules"
+Scripts/lint_links.py || fail "links and paths of the manual"
 Scripts/lint_scripts.sh || fail "Python or shell scripts"
 
 # Nothing from the outside reaches a trap, and no half-done work is delivered.

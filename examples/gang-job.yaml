@@ -18,6 +18,7 @@ spec:
     spec:
       restartPolicy: Never
       schedulingGates: [{name: berth.dev/placement}]
+      tolerations: [{key: nvidia.com/gpu, operator: Exists, effect: NoSchedule}]
       containers:
       - name: pytorch
         image: registry.invalid/trainer:1

@@ -1,8 +1,13 @@
+# Scripts/generate_reference.py makes docs/reference/chart-values.md from this file, so every value has a comment.
+
 image:
-  # No image is published yet: build one from the Dockerfile.
+  # The controller's image. None is published yet: `make package` builds one.
   repository: berth
+  # Empty selects the chart's `appVersion`.
   tag: ""
+  # `Always`, `IfNotPresent` or `Never`.
   pullPolicy: IfNotPresent
+# Secrets for a private registry, as in a pod: `[{name: SECRET}]`.
 imagePullSecrets: []
 
 # Every replica watches and plans, one acts.
@@ -12,21 +17,22 @@ replicas: 2
 # upgrade of an earlier release must not stop its controller.
 dryRun: false
 
-# berth.yaml, see docs/reference/configuration.md.
+# The content of `berth.yaml`, see docs/reference/configuration.md. A change restarts the controller.
 configuration:
   apiVersion: berth.dev/v1alpha1
   kind: BerthConfiguration
   schedulerNames: [default-scheduler, berth, berth-extended]
 
 extender:
+  # Serves kube-scheduler's extender calls on port 8443, see docs/guides/use-the-extender.md.
   enabled: false
-  # Secret with tls.crt, tls.key and ca.crt, whose clients are let in. Empty serves plain HTTP.
+  # Secret with `tls.crt`, `tls.key`, and the `ca.crt` that signs the clients' certificates. Empty serves plain HTTP.
   tlsSecret: ""
 
-# Adds our gate to gang members that ask for a GPU. Needs Kubernetes 1.36, or 1.34 with MutatingAdmissionPolicy turned on.
+# Adds Berth's gate to gang members that request a GPU. Needs Kubernetes 1.36, or 1.34 with MutatingAdmissionPolicy turned on.
 holdGangs: false
 
-# Rights to buy nodes for pools of the configuration that name a provider.
+# Rights to buy nodes for pools of the configuration that name a provider, see docs/guides/first-bought-node.md.
 buyNodes: false
 # Rights to grow and shrink MachineDeployments and MachinePools, for pools with `provider: {clusterAPI: …}`.
 clusterAPI: false
@@ -37,20 +43,27 @@ nodeClaims: false
 # Rights to create and delete ProvisioningRequests, for pools with `provider: {provisioningRequests: …}`.
 provisioningRequests: false
 
+# A ServiceMonitor for the Prometheus operator, see docs/guides/monitor.md.
 serviceMonitor: false
-# Labels for both: Prometheus takes only the objects that its selectors match, for kube-prometheus-stack those with `release: NAME`.
+# Labels of the ServiceMonitor and the PrometheusRule. Prometheus takes only the objects that its selectors match, for kube-prometheus-stack those
+# with `release: NAME`.
 monitoringLabels: {}
-# Alert rules for the Prometheus operator, and a dashboard for Grafana's sidecar: docs/reference/metrics.md.
+# Alert rules for the Prometheus operator, see docs/reference/metrics.md.
 prometheusRule: false
+# A ConfigMap with a dashboard, for Grafana's sidecar.
 dashboard: false
+# A NetworkPolicy that limits the controller's incoming and outgoing connections.
 networkPolicy: true
 # The ports of the API server, behind its Service, that the network policy lets through.
 apiServerPorts: [443, 6443, 8443, 16443]
 
 # `berth` is a class that the chart brings. `system-cluster-critical` needs a ResourceQuota outside kube-system on some clusters (GKE).
 priorityClassName: berth
+# Requests and limits of the controller's container.
 resources:
   requests: {cpu: 500m, memory: 512Mi}
   limits: {memory: 2Gi}
+# The node selector of the controller's pods.
 nodeSelector: {}
+# The tolerations of the controller's pods.
 tolerations: []

@@ -1,0 +1,126 @@
+#!/usr/bin/env python3
+"""Writes the reference of the commands from the program's own help, and that of the chart from values.yaml.
+
+usage: generate_reference.py [--check] BERTH
+
+With --check nothing is written, and the exit code is 1 if a page is out of date.
+"""
+
+import argparse
+import difflib
+import json
+import pathlib
+import re
+import subprocess
+import sys
+import textwrap
+from collections.abc import Iterator
+from typing import Any
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+REFERENCE = ROOT / "docs" / "reference"
+CHART = ROOT / "charts" / "berth"
+Json = dict[str, Any]
+
+
+def linked(text: str) -> str:
+    """Turns the paths of the manual's pages into links."""
+    return re.sub(
+        r"docs/([\w/-]+\.md)", lambda path: f"[{path[0]}]({('../' + path[1]).removeprefix('../reference/')})", text
+    )
+
+
+def row(*cells: str) -> str:
+    return "| " + " | ".join(linked(cell).replace("|", "\\|") for cell in cells) + " |"
+
+
+def spelling(argument: Json) -> str:
+    value = f"<{argument.get('valueName')}>" + ("..." if argument["isRepeating"] else "")
+    if argument["kind"] == "positional":
+        return value
+    names = ", ".join(("--" if name["kind"] == "long" else "-") + name["name"] for name in argument["names"])
+    return names if argument["kind"] == "flag" else f"{names} {value}"
+
+
+def argument_rows(command: Json) -> Iterator[str]:
+    for argument in command.get("arguments", []):
+        if not argument["shouldDisplay"] or argument.get("preferredName", {}).get("name") in ("help", "version"):
+            continue
+        meaning = " ".join(f"{argument.get('abstract', '')} {argument.get('discussion', '')}".split())
+        if values := argument.get("allValues"):
+            meaning += " One of " + ", ".join(f"`{value}`" for value in values) + "."
+        default = f"`{argument['defaultValue']}`" if argument.get("defaultValue") else ""
+        yield row(f"`{spelling(argument)}`", default if argument["isOptional"] else "required", meaning)
+
+
+def command_blocks(command: Json, name: str) -> Iterator[str]:
+    """The paragraphs, examples and tables of a command and its subcommands."""
+    yield f"## {name}"
+    yield command["abstract"]
+    for paragraph in filter(None, command.get("discussion", "").split("\n\n")):
+        is_example = paragraph.startswith(" ")
+        yield f"```sh\n{textwrap.dedent(paragraph)}\n```" if is_example else linked(paragraph)
+    if rows := list(argument_rows(command)):
+        yield "\n".join(["| argument | default | meaning |", "|---|---|---|", *rows])
+    for subcommand in command.get("subcommands", []):
+        if subcommand.get("shouldDisplay", True) and subcommand["commandName"] != "help":
+            yield from command_blocks(subcommand, f"{name} {subcommand['commandName']}")
+
+
+def commands_page(berth: str) -> list[str]:
+    dump = subprocess.run([berth, "--experimental-dump-help"], check=True, stdout=subprocess.PIPE).stdout
+    return [
+        "# Commands",
+        "Every command also takes `--help` and `--version`. `source <(berth --generate-completion-script bash)`\n"
+        "turns on completion of options, namespaces, pods and gangs; `zsh` and `fish` work too.",
+        *command_blocks(json.loads(dump)["command"], "berth"),
+    ]
+
+
+def value_rows(text: str, schema: Json, prefix: str = "") -> Iterator[str]:
+    """A row for each value. Values that the schema divides into properties get a row for each of those."""
+    entries = re.findall(r"^((?:#.*\n)*)(\w+):(.*)\n((?: .*\n)*)", text, re.MULTILINE)
+    # Helm itself sets `global`.
+    if differing := {key for _, key, _, _ in entries} ^ (set(schema["properties"]) - {"global"}):
+        sys.exit(f"values.yaml and values.schema.json differ in {sorted(prefix + key for key in differing)}")
+    for comment, key, value, block in entries:
+        if "properties" in schema["properties"][key]:
+            yield from value_rows(textwrap.dedent(block), schema["properties"][key], f"{prefix}{key}.")
+        elif not comment:
+            sys.exit(f"values.yaml: {prefix}{key} has no comment")
+        else:
+            default = value.strip() or "{" + ", ".join(line.strip() for line in block.splitlines()) + "}"
+            yield row(f"`{prefix}{key}`", f"`{default}`", " ".join(line.lstrip("# ") for line in comment.splitlines()))
+
+
+def chart_page() -> list[str]:
+    rows = value_rows((CHART / "values.yaml").read_text(), json.loads((CHART / "values.schema.json").read_text()))
+    return [
+        "# Values of the Helm chart",
+        "The chart is in `charts/berth`, and refuses unknown values. [Install Berth](../guides/install.md) uses it.",
+        "\n".join(["| value | default | meaning |", "|---|---|---|", *rows]),
+    ]
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description="Writes the reference of the commands and of the chart's values.")
+    parser.add_argument("--check", action="store_true", help="only compare")
+    parser.add_argument("berth", help="the built program")
+    arguments = parser.parse_args()
+    is_stale = False
+    for name, blocks in (("commands.md", commands_page(arguments.berth)), ("chart-values.md", chart_page())):
+        page = REFERENCE / name
+        text = "\n\n".join(["<!-- Written by Scripts/generate_reference.py. Do not edit. -->", *blocks]) + "\n"
+        if not arguments.check:
+            page.write_text(text)
+        elif (found := page.read_text()) != text:
+            is_stale = True
+            sys.stderr.writelines(
+                difflib.unified_diff(found.splitlines(True), text.splitlines(True), name, "expected", n=0)
+            )
+            print(f"{name} is out of date: run Scripts/generate_reference.py {arguments.berth}", file=sys.stderr)
+    return 1 if is_stale else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
