@@ -74,6 +74,7 @@ let package = Package(
         .systemLibrary(name: "CZlib", path: "Sources/C/CZlib", providers: [.apt(["zlib1g-dev"])]),
         .target(name: "CJSONDocument", path: "Sources/C/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
 
+        module("Primitives", on: .core),
         module("SchedulingModel", on: .core),
         module(
             "PlacementSolver", on: .core, imports: ["SchedulingModel"],
@@ -87,12 +88,14 @@ let package = Package(
             imports: ["CapacityPlanner", "PlacementSolver", "PlacementVerifier", "SchedulingCycle", "SchedulingModel"]),
         module("ExtenderDecisions", on: .core, imports: ["ControlLoop", "PlacementSolver", "SchedulingModel"]),
         module("NodeOrders", on: .core),
-        module("ServingAdvisor", on: .core, imports: ["CapacityPlanner", "SchedulingCycle", "SchedulingModel"]),
+        module(
+            "ServingAdvisor", on: .core,
+            imports: ["CapacityPlanner", "Primitives", "SchedulingCycle", "SchedulingModel"]),
 
         module(
             "KubernetesAPI", on: .kubernetes,
             imports: [
-                "CJSONDocument",
+                "CJSONDocument", "Primitives",
                 .product(name: "Yams", package: "Yams"),
             ]),
         module("CEL", on: .kubernetes, imports: ["KubernetesAPI"]),
@@ -112,10 +115,10 @@ let package = Package(
             "CloudProviders", on: .cloud,
             imports: [
                 "BerthSettings", "Digests", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "NodeOrders",
-                "SchedulingModel",
+                "Primitives", "SchedulingModel",
             ]),
 
-        module("PlanReport", on: .app, imports: ["SchedulingModel"]),
+        module("PlanReport", on: .app, imports: ["Primitives", "SchedulingModel"]),
         module(
             "PlanPage", on: .app,
             // The page's files are part of the executable, which is installed as one file.
@@ -145,8 +148,8 @@ let package = Package(
             "Controller", on: .app,
             imports: [
                 "AuditLog", "CMalloc", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
-                "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport", "SchedulingCycle",
-                "SchedulingModel",
+                "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport", "Primitives",
+                "SchedulingCycle", "SchedulingModel",
             ]),
         executable(
             "Berth", on: .app,
@@ -170,7 +173,7 @@ let package = Package(
             ]),
         module("TraceReplay", on: .testing, imports: ["PlacementSolver", "SchedulingModel"]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
-        module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI"]),
+        module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
             "FakeAPIServerCommand", on: .testing,
             imports: [
@@ -239,6 +242,7 @@ let package = Package(
         tests("PlacementVerifierTests", imports: ["PlacementVerifier", "SchedulingModel", "TestSupport"]),
         tests("PlanPageTests", imports: ["PlanPage"]),
         tests("PlanReportTests", imports: ["PlanReport", "SchedulingModel"], exclude: ["Golden"]),
+        tests("PrimitivesTests", imports: ["Primitives"]),
         tests("PrometheusClientTests", imports: ["HTTPTransport", "PrometheusClient"]),
         tests(
             "SchedulerExtenderTests",

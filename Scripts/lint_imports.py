@@ -21,11 +21,11 @@ FLOORS = {
 MODULES = {
     "PlacementSolver": {"SchedulingModel"},
     "PlacementVerifier": {"SchedulingModel"},
-    "PlanReport": {"SchedulingModel"},
+    "PlanReport": {"Primitives", "SchedulingModel"},
     "CEL": {"KubernetesAPI"},
     "GPUUsage": {"SchedulingModel", "PrometheusClient"},
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",
-                       "FoundationEssentials"},
+                       "Primitives", "FoundationEssentials"},
     "Simulation": {"Core"},
     # `berth simulate` is a command of the product.
     "Berth": FLOORS["App"] | {"Simulation", "TraceReplay"},

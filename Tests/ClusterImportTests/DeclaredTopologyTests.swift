@@ -82,6 +82,18 @@ struct DeclaredTopologyTests {
             ])
     }
 
+    @Test(
+        "a HyperNode's expression has the syntax of Go, and an invalid one selects nothing",
+        arguments: [
+            (#"^gpu-\d+$"#, true), (#"^\p{L}+\x2d\pN{2}$"#, true), (#"^\Qgpu-\E1"#, true), ("(?i)GPU", true),
+            (#"\Qgpu.\E"#, false), (#"^\PL"#, false), ("gpu(?=-)", false), ("gpu(", false),
+        ])
+    func hyperNodeExpression(pattern: String, isSelected: Bool) {
+        let manifest = Self.hyperNode("s", tier: 1, "{type: Node, selector: {regexMatch: {pattern: '\(pattern)'}}}")
+        let snapshot = Self.cluster(manifest, nodes: ["gpu-12": ""])
+        #expect(snapshot.nodes.map { $0.topologyPath.contains("s") } == [isSelected])
+    }
+
     @Test("a fabric's labels remain the levels despite HyperNodes, and Volcano's tiers still refer to HyperNodes")
     func hyperNodesBesideLabels() {
         let pod = """

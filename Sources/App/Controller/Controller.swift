@@ -5,6 +5,7 @@ public import ControlLoop
 import KubernetesAPI
 public import KubernetesClient
 public import PlanReport
+import Primitives
 import SchedulingCycle
 public import SchedulingModel
 
@@ -74,7 +75,7 @@ public actor Controller {
             isDryRun: options.isDryRun)
         self.election = Self.election(self.client, options, journal.chain)
         var loop = ControlLoopConfiguration(configuration)
-        loop.seed = options.identity.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+        loop.seed = FNV1a.hash(options.identity.utf8)
         CapacityOptions.apply(options.capacity, to: &loop)
         self.loop = ControlLoop(configuration: loop)
     }

@@ -1,3 +1,4 @@
+import Primitives
 import SchedulingModel
 
 /// The data for the HTML page, as JSON.
@@ -162,8 +163,6 @@ extension PlanReport {
 
     /// A 64-bit FNV-1a hash, which is the same on every replica.
     private static func digest(of text: String) -> String {
-        var hash: UInt64 = 0xcbf2_9ce4_8422_2325
-        for byte in text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
-        return String(hash, radix: 16)
+        String(FNV1a.hash(text.utf8), radix: 16)
     }
 }

@@ -14,6 +14,7 @@ public struct Candidate: Sendable {
     }
 
     /// Whether the pod would use a place that the fill plan reserves.
+    @available(*, deprecated, message: "the fill plan is a detail of the solver")
     public var isPlanned: Bool { self.place != nil }
 
     /// The number of devices that the pod would get.

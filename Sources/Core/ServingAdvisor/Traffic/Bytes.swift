@@ -1,3 +1,5 @@
+import Primitives
+
 /// A part of a line. It points into the line's memory, and is valid only as long as that memory is.
 typealias Bytes = UnsafeBufferPointer<UInt8>
 
@@ -74,7 +76,5 @@ extension Bytes {
     }
 
     /// A hash of the line, for finding duplicates.
-    var fingerprint: UInt64 {
-        self.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-    }
+    var fingerprint: UInt64 { FNV1a.hash(self) }
 }

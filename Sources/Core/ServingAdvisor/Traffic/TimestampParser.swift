@@ -1,3 +1,5 @@
+import Primitives
+
 /// Parses time stamps in all common formats, and reports ambiguous dates.
 ///
 /// Accepts RFC 3339 and similar (`2023-11-16 18:15:46.6805900`, `2023/11/16T18:15`), Unix time with 9 to 10 digits in
@@ -46,7 +48,8 @@ struct TimestampParser {
                 let seconds = cursor.timeOfDayAndZone()
             else { return .unreadable }
             self.fraction = cursor.fraction
-            return .seconds(Self.days(year, month, day) * 86_400 + seconds)
+            let days = UTCCalendar.daysSince1970(year: Int64(year), month: Int64(month), day: Int64(day))
+            return .seconds(days * 86_400 + seconds)
         }
     }
 
@@ -102,14 +105,5 @@ struct TimestampParser {
         case .monthFirst: return .day(year: three, month: one, day: two)
         case nil: return one == two ? .day(year: three, month: one, day: two) : .ambiguous
         }
-    }
-
-    /// Days since 1970 in the Gregorian calendar. Hinnant, "chrono-Compatible Low-Level Date Algorithms" (2013).
-    static func days(_ year: Int, _ month: Int, _ day: Int) -> Int64 {
-        let shifted = month <= 2 ? year - 1 : year
-        let era = shifted / 400
-        let yearOfEra = shifted - era * 400
-        let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-        return Int64(era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468)
     }
 }

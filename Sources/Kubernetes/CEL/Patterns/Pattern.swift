@@ -1,9 +1,9 @@
-/// A regular expression in RE2's syntax, for CEL's `matches`.
+/// A regular expression in RE2's syntax, for CEL's `matches` and for other patterns that Go programs evaluate.
 ///
 /// All alternatives are followed at the same time (Thompson, 1968, with Pike's method to keep the preferred match). So
 /// the time is at most proportional to the length of the text times the number of instructions. Swift's own regular
 /// expressions use backtracking, which can take exponential time.
-struct Pattern: Sendable {
+package struct Pattern: Sendable {
     enum Assertion: Sendable {
         case startOfText, endOfText, startOfLine, endOfLine, wordBoundary, noWordBoundary
     }
@@ -17,7 +17,7 @@ struct Pattern: Sendable {
         case match
     }
 
-    enum Problem: Error {
+    package enum Problem: Error {
         /// RE2 would refuse the expression.
         case invalid(String)
         /// RE2 may accept the expression, but it is not supported here.
@@ -26,12 +26,17 @@ struct Pattern: Sendable {
 
     let instructions: [Instruction]
 
-    init(_ text: String) throws(Problem) {
-        var parser = PatternParser(text)
+    /// - Parameter isForNames: Whether only names of Kubernetes objects are matched, which are ASCII. The escapes `\x`,
+    ///   `\Q` and `\p` for letters and digits are then supported too.
+    package init(_ text: String, isForNames: Bool = false) throws(Problem) {
+        var parser = PatternParser(text, isForNames: isForNames)
         var compiler = PatternCompiler()
         try compiler.add(try parser.parse())
         self.instructions = compiler.instructions + [.match]
     }
+
+    /// Whether any part of the text matches.
+    package func occurs(in text: String) -> Bool { self.firstMatch(in: Array(text.unicodeScalars)) != nil }
 
     /// The leftmost match that starts at `start` or later. If several start at the same position, returns the match
     /// that the expression prefers, such as its first alternative.

@@ -10,11 +10,15 @@ struct PatternParser {
     }
 
     private let text: [Unicode.Scalar]
+    private let isForNames: Bool
     private var position = 0
     private var depth = 0
     private var flags = Flags()
 
-    init(_ text: String) { self.text = Array(text.unicodeScalars) }
+    init(_ text: String, isForNames: Bool) {
+        self.text = Array(text.unicodeScalars)
+        self.isForNames = isForNames
+    }
 
     mutating func parse() throws(Pattern.Problem) -> PatternNode {
         let node = try self.either()
@@ -55,6 +59,10 @@ struct PatternParser {
         let start = self.position
         if self.skip("(") {
             if let group = try self.group() { sequence.append(group) } else { return }
+        } else if self.isForNames, self.skip("\\Q") {
+            while self.next != nil, !self.skip("\\E") {
+                sequence.append(.character(try self.folded(ScalarSet(try self.take()))))
+            }
         } else {
             sequence.append(try self.single())
         }
@@ -169,11 +177,42 @@ struct PatternParser {
         case "f": return ScalarSet("\u{0c}")
         case "v": return ScalarSet("\u{0b}")
         case "a": return ScalarSet("\u{07}")
+        case "x" where self.isForNames: return try self.hexadecimal()
+        case "p" where self.isForNames, "P" where self.isForNames:
+            return try self.unicodeClass(isInverted: scalar == "P")
         case "p", "P", "Q", "E", "C", "x", "0"..."9": throw .unknown("\\\(scalar) in a regular expression")
         default:
             guard scalar.isASCII, !ScalarSet.word.contains(scalar) else { throw .invalid("invalid escape sequence") }
             return ScalarSet(scalar)
         }
+    }
+
+    /// Reads the text in braces, or else `count` characters.
+    private mutating func argument(count: Int) throws(Pattern.Problem) -> String {
+        var text = ""
+        if self.skip("{") {
+            while !self.skip("}") { text.unicodeScalars.append(try self.take()) }
+        } else {
+            for _ in 0..<count { text.unicodeScalars.append(try self.take()) }
+        }
+        return text
+    }
+
+    private mutating func hexadecimal() throws(Pattern.Problem) -> ScalarSet {
+        let digits = try self.argument(count: 2)
+        guard digits.allSatisfy(\.isHexDigit), let scalar = UInt32(digits, radix: 16).flatMap(Unicode.Scalar.init)
+        else {
+            throw .invalid("invalid escape sequence")
+        }
+        return ScalarSet(scalar)
+    }
+
+    /// The ASCII part of a Unicode class.
+    private mutating func unicodeClass(isInverted: Bool) throws(Pattern.Problem) -> ScalarSet {
+        let name = try self.argument(count: 1)
+        let classes = ["L": "alpha", "Latin": "alpha", "Ll": "lower", "Lu": "upper", "N": "digit", "Nd": "digit"]
+        guard let set = classes[name].flatMap(ScalarSet.named) else { throw .unknown("the Unicode class \(name)") }
+        return ScalarSet(set.ranges, isInverted: isInverted)
     }
 
     /// Reads a character class after its opening bracket.

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Parses times as written by Kubernetes: `2026-01-02T03:04:05Z`. Also accepts fractions, an offset, and a space
 /// instead of the `T`.
 public enum RFC3339 {
@@ -13,7 +15,7 @@ public enum RFC3339 {
             (1...12).contains(month), (1...31).contains(day), hour < 24, minute < 60, second <= 60,
             let offset = self.offsetSeconds(bytes[19...])
         else { return nil }
-        return self.daysSince1970(year: year, month: month, day: day) * 86_400
+        return UTCCalendar.daysSince1970(year: year, month: month, day: day) * 86_400
             + hour * 3_600 + minute * 60 + second - offset
     }
 
@@ -43,14 +45,5 @@ public enum RFC3339 {
             hours < 24, minutes < 60
         else { return nil }
         return (hours * 3_600 + minutes * 60) * (rest[start] == UInt8(ascii: "-") ? -1 : 1)
-    }
-
-    /// Uses the proleptic Gregorian calendar. Years start in March, so that the leap day is the last day of a year.
-    private static func daysSince1970(year: Int64, month: Int64, day: Int64) -> Int64 {
-        let marchYear = month <= 2 ? year - 1 : year
-        let era = (marchYear >= 0 ? marchYear : marchYear - 399) / 400
-        let yearOfEra = marchYear - era * 400
-        let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
-        return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
     }
 }

@@ -1,4 +1,5 @@
 import KubernetesAPI
+import Primitives
 
 extension FakeAPIServer {
     // MARK: Deterministic choices
@@ -28,24 +29,6 @@ extension FakeAPIServer {
 
     var timestamp: JSONTree { .string(Self.timestamp(self.now())) }
 
-    /// RFC 3339 in UTC. The date is computed from the number of days in the proleptic Gregorian calendar.
-    static func timestamp(_ seconds: Int64) -> String {
-        let days = seconds >= 0 ? seconds / 86_400 : -((86_399 - seconds) / 86_400)
-        let second = seconds - days * 86_400
-        let shifted = days + 719_468
-        let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
-        let dayOfEra = shifted - era * 146_097
-        let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let marchMonth = (5 * dayOfYear + 2) / 153
-        let month = marchMonth < 10 ? marchMonth + 3 : marchMonth - 9
-        let year = yearOfEra + era * 400 + (month <= 2 ? 1 : 0)
-        func padded(_ value: Int64, _ width: Int) -> String {
-            let text = String(value)
-            return String(repeating: "0", count: max(0, width - text.count)) + text
-        }
-        let date = [padded(year, 4), padded(month, 2), padded(dayOfYear - (153 * marchMonth + 2) / 5 + 1, 2)]
-        let time = [second / 3_600, second / 60 % 60, second % 60].map { padded($0, 2) }
-        return date.joined(separator: "-") + "T" + time.joined(separator: ":") + "Z"
-    }
+    /// RFC 3339 in UTC.
+    static func timestamp(_ seconds: Int64) -> String { UTCCalendar.text(secondsSince1970: seconds) }
 }

@@ -1,5 +1,6 @@
 public import HTTPTransport
 import KubernetesAPI
+import Primitives
 
 extension FakeAPIServer {
     /// A response as it is sent to the client.
@@ -69,7 +70,6 @@ extension FakeAPIServer {
 
     /// The FNV-1a hash of the bytes, so that equal responses get equal ETags.
     static func hash(_ bytes: [UInt8]) -> String {
-        let hash = bytes.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-        return String(hash, radix: 16, uppercase: true)
+        String(FNV1a.hash(bytes), radix: 16, uppercase: true)
     }
 }

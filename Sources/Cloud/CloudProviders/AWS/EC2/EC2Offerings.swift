@@ -1,4 +1,5 @@
 import BerthSettings
+import Primitives
 import SchedulingModel
 
 /// Machine types and spot prices from EC2. The EC2 API has no on-demand prices, so those come from the catalogue or the
@@ -43,7 +44,7 @@ struct EC2Offerings: Sendable {
 
     /// The newest price for each type and zone.
     func spotPrices(of types: [String], in zones: [String]) async throws(AWSError) -> [PoolSettings.PriceSetting] {
-        let now = AWSTime.dateTime(self.client.now())
+        let now = UTCCalendar.text(secondsSince1970: self.client.now())
         let names = types.enumerated().map { (key: "InstanceType.\($0.offset + 1)", value: $0.element) }
         let inZones = zones.enumerated().map { (key: "Filter.1.Value.\($0.offset + 1)", value: $0.element) }
         // With the same start and end time EC2 returns the prices that are valid now.

@@ -1,3 +1,4 @@
+import CEL
 import KubernetesAPI
 import SchedulingModel
 import Synchronization
@@ -9,7 +10,7 @@ import Synchronization
 struct HyperNodeTree: Equatable {
     /// How a HyperNode selects its nodes.
     private enum Selector {
-        case pattern(Regex<AnyRegexOutput>)
+        case pattern(Pattern)
         case labels(LabelSelector)
     }
 
@@ -49,7 +50,9 @@ struct HyperNodeTree: Equatable {
                 case .node(let node): self.ownersByNode[node, default: []].append(name)
                 case .nodes(let pattern):
                     // As in Volcano, an invalid pattern selects nothing.
-                    if let expression = try? Regex(pattern) { self.selectors.append((name, .pattern(expression))) }
+                    if let expression = try? Pattern(pattern, isForNames: true) {
+                        self.selectors.append((name, .pattern(expression)))
+                    }
                 case .labeledNodes(let labels):
                     if !labels.isEmpty { self.selectors.append((name, .labels(LabelSelector(labels)))) }
                 }
@@ -90,7 +93,7 @@ struct HyperNodeTree: Equatable {
         next += self.patternOwners.of(node) {
             self.selectors.compactMap { owner, selector in
                 guard case .pattern(let expression) = selector else { return nil }
-                return node.firstMatch(of: expression) == nil ? nil : owner
+                return expression.occurs(in: node) ? owner : nil
             }
         }
         next += self.selectors.compactMap { owner, selector in
