@@ -60,16 +60,11 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.0"),
-        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.0"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.0"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
-        .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     ],
     targets: [
         .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
         .systemLibrary(name: "CMalloc", path: "Sources/C/CMalloc"),
+        .systemLibrary(name: "CMicroHTTPD", path: "Sources/C/CMicroHTTPD", providers: [.apt(["libmicrohttpd-dev"])]),
         .systemLibrary(name: "COpenSSL", path: "Sources/C/COpenSSL", providers: [.apt(["libssl-dev"])]),
         .systemLibrary(name: "CZlib", path: "Sources/C/CZlib", providers: [.apt(["zlib1g-dev"])]),
         .target(name: "CJSONDocument", path: "Sources/C/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
@@ -129,18 +124,8 @@ let package = Package(
         module("AuditLog", on: .app, imports: ["Digests", "KubernetesAPI"]),
         module("PrometheusClient", on: .app, imports: ["HTTPTransport", "KubernetesAPI"]),
         module("GPUUsage", on: .app, imports: ["PrometheusClient", "SchedulingModel"]),
-        module(
-            "HTTPServing", on: .app,
-            imports: [
-                .product(name: "HTTPTypes", package: "swift-http-types"),
-                .product(name: "Hummingbird", package: "hummingbird"),
-                .product(name: "HummingbirdCore", package: "hummingbird"),
-                .product(name: "HummingbirdTLS", package: "hummingbird"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "NIOCore", package: "swift-nio"),
-                .product(name: "NIOSSL", package: "swift-nio-ssl"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-            ]),
+        module("Services", on: .app),
+        module("HTTPServing", on: .app, imports: ["CMicroHTTPD", "Services"]),
         module(
             "SchedulerExtender", on: .app,
             imports: ["ClusterImport", "ControlLoop", "ExtenderDecisions", "KubernetesAPI", "SchedulingModel"]),
@@ -157,12 +142,9 @@ let package = Package(
                 "AuditLog", "CZlib", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
                 "ControlLoop", "Controller", "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport",
                 "KubernetesAPI", "KubernetesClient", "PlacementVerifier", "PlanPage", "PlanReport", "PrometheusClient",
-                "SchedulerExtender", "SchedulingCycle", "SchedulingModel", "ServingAdvisor", "Simulation",
+                "SchedulerExtender", "SchedulingCycle", "SchedulingModel", "Services", "ServingAdvisor", "Simulation",
                 "TraceReplay",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-                .product(name: "UnixSignals", package: "swift-service-lifecycle"),
             ]),
 
         module(
@@ -177,11 +159,8 @@ let package = Package(
         executable(
             "FakeAPIServerCommand", on: .testing,
             imports: [
-                "COpenSSL", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "KubernetesAPI",
+                "COpenSSL", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "KubernetesAPI", "Services",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-                .product(name: "UnixSignals", package: "swift-service-lifecycle"),
             ]),
 
         tests("AuditLogTests", imports: ["AuditLog", "KubernetesAPI"]),
@@ -193,7 +172,6 @@ let package = Package(
                 "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender", "SchedulingCycle",
                 "SchedulingModel", "ServingAdvisor", "TestSupport", "TraceReplay",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
             ], exclude: ["KubeScheduler", "Openb", "SavedInputs"]),
         tests("CELTests", imports: ["CEL", "KubernetesAPI"]),
         tests(
@@ -228,8 +206,6 @@ let package = Package(
             imports: [
                 "FakeAPIServerCommand", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "KubernetesAPI",
                 "KubernetesClient",
-                .product(name: "Logging", package: "swift-log"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
             ]),
         tests("HTTPTransportTests", imports: ["HTTPTransport"]),
         tests("KubernetesAPITests", imports: ["KubernetesAPI"]),
@@ -255,6 +231,7 @@ let package = Package(
             imports: ["PlacementSolver", "PlacementVerifier", "SchedulingCycle", "SchedulingModel", "TestSupport"],
             resources: [.copy("Scenarios")]),
         tests("SchedulingModelTests", imports: ["SchedulingModel", "TestSupport"]),
+        tests("ServicesTests", imports: ["Services"]),
         tests("ServingAdvisorTests", imports: ["SchedulingModel", "ServingAdvisor", "TestSupport"]),
         tests(
             "SimulationTests",
@@ -266,25 +243,19 @@ let package = Package(
 
 // `BERTH_TARGETS="ControlLoopTests Simulation"` reduces the package to these targets and what they import. SwiftPM links
 // all tests into one program, so this is the only way to run a module's tests without building every other module.
+// Unused packages stay declared, at the price of a warning: SwiftPM would otherwise delete their checkouts and pins.
 if let wanted = Context.environment["BERTH_TARGETS"]?.split(separator: " ").map(String.init) {
-    var (kept, foreign, open) = (Set<String>(), Set<String>(), wanted)
+    var (kept, open) = (Set<String>(), wanted)
     while let name = open.popLast() {
         guard kept.insert(name).inserted else { continue }
         guard let target = package.targets.first(where: { $0.name == name }) else {
             fatalError("BERTH_TARGETS: there is no target \(name)")
         }
-        for dependency in target.dependencies {
-            if case .byNameItem(let name, _) = dependency { open.append(name) }
-            if case .productItem(_, let package?, _, _) = dependency { foreign.insert(package) }
-        }
+        for case .byNameItem(let name, _) in target.dependencies { open.append(name) }
     }
     package.targets.removeAll { !kept.contains($0.name) }
     package.products.removeAll { product in
         let targets = (product as? Product.Library)?.targets ?? (product as? Product.Executable)?.targets ?? []
         return !kept.isSuperset(of: targets)
-    }
-    package.dependencies.removeAll { dependency in
-        guard case .sourceControl(_, let location, _) = dependency.kind else { return false }
-        return !foreign.contains { location.hasSuffix("/\($0)") }
     }
 }

@@ -5,7 +5,8 @@
 set -euo pipefail
 
 # libsimdjson-dev: the JSON reader. zlib1g-dev: compressed traces. libcurl and OpenSSL: HTTP and signatures.
-packages=(libsimdjson-dev zlib1g-dev libcurl4-openssl-dev libssl-dev)
+# libmicrohttpd and GnuTLS: the HTTP server.
+packages=(libsimdjson-dev zlib1g-dev libcurl4-openssl-dev libssl-dev libmicrohttpd-dev libgnutls28-dev)
 packages+=("$@")
 
 if ! command -v swift >/dev/null; then

@@ -1,6 +1,5 @@
 import Controller
 import Foundation
-import ServiceLifecycle
 import Synchronization
 import Testing
 

@@ -59,6 +59,8 @@ final class RawConnection: Sendable {
         return text
     }
 
+    func closeSendingSide() { shutdown(self.descriptor, Int32(SHUT_WR)) }
+
     func close() { Glibc.close(self.descriptor) }
 
     private func piece() throws -> String? {

@@ -88,7 +88,7 @@ struct RecordedOverASocketTests {
             #expect(answer.status == expected.status, "\(name)")
             #expect(answer.headers["Content-Type"] == expected.headers["Content-Type"], "\(name)")
             let body = try await answer.body.collect(upTo: 16 << 20)
-            #expect(body == bytes, "\(name)")
+            #expect(body == (request.method == "HEAD" ? [] : bytes), "\(name)")
             let read = JSONTree(parsing: String(decoding: bytes, as: UTF8.self)) ?? .null
             for variable in entry["save"]?.members ?? [] {
                 let path = variable.value.string?.split(separator: "/").map(String.init) ?? []

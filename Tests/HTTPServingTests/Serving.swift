@@ -1,7 +1,5 @@
 import HTTPServing
 import HTTPTransport
-import Logging
-import ServiceLifecycle
 import Synchronization
 
 /// Runs a server on a free port of 127.0.0.1 during a test.
@@ -38,25 +36,19 @@ enum Serving {
         change(&configuration)
         let (ports, sender) = AsyncStream<Int>.makeStream()
         let server = HTTPServer(configuration, onReady: { sender.yield($0) }, handler: handler)
-        var logger = Logger(label: "test")
-        logger.logLevel = .critical
-        let group = ServiceGroup(configuration: .init(services: [server], logger: logger))
-        try await withThrowingTaskGroup(of: Void.self) { tasks in
-            tasks.addTask {
-                defer { sender.finish() }
-                try await group.run()
-            }
-            var iterator = ports.makeAsyncIterator()
-            let port = await iterator.next() ?? 0
-            do {
-                try await body(port) { await group.triggerGracefulShutdown() }
-            } catch {
-                await group.triggerGracefulShutdown()
-                throw error
-            }
-            await group.triggerGracefulShutdown()
-            try await tasks.waitForAll()
+        let running = Task {
+            defer { sender.finish() }
+            try await server.run()
         }
+        do {
+            if let port = await ports.first(where: { _ in true }) { try await body(port) { running.cancel() } }
+        } catch {
+            running.cancel()
+            _ = await running.result
+            throw error
+        }
+        running.cancel()
+        try await running.value
     }
 }
 

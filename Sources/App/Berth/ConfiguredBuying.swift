@@ -3,7 +3,7 @@ import ClusterImport
 import Controller
 import KubernetesClient
 import SchedulingModel
-import ServiceLifecycle
+import Services
 import Synchronization
 
 /// The providers of all pools, from the configuration or found in the cluster.
@@ -102,22 +102,20 @@ struct SupplyService: Service {
     private static let retryInterval = Duration.seconds(30)
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var known = self.settings
-            let usual = self.search == nil ? Self.priceInterval : Self.searchInterval
-            var retry = Self.retryInterval
-            var hasProblems = self.buying.hadProblems
-            while (try? await Task.sleep(for: hasProblems ? min(retry, usual) : usual)) != nil {
-                retry = hasProblems ? min(retry * 2, usual) : Self.retryInterval
-                let pools = await self.search?.news()
-                if hasProblems || pools != nil { await self.buying.use(pools) }
-                let (completed, found) = await self.buying.completing(last: known)
-                let problems = self.buying.providers.now.problems + found
-                hasProblems = !problems.isEmpty
-                for problem in problems { self.journal.log(.warning, "capacity", [("problem", problem)]) }
-                if completed.pools != known.pools { await self.controller.use(completed.pools) }
-                known = completed
-            }
+        var known = self.settings
+        let usual = self.search == nil ? Self.priceInterval : Self.searchInterval
+        var retry = Self.retryInterval
+        var hasProblems = self.buying.hadProblems
+        while (try? await Task.sleep(for: hasProblems ? min(retry, usual) : usual)) != nil {
+            retry = hasProblems ? min(retry * 2, usual) : Self.retryInterval
+            let pools = await self.search?.news()
+            if hasProblems || pools != nil { await self.buying.use(pools) }
+            let (completed, found) = await self.buying.completing(last: known)
+            let problems = self.buying.providers.now.problems + found
+            hasProblems = !problems.isEmpty
+            for problem in problems { self.journal.log(.warning, "capacity", [("problem", problem)]) }
+            if completed.pools != known.pools { await self.controller.use(completed.pools) }
+            known = completed
         }
     }
 }

@@ -6,12 +6,10 @@ import FoundationEssentials
 import HTTPServing
 import KubernetesAPI
 import KubernetesClient
-import Logging
 import SchedulerExtender
 import SchedulingModel
-import ServiceLifecycle
+import Services
 import Synchronization
-import UnixSignals
 
 /// Runs the controller, its HTTP pages and the extender until a signal arrives.
 struct ControllerRun {
@@ -74,11 +72,7 @@ struct ControllerRun {
                     client: try prometheus.client(), controller: controller, prices: NodePrices(pools), journal: journal
                 ))
         }
-        var logger = Logger(label: "berth")
-        logger.logLevel = .critical
-        let group = ServiceGroup(
-            configuration: .init(services: services, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger))
-        try await group.run()
+        try await ServiceGroup(services).runUntilSignal()
     }
 
     private func settings() throws -> BerthConfiguration {
@@ -119,7 +113,7 @@ struct ControllerRun {
 private struct ControllerService: Service {
     let controller: Controller
 
-    func run() async throws { try await cancelWhenGracefulShutdown { try await self.controller.run() } }
+    func run() async throws { try await self.controller.run() }
 }
 
 /// Writes the ports in use to `--ports-file`, once they are known and the controller and the extender are ready.
@@ -156,12 +150,10 @@ private struct PortsService: Service {
     let pages: ControllerPages
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while !Task.isCancelled, !self.ports.write(ifReady: await self.pages.isReady) {
-                try? await Task.sleep(for: .milliseconds(50))
-            }
-            // Keep running: the service group stops all services as soon as one of them returns.
-            while !Task.isCancelled { try? await Task.sleep(for: .seconds(3600)) }
+        while !Task.isCancelled, !self.ports.write(ifReady: await self.pages.isReady) {
+            try? await Task.sleep(for: .milliseconds(50))
         }
+        // Keep running: the service group stops all services as soon as one of them returns.
+        await Task.untilCancelled()
     }
 }

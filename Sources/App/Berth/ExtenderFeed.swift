@@ -4,7 +4,7 @@ import ExtenderDecisions
 import KubernetesClient
 import SchedulerExtender
 import SchedulingModel
-import ServiceLifecycle
+import Services
 
 /// Passes the newest plan to the extender without blocking the controller. Makes kube-scheduler retry the pods that the
 /// extender refused and that now have a planned node.
@@ -28,13 +28,11 @@ struct ExtenderFeed: Service {
     func offer(_ plan: PublishedPlan, _ uids: [PodKey: String]) { self.continuation.yield((plan, uids)) }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            await withDiscardingTaskGroup { group in
-                for await (plan, uids) in self.news {
-                    let recalls = self.extender.publish(plan, uids: uids)
-                    if recalls.isEmpty { continue }
-                    group.addTask { for recall in recalls { await self.callBack(recall) } }
-                }
+        await withDiscardingTaskGroup { group in
+            for await (plan, uids) in self.news {
+                let recalls = self.extender.publish(plan, uids: uids)
+                if recalls.isEmpty { continue }
+                group.addTask { for recall in recalls { await self.callBack(recall) } }
             }
         }
     }

@@ -1,6 +1,6 @@
 import CloudProviders
 import Controller
-import ServiceLifecycle
+import Services
 
 /// Passes interruption notices from the cloud's queue to the controller while this replica is the leader. A notice
 /// stays in the queue, and is received again, until the controller reports that it may be removed.
@@ -10,14 +10,12 @@ struct NoticeService: Service {
     let journal: Journal
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            while !Task.isCancelled {
-                guard await self.controller.isLeader else {
-                    try? await Task.sleep(for: .seconds(1))
-                    continue
-                }
-                await self.receive()
+        while !Task.isCancelled {
+            guard await self.controller.isLeader else {
+                try? await Task.sleep(for: .seconds(1))
+                continue
             }
+            await self.receive()
         }
     }
 

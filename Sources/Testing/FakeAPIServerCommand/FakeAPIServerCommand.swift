@@ -5,10 +5,8 @@ import Glibc
 import HTTPServing
 import HTTPTransport
 import KubernetesAPI
-import Logging
-import ServiceLifecycle
+import Services
 import Synchronization
-import UnixSignals
 
 /// A Kubernetes API server with its state in memory, for demos and tests. `docs/reference/fake-apiserver.md` lists
 /// what it supports.
@@ -94,18 +92,13 @@ struct FakeAPIServerCommand: AsyncParsableCommand {
                 _ = fflush(nil)
                 if let kubeconfig { FakeObjects.writeKubeconfig(to: kubeconfig, address: address, access) }
             }, handler: { await Self.answer($0, faulty, asksForCredentials: access != nil) })
-        var logger = Logger(label: "fake-apiserver")
-        logger.logLevel = .critical
         let world = FakeWorld(
             transport: transport, runsKubelets: self.kubelets, makesMachines: self.machines,
             runsKarpenter: self.karpenter,
             collectsGarbage: self.garbageCollector,
             scheduler: self.scheduler
                 ? FakeScheduler(transport: transport, extender: try self.extenderTransport()) : nil)
-        let group = ServiceGroup(
-            configuration: .init(
-                services: [http, world], gracefulShutdownSignals: [.sigterm, .sigint], logger: logger))
-        try await group.run()
+        try await ServiceGroup([http, world]).runUntilSignal()
     }
 
     static func tls(_ authority: CertificateAuthority) throws -> HTTPServerConfiguration.TLS {
@@ -176,21 +169,19 @@ private struct FakeWorld: Service {
     let scheduler: FakeScheduler?
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            let kubelets = Mutex(SimulatedKubelets())
-            let machines = Mutex(SimulatedMachines())
-            let karpenter = Mutex(SimulatedKarpenter())
-            let collector = Mutex(SimulatedGarbageCollector())
-            while !Task.isCancelled {
-                self.transport.withServer { server in
-                    if self.makesMachines { machines.withLock { $0.step(&server) } }
-                    if self.runsKarpenter { karpenter.withLock { $0.step(&server) } }
-                    if self.runsKubelets { kubelets.withLock { $0.step(&server) } }
-                    if self.collectsGarbage { collector.withLock { $0.step(&server) } }
-                }
-                await self.scheduler?.step()
-                try? await Task.sleep(for: .milliseconds(100))
+        let kubelets = Mutex(SimulatedKubelets())
+        let machines = Mutex(SimulatedMachines())
+        let karpenter = Mutex(SimulatedKarpenter())
+        let collector = Mutex(SimulatedGarbageCollector())
+        while !Task.isCancelled {
+            self.transport.withServer { server in
+                if self.makesMachines { machines.withLock { $0.step(&server) } }
+                if self.runsKarpenter { karpenter.withLock { $0.step(&server) } }
+                if self.runsKubelets { kubelets.withLock { $0.step(&server) } }
+                if self.collectsGarbage { collector.withLock { $0.step(&server) } }
             }
+            await self.scheduler?.step()
+            try? await Task.sleep(for: .milliseconds(100))
         }
         // Open watches would delay the shutdown.
         self.transport.endWatches()

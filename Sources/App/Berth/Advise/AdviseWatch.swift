@@ -2,10 +2,8 @@ import ArgumentParser
 import Controller
 import FoundationEssentials
 import HTTPServing
-import Logging
-import ServiceLifecycle
+import Services
 import ServingAdvisor
-import UnixSignals
 
 /// Options for `berth advise --watch`: the interval, and the address of its metrics.
 struct AdviseWatchOptions: ParsableArguments {
@@ -39,12 +37,7 @@ struct AdviseWatchOptions: ParsableArguments {
                         body: .bytes(Array(metrics.text().utf8)))
                 })
         }
-        var logger = Logger(label: "berth")
-        logger.logLevel = .critical
-        let group = ServiceGroup(
-            configuration: .init(
-                services: services + [watch], gracefulShutdownSignals: [.sigterm, .sigint], logger: logger))
-        try await group.run()
+        try await ServiceGroup(services + [watch]).runUntilSignal()
     }
 }
 
@@ -58,29 +51,27 @@ struct AdviseWatch: Service {
     var print: @Sendable (String) -> Void = { _ = Terminal.writeOutput($0) }
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var last: String?
-            while !Task.isCancelled {
-                do {
-                    let (report, warnings) = try await self.makeRun().result()
-                    guard let advice = report.advice, !Task.isCancelled else { return }
-                    let choice = advice.chosen?.name ?? "none"
-                    if last == nil {
-                        Terminal.writeError(warnings.map { $0 + "\n" }.joined())
-                        self.print(report.table)
-                    }
-                    if let last, last != choice {
-                        let time = Date().formatted(.iso8601)
-                        self.print("\(time) \(self.name): \(report.recommendation(advice)) Before: \(last).\n")
-                        self.metrics.add(.adviceChanges, [self.name])
-                    }
-                    last = choice
-                    Self.export(advice, of: self.name, to: self.metrics)
-                } catch {
-                    Terminal.writeError(AdviseRun.response(to: error).standardError)
+        var last: String?
+        while !Task.isCancelled {
+            do {
+                let (report, warnings) = try await self.makeRun().result()
+                guard let advice = report.advice, !Task.isCancelled else { return }
+                let choice = advice.chosen?.name ?? "none"
+                if last == nil {
+                    Terminal.writeError(warnings.map { $0 + "\n" }.joined())
+                    self.print(report.table)
                 }
-                try? await Task.sleep(for: self.interval)
+                if let last, last != choice {
+                    let time = Date().formatted(.iso8601)
+                    self.print("\(time) \(self.name): \(report.recommendation(advice)) Before: \(last).\n")
+                    self.metrics.add(.adviceChanges, [self.name])
+                }
+                last = choice
+                Self.export(advice, of: self.name, to: self.metrics)
+            } catch {
+                Terminal.writeError(AdviseRun.response(to: error).standardError)
             }
+            try? await Task.sleep(for: self.interval)
         }
     }
 

@@ -5,7 +5,7 @@ import FoundationEssentials
 import GPUUsage
 import PrometheusClient
 import SchedulingModel
-import ServiceLifecycle
+import Services
 
 /// Regularly measures the GPU utilization in the newest plan's cluster, and exports it with the controller's metrics.
 struct UsageService: Service {
@@ -19,17 +19,15 @@ struct UsageService: Service {
     private static let hours = 1
 
     func run() async throws {
-        await cancelWhenGracefulShutdown {
-            var lastProblem = ""
-            while !Task.isCancelled {
-                let problem = await self.update()
-                if problem != lastProblem, !problem.isEmpty {
-                    self.journal.log(.warning, "GPU use is not known", [("error", problem)])
-                }
-                lastProblem = problem
-                let isEarly = await self.controller.published == nil
-                try? await Task.sleep(for: isEarly ? .seconds(1) : self.interval)
+        var lastProblem = ""
+        while !Task.isCancelled {
+            let problem = await self.update()
+            if problem != lastProblem, !problem.isEmpty {
+                self.journal.log(.warning, "GPU use is not known", [("error", problem)])
             }
+            lastProblem = problem
+            let isEarly = await self.controller.published == nil
+            try? await Task.sleep(for: isEarly ? .seconds(1) : self.interval)
         }
     }
 
