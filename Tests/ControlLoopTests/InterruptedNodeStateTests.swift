@@ -18,10 +18,10 @@ struct InterruptedNodeStateTests {
 
     @Test("a notice in effect takes precedence over an announcement; after it is cancelled, announcements count again")
     func announcing() {
-        var state = Interruptions()
+        var state = InterruptedNodes()
         let first = [100, 100].map { state.announce(Self.announcement($0), of: Self.node) }
         #expect(first == [true, false])
-        state.act(on: Interruptions.Notice(takenMillis: 100, sinceMillis: 0), of: Self.node)
+        state.act(on: InterruptedNodes.Notice(takenMillis: 100, sinceMillis: 0), of: Self.node)
         let isNews = state.announce(Self.announcement(50), of: Self.node)
         #expect(!isNews)
         state.lift(Self.node)
@@ -34,9 +34,9 @@ struct InterruptedNodeStateTests {
 
     @Test("evictions start once, and nothing is kept about a deleted node")
     func eviction() {
-        var state = Interruptions()
+        var state = InterruptedNodes()
         let early = state.beginEvicting(from: Self.node)
-        state.act(on: Interruptions.Notice(takenMillis: 100, sinceMillis: 0), of: Self.node)
+        state.act(on: InterruptedNodes.Notice(takenMillis: 100, sinceMillis: 0), of: Self.node)
         state.recommend(Self.node)
         let begun = (0..<2).map { _ in state.beginEvicting(from: Self.node) }
         #expect([early] + begun == [false, true, false])
@@ -47,7 +47,7 @@ struct InterruptedNodeStateTests {
 
     @Test("a gang that has to move keeps that result; only changed results are returned")
     func answers() {
-        var state = Interruptions()
+        var state = InterruptedNodes()
         let first = (0..<2).map { _ in state.answer([Self.gang: .replace]) }
         #expect(first == [[Self.gang], []])
         state.decide(.move, for: Self.gang)
@@ -96,6 +96,6 @@ struct InterruptedNodeStateTests {
 extension CheckpointMarks {
     fileprivate mutating func written(_ outbox: inout Outbox, at now: Instant) -> [CheckpointMark] {
         self.step(&outbox, now)
-        return outbox.takePoolActions().compactMap { if case .mark(_, let mark) = $0.kind { mark } else { nil } }
+        return outbox.take(\.poolActions).compactMap { if case .mark(_, let mark) = $0.kind { mark } else { nil } }
     }
 }

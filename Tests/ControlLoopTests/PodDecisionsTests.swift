@@ -13,7 +13,7 @@ struct PodDecisionsTests {
 
     private mutating func place(answer: ActionResult) throws {
         self.decisions.place(self.pod, by: Assignment(pod: self.key, node: NodeName("n1")), &self.outbox, 0)
-        let actions = self.outbox.takePodActions()
+        let actions = self.outbox.take(\.actions)
         self.decisions.settleCall(self.key, try #require(actions.first).id, answer, &self.outbox, 0)
     }
 

@@ -25,6 +25,11 @@ struct Instant: Hashable, Comparable, Sendable {
     static func - (lhs: Self, rhs: Self) -> Int64 { lhs.millis.subtractingSaturated(rhs.millis) }
 }
 
+extension Sequence<Instant> {
+    /// The first of these deadlines that lies after `time`.
+    func earliest(after time: Instant) -> Instant? { self.lazy.filter { $0 > time && $0 < .max }.min() }
+}
+
 /// A time since 1970, as API objects, the cloud and the audit log have it. It must be converted before it can be
 /// compared with an `Instant`.
 struct WallTime: Hashable, Sendable {

@@ -1,4 +1,3 @@
-import CapacityPlanner
 import SchedulingModel
 
 /// Manages the nodes that Berth buys. Called after each event, when leadership changes, and when a deadline passes.
@@ -7,11 +6,18 @@ extension ControlLoop {
     /// has at most one action in progress.
     mutating func stepCapacity(_ now: Instant) {
         guard self.isLeader, self.hasSynced else { return }
-        self.settleScaleDowns(now)
-        self.stepNotices(now)
+        self.perform(self.consolidation.step(self.taintWrites, self.view))
+        self.perform(self.interruptions.step(self.view))
         self.stepLaunches(now)
         self.stepTaints(now)
         self.checkpointMarks.step(&self.outbox, now)
+        self.settleLaunches()
+    }
+
+    mutating func markInterruptedPods() { self.perform(self.interruptions.marks(self.view)) }
+
+    mutating func take(_ notice: InterruptionNotice, _ now: Instant) {
+        if self.isLeader { self.perform(self.interruptions.take(notice, self.view)) }
     }
 
     /// Passes the result of a pool action to the component that requested it.
@@ -36,7 +42,7 @@ extension ControlLoop {
     }
 
     /// Whether the loop has any nodes to manage: there is a pool, a launch or an interruption notice.
-    var managesNodes: Bool { self.hasPools || !self.launches.all.isEmpty || !self.interruptions.isEmpty }
+    var managesNodes: Bool { self.hasPools || !self.launches.all.isEmpty || !self.interrupted.isEmpty }
 
     /// On becoming leader: adopts the launch claims, requests the provider's machine lists, and reads the interruption
     /// signals of all nodes.
@@ -47,56 +53,27 @@ extension ControlLoop {
 
     mutating func stepDownCapacity() {
         self.launches.stepDown()
-        self.purchaseTimes = PurchaseTimes()
-        self.consolidation = ConsolidationState()
-        self.deadNodes = DeadNodes()
-        self.taintWrites = TaintWrites()
-        self.scaleDowns = ScaleDowns()
+        self.purchasing.stepDown()
+        self.recovery.stepDown()
+        self.consolidation = Consolidation()
         self.interruptions = Interruptions()
+        self.taintWrites = TaintWrites()
         self.checkpointMarks = CheckpointMarks()
     }
 
-    /// The times at which a cycle must run because a decision about nodes may change.
+    /// The times at which a survey may decide differently, even if no event arrives.
     var capacityCycleDeadlines: [Instant] {
-        guard self.managesNodes else { return [] }
-        var deadlines = self.scaleDowns.idleSince.values.map { $0 + self.configuration.idleMillis }
-        deadlines += self.purchaseTimes.deadlines(delayMillis: self.configuration.purchaseDelayMillis)
-        deadlines += self.moveDeadlines + self.overdueDeadlines + self.launchPatienceDeadlines
-        deadlines += [self.nextPoolChangeMillis, self.consolidation.lookMillis].compactMap(\.self)
-        return deadlines
+        let nodes = self.managesNodes ? [self.purchasing.nextSurvey, self.consolidation.nextSurvey] : []
+        return (nodes + [self.recovery.nextSurvey(after: self.cycleMillis)]).compactMap(\.self)
     }
 
     /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.
     var capacityDeadlines: [Instant] {
-        guard
-            self.managesNodes || !self.checkpointMarks.isEmpty
-                || !self.interruptions.lifted.isEmpty
-        else { return [] }
-        var deadlines = self.launches.deadlines + self.taintWrites.deadlines
-        deadlines += self.deadNodeDeadlines
-        deadlines += self.checkpointMarks.deadlines
-        for case .draining(let since?) in self.scaleDowns.steps.values {
-            deadlines.append(since + self.configuration.settleMillis)
-        }
-        for (_, emptying) in self.scaleDowns.emptying { deadlines += self.deadlines(of: emptying) }
-        for notice in self.interruptions.notices.values {
-            deadlines.append(notice.evictMillis)
-            deadlines.append(notice.sinceMillis + self.configuration.settleMillis)
-            deadlines.append(self.liftDeadline(notice))
-        }
-        deadlines += self.announcementDeadlines
+        guard self.managesNodes || !self.checkpointMarks.isEmpty || !self.interrupted.lifted.isEmpty else { return [] }
+        let view = self.view
+        let calls = self.launches.deadlines + self.taintWrites.deadlines + self.checkpointMarks.deadlines
         // Deadlines up to the time of the last event were already handled with that event.
-        return deadlines.filter { $0 > self.lastMillis }
-    }
-
-    /// Nodes that must get no new pods because they are interrupted or being scaled down. The watch may not show their
-    /// taints yet.
-    func closedNodes() -> Set<NodeName> {
-        var names = Set(self.interruptions.notices.keys)
-        names.formUnion(self.scaleDowns.closedNodes)
-        for launch in self.launches.all {
-            names.formUnion(launch.claim.machines(.leaving).compactMap { self.cluster.nodeByMachine[$0] })
-        }
-        return names
+        return [calls.earliest(after: self.now), self.consolidation.nextStep(view), self.interruptions.nextStep(view)]
+            .compactMap(\.self)
     }
 }

@@ -20,27 +20,21 @@ public struct ControlLoop: Sendable {
     public internal(set) var published: PublishedPlan?
     public internal(set) var isLeader = false
 
-    // The loop's components. Only a component's own methods change its state. The `ControlLoop` extensions in a
-    // component's folder connect that component to the others.
+    // The facts, and the calls in progress. Only a value's own methods change its state.
     var cluster = ObservedState()
+    var templates = PoolTemplates()
     var outbox: Outbox
     var decisions: PodDecisions
-    var pinned: PinnedPods
-    var partialGangs: PartialGangs
     var gathering: GatheringGroups
     var preemptions = Preemptions()
-    var templates = PoolTemplates()
-    var vain = VainPurchases()
-    var purchaseTimes = PurchaseTimes()
     var launches: NodeLaunches
-    var scaleDowns = ScaleDowns()
-    var consolidation = ConsolidationState()
-    var deadNodes = DeadNodes()
     var taintWrites = TaintWrites()
-    var interruptions = Interruptions()
     var checkpointMarks = CheckpointMarks()
-    /// The commands of the survey in progress. Empty except on a survey's draft of the loop.
-    var issued: [CapacitySurvey.Step] = []
+    // The parts that decide about capacity. Each reads a `ClusterView`, and returns commands or proposals.
+    var recovery: GangRecovery
+    var interruptions = Interruptions()
+    var purchasing = Purchasing()
+    var consolidation = Consolidation()
     private var cycleDueMillis: Instant?
     /// When the last cycle ran.
     private(set) var cycleMillis = Instant.min
@@ -49,7 +43,7 @@ public struct ControlLoop: Sendable {
     /// The planner's indexed form of the cluster, kept from the last cycle for reuse.
     var compiled = CompiledCluster()
     /// The time of the last event.
-    private(set) var lastMillis: Instant = .min
+    var lastMillis: Instant = .min
 
     public init(configuration: ControlLoopConfiguration = ControlLoopConfiguration()) {
         self.configuration = configuration
@@ -57,8 +51,7 @@ public struct ControlLoop: Sendable {
         self.decisions = PodDecisions(configuration)
         self.launches = NodeLaunches(configuration)
         self.gathering = GatheringGroups(patienceMillis: configuration.gatheringMillis)
-        self.pinned = PinnedPods(lookMillis: configuration.pinMillis)
-        self.partialGangs = PartialGangs(patienceMillis: configuration.partialGangMillis)
+        self.recovery = GangRecovery(configuration)
     }
 
     /// The pod as last seen by the watch or a read.
@@ -92,6 +85,17 @@ public struct ControlLoop: Sendable {
     /// - Complexity: A cycle runs the planner over the whole cluster. Recording one watch event is mostly a dictionary
     ///   write.
     public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
+        self.advance(events, atMillis: time)
+        return self.outbox.take(\.actions)
+    }
+
+    /// Like `apply`, but returns the whole output, so that none of the `take…` methods has to be called.
+    package mutating func step(_ events: [Event], atMillis time: Int64) -> Output {
+        self.advance(events, atMillis: time)
+        return self.outbox.takeOutput()
+    }
+
+    private mutating func advance(_ events: [Event], atMillis time: Int64) {
         let now = max(Instant(millis: time), self.lastMillis)
         self.lastMillis = now
         for event in events { self.note(event, now) }
@@ -105,25 +109,24 @@ public struct ControlLoop: Sendable {
         }
         self.stepCapacity(now)
         self.scheduleCycle(now)
-        return self.outbox.takePodActions()
     }
 
     /// The actions to perform now for bought nodes. Call it after every `apply`.
-    public mutating func takePoolActions() -> [PoolAction] { self.outbox.takePoolActions() }
+    public mutating func takePoolActions() -> [PoolAction] { self.outbox.take(\.poolActions) }
 
     /// Audit records of the pod releases that were requested since the last call. An earlier cycle decided each
     /// release, which then waited for nominations.
-    public mutating func takeReleaseRecords() -> [DecisionRecord] { self.outbox.takeReleaseRecords() }
+    public mutating func takeReleaseRecords() -> [DecisionRecord] { self.outbox.take(\.releaseRecords) }
 
     /// What happened to interruption notices since the last call. Call it after every `apply`.
-    public mutating func takeNoticeRecords() -> [NoticeRecord] { self.outbox.takeNoticeRecords() }
+    public mutating func takeNoticeRecords() -> [NoticeRecord] { self.outbox.take(\.noticeRecords) }
 
     /// What happened to bought machines since the last call. Call it after every `apply`.
-    public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.takeMachineEvents() }
+    public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.take(\.machineEvents) }
 
     /// Nodes that registered since the last call, although their order to the autoscaler had already failed. Call it
     /// after every `apply`.
-    package mutating func takeLeftOverNodes() -> [LeftOverNode] { self.outbox.takeLeftOverNodes() }
+    package mutating func takeLeftOverNodes() -> [LeftOverNode] { self.outbox.take(\.leftOverNodes) }
 
     private mutating func note(_ event: Event, _ now: Instant) {
         switch event {
@@ -164,19 +167,7 @@ public struct ControlLoop: Sendable {
         self.outbox.requestCycle()
     }
 
-    // MARK: The observed cluster
-
-    var nodes: [NodeName: NodeState] { self.cluster.nodes }
-    var pods: [PodKey: ObservedPod] { self.cluster.pods }
-    var groups: [PodGroupKey: PodGroup] { self.cluster.groups }
-    var topology: Topology { self.cluster.topology }
-    var budgets: [DisruptionBudget] { self.cluster.budgets }
-    var hasSynced: Bool { self.cluster.hasSynced }
-
     // MARK: Time
-
-    /// The wall-clock time of the last event, in seconds since 1970.
-    var wallSeconds: Int64 { self.configuration.wallTime(at: self.lastMillis).seconds }
 
     /// Handles everything that is due without an event.
     private mutating func passTime(_ now: Instant) {
@@ -195,7 +186,6 @@ public struct ControlLoop: Sendable {
     private var cycleDeadlines: [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         if self.isLeader {
-            deadlines += self.pinned.deadlines + self.partialGangs.deadlines
             deadlines += self.preemptionDeadlines + self.capacityCycleDeadlines
         } else {
             deadlines += self.decisions.byPod.values.map(\.mayArriveUntil)
@@ -222,7 +212,6 @@ public struct ControlLoop: Sendable {
         self.isLeader = false
         self.outbox.stepDown()
         self.decisions.stepDown(now)
-        self.partialGangs.stepDown()
         self.preemptions = Preemptions()
         self.stepDownCapacity()
     }

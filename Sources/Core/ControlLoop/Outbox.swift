@@ -3,15 +3,10 @@ import SchedulingModel
 /// Everything that the loop's components produce: actions, records, and requests for another cycle. An action is
 /// remembered until its result arrives.
 struct Outbox: Sendable {
-    /// The actions on pods that the caller has not collected yet.
-    private(set) var podActions: [Action] = []
-    private var poolActions: [PoolAction] = []
+    /// What the caller has not collected yet.
+    private var output = Output()
     private var podCalls: [ActionID: (action: Action, sinceMillis: Instant)] = [:]
     private var poolCalls: [ActionID: (kind: PoolAction.Kind, sinceMillis: Instant)] = [:]
-    private var releaseRecords: [DecisionRecord] = []
-    private var noticeRecords: [NoticeRecord] = []
-    private var machineEvents: [MachineEvent] = []
-    private var leftOverNodes: [LeftOverNode] = []
     private var wantsCycle = false
     private var lastActionID: UInt64 = 0
     private var generator: SeededGenerator
@@ -27,14 +22,14 @@ struct Outbox: Sendable {
     mutating func ask(_ kind: Action.Kind, _ now: Instant) -> ActionID {
         let action = Action(id: self.nextActionID(), kind: kind)
         self.podCalls[action.id] = (action, now)
-        self.podActions.append(action)
+        self.output.actions.append(action)
         return action.id
     }
 
     mutating func ask(_ kind: PoolAction.Kind, _ now: Instant) -> ActionID {
         let id = self.nextActionID()
         self.poolCalls[id] = (kind, now)
-        self.poolActions.append(PoolAction(id: id, kind: kind))
+        self.output.poolActions.append(PoolAction(id: id, kind: kind))
         return id
     }
 
@@ -57,17 +52,18 @@ struct Outbox: Sendable {
     /// Records a release for the audit log, under the cycle that decided it.
     mutating func recordRelease(_ id: ActionID, of batch: ReleaseBatches.Batch, _ now: Instant) {
         guard let action = self.podCalls[id]?.action else { return }
-        self.releaseRecords.append(
+        self.output.releaseRecords.append(
             DecisionRecord(
                 atMillis: now.millis, cycle: batch.cycle, snapshotDigest: batch.snapshotDigest, action: action))
     }
 
-    mutating func record(_ notice: NoticeRecord) { self.noticeRecords.append(notice) }
+    mutating func record(_ notice: NoticeRecord) { self.output.noticeRecords.append(notice) }
 
-    mutating func record(_ node: LeftOverNode) { self.leftOverNodes.append(node) }
+    mutating func record(_ node: LeftOverNode) { self.output.leftOverNodes.append(node) }
 
     mutating func record(_ kind: MachineEvent.Kind, of claim: LaunchClaim, count: Int = 1) {
-        self.machineEvents.append(MachineEvent(kind: kind, pool: claim.pool, offering: claim.offering, count: count))
+        self.output.machineEvents.append(
+            MachineEvent(kind: kind, pool: claim.pool, offering: claim.offering, count: count))
     }
 
     // MARK: Results
@@ -87,19 +83,23 @@ struct Outbox: Sendable {
     mutating func stepDown() {
         self.podCalls = [:]
         self.poolCalls = [:]
-        self.poolActions = []
-        self.noticeRecords = []
-        self.machineEvents = []
-        self.leftOverNodes = []
+        self.output.poolActions = []
+        self.output.noticeRecords = []
+        self.output.machineEvents = []
+        self.output.leftOverNodes = []
     }
 
     // MARK: Taking
 
-    mutating func takePodActions() -> [Action] { exchange(&self.podActions, with: []) }
-    mutating func takePoolActions() -> [PoolAction] { exchange(&self.poolActions, with: []) }
-    mutating func takeReleaseRecords() -> [DecisionRecord] { exchange(&self.releaseRecords, with: []) }
-    mutating func takeNoticeRecords() -> [NoticeRecord] { exchange(&self.noticeRecords, with: []) }
-    mutating func takeMachineEvents() -> [MachineEvent] { exchange(&self.machineEvents, with: []) }
-    mutating func takeLeftOverNodes() -> [LeftOverNode] { exchange(&self.leftOverNodes, with: []) }
+    /// The actions on pods that the caller has not collected yet.
+    var podActions: [Action] { self.output.actions }
+
+    mutating func takeOutput() -> Output { exchange(&self.output, with: Output()) }
+
+    /// Takes one list of the output, and leaves the others.
+    mutating func take<Item>(_ list: WritableKeyPath<Output, [Item]>) -> [Item] {
+        exchange(&self.output[keyPath: list], with: [])
+    }
+
     mutating func takeCycleRequest() -> Bool { exchange(&self.wantsCycle, with: false) }
 }

@@ -26,7 +26,7 @@ extension Auditor {
         self.evictionCount += victims.count
         self.checkBudgets(victims, replica, now)
         // Pods whose eviction was decided and waits for a retry count as leaving, too.
-        let decided = replica.view.pods.values.filter(replica.loop.isLeaving)
+        let decided = replica.view.pods.values.filter(replica.loop.countsAsLeaving)
         self.checkGangs(again, besides: victims + decided, replica, now)
     }
 

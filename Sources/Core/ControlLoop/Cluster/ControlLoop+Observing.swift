@@ -44,7 +44,7 @@ extension ControlLoop {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
         self.cluster.take(pod, now)
-        self.scaleDowns.noteReturn(of: pod, known: known)
+        self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let group = pod.state.group,
             self.groups[group]?.isMinimumDeclared != true
         {
@@ -54,7 +54,7 @@ extension ControlLoop {
         let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
         self.preemptions.noteShown(pod.state.nominatedNode, of: key)
-        self.pinned.note(pod, now)
+        self.recovery.podChanged(pod, now)
         let isNews = known.map { !$0.saysTheSame(as: pod) } ?? true
         if isNews { self.kept.noteChange(of: key) }
         if pod.state.nominatedNode != known?.state.nominatedNode { self.decisions.noteNomination(of: pod.state, now) }
@@ -77,7 +77,7 @@ extension ControlLoop {
         self.cluster.remove(key)
         self.kept.noteChange(of: key)
         self.decisions.podRemoved(key)
-        self.pinned.forget(key)
+        self.recovery.podRemoved(key)
         self.preemptions.forget(key)
         self.checkpointMarks.podRemoved(key)
         return true
@@ -86,20 +86,17 @@ extension ControlLoop {
     mutating func noteNode(_ node: NodeState, _ now: Instant) {
         self.cluster.noteMachine(of: node)
         self.launches.noteIfLeftOver(node, self.poolView, &self.outbox)
-        self.interruptions.forgetRecommendation(of: node.name)
-        if let notice = node.machine.flatMap({ self.interruptions.joined($0) }) { self.take(notice, now) }
-        if self.isLeader, !node.taints.isEmpty || self.interruptions.concerns(node.name) {
-            self.takeSignals(of: node, now)
-        }
+        guard self.isLeader else { return }
+        for machine in self.cluster.machinesByNode[node.name] ?? [] { self.launches.nodeChanged(of: machine) }
+        self.perform(self.interruptions.nodeChanged(node, self.view))
     }
 
     mutating func noteNodeGone(_ name: NodeName, _ now: Instant) {
         if self.isLeader { self.decisions.doubtPlacements(on: name, now) }
+        for machine in self.cluster.machinesByNode[name] ?? [] { self.launches.nodeChanged(of: machine) }
         self.cluster.forgetMachine(of: name)
-        self.deadNodes.forget(name)
-        self.scaleDowns.nodeRemoved(name)
+        self.consolidation.nodeRemoved(name)
         self.taintWrites.nodeRemoved(name)
-        if let notice = self.interruptions.nodeRemoved(name) { self.record(name, notice, .gone, now) }
-        self.checkpointMarks.noticeEnded(of: name)
+        self.perform(self.interruptions.nodeRemoved(name, self.view))
     }
 }

@@ -16,6 +16,8 @@ struct ObservedState: Sendable {
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]
+    /// The machines that have had a node of each name.
+    private(set) var machinesByNode: [NodeName: [MachineID]] = [:]
 
     /// The pods that are bound or pinned to each node, and the members of each leaf group.
     private var podsByNode: [NodeName: Set<PodKey>] = [:]
@@ -30,11 +32,15 @@ struct ObservedState: Sendable {
     func node(of machine: MachineID) -> NodeState? { self.nodeByMachine[machine].flatMap { self.nodes[$0] } }
 
     mutating func noteMachine(of node: NodeState) {
-        if let machine = node.machine { self.nodeByMachine[machine] = node.name }
+        guard let machine = node.machine, self.nodeByMachine.updateValue(node.name, forKey: machine) != node.name
+        else { return }
+        self.machinesByNode[node.name, default: []].append(machine)
     }
 
     mutating func forgetMachine(of node: NodeName) {
-        self.nodeByMachine = self.nodeByMachine.filter { $0.value != node }
+        for machine in self.machinesByNode.removeValue(forKey: node) ?? [] where self.nodeByMachine[machine] == node {
+            self.nodeByMachine[machine] = nil
+        }
     }
 
     /// Replaces the nodes, groups and topology with those of a full list. The caller updates the pods and budgets.

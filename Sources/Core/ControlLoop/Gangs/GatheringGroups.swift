@@ -24,3 +24,16 @@ struct GatheringGroups: Sendable {
         self.completeMillis.filter { groups[$0.key]?.isMinimumDeclared == false }.map(\.value)
     }
 }
+
+extension ControlLoop {
+    /// Leaf groups without a declared minimum that may still get members: a member was created recently, and no member
+    /// has a node yet.
+    mutating func gatheringGroups(_ now: Instant) -> Set<PodGroupKey> {
+        let open = self.gathering.open(among: self.groups, now)
+        guard !open.isEmpty else { return [] }
+        let begun = self.pods.values.filter { pod in
+            pod.state.group.map(open.contains) ?? false && self.place(of: pod) != nil
+        }
+        return open.subtracting(begun.compactMap(\.state.group))
+    }
+}

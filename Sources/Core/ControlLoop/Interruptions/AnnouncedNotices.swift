@@ -17,6 +17,10 @@ struct AnnouncedNotices: Hashable, Sendable {
         /// When the cloud gave the notice; `Instant.min` if unknown.
         var saidMillis = Instant.min
         var isTold = false
+
+        func taint(_ configuration: ControlLoopConfiguration) -> Taint {
+            .announcement(atSeconds: configuration.wallTime(at: self.atMillis).seconds, comesBack: self.comesBack)
+        }
     }
 
     private(set) var byNode: [NodeName: Announcement] = [:]

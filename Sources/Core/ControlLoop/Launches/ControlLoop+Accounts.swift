@@ -10,12 +10,13 @@ extension ControlLoop {
             var pool: String
             var capacityType: CapacityType
         }
+        let view = self.view
         var held: [Key: HeldMachines] = [:]
         for claim in self.launches.all.map(\.claim) where !claim.machines.isEmpty {
             let key = Key(pool: claim.pool, capacityType: claim.offering.capacityType)
             var sum = held[key] ?? HeldMachines(pool: key.pool, capacityType: key.capacityType)
             sum.count += claim.machines.count
-            sum.pricePerHourMicroUSD += self.price(of: claim) * Int64(claim.machines.count)
+            sum.pricePerHourMicroUSD += view.price(of: claim) * Int64(claim.machines.count)
             held[key] = sum
         }
         return held.values.sorted { ($0.pool, $0.capacityType) < ($1.pool, $1.capacityType) }

@@ -1,29 +1,8 @@
-import CapacityPlanner
 package import SchedulingModel
 
 /// Connects `NodeLaunches` to the nodes and pods of the cluster.
 extension ControlLoop {
-    var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.lastMillis) }
-
-    /// The claim that contains the node's machine; nil if Berth does not own the machine.
-    func claim(of node: NodeState) -> LaunchClaim? {
-        node.machine.flatMap(self.launches.token).flatMap { self.launches[$0]?.claim }
-    }
-
-    /// The nodes whose machines are in a launch claim. Other nodes in a cloud have machines too, but Berth does not
-    /// scale them down.
-    var boughtNodes: Set<NodeName> {
-        Set(self.launches.all.flatMap(\.claim.machines).compactMap { self.cluster.nodeByMachine[$0.id] })
-    }
-
-    func offering(of claim: LaunchClaim) -> NodeOffering? { self.templates.offering(claim.offering, in: claim.pool) }
-
-    func price(of claim: LaunchClaim) -> Int64 { self.offering(of: claim)?.pricePerHourMicroUSD ?? 0 }
-
-    func expectedNode(_ claim: LaunchClaim, as name: NodeName) -> NodeState? {
-        self.templates.pool(named: claim.pool)?
-            .expectedNode(claim.offering, as: name, launch: claim.token)
-    }
+    var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
 
     /// Whether this process is the leader and tracks the machine: a launch claim contains the machine, or the provider
     /// lists it with a launch token that has no claim.
@@ -36,23 +15,31 @@ extension ControlLoop {
     /// Updates the phases of the machines from their nodes. Scales down nodes that have been not ready for too long or
     /// did not become usable in time.
     mutating func noteMachines(_ now: Instant) {
-        guard !self.launches.all.isEmpty else { return }
-        for machine in self.launches.all.flatMap({ $0.claim.machines(.joined) }) {
-            if let node = self.cluster.node(of: machine), self.isGivenUp(node, now) { self.scaleDowns.drain(node.name) }
-        }
-        for name in self.launches.noteNodes(self.poolView, &self.outbox) { self.scaleDowns.drain(name) }
+        let busy = self.launches.busy
+        guard !busy.isEmpty else { return }
+        let joined = busy.flatMap { $0.claim.machines(.joined) }.compactMap(self.cluster.node(of:))
+        self.consolidation.drainDeadNodes(among: joined, self.view)
+        for name in self.launches.noteNodes(self.poolView, &self.outbox) { self.consolidation.drain(name) }
     }
 
     mutating func stepLaunches(_ now: Instant) {
         self.launches.searchSuccessors(now)
         let view = self.poolView
-        for token in self.launches.byToken.keys.sorted() {
+        for token in self.launches.table.busyTokens.sorted() {
             guard let launch = self.launches[token], launch.call.isFree(now) else { continue }
             let deletable = self.deletable(launch.claim)
             let running = deletable.filter { self.isCertainlyThere($0, now) }
             self.launches.step(token, deletable: deletable, running: running, view, &self.outbox)
         }
         self.launches.stepLists(of: self.templates.pools, &self.outbox, now)
+    }
+
+    /// Sets aside the launches that need no further step while their nodes stay as they are.
+    mutating func settleLaunches() {
+        self.launches.settle { [cluster, deadNodes] machine in
+            guard let node = cluster.node(of: machine), deadNodes.since[node.name] == nil else { return false }
+            return !node.taints.contains { $0.key == Taint.scaleDown.key || DeadNodes.isSign($0) }
+        }
     }
 
     /// The claim's machines that may be deleted now. A machine with a node, such as a machine that joined late, is
@@ -68,7 +55,7 @@ extension ControlLoop {
     /// seconds.
     private func isCertainlyThere(_ machine: MachineID, _ now: Instant) -> Bool {
         guard let node = self.cluster.node(of: machine) else { return false }
-        return self.interruptions.notices[node.name].map { $0.takenMillis > now + 5000 } ?? true
+        return self.interrupted.notices[node.name].map { $0.takenMillis > now + 5000 } ?? true
     }
 
     /// The machines of a provider's list whose nodes are in use.

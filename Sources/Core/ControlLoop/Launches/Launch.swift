@@ -59,6 +59,16 @@ struct Launch: Hashable {
     /// Whether no further machine can appear with this launch's client token.
     var isSettled: Bool { self.claim.phase != .launching && self.listedMillis >= self.uncertainUntil }
 
+    /// Whether all machines have joined, the claim says so, and no call is in progress or due.
+    var isComplete: Bool {
+        self.isSettled && !self.isDirty && !self.awaitsSuccessors && self.missingSince.isEmpty
+            && self.call.busy == nil && self.call.deadline == nil && !self.claim.machines.isEmpty
+            && self.claim.machines.allSatisfy { $0.phase == .joined }
+    }
+
+    /// Whether machines are still to be launched or to join.
+    var isUnderWay: Bool { self.claim.phase == .launching || !self.claim.machines(.expected).isEmpty }
+
     var awaitsSuccessors: Bool { !self.claim.lost.isEmpty || !self.claim.perhapsLost.isEmpty }
 
     // MARK: Machines

@@ -3,20 +3,23 @@ import SchedulingModel
 
 /// Read-only queries about launches, for the loop's other components.
 extension NodeLaunches {
+    var byToken: [String: Launch] { self.table.byToken }
+
     subscript(token: String) -> Launch? { self.byToken[token] }
 
     /// In no particular order.
     var all: Dictionary<String, Launch>.Values { self.byToken.values }
 
+    /// The launches that may have work to do, in no particular order. All others are complete.
+    var busy: [Launch] { self.table.busyTokens.compactMap { self.table[$0] } }
+
     /// Whether a launch contains this machine and its node has not joined.
     func isExpected(_ machine: MachineID) -> Bool {
-        self.all.contains { $0.claim.machines(.expected).contains(machine) }
+        self.busy.contains { $0.claim.machines(.expected).contains(machine) }
     }
 
     /// The client token of the launch that the machine belongs to.
-    func token(of machine: MachineID) -> String? {
-        self.byToken.first { $0.value.claim.machines.contains { $0.id == machine } }?.key
-    }
+    func token(of machine: MachineID) -> String? { self.table.token(of: machine) }
 
     // MARK: Pools
 
@@ -97,7 +100,7 @@ extension NodeLaunches {
     /// The times at which a launch or a list request has its next step due.
     var deadlines: [Instant] {
         var deadlines = self.lists.deadlines
-        for launch in self.all {
+        for launch in self.busy {
             deadlines += [launch.call.deadline].compactMap(\.self)
             if !launch.claim.machines(.expected).isEmpty {
                 deadlines += [self.joinDeadline(launch), self.nextLook(at: launch)]

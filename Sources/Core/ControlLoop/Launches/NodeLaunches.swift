@@ -6,7 +6,7 @@ import SchedulingModel
 ///
 /// Only the leader has launches. A new leader restores them from the claims and the provider's lists.
 struct NodeLaunches: Sendable {
-    private(set) var byToken: [String: Launch] = [:]
+    private(set) var table = LaunchTable()
     /// The claims as the watch has shown them, by token.
     private var observed: [String: LaunchClaim] = [:]
     private(set) var lists = PoolLists()
@@ -40,16 +40,22 @@ struct NodeLaunches: Sendable {
 
     mutating func stepDown() {
         self.isLeader = false
-        self.byToken = [:]
+        self.table = LaunchTable()
         self.lists = PoolLists()
         self.backoff = PoolBackoffs(self.configuration)
         self.unclaimed = UnclaimedMachines()
         self.failedOrders = FailedOrders()
     }
 
-    /// Takes the claims as the complete list of machines. For a replica that only shows what it would buy and does not
-    /// query the provider.
-    mutating func trustClaims() { self.trustsClaims = true }
+    /// The launches as their claims record them. For a replica that only shows what it would buy, and does not query
+    /// the provider.
+    func asClaimed(_ view: PoolView) -> NodeLaunches {
+        var launches = self
+        launches.trustsClaims = true
+        for claim in self.observed.values { launches.restore(claim, view) }
+        launches.retryUnusable(after: view.templates.revisions)
+        return launches
+    }
 
     // MARK: Decisions of other parts
 
@@ -64,8 +70,8 @@ struct NodeLaunches: Sendable {
         claim.replaces = node
         claim.template = view.templates.text(of: pool)
         if view.replacesLostMachines(pool) { claim.unrelatedMachines = self.unclaimed.unrelated[pool] }
-        self.byToken[claim.token] = Launch(claim, view.now)
-        self.byToken[claim.token]?.failsAsWhole = view.failsAsWhole(claim)
+        self.table[claim.token] = Launch(claim, view.now)
+        self.table[claim.token]?.failsAsWhole = view.failsAsWhole(claim)
         self.note(claim.token, isWanted: true)
     }
 
@@ -76,24 +82,24 @@ struct NodeLaunches: Sendable {
 
     /// Records whether the launch is still needed. An unneeded launch is dropped if the provider has not been called
     /// yet.
-    mutating func note(_ token: String, isWanted: Bool) { self.byToken[token]?.isWanted = isWanted }
+    mutating func note(_ token: String, isWanted: Bool) { self.table[token]?.isWanted = isWanted }
 
     /// Marks the machine for deletion. If it has a node, the machine is deleted once that node is tainted and empty.
     mutating func delete(_ machine: MachineID, of token: String) {
-        self.byToken[token]?.claim.set(machine, to: .leaving)
+        self.table[token]?.claim.set(machine, to: .leaving)
     }
 
     /// - Parameter time: Until when the pods on the launch's nodes are not moved.
     mutating func rest(_ token: String, until time: WallTime) {
-        self.byToken[token]?.claim.restsUntilMillis = time.millis
+        self.table[token]?.claim.restsUntilMillis = time.millis
     }
 
-    mutating func noteRetiring(_ machine: MachineID, of token: String) { self.byToken[token]?.retiring.insert(machine) }
+    mutating func noteRetiring(_ machine: MachineID, of token: String) { self.table[token]?.retiring.insert(machine) }
 
     /// Backs off from a spot offering because one of its machines was or will be lost. On-demand machines are ignored:
     /// losing one says nothing about the offering's capacity.
     mutating func noteTaken(_ claim: LaunchClaim, _ now: Instant) {
-        guard claim.offering.capacityType == .spot, let launch = self.byToken[claim.token] else { return }
+        guard claim.offering.capacityType == .spot, let launch = self.table[claim.token] else { return }
         self.backoff[claim.pool].machineTaken(
             claim.offering, boughtAtSeconds: self.since(launch).seconds, atSeconds: now.seconds)
     }
@@ -116,19 +122,24 @@ struct NodeLaunches: Sendable {
             // A write that Berth had abandoned has re-created the claim. The claim is no longer needed, so close it.
             self.tombstones.remove(claim: claim.token)
             self.adopt(claim, view, &outbox)
-            self.byToken[claim.token]?.claim.phase = .closing
+            self.table[claim.token]?.claim.phase = .closing
             return
         }
-        guard var launch = self.byToken[claim.token] else { return self.adopt(claim, view, &outbox) }
+        guard var launch = self.table[claim.token] else { return self.adopt(claim, view, &outbox) }
         guard claim.version > launch.claim.version else { return }
         launch.written = claim
         launch.claim = launch.claim.merged(with: claim, without: Set(self.tombstones.machines.keys))
         launch.claim.version = claim.version
-        self.byToken[claim.token] = launch
+        self.table[claim.token] = launch
     }
 
     /// Takes over a claim of an earlier process or leader. Its launch may be in progress.
     private mutating func adopt(_ claim: LaunchClaim, _ view: PoolView, _ outbox: inout Outbox) {
+        self.restore(claim, view)
+        outbox.requestCycle()
+    }
+
+    private mutating func restore(_ claim: LaunchClaim, _ view: PoolView) {
         var launch = Launch(claim, view.now)
         launch.written = claim
         launch.wasAsked = true
@@ -137,13 +148,12 @@ struct NodeLaunches: Sendable {
         if claim.machines.isEmpty, claim.lost.isEmpty, view.replacesLostMachines(claim.pool) {
             launch.expectSuccessorsOfUnknownMachines(view.now)
         }
-        self.byToken[claim.token] = launch
-        outbox.requestCycle()
+        self.table[claim.token] = launch
     }
 
     mutating func claimRemoved(_ token: String, _ now: Instant) {
         self.observed[token] = nil
-        guard var launch = self.byToken[token] else { return }
+        guard var launch = self.table[token] else { return }
         self.lists.request(launch.claim.pool, atMillis: now + self.configuration.doubtMillis)
         // Another client deleted the claim. Write the claim again if the launch has machines or may still get some,
         // perhaps from a call by an earlier process.
@@ -153,22 +163,28 @@ struct NodeLaunches: Sendable {
         launch.written = nil
         launch.claim.version = 0
         launch.wasRemovedMeanwhile = launch.call.busy != nil
-        self.byToken[token] = launch
+        self.table[token] = launch
     }
 
     /// Forgets a launch whose claim was removed or is about to be.
     private mutating func drop(_ token: String, _ now: Instant) {
-        self.tombstones.add(claim: token, version: self.byToken.removeValue(forKey: token)?.claim.version ?? 0, now)
+        self.tombstones.add(claim: token, version: self.table[token]?.claim.version ?? 0, now)
+        self.table[token] = nil
     }
 
     /// Records the node if it registered after its order to the autoscaler had failed.
     mutating func noteIfLeftOver(_ node: NodeState, _ view: PoolView, _ outbox: inout Outbox) {
         guard !self.failedOrders.isEmpty else { return }
-        let launching = self.all.map(\.claim).filter { $0.phase == .launching }
+        let launching = self.busy.map(\.claim).filter { $0.phase == .launching }
         if let found = self.failedOrders.takeLeftOver(node, besides: launching, view) { outbox.record(found) }
     }
 
+    mutating func nodeChanged(of machine: MachineID) { self.table.wake(machine) }
+
     // MARK: Next steps
+
+    /// Stops stepping the complete launches whose machines all run undisturbed, until they or their nodes change.
+    mutating func settle(where isUndisturbed: (MachineID) -> Bool) { self.table.settle(where: isUndisturbed) }
 
     /// Requests the launch's next action, unless an action is in progress or waits for its retry.
     ///
@@ -180,7 +196,7 @@ struct NodeLaunches: Sendable {
         _ outbox: inout Outbox
     ) {
         let now = view.now
-        guard var launch = self.byToken[token], launch.call.isFree(now) else { return }
+        guard var launch = self.table[token], launch.call.isFree(now) else { return }
         let isNew = launch.claim.phase == .launching && launch.tries == 0
         // Wait for the provider's machine list: only that list shows whether an earlier leader has already placed the
         // order.
@@ -207,7 +223,7 @@ struct NodeLaunches: Sendable {
         } else if !launch.isSettled {
             self.lists.request(launch.claim.pool, atMillis: launch.uncertainUntil)
         }
-        self.byToken[token] = launch
+        self.table[token] = launch
     }
 
     /// Requests the provider's machine lists that are due.
@@ -218,11 +234,11 @@ struct NodeLaunches: Sendable {
 
     /// Schedules machine lists for the pools whose node groups are expected to replace lost machines.
     mutating func searchSuccessors(_ now: Instant) {
-        guard self.all.contains(where: \.awaitsSuccessors) else { return }
+        guard self.busy.contains(where: \.awaitsSuccessors) else { return }
         // Only a written claim ends the search: after a crash before the write, the successor would have no claim.
         let succeeded = Set(self.all.filter { $0.written != nil }.compactMap(\.claim.succeeds))
-        for claim in self.all.filter(\.awaitsSuccessors).map(\.claim) {
-            if self.byToken[claim.token]?.searchSuccessors(besides: succeeded, now) == true {
+        for claim in self.busy.filter(\.awaitsSuccessors).map(\.claim) {
+            if self.table[claim.token]?.searchSuccessors(besides: succeeded, now) == true {
                 self.requestList(of: claim.pool, now)
             }
         }
@@ -236,8 +252,8 @@ struct NodeLaunches: Sendable {
     mutating func noteNodes(_ view: PoolView, _ outbox: inout Outbox) -> [NodeName] {
         let now = view.now
         var late: [NodeName] = []
-        for token in self.byToken.keys.sorted() {
-            guard var launch = self.byToken[token] else { continue }
+        for token in self.table.busyTokens.sorted() {
+            guard var launch = self.table[token] else { continue }
             let isLate = now >= self.joinDeadline(launch)
             for machine in launch.claim.machines where machine.phase != .leaving {
                 let node = view.cluster.node(of: machine.id)
@@ -260,8 +276,8 @@ struct NodeLaunches: Sendable {
                     self.requestList(of: launch.claim.pool, now)
                 }
             }
-            if launch != self.byToken[token] {
-                self.byToken[token] = launch
+            if launch != self.table[token] {
+                self.table[token] = launch
                 outbox.requestCycle()
             }
         }
@@ -312,17 +328,17 @@ struct NodeLaunches: Sendable {
 
     /// Ends the launch's current call. If the call failed, the next step waits for a back-off.
     private mutating func endCall(_ token: String, failed: Bool, _ outbox: inout Outbox, _ now: Instant) {
-        guard var call = self.byToken[token]?.call else { return }
+        guard var call = self.table[token]?.call else { return }
         if failed {
             call.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
         } else {
             call = RetryState()
         }
-        self.byToken[token]?.call = call
+        self.table[token]?.call = call
     }
 
     mutating func recorded(_ claim: LaunchClaim, _ result: PoolResult, _ outbox: inout Outbox, _ now: Instant) {
-        guard var launch = self.byToken[claim.token] else { return }
+        guard var launch = self.table[claim.token] else { return }
         switch result {
         case .recorded(let version):
             // If the claim exists after all, the next write gets a conflict, and the watch shows the claim.
@@ -332,7 +348,7 @@ struct NodeLaunches: Sendable {
                 launch.claim.version = version
                 launch.written = claim
             }
-            self.byToken[claim.token] = launch
+            self.table[claim.token] = launch
             return self.endCall(claim.token, failed: false, &outbox, now)
         case .rejected where claim.version == 0 && launch.tries == 0 && launch.claim.phase == .launching:
             // Without a written claim nothing is bought. Once machines are bought, Berth keeps the launch even if the
@@ -344,7 +360,7 @@ struct NodeLaunches: Sendable {
             // The claim was removed by something else; the watch will show that.
             launch.claim.version = 0
             launch.written = nil
-            self.byToken[claim.token] = launch
+            self.table[claim.token] = launch
         case .succeeded, .launched, .refused, .underWay, .machines, .conflict, .rejected, .unavailable, .unknown: break
         }
         self.endCall(claim.token, failed: true, &outbox, now)
@@ -352,7 +368,7 @@ struct NodeLaunches: Sendable {
 
     mutating func launched(_ claim: LaunchClaim, _ result: PoolResult, _ view: PoolView, _ outbox: inout Outbox) {
         let now = view.now
-        guard var launch = self.byToken[claim.token] else { return }
+        guard var launch = self.table[claim.token] else { return }
         var isFailed = false
         switch result {
         case .launched(let machines) where machines.count >= claim.minCount:
@@ -396,7 +412,7 @@ struct NodeLaunches: Sendable {
             self.backoff.block(claim, because: .invalid, view)
         }
         self.noteEnd(ofOrder: launch, view)
-        self.byToken[claim.token] = launch
+        self.table[claim.token] = launch
         self.endCall(claim.token, failed: isFailed, &outbox, now)
         outbox.requestCycle()
     }
@@ -420,7 +436,7 @@ struct NodeLaunches: Sendable {
             self.noteEnd(ofOrder: launch, view)
             outbox.requestCycle()
         }
-        self.byToken[token] = launch
+        self.table[token] = launch
     }
 
     private mutating func noteEnd(ofOrder launch: Launch, _ view: PoolView) {
@@ -433,7 +449,7 @@ struct NodeLaunches: Sendable {
     ) {
         // A delayed write may have created the claim again meanwhile. This reply is then about the old claim, so the
         // launch must be kept.
-        guard self.byToken[claim.token]?.call.busy == id else { return }
+        guard self.table[claim.token]?.call.busy == id else { return }
         switch result {
         case .succeeded, .notFound:
             self.drop(claim.token, now)
@@ -448,7 +464,7 @@ struct NodeLaunches: Sendable {
         _ outbox: inout Outbox
     ) {
         let now = view.now
-        guard let token = self.byToken.first(where: { $0.value.call.busy == id })?.key else { return }
+        guard let token = self.busy.first(where: { $0.call.busy == id })?.claim.token else { return }
         switch result {
         case .succeeded, .notFound:
             for machine in machines { self.lose(machine, of: token, view, &outbox) }
@@ -462,7 +478,7 @@ struct NodeLaunches: Sendable {
     }
 
     private mutating func lose(_ machine: MachineID, of token: String, _ view: PoolView, _ outbox: inout Outbox) {
-        if let launch = self.byToken[token], let known = launch.claim.machines.first(where: { $0.id == machine }) {
+        if let launch = self.table[token], let known = launch.claim.machines.first(where: { $0.id == machine }) {
             outbox.record(known.phase == .leaving ? .givenBack : .lost, of: launch.claim)
             if known.phase != .leaving, !launch.retiring.contains(machine) { self.noteTaken(launch.claim, view.now) }
             if launch.failsAsWhole, known.phase == .expected,
@@ -472,11 +488,11 @@ struct NodeLaunches: Sendable {
                 self.backoff.block(launch.claim, because: .noCapacity, view)
             }
             if view.replacesLostMachines(launch.claim.pool) {
-                self.byToken[token]?.expectSuccessor(of: known, view.now)
+                self.table[token]?.expectSuccessor(of: known, view.now)
             }
         }
         self.tombstones.add(machine, view.now)
-        self.byToken[token]?.remove(machine)
+        self.table[token]?.remove(machine)
     }
 
     // MARK: Lists
@@ -496,7 +512,7 @@ struct NodeLaunches: Sendable {
             $0.token ?? ""
         }
         let present = Set(machines.map(\.id))
-        for token in self.byToken.keys.sorted() where self.byToken[token]?.claim.pool == pool {
+        for token in self.byToken.keys.sorted() where self.table[token]?.claim.pool == pool {
             self.compare(token, with: ours[token] ?? [], present, askedAt: askedAt, view, &outbox)
         }
         if view.replacesLostMachines(pool) {
@@ -523,7 +539,7 @@ struct NodeLaunches: Sendable {
         _ outbox: inout Outbox
     ) {
         let now = view.now
-        guard var launch = self.byToken[token] else { return }
+        guard var launch = self.table[token] else { return }
         launch.listedMillis = max(launch.listedMillis, askedAt)
         let ids = Set(machines.map(\.id))
         launch.claim.nameScaleSets(of: present)
@@ -544,7 +560,7 @@ struct NodeLaunches: Sendable {
             }
             launch.add(returned.sorted(), as: .joined, now)
         }
-        self.byToken[token] = launch
+        self.table[token] = launch
         // The list may be older than the reply to the launch, so a new machine that is missing is not yet considered
         // lost.
         for machine in launch.claim.machines where !present.contains(machine.id) {
@@ -567,13 +583,13 @@ struct NodeLaunches: Sendable {
                 phase: .launched, machines: [.init(id: successor.machine.id)])
             claim.succeeds = successor.lost
             claim.unrelatedMachines = successor.launch.claim.unrelatedMachines
-            self.byToken[claim.token] = Launch(claim, now)
+            self.table[claim.token] = Launch(claim, now)
             outbox.record(.launched, of: claim)
         }
         let present = Set(machines.map(\.id))
         for claim in self.all.map(\.claim) where claim.pool == pool && !claim.machines.isEmpty {
             guard claim.machines.allSatisfy({ present.contains($0.id) }) else { continue }
-            self.byToken[claim.token]?.unrelatedMachines = self.unclaimed.unrelated[pool]
+            self.table[claim.token]?.unrelatedMachines = self.unclaimed.unrelated[pool]
         }
     }
 
@@ -588,8 +604,8 @@ struct NodeLaunches: Sendable {
         let claim = LaunchClaim(
             token: token, pool: orphan.pool, offering: orphan.offering, count: machines.count,
             sinceMillis: self.configuration.wallTime(at: view.now).millis, phase: .closing, machines: machines)
-        self.byToken[token] = Launch(claim, view.now)
-        self.byToken[token]?.unrelatedMachines = orphan.unrelatedMachines
+        self.table[token] = Launch(claim, view.now)
+        self.table[token]?.unrelatedMachines = orphan.unrelatedMachines
         for machine in orphan.lost { self.lose(machine.id, of: token, view, &outbox) }
     }
 }

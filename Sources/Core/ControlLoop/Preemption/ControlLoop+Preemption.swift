@@ -104,29 +104,13 @@ extension ControlLoop {
     mutating func take(_ budgets: [DisruptionBudget], _ now: Instant) {
         guard self.budgets != budgets else { return }
         self.cluster.take(budgets)
-        self.partialGangs.budgetsChanged(now)
-    }
-
-    /// Whether the PodDisruptionBudgets allow evicting all these pods. Pods without a node do not count against any
-    /// budget.
-    func budgetsAllow(_ keys: [PodKey]) -> Bool {
-        let running = keys.compactMap { self.pods[$0]?.state }.filter { $0.node != nil }
-        return self.budgets.allSatisfy { budget in
-            let count = running.count(where: budget.covers)
-            return count == 0 || count <= budget.disruptionsAllowed
-        }
+        self.recovery.budgetsChanged(now)
     }
 
     // MARK: Preemptors and protected pods
 
     /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
     package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
-
-    /// Whether the pod has been terminating for so long that the planner no longer expects its capacity to become free
-    /// soon.
-    func isTerminationOverdue(_ key: PodKey, _ now: Instant) -> Bool {
-        self.cluster.terminatingSince[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
-    }
 
     /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
     func withPreemptionFacts(

@@ -5,11 +5,11 @@ import SchedulingModel
 /// the survey began; `ControlLoop.act(on:_:)` carries out what still holds.
 struct CapacitySurvey: Sendable {
     struct Step: Sendable {
-        var command: Command
+        var proposal: Proposal
         var grounds: Grounds
-        /// The pods that the command is meant to help. It stays useful while some of them still wait.
+        /// The pods that the proposal is meant to help. It stays useful while some of them still wait.
         var served: [PodKey: PodFacts] = [:]
-        /// The pods on the nodes to which the command moves others.
+        /// The pods on the nodes to which the proposal moves others.
         var neighbours: Set<String> = []
 
         typealias PodFacts = (facts: Grounds.Pod, state: PodState)
@@ -18,11 +18,9 @@ struct CapacitySurvey: Sendable {
     /// The loop's state that a survey carries on: timers, and what it has learned and tried.
     struct Memory: Sendable {
         var templates: PoolTemplates
-        var vain: VainPurchases
-        var purchaseTimes: PurchaseTimes
-        var consolidation: ConsolidationState
-        var pinned: PinnedPods
-        var partialGangs: PartialGangs
+        var purchasing: Purchasing
+        var consolidation: Consolidation
+        var recovery: GangRecovery
     }
 
     /// The state on which all purchases and scale-downs of the survey rest.

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// The facts that one command rests on. They are read when the survey issues the command, and again before the loop
-/// carries it out. They cover only what the command touches, so that changes elsewhere do not make it stale.
+/// The facts that one proposal rests on. They are read when the survey issues the proposal, and again before the loop
+/// carries it out. They cover only what the proposal touches, so that changes elsewhere do not make it stale.
 struct Grounds: Equatable, Sendable {
     struct Pod: Equatable {
         var uid: String

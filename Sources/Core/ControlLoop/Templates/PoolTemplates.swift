@@ -42,6 +42,7 @@ struct PoolTemplates: Sendable {
 
     /// - Parameter nodes: The nodes that the pools have now.
     mutating func learn(from nodes: [SeenNode]) {
+        guard !nodes.isEmpty else { return }
         let nodes = self.withAllDaemons(nodes)
         var newest: [SeenNode.Kind: SeenNode] = [:]
         for node in nodes.sorted(by: { $0.isOlder(than: $1) }) {

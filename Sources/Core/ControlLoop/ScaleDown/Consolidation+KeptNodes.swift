@@ -2,34 +2,34 @@ import CapacityPlanner
 import SchedulingModel
 
 /// Why bought nodes are kept although no workload uses them.
-extension ControlLoop {
+extension Consolidation {
     /// Bought nodes that are kept although they are idle, with the reasons, sorted by name. A node is idle if it has
     /// been empty for `idleMillis`, or if its pods request no device and have not changed for `consolidateMillis`.
-    func keptNodes(_ now: Instant) -> [KeptNode] {
+    func keptNodes(_ view: ClusterView) -> [KeptNode] {
         var idle: [NodeName: LaunchClaim] = [:]
-        for launch in self.launches.all where launch.claim.machines(.expected).isEmpty {
+        for launch in view.launches.all where launch.claim.machines(.expected).isEmpty {
             for machine in launch.claim.machines(.joined) {
-                guard let node = self.cluster.node(of: machine), self.scaleDowns[node.name] == nil,
-                    self.interruptions.notices[node.name] == nil, !self.awaitsMove(launch, now)
+                guard let node = view.cluster.node(of: machine), self.scaleDowns[node.name] == nil,
+                    view.interrupted.notices[node.name] == nil, !view.awaitsMove(launch)
                 else { continue }
                 idle[node.name] = launch.claim
             }
         }
         guard !idle.isEmpty else { return [] }
         var pods: [NodeName: [ObservedPod]] = [:]
-        for pod in self.pods.values where !pod.state.isDaemonOrStaticPod {
-            guard let name = self.place(of: pod), idle[name] != nil else { continue }
+        for pod in view.pods.values where !pod.state.isDaemonOrStaticPod {
+            guard let name = view.place(of: pod), idle[name] != nil else { continue }
             if pod.state.deviceCount == 0 { pods[name, default: []].append(pod) } else { idle[name] = nil }
         }
-        let pools = Dictionary(self.poolsWithoutLeaving.map { ($0.name, $0) }) { first, _ in first }
-        let budgets = self.scaleDownLimits.nodeBudgets
+        let pools = Dictionary(view.poolsWithoutLeaving.map { ($0.name, $0) }) { first, _ in first }
+        let budgets = view.scaleDownLimits.nodeBudgets
         return idle.compactMap { name, claim in
-            guard let node = self.nodes[name] else { return nil }
+            guard let node = view.nodes[name] else { return nil }
             let pods = pods[name] ?? []
             let reasons =
                 pods.isEmpty
-                ? self.reasonsToKeep(node, in: pools[claim.pool], budget: budgets[claim.pool], now)
-                : self.reasonsToKeep(pods, on: node, now)
+                ? self.reasonsToKeep(node, in: pools[claim.pool], budget: budgets[claim.pool], view)
+                : self.reasonsToKeep(pods, on: node, view)
             return reasons.isEmpty ? nil : KeptNode(node: name, pool: claim.pool, reasons: reasons)
         }
         .sorted { $0.node < $1.node }
@@ -37,9 +37,9 @@ extension ControlLoop {
 
     /// Why an empty node is kept.
     private func reasonsToKeep(
-        _ node: NodeState, in pool: NodePool?, budget: Int?, _ now: Instant
+        _ node: NodeState, in pool: NodePool?, budget: Int?, _ view: ClusterView
     ) -> [KeptNode.Reason] {
-        guard let since = self.scaleDowns.idleSince[node.name], now >= since + self.configuration.idleMillis
+        guard let since = self.scaleDowns.idleSince[node.name], view.now >= since + view.configuration.idleMillis
         else { return [] }
         guard let pool else { return [.init(.poolRemoved)] }
         if node.refusesDisruption { return [.init(.annotation)] }
@@ -49,28 +49,28 @@ extension ControlLoop {
     }
 
     /// Why a node is kept although its pods use no device.
-    private func reasonsToKeep(_ pods: [ObservedPod], on node: NodeState, _ now: Instant) -> [KeptNode.Reason] {
-        guard let since = self.consolidation.occupancy[node.name]?.sinceMillis,
-            now >= since + self.configuration.consolidateMillis
+    private func reasonsToKeep(_ pods: [ObservedPod], on node: NodeState, _ view: ClusterView) -> [KeptNode.Reason] {
+        guard let since = self.history.occupancy[node.name]?.sinceMillis,
+            view.now >= since + view.configuration.consolidateMillis
         else { return [] }
         if node.refusesDisruption { return [.init(.annotation)] }
         let sorted = pods.sorted { $0.state.key < $1.state.key }
         let blocking = sorted.compactMap { pod in
-            self.ruleAgainstMoving(pod).map { KeptNode.Reason($0, pod: pod.state.key) }
+            self.ruleAgainstMoving(pod, view).map { KeptNode.Reason($0, pod: pod.state.key) }
         }
         if !blocking.isEmpty { return blocking }
-        let pool = self.claim(of: node).flatMap { claim in self.templates.pool(named: claim.pool) }
+        let pool = view.claim(of: node).flatMap { claim in view.templates.pool(named: claim.pool) }
         if pool?.movesPods == false { return [.init(.whenEmpty)] }
-        guard self.consolidation.tried.contains(node.name) else { return [] }
+        guard self.history.tried.contains(node.name) else { return [] }
         return sorted.map { .init(.noRoomElsewhere, pod: $0.state.key) }
     }
 
-    private func ruleAgainstMoving(_ pod: ObservedPod) -> KeptNode.Rule? {
+    private func ruleAgainstMoving(_ pod: ObservedPod, _ view: ClusterView) -> KeptNode.Rule? {
         if pod.state.isTerminating { return .terminatingPod }
         if pod.state.refusesDisruption { return .annotation }
         if pod.state.isProtected { return .systemPod }
         if !pod.isRecreated { return .noController }
         if pod.state.constraints.requiredNodeAffinity?.onlyNode != nil, !pod.isPinnedByUs { return .pinnedPod }
-        return self.budgets.contains { $0.covers(pod.state) && $0.disruptionsAllowed < 1 } ? .podDisruptionBudget : nil
+        return view.budgets.contains { $0.covers(pod.state) && $0.disruptionsAllowed < 1 } ? .podDisruptionBudget : nil
     }
 }

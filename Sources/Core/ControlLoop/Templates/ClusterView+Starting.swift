@@ -13,8 +13,7 @@ struct StartingNode {
 
 /// Nodes that have joined and still lack labels or devices. Until their start-up deadline, purchases are planned as if
 /// they lacked nothing.
-extension ControlLoop {
-
+extension ClusterView {
     // MARK: Starting
 
     /// - Complexity: O(*n*), *n* nodes and pods, if any node is starting.
@@ -31,7 +30,7 @@ extension ControlLoop {
                 // An unreachable node does not count as starting.
                 guard !node.taints.contains(where: { $0.key == Taint.unreachableKey }) else { continue }
                 let isExpected = machine.phase == .expected
-                let mayStart = self.lastMillis < until && self.scaleDowns[node.name] == nil
+                let mayStart = self.now < until && self.scaleDowns[node.name] == nil
                 guard isExpected || mayStart && self.templates.isIncomplete(node, offering) else { continue }
                 found[node.name] = (
                     offering, StartingNode(state: node, token: isExpected ? claim.token : nil, untilMillis: until)
@@ -40,7 +39,7 @@ extension ControlLoop {
         }
         for node in snapshot.nodes where node.creationSeconds > 0 {
             let until = self.startEnd(of: node)
-            guard self.lastMillis < until, until - self.configuration.joinMillis <= self.lastMillis,
+            guard self.now < until, until - self.configuration.joinMillis <= self.now,
                 !node.taints.contains(where: { $0.key == Taint.unreachableKey }),
                 !claimed.contains(node.name), let offering = self.templates.offering(of: node),
                 !self.templates.isUsable(node, offering.key, in: offering.pool)
@@ -86,8 +85,8 @@ extension ControlLoop {
         return labels
     }
 
-    /// Updates the templates of the pools from their existing nodes.
-    mutating func learnTemplates(_ snapshot: ClusterSnapshot) {
+    /// The pools' existing nodes, from which their templates are corrected.
+    func seenNodes(_ snapshot: ClusterSnapshot) -> [SeenNode] {
         var seen: [SeenNode] = []
         var claimed: Set<NodeName> = []
         for launch in self.launches.all {
@@ -102,19 +101,19 @@ extension ControlLoop {
                 like.taints = claim.taints
                 like.sinceMillis = claim.sinceMillis
                 like.template = claim.template
-                like.isSettled = self.lastMillis >= self.launches.joinDeadline(launch)
+                like.isSettled = self.now >= self.launches.joinDeadline(launch)
                 seen.append(like)
             }
         }
         for node in snapshot.nodes where !claimed.contains(node.name) {
             guard let pool = node.labels[NodePool.label], let kind = node.kind(in: pool) else { continue }
             var like = SeenNode(kind: kind, node: node)
-            like.isSettled = node.creationSeconds == 0 || self.lastMillis >= self.startEnd(of: node)
+            like.isSettled = node.creationSeconds == 0 || self.now >= self.startEnd(of: node)
             if like.isSettled { like.taints = node.taints.filter(\.staysOnNodes) }
             like.sinceMillis = node.creationSeconds.multipliedSaturated(by: 1000)
             seen.append(like)
         }
-        guard !seen.isEmpty else { return }
+        guard !seen.isEmpty else { return [] }
         let owned = Self.owned(on: Set(seen.map(\.node.name)), snapshot)
         let selected = Self.selectedLabels(on: Set(seen.map(\.node.name)), snapshot)
         for index in seen.indices {
@@ -122,7 +121,7 @@ extension ControlLoop {
             seen[index].owned = owned[name] ?? OwnedPods()
             if let labels = selected[name] { seen[index].node.labels.merge(labels) { real, _ in real } }
         }
-        self.templates.learn(from: seen)
+        return seen
     }
 }
 

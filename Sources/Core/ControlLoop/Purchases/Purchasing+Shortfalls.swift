@@ -3,25 +3,24 @@ import SchedulingCycle
 package import SchedulingModel
 
 /// Explains why nothing is bought for a pod that fits a pool's settings: the pool's real nodes lack something.
-extension ControlLoop {
+extension Purchasing {
     /// The maximum number of distinct pod shapes examined in one cycle, and of offerings examined for each shape.
     private static let shortfallLimit = 16
 
     /// For each pod that gets no new node, records what the nodes of the available offerings lack.
-    mutating func explainUnserved(_ purchases: inout PurchasePlan) throws(RefusedPlan) {
-        let planner = Planner(configuration: self.lookingAhead)
+    func explainUnserved(_ purchases: inout PurchasePlan, _ view: ClusterView) throws(RefusedPlan) {
         var known: [PodState: OfferingShortfall?] = [:]
         for index in purchases.unserved.indices {
             let unserved = purchases.unserved[index]
-            guard unserved.reason != .notForLackOfNodes, var pod = self.pods[unserved.pod]?.state else { continue }
+            guard unserved.reason != .notForLackOfNodes, var pod = view.pods[unserved.pod]?.state else { continue }
             let vain = self.vain.offerings(for: pod)
             let isPaused =
-                unserved.reason == .offeringsExhausted && unserved.fullPools.isEmpty && !self.launches.unusable.isEmpty
+                unserved.reason == .offeringsExhausted && unserved.fullPools.isEmpty && !view.launches.unusable.isEmpty
             guard unserved.reason == .noOfferingFits || !vain.isEmpty || isPaused else { continue }
             pod.standAlone()
             if known[pod] == nil {
                 guard known.count < Self.shortfallLimit else { return }
-                known[pod] = .some(try self.shortfall(of: pod, vain, planner))
+                known[pod] = .some(try self.shortfall(of: pod, vain, view))
             }
             purchases.unserved[index].shortfall = known[pod] ?? nil
         }
@@ -30,20 +29,20 @@ extension ControlLoop {
     /// Finds the first offering whose configured node fits the pod but whose real nodes do not. Returns what the real
     /// nodes lack.
     private func shortfall(
-        of pod: PodState, _ vain: [NodeOffering.ID: NodeName], _ planner: Planner
+        of pod: PodState, _ vain: [NodeOffering.ID: NodeName], _ view: ClusterView
     ) throws(RefusedPlan) -> OfferingShortfall? {
         var triesLeft = Self.shortfallLimit
-        for (declared, pool) in zip(self.templates.declared, self.templates.pools) {
+        for (declared, pool) in zip(view.templates.declared, view.templates.pools) {
             for (promise, offering) in zip(declared.offerings, pool.offerings) where triesLeft > 0 {
-                let seen = self.templates.seenNode(like: offering)
-                let unusable = self.launches.unusable[offering.id]
+                let seen = view.templates.seenNode(like: offering)
+                let unusable = view.launches.unusable[offering.id]
                 guard promise.template != offering.template || vain[offering.id] != nil || unusable != nil else {
                     continue
                 }
                 triesLeft -= 1
-                guard try self.reasons(against: pod, on: promise.template, planner).isEmpty else { continue }
+                guard try self.reasons(against: pod, on: promise.template, view).isEmpty else { continue }
                 if let unusable { return unusable }
-                let reasons = try self.reasons(against: pod, on: offering.template, planner)
+                let reasons = try self.reasons(against: pod, on: offering.template, view)
                 guard !reasons.isEmpty || vain[offering.id] != nil else { continue }
                 return OfferingShortfall(
                     pool: pool.name, offering: offering.key, node: vain[offering.id] ?? seen, reasons: reasons)
@@ -54,9 +53,10 @@ extension ControlLoop {
 
     /// The reasons why the pod does not fit on the node; empty if it fits.
     private func reasons(
-        against pod: PodState, on node: NodeState, _ planner: Planner
+        against pod: PodState, on node: NodeState, _ view: ClusterView
     ) throws(RefusedPlan) -> [RejectionReason] {
-        let plan = try planner.plan(ClusterSnapshot(nodes: [node], pods: [pod], topology: self.topology))
+        let plan = try Planner(configuration: view.lookingAhead).plan(
+            ClusterSnapshot(nodes: [node], pods: [pod], topology: view.topology))
         return plan.pending.first?.evidence.bestNodeReasons ?? []
     }
 }

@@ -5,24 +5,19 @@ import SchedulingModel
 /// The node that a pod is pinned to cannot be changed. A stuck pod is therefore evicted if its controller will create a
 /// new pod. Otherwise the stuck pod stays pending and reports the reason and a fix. As long as its gang can still
 /// become complete, the other members keep their nodes.
-extension ControlLoop {
-    /// Pods that a decision has given a node, and that are not bound yet.
-    var unboundPods: Set<PodKey> {
-        Set(self.pinned.holds.keys).union(self.decisions.byPod.keys.filter { self.decisions.assignment(of: $0) != nil })
-    }
-
+extension GangRecovery {
     /// The time from which the gang can no longer become complete, because of a member that no controller replaces.
     /// That member is pinned to a node that is gone, or it has waited `leavingMillis` for a node on which it does not
     /// fit. `Instant.max` if there is no such member.
-    func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot) -> Instant {
+    func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> Instant {
         let hierarchy = GroupHierarchy(snapshot.groups)
-        let losses = self.jobLosses
+        let losses = view.jobLosses
         return self.pinned.holds.compactMap { key, pin -> Instant? in
-            guard let pod = self.pods[key], hierarchy.gang(of: pod.state) == group, let node = pod.pinnedNode,
-                !self.isLeaving(pod), !Self.isReplaced(pod, losses)
+            guard let pod = view.pods[key], hierarchy.gang(of: pod.state) == group, let node = pod.pinnedNode,
+                !view.isLeaving(pod), !Self.isReplaced(pod, losses)
             else { return nil }
-            if self.nodes[node] == nil { return .min }
-            return pin.isFutile ? pin.sinceMillis + self.configuration.leavingMillis : nil
+            if view.nodes[node] == nil { return .min }
+            return pin.isFutile ? pin.sinceMillis + view.configuration.leavingMillis : nil
         }
         .min() ?? .max
     }
@@ -43,30 +38,30 @@ extension ControlLoop {
         let memberCounts: [PodGroupKey: Int]
     }
 
-    private func surroundings(_ snapshot: ClusterSnapshot) -> Surroundings {
+    private func surroundings(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> Surroundings {
         let hierarchy = GroupHierarchy(snapshot.groups)
         var podsByNode: [NodeName: [PodState]] = [:]
         var memberCounts: [PodGroupKey: Int] = [:]
-        for pod in self.pods.values {
+        for pod in view.pods.values {
             guard let node = pod.state.node else { continue }
             if !pod.state.isDaemonOrStaticPod { podsByNode[node, default: []].append(pod.state) }
-            if let gang = hierarchy.gang(of: pod.state), !self.isLeaving(pod) { memberCounts[gang, default: 0] += 1 }
+            if let gang = hierarchy.gang(of: pod.state), !view.isLeaving(pod) { memberCounts[gang, default: 0] += 1 }
         }
         return Surroundings(
-            hierarchy: hierarchy, losses: self.jobLosses, podsByNode: podsByNode, memberCounts: memberCounts)
+            hierarchy: hierarchy, losses: view.jobLosses, podsByNode: podsByNode, memberCounts: memberCounts)
     }
 
     /// Adds the stuck pods to the plan's pending pods.
-    func addingStuckPods(_ plan: Plan, _ snapshot: ClusterSnapshot) -> Plan {
+    func addingStuckPods(_ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> Plan {
         let waiting = self.pinned.holds.filter { key, pin in
-            pin.isFutile || self.pods[key]?.pinnedNode.map { self.nodes[$0] == nil } ?? false
+            pin.isFutile || view.pods[key]?.pinnedNode.map { view.nodes[$0] == nil } ?? false
         }
         guard !waiting.isEmpty else { return plan }
-        let surroundings = self.surroundings(snapshot)
-        let stuck = waiting.keys.compactMap { self.pods[$0] }.filter {
-            !self.isLeaving($0) && !$0.state.isDaemonOrStaticPod
+        let surroundings = self.surroundings(snapshot, view)
+        let stuck = waiting.keys.compactMap { view.pods[$0] }.filter {
+            !view.isLeaving($0) && !$0.state.isDaemonOrStaticPod
         }
-        .map { self.pending($0, surroundings) }
+        .map { self.pending($0, surroundings, view) }
         let keys = Set(stuck.map(\.pod))
         var plan = plan
         let others = plan.pending.filter { !keys.contains($0.pod) }
@@ -75,12 +70,12 @@ extension ControlLoop {
         return plan
     }
 
-    private func pending(_ pod: ObservedPod, _ surroundings: Surroundings) -> PendingPod {
+    private func pending(_ pod: ObservedPod, _ surroundings: Surroundings, _ view: ClusterView) -> PendingPod {
         let key = pod.state.key
         let group = surroundings.hierarchy.gang(of: pod.state)
         let relation = pod.isPinnedByUs ? "was released to" : "is pinned by its node affinity to"
         var detail =
-            "the pod \(relation) node \(pod.pinnedNode?.rawValue ?? ""), which \(self.stateOfNode(pod, surroundings))"
+            "the pod \(relation) node \(pod.pinnedNode?.rawValue ?? ""), which \(self.stateOfNode(pod, surroundings, view))"
         var fix: Fix?
         if !pod.isRecreated {
             detail += "; a pod cannot change its node, and no controller replaces this one"
@@ -91,7 +86,7 @@ extension ControlLoop {
         } else {
             detail += "; the pod is evicted, and its controller creates a new pod"
         }
-        if let group, let minimum = self.groups[group]?.minMember {
+        if let group, let minimum = view.groups[group]?.minMember {
             let count = surroundings.memberCounts[group] ?? 0
             if count < minimum { detail += ". Gang \(group) needs \(minimum) bound pods and has \(count)" }
         }
@@ -101,8 +96,8 @@ extension ControlLoop {
 
     private static let namedPods = 3
 
-    private func stateOfNode(_ pod: ObservedPod, _ surroundings: Surroundings) -> String {
-        guard let node = pod.pinnedNode, self.nodes[node] != nil else { return "is gone" }
+    private func stateOfNode(_ pod: ObservedPod, _ surroundings: Surroundings, _ view: ClusterView) -> String {
+        guard let node = pod.pinnedNode, view.nodes[node] != nil else { return "is gone" }
         let holders = (surroundings.podsByNode[node] ?? [])
             .filter { pod.state.group == nil || $0.group != pod.state.group }
             .map(\.key).sorted()

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// A change that a survey asks for. The loop carries it out only if its `Grounds` still hold.
-enum Command: Sendable {
+enum Proposal: Sendable {
     // MARK: Purchases
 
     /// Buys nodes for the purchase's pods or, if it has none, for the pool's minimum and its warm nodes.
@@ -60,5 +60,16 @@ enum Command: Sendable {
         var jobWaitMillis: Int64
         /// Bought nodes that no pod uses.
         var idle: Set<NodeName>
+    }
+}
+
+extension Proposal {
+    var givesUpNode: Bool {
+        switch self {
+        case .drain, .beginEmptying, .move: true
+        case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
+            .cancelEmptying, .postponeNotices, .answer, .moveGang, .evict:
+            false
+        }
     }
 }

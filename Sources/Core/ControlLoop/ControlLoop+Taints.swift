@@ -8,11 +8,13 @@ extension ControlLoop {
         guard self.configuration.taintsNodes else { return }
         var leaving: Set<NodeName> = []
         var joined: Set<NodeName> = []
-        for launch in self.launches.all {
+        for launch in self.launches.busy {
             leaving.formUnion(launch.claim.machines(.leaving).compactMap { self.cluster.nodeByMachine[$0] })
             joined.formUnion(launch.claim.machines(.joined).compactMap { self.cluster.nodeByMachine[$0] })
         }
-        for name in leaving.union(joined).union(self.interruptions.taintedNodes).sorted() {
+        for name in leaving.union(joined).union(self.scaleDowns.steps.keys).union(self.interrupted.taintedNodes)
+            .sorted()
+        {
             guard let node = self.nodes[name] else { continue }
             let isTainted = node.taints.contains { $0.key == Taint.scaleDown.key }
             switch self.scaleDowns[name] {
@@ -23,21 +25,17 @@ extension ControlLoop {
                 if leaving.contains(name) {
                     if !isTainted { self.askTaint(name, .scaleDown, isPresent: true, now) }
                 } else if isTainted, joined.contains(name) {
-                    if node.taints.contains(.emptying) {
-                        self.scaleDowns.empty(name, Emptying(isRemembered: true))
-                    } else {
-                        self.scaleDowns.drain(name)
-                    }
+                    self.consolidation.resume(node)
                     self.outbox.requestCycle()
                 }
             }
-            if let notice = self.interruptions.notices[name] {
+            if let notice = self.interrupted.notices[name] {
                 let wanted = Taint.interruption(atSeconds: self.configuration.wallTime(at: notice.takenMillis).seconds)
                 if !node.taints.contains(wanted) { self.askTaint(name, wanted, isPresent: true, now) }
-            } else if let announcement = self.interruptions.announced.byNode[name] {
-                let wanted = self.taint(for: announcement)
+            } else if let announcement = self.interrupted.announced.byNode[name] {
+                let wanted = announcement.taint(self.configuration)
                 if !node.taints.contains(wanted) { self.askTaint(name, wanted, isPresent: true, now) }
-            } else if self.interruptions.lifted.contains(name) {
+            } else if self.interrupted.lifted.contains(name) {
                 if let taint = node.taints.first(where: { $0.key == Taint.interruptionKey }) {
                     self.askTaint(name, taint, isPresent: false, now)
                 } else {
@@ -50,5 +48,4 @@ extension ControlLoop {
     private mutating func askTaint(_ node: NodeName, _ taint: Taint, isPresent: Bool, _ now: Instant) {
         self.taintWrites.write(taint, on: node, isPresent: isPresent, &self.outbox, now)
     }
-
 }

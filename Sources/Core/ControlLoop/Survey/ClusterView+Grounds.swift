@@ -1,41 +1,41 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Records what a command rests on, and checks later whether that still holds.
-extension ControlLoop {
-    func step(for command: Command) -> CapacitySurvey.Step {
-        var step = CapacitySurvey.Step(command: command, grounds: self.grounds(of: command))
-        for pod in command.servedPods.compactMap({ self.pods[$0] }) {
+/// Records what a proposal rests on, and checks later whether that still holds.
+extension ClusterView {
+    func step(for proposal: Proposal) -> CapacitySurvey.Step {
+        var step = CapacitySurvey.Step(proposal: proposal, grounds: self.grounds(of: proposal))
+        for pod in proposal.servedPods.compactMap({ self.pods[$0] }) {
             step.served[pod.state.key] = (self.facts(of: pod), pod.state)
         }
-        if case .move(let move) = command { step.neighbours = Set(self.neighbours(of: move).map(\.uid)) }
+        if case .move(let move) = proposal { step.neighbours = Set(self.neighbours(of: move).map(\.uid)) }
         return step
     }
 
-    /// The step's command as far as it still holds; nil if it is stale. A purchase for single pods shrinks with them.
-    func revised(_ step: CapacitySurvey.Step) -> Command? {
-        guard self.grounds(of: step.command) == step.grounds else { return nil }
-        if case .move(let move) = step.command {
+    /// The step's proposal as far as it still holds; nil if it is stale. A purchase for single pods shrinks with them.
+    func revised(_ step: CapacitySurvey.Step) -> Proposal? {
+        guard self.grounds(of: step.proposal) == step.grounds else { return nil }
+        if case .move(let move) = step.proposal {
             let neighbours = self.neighbours(of: move)
             let isAsPlanned = neighbours.allSatisfy { step.neighbours.contains($0.uid) }
-            return isAsPlanned || self.fits(move, beside: neighbours) ? step.command : nil
+            return isAsPlanned || self.fits(move, beside: neighbours) ? step.proposal : nil
         }
         let waiting = step.served.filter { self.pods[$0.key].map(self.facts) == $0.value.facts }
-        guard waiting.count < step.served.count else { return step.command }
+        guard waiting.count < step.served.count else { return step.proposal }
         guard !waiting.isEmpty else { return nil }
-        guard case .buy(let purchase, _) = step.command else { return step.command }
+        guard case .buy(let purchase, _) = step.proposal else { return step.proposal }
         guard purchase.group == nil else { return nil }
         return .buy(
             purchase.reduced(from: step.served.values.map(\.state), to: waiting.values.map(\.state)), minCount: 1)
     }
 
-    private func grounds(of command: Command) -> Grounds {
+    private func grounds(of proposal: Proposal) -> Grounds {
         var grounds = Grounds()
-        switch command {
+        switch proposal {
         case .buy(let purchase, _):
             if let gang = purchase.group {
                 grounds.groups[gang] = self.groups[gang]
-                grounds.answers[gang] = self.interruptions.answers[gang]
+                grounds.answers[gang] = self.interrupted.answers[gang]
             }
         case .buyReplacement(let node, _), .beginEmptying(let node): self.addWithPods(node, to: &grounds)
         case .drain(let node, let unused):
@@ -47,9 +47,9 @@ extension ControlLoop {
             self.addMembers(of: Set(keys.compactMap { self.pods[$0]?.state.group }), to: &grounds)
             for target in Set(move.assignments.map(\.node)) { self.add(target, to: &grounds) }
             grounds.rules = [self.decisions.isEvicting, self.budgetsAllow(keys)] + self.areReplaced(keys)
-        case .answer: grounds.answers = self.interruptions.answers
+        case .answer: grounds.answers = self.interrupted.answers
         case .moveGang(let gang):
-            grounds.answers[gang] = self.interruptions.answers[gang]
+            grounds.answers[gang] = self.interrupted.answers[gang]
             let members = self.holders(of: gang)
             for pod in members { grounds.pods[pod.state.key] = self.facts(of: pod) }
             grounds.rules = self.areReplaced(members.map(\.state.key))
@@ -61,7 +61,7 @@ extension ControlLoop {
             }
             self.addMembers(of: Set(groups), to: &grounds)
             grounds.rules = [self.budgetsAllow(keys)] + self.areReplaced(keys)
-        // These commands harm nobody if they are stale, or check the present state themselves.
+        // These proposals harm nobody if they are stale, or check the present state themselves.
         case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices:
             break
         }
@@ -71,13 +71,13 @@ extension ControlLoop {
     private func facts(of pod: ObservedPod) -> Grounds.Pod {
         Grounds.Pod(
             uid: pod.uid, place: self.place(of: pod), isBound: pod.state.node != nil, isLeaving: self.isLeaving(pod),
-            isInterrupted: self.place(of: pod).map { self.interruptions.notices[$0] != nil } ?? false,
+            isInterrupted: self.place(of: pod).map { self.interrupted.notices[$0] != nil } ?? false,
             mayBeDisrupted: pod.isRecreated && !pod.state.refusesDisruption)
     }
 
     private func add(_ name: NodeName, to grounds: inout Grounds) {
         grounds.nodes[name] = self.nodes[name].map {
-            Grounds.Node(state: $0, isInterrupted: self.interruptions.notices[name] != nil, step: self.scaleDowns[name])
+            Grounds.Node(state: $0, isInterrupted: self.interrupted.notices[name] != nil, step: self.scaleDowns[name])
         }
     }
 
@@ -98,13 +98,13 @@ extension ControlLoop {
     // MARK: Moves
 
     /// The pods that stay on the nodes to which others move.
-    private func neighbours(of move: Command.Move) -> [ObservedPod] {
+    private func neighbours(of move: Proposal.Move) -> [ObservedPod] {
         let moved = Set(move.assignments.map(\.pod))
         return Set(move.assignments.map(\.node)).flatMap(self.pods(on:)).filter { !moved.contains($0.state.key) }
     }
 
     /// Whether the moved pods still fit on their planned nodes. Only these nodes are examined.
-    private func fits(_ move: Command.Move, beside neighbours: [ObservedPod]) -> Bool {
+    private func fits(_ move: Proposal.Move, beside neighbours: [ObservedPod]) -> Bool {
         var states = neighbours.map { pod in
             var state = pod.state
             if let node = self.place(of: pod) { state.schedulingPhase = .bound(node) }
@@ -129,8 +129,8 @@ extension ControlLoop {
     }
 }
 
-extension Command {
-    /// The pods for whose sake the command is given.
+extension Proposal {
+    /// The pods for whose sake the proposal is given.
     fileprivate var servedPods: [PodKey] {
         switch self {
         case .buy(let purchase, _): purchase.pods

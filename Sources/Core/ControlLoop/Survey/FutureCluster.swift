@@ -10,13 +10,18 @@ struct FutureCluster {
     /// Nodes that have joined and are still starting.
     let starting: [NodeName: StartingNode]
 
-    /// - Parameter opensEmptying: Whether nodes that are being emptied may be used.
-    init(_ loop: ControlLoop, _ plan: Plan, _ snapshot: ClusterSnapshot, opensEmptying: Bool = false) {
+    /// - Parameters:
+    ///   - opensEmptying: Whether nodes that are being emptied may be used.
+    ///   - gang: A gang that is assumed to move as a whole.
+    init(
+        _ view: ClusterView, _ plan: Plan, _ snapshot: ClusterSnapshot, opensEmptying: Bool = false,
+        moving gang: PodGroupKey? = nil
+    ) {
         var nodes = Dictionary(snapshot.nodes.map { ($0.name, $0) }) { $1 }
-        let taken = Set(loop.interruptions.notices.keys)
-        let staying = loop.podsThatOutlastLaunches
+        let taken = Set(view.interrupted.notices.keys)
+        let staying = view.podsThatOutlastLaunches
         for name in taken { nodes[name] = nil }
-        for (name, step) in loop.scaleDowns.steps {
+        for (name, step) in view.scaleDowns.steps {
             let isOpen =
                 switch step {
                 // The node is usable: if a pod needs it, the scale-down is cancelled and the taint is removed.
@@ -27,35 +32,41 @@ struct FutureCluster {
         }
         // Pods that consolidation evicted will be gone in the future cluster, so their capacity is free for their
         // replacements.
-        let moved = loop.movedPods
-        self.starting = loop.startingNodes(snapshot).filter { !taken.contains($0.key) }
+        let moved = view.movedPods
+        self.starting = view.startingNodes(snapshot).filter { !taken.contains($0.key) }
         for (name, node) in self.starting {
             nodes[name] = node.state
             if let token = node.token { self.tokens[name] = token }
         }
-        for launch in loop.launches.all {
-            for name in Self.missingNames(launch, loop) {
-                guard let node = loop.expectedNode(launch.claim, as: name) else { continue }
+        for launch in view.launches.all {
+            for name in Self.missingNames(launch, view) {
+                guard
+                    let node = view.templates.pool(named: launch.claim.pool)?.expectedNode(
+                        launch.claim.offering, as: name, launch: launch.claim.token)
+                else { continue }
                 nodes[name] = node
                 self.tokens[name] = launch.claim.token
             }
-            Self.shareDomains(launch.claim, &nodes, loop)
+            Self.shareDomains(launch.claim, &nodes, view)
         }
+        let moving = view.interrupted.movingGangs.union([gang].compactMap(\.self))
         self.snapshot = ClusterSnapshot(
             nodes: Array(nodes.values),
-            pods: Self.later(plan, snapshot, taken: taken, staying: staying, loop).filter { !moved.contains($0.key) },
+            pods: Self.later(plan, snapshot, taken: taken, staying: staying, moving: moving, view).filter {
+                !moved.contains($0.key)
+            },
             groups: snapshot.groups,
             topology: snapshot.topology)
     }
 
     /// A placeholder node name for each machine that has no node yet.
-    private static func missingNames(_ launch: Launch, _ loop: ControlLoop) -> [NodeName] {
+    private static func missingNames(_ launch: Launch, _ view: ClusterView) -> [NodeName] {
         let missing =
             switch launch.claim.phase {
             case .launching: Array(0..<launch.claim.count)
             case .launched:
                 launch.claim.machines(.expected).enumerated().filter {
-                    loop.cluster.node(of: $0.element) == nil && !loop.isDoomed($0.element)
+                    view.cluster.node(of: $0.element) == nil && !view.interrupted.isDoomed($0.element, view)
                 }.map(\.offset)
             case .closing: [Int]()
             }
@@ -65,21 +76,21 @@ struct FutureCluster {
     /// If the pool launches machines into one topology domain, gives the launch's expected nodes the domain of a node
     /// that has already joined.
     private static func shareDomains(
-        _ claim: LaunchClaim, _ nodes: inout [NodeName: NodeState], _ loop: ControlLoop
+        _ claim: LaunchClaim, _ nodes: inout [NodeName: NodeState], _ view: ClusterView
     ) {
-        guard let pool = loop.templates.pool(named: claim.pool),
+        guard let pool = view.templates.pool(named: claim.pool),
             pool.launchLevel != nil || pool.launchSharesNVLink
         else { return }
-        let joined = claim.machines.compactMap { loop.cluster.node(of: $0.id) }.sorted { $0.name < $1.name }
+        let joined = claim.machines.compactMap { view.cluster.node(of: $0.id) }.sorted { $0.name < $1.name }
         guard !joined.isEmpty else { return }
         let names = joined.map(\.name) + claim.machines.indices.map { NodeName("(launch \(claim.token) \($0))") }
         for name in names {
             guard var node = nodes[name] else { continue }
             for level in node.topologyPath.indices where level <= pool.launchLevel ?? -1 {
                 let known = joined.lazy.compactMap { $0.domainName(atLevel: level) }.first
-                if let known, loop.nodes[name]?.domainName(atLevel: level) == nil { node.topologyPath[level] = known }
+                if let known, view.nodes[name]?.domainName(atLevel: level) == nil { node.topologyPath[level] = known }
             }
-            if pool.launchSharesNVLink, loop.nodes[name]?.nvlinkDomain == nil {
+            if pool.launchSharesNVLink, view.nodes[name]?.nvlinkDomain == nil {
                 node.nvlinkDomain = joined.lazy.compactMap(\.nvlinkDomain).first ?? node.nvlinkDomain
             }
             nodes[name] = node
@@ -92,13 +103,13 @@ struct FutureCluster {
     /// - If a gang moves off an interrupted node, all its members are pending again, even newly placed ones.
     /// - Displaced pods are left out if no controller recreates them.
     private static func later(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, staying: Set<PodKey>, _ loop: ControlLoop
+        _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, staying: Set<PodKey>, moving: Set<PodGroupKey>,
+        _ view: ClusterView
     ) -> [PodState] {
-        let moving = loop.movingGangs
         let hierarchy = GroupHierarchy(snapshot.groups)
         let lost = Set(snapshot.pods.filter { $0.node.map(taken.contains) ?? false }.map(\.key))
         let victims = Set(plan.preemptions.flatMap(\.victims))
-        let occupied = Set(staying.compactMap { loop.pods[$0]?.state.node })
+        let occupied = Set(staying.compactMap { view.pods[$0]?.state.node })
         return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
                 return nil
@@ -108,7 +119,7 @@ struct FutureCluster {
                 state.node != nil && !state.isDaemonOrStaticPod
                 && (hierarchy.gang(of: state).map(moving.contains) ?? false)
             guard isMoving || lost.contains(state.key) else { return state }
-            guard loop.pods[state.key]?.isRecreated != false else { return nil }
+            guard view.pods[state.key]?.isRecreated != false else { return nil }
             var pod = state
             pod.startAgain()
             return pod

@@ -1,0 +1,50 @@
+import SchedulingModel
+
+/// What a part asks the loop to do at once. Parts never call each other: the loop passes each command on.
+enum Command: Sendable {
+    case evict(ObservedPod, EvictionReason)
+    case mark(PodTarget, CheckpointMark)
+    /// Forgets the checkpoint marks about a node whose notice has ended.
+    case forgetMarks(NodeName)
+
+    /// Deletes a machine, once its node is tainted and empty.
+    case delete(MachineID, token: String)
+    /// Backs off from the claim's offering, because the cloud reclaims one of its machines.
+    case backOff(LaunchClaim)
+    /// Notes that the machine's interruption was announced long in advance.
+    case noteRetiring(MachineID, token: String)
+    /// Records in a claim until when the pods on its nodes are not moved again.
+    case rest(token: String, until: WallTime)
+    case list(pool: String)
+
+    /// Forgets the scale-down of a node that the cloud takes anyway.
+    case endScaleDown(NodeName)
+    /// Notes that a node is no longer idle.
+    case noteUse(NodeName)
+
+    case record(NoticeRecord)
+    case countInterruption(LaunchClaim)
+    case requestCycle
+}
+
+extension ControlLoop {
+    mutating func perform(_ commands: [Command]) {
+        for command in commands {
+            switch command {
+            case .evict(let pod, let reason): self.evict(pod, because: reason)
+            case .mark(let target, let mark): self.checkpointMarks.tell(target, mark)
+            case .forgetMarks(let node): self.checkpointMarks.noticeEnded(of: node)
+            case .delete(let machine, let token): self.launches.delete(machine, of: token)
+            case .backOff(let claim): self.launches.noteTaken(claim, self.now)
+            case .noteRetiring(let machine, let token): self.launches.noteRetiring(machine, of: token)
+            case .rest(let token, let time): self.launches.rest(token, until: time)
+            case .list(let pool): self.launches.requestList(of: pool, self.now)
+            case .endScaleDown(let node): self.consolidation.endScaleDown(of: node)
+            case .noteUse(let node): self.consolidation.noteUse(of: node)
+            case .record(let record): self.outbox.record(record)
+            case .countInterruption(let claim): self.outbox.record(.interrupted, of: claim)
+            case .requestCycle: self.outbox.requestCycle()
+            }
+        }
+    }
+}

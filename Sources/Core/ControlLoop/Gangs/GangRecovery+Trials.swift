@@ -1,0 +1,105 @@
+import PlacementSolver
+import SchedulingCycle
+import SchedulingModel
+
+/// Whether a pinned pod still fits, and whether restarting a gang would help.
+extension GangRecovery {
+    /// The pods among `pinned` that no scheduler could bind to their pinned nodes now. Other pinned pods are ignored,
+    /// but capacity that is nominated to pods of equal or higher priority counts as occupied.
+    func stuckPins(_ pinned: [ObservedPod], countingTerminating: Bool, _ view: ClusterView) -> Set<PodKey> {
+        guard !pinned.isEmpty else { return [] }
+        let keys = Set(pinned.map(\.state.key))
+        let names = Set(pinned.compactMap(\.pinnedNode))
+        var nominated: [NodeName: [PodKey]] = [:]
+        var states: [PodState] = []
+        for pod in view.pods.values {
+            var state = pod.state
+            if state.node == nil {
+                if let node = state.nominatedNode, names.contains(node) {
+                    nominated[node, default: []].append(state.key)
+                }
+                guard keys.contains(state.key) || state.nominatedNode.map(names.contains) ?? false else { continue }
+                state.schedulingPhase = .pending
+                state.group = nil
+            } else if state.isTerminating, !countingTerminating {
+                continue
+            }
+            states.append(state)
+        }
+        let snapshot = ClusterSnapshot(nodes: Array(view.nodes.values), pods: states, topology: view.topology)
+        var solver = SolverState(snapshot)
+        return keys.filter { key in
+            guard let pod = snapshot.podIndex(of: key), let name = view.pods[key]?.pinnedNode,
+                let node = snapshot.nodeIndex(of: name)
+            else { return true }
+            let start = solver.checkpoint
+            defer { solver.rollback(to: start) }
+            for other in nominated[name, default: []].sorted() where other != key {
+                guard let index = snapshot.podIndex(of: other),
+                    snapshot.pods[index].priority >= snapshot.pods[pod].priority,
+                    let place = solver.fit(index, on: node)
+                else { continue }
+                solver.assume(index, place)
+            }
+            return solver.fit(pod, on: node) == nil
+        }
+    }
+
+    /// Incomplete gangs that a restart could complete: enough member pods exist, and Berth placed all members that have
+    /// a node. Gangs that are incomplete only because their minimum was raised are left out.
+    func gangsToMend(_ status: GangStatus, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> [PodGroupKey] {
+        let all = GangStatus(snapshot.groups, members: snapshot.pods) { !$0.isTerminating }
+        let before = snapshot.groups.map { group in
+            var group = group
+            group.minMember = min(group.minMember, self.partialGangs.wholeMinimums[group.key] ?? .max)
+            return group
+        }
+        let lost = Set(status.incompleteTopGroups(of: before))
+        let others = self.gangsPlacedByOthers(snapshot, view).union(all.incompleteTopGroups)
+        return status.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }
+    }
+
+    /// The pending pods that get a node if these pods are evicted. Empty if the eviction helps because Berth can then
+    /// scale down nodes that it pays for; nil if it does not help.
+    ///
+    /// - Parameter comeBack: Whether controllers replace the evicted pods.
+    func podsHelped(
+        byFreeing members: [PodKey], comeBack: Bool, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
+    ) -> [PodKey]? {
+        let waiting = Set(plan.pending.map(\.pod))
+        guard !members.isEmpty, !waiting.isEmpty else { return nil }
+        let bought = view.boughtNodes
+        if members.contains(where: { view.pods[$0]?.state.node.map(bought.contains) ?? false }) { return [] }
+        let released = Set(members)
+        let pods = snapshot.pods.compactMap { state -> PodState? in
+            guard released.contains(state.key) else { return state }
+            guard comeBack else { return nil }
+            var pod = state
+            pod.startAgain()
+            return pod
+        }
+        let without = ClusterSnapshot(
+            nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
+        let again = try? Planner(configuration: view.lookingAhead).plan(without)
+        let helped = again?.assignments.map(\.pod).filter(waiting.contains) ?? []
+        return helped.isEmpty ? nil : helped
+    }
+
+    /// Top-level groups with a member that Berth did not place. Berth does not restart these gangs, even if they are
+    /// incomplete.
+    private func gangsPlacedByOthers(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> Set<PodGroupKey> {
+        let hierarchy = GroupHierarchy(snapshot.groups)
+        let groups = view.pods.values.lazy.filter { $0.state.node != nil && !$0.wasPlacedByUs }.compactMap(
+            \.state.group)
+        return Set(groups.map(hierarchy.gang(of:)))
+    }
+
+    /// The gang's members that are bound or pinned to a node. Empty while the placement of any member is in progress.
+    func evictableMembers(of group: PodGroupKey, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> [PodKey] {
+        let hierarchy = GroupHierarchy(snapshot.groups)
+        let members = view.pods.values.filter { hierarchy.gang(of: $0.state) == group && !$0.state.isTerminating }
+        let holders = members.filter { $0.state.node != nil || $0.pinnedNode != nil }
+        let isSettled = members.allSatisfy { view.decisions.assignment(of: $0.state.key) == nil }
+        return isSettled ? holders.map(\.state.key).sorted() : []
+    }
+}

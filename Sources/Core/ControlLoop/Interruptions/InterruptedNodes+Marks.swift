@@ -1,0 +1,43 @@
+import SchedulingModel
+
+extension InterruptedNodes {
+    /// A checkpoint mark for every pod on a node that will or may be interrupted, and for the other members of those
+    /// pods' gangs, on any node.
+    func marks(_ view: ClusterView) -> [Command] {
+        // Nodes whose temporary stop (a reboot or maintenance) is near or has begun, with the time of the stop.
+        let pausing = self.announced.byNode.filter { $0.value.comesBack && !view.isFarAway($0.value.atMillis) }
+            .mapValues(\.atMillis)
+        let names = self.recommended.union(self.notices.keys).union(pausing.keys)
+        guard !names.isEmpty else { return [] }
+        // For each gang and affected node, the latest creation time of members to notify. Members created after the
+        // notice need no checkpoint once the gang has left the node.
+        var gangs: [PodGroupKey: [NodeName: Int64]] = [:]
+        for (name, notice) in self.notices {
+            for group in notice.groups {
+                gangs[group, default: [:]][name] = view.configuration.wallTime(at: notice.sinceMillis).seconds
+            }
+        }
+        let affected = names.flatMap(view.pods(on:))
+        for pod in affected {
+            guard let name = view.place(of: pod), let group = pod.state.group else { continue }
+            gangs[group, default: [:]][name] = .max
+        }
+        var commands: [Command] = []
+        for pod in affected + gangs.keys.flatMap(view.cluster.members)
+        where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
+            var nodes = (pod.state.group.flatMap { gangs[$0] } ?? [:]).filter { pod.state.creationSeconds <= $0.value }
+            if let name = pod.state.node, names.contains(name) { nodes[name] = .max }
+            let marks = nodes.keys.map { name in
+                let evictMillis = self.notices[name]?.evictMillis
+                return CheckpointMark(
+                    node: name,
+                    byMillis: (evictMillis ?? pausing[name]).map { view.configuration.wallTime(at: $0).millis },
+                    comesBack: evictMillis == nil && pausing[name] != nil)
+            }
+            if let first = marks.min(by: { ($0.byMillis ?? .max, $0.node) < ($1.byMillis ?? .max, $1.node) }) {
+                commands.append(.mark(pod.target, first))
+            }
+        }
+        return commands
+    }
+}

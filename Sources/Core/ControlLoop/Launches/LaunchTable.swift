@@ -1,0 +1,39 @@
+import SchedulingModel
+
+/// The launches by token and by machine. Most launches of a large cluster are long complete, so the table also knows
+/// the few that may have work to do.
+struct LaunchTable: Sendable {
+    private(set) var byToken: [String: Launch] = [:]
+    private var tokenByMachine: [MachineID: String] = [:]
+    /// Launches that have changed, or whose nodes have changed, since they were last found to have nothing to do.
+    private(set) var busyTokens: Set<String> = []
+
+    subscript(token: String) -> Launch? {
+        get { self.byToken[token] }
+        set {
+            let before = self.byToken[token]?.claim.machines ?? []
+            self.byToken[token] = newValue
+            if newValue == nil { self.busyTokens.remove(token) } else { self.busyTokens.insert(token) }
+            let machines = newValue?.claim.machines ?? []
+            guard machines != before else { return }
+            for machine in before where self.tokenByMachine[machine.id] == token {
+                self.tokenByMachine[machine.id] = nil
+            }
+            for machine in machines { self.tokenByMachine[machine.id] = token }
+        }
+    }
+
+    func token(of machine: MachineID) -> String? { self.tokenByMachine[machine] }
+
+    mutating func wake(_ machine: MachineID) {
+        if let token = self.tokenByMachine[machine] { self.busyTokens.insert(token) }
+    }
+
+    /// Sets aside the complete launches whose machines all run undisturbed.
+    mutating func settle(where isUndisturbed: (MachineID) -> Bool) {
+        self.busyTokens = self.busyTokens.filter { token in
+            guard let launch = self.byToken[token] else { return false }
+            return !launch.isComplete || !launch.claim.machines.allSatisfy { isUndisturbed($0.id) }
+        }
+    }
+}

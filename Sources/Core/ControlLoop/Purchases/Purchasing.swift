@@ -1,0 +1,264 @@
+import CapacityPlanner
+import SchedulingCycle
+import SchedulingModel
+
+/// Decides what to buy: nodes for the pods that would still be pending after everything already bought has joined, and
+/// the nodes that pools keep without any workload. It changes only in surveys.
+///
+/// Its methods throw `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
+struct Purchasing: Sendable {
+    private(set) var vain = VainPurchases()
+    private var times = PurchaseTimes()
+    /// When a purchase may next be decided differently without any event.
+    private(set) var nextSurvey: Instant?
+
+    mutating func stepDown() {
+        self.times = PurchaseTimes()
+        self.nextSurvey = nil
+    }
+
+    /// Sets `nextSurvey`. Called at the end of a survey.
+    mutating func scheduleSurvey(_ view: ClusterView) {
+        let changes = view.templates.pools.compactMap { $0.nextChange(afterSeconds: view.wallSeconds) }
+        let times =
+            self.times.deadlines(delayMillis: view.configuration.purchaseDelayMillis) + view.overdueDeadlines
+            + changes.map { view.configuration.instant(at: WallTime(seconds: $0)) }
+        self.nextSurvey = times.earliest(after: view.now)
+    }
+
+    // MARK: Launches in progress
+
+    /// Confirms or drops the launches that have not called the provider yet. Called first in each survey.
+    mutating func reviewLaunches(_ outlook: Outlook, _ minimums: PoolMinimums, _ view: ClusterView) -> [Proposal] {
+        let future = outlook.future
+        self.times.tryAgain(atMillis: nil)
+        self.times.awaitStartingNodes(
+            untilMillis: outlook.usedNodes.compactMap { future.starting[$0]?.untilMillis }.min())
+        let podsByToken = Dictionary(grouping: outlook.plan.assignments) { future.tokens[$0.node] }
+        let short = minimums.poolsInNeed(view)
+        return view.launches.busy.filter { $0.tries == 0 && $0.claim.phase == .launching }.map { launch in
+            let token = launch.claim.token
+            if short.contains(launch.claim.pool) || view.awaitsMove(launch) {
+                return .confirmLaunch(token: token, pods: [])
+            }
+            return podsByToken[token].map { .confirmLaunch(token: token, pods: $0.map(\.pod)) }
+                ?? .dropLaunch(token: token)
+        }
+    }
+
+    // MARK: Nodes for pods
+
+    /// Notes whether pods stay pending in the outlook.
+    ///
+    /// - Returns: Whether to buy for them now: they have waited `purchaseDelayMillis`, and the pools' machines have been
+    ///   listed.
+    mutating func noteDemand(_ outlook: Outlook, _ view: ClusterView) -> Bool {
+        guard !outlook.plan.pending.isEmpty, !view.templates.pools.isEmpty else {
+            self.times.noteNoDemand()
+            return false
+        }
+        let since = self.times.noteDemand(view.now)
+        return view.now >= since + view.configuration.purchaseDelayMillis
+            && view.launches.areListed(view.templates.pools)
+    }
+
+    /// Proposes nodes for the pods that stay pending in the outlook.
+    ///
+    /// - Parameter present: The current cluster and its plan.
+    mutating func buyForPods(
+        _ outlook: Outlook, _ present: (plan: Plan, snapshot: ClusterSnapshot), _ view: ClusterView
+    ) throws(RefusedPlan) -> (purchases: PurchasePlan, proposals: [Proposal]) {
+        var proposals: [Proposal] = []
+        var purchases = try self.bestPurchases(for: outlook.plan, outlook.future, view)
+        if let (gang, moved) = try Self.move(insteadOf: purchases, present.plan, present.snapshot, view) {
+            proposals.append(.moveGang(gang))
+            purchases = moved
+        }
+        PoolMinimums.addKeptHours(to: &purchases, view)
+        proposals += purchases.purchases.map { .buy($0, minCount: Self.leastNodeCount(of: $0, outlook.plan, view)) }
+        try self.explainUnserved(&purchases, view)
+        // Try again when the next back-off ends: that offering may serve these pods.
+        if !purchases.unserved.isEmpty {
+            let opens = view.launches.backoff.nextEnd(atSeconds: view.now.seconds).map(Instant.init(seconds:))
+            self.times.tryAgain(atMillis: [opens, Self.endOfPatience(purchases, view)].compactMap(\.self).min())
+        }
+        return (purchases, proposals)
+    }
+
+    static func planner(_ view: ClusterView) -> CapacityPlanner {
+        CapacityPlanner(interruptions: view.configuration.interruptions, configuration: view.lookingAhead)
+    }
+
+    /// The earliest time at which a pod must stop waiting for spot capacity to meet its deadline.
+    private static func endOfPatience(_ purchases: PurchasePlan, _ view: ClusterView) -> Instant? {
+        let waiting = purchases.unserved.filter { $0.reason == .waitsForSpot }
+        let starts = waiting.compactMap { view.pods[$0.pod]?.state.deadline?.latestStartSeconds }
+        return starts.min().map {
+            view.configuration.instant(at: WallTime(seconds: $0 - view.configuration.interruptions.reserveSeconds))
+        }
+    }
+
+    /// Plans purchases for the pending pods. Offerings whose last machine did not start are used only if more pods then
+    /// get a node.
+    ///
+    /// While a gang needs replacement nodes, one reclaimed machine does not put its offering in back-off, so that the
+    /// replacement can be in the same zone.
+    private mutating func bestPurchases(
+        for ahead: Plan, _ future: FutureCluster, _ view: ClusterView
+    ) throws(RefusedPlan) -> PurchasePlan {
+        let completesGangs = view.interrupted.answers.values.contains { $0 != .shrink }
+        let blocked = view.launches.backoff.blocked(atSeconds: view.now.seconds, forgivesFirst: completesGangs)
+        let broken = view.launches.backoff.broken(atSeconds: view.now.seconds)
+        let careful = try self.planPurchases(for: ahead, future, blocked: blocked.union(broken), view)
+        guard !careful.unserved.isEmpty, !broken.isSubset(of: blocked) else { return careful }
+        let all = try self.planPurchases(for: ahead, future, blocked: blocked, view)
+        return all.unserved.count < careful.unserved.count ? all : careful
+    }
+
+    // MARK: Nodes without a workload
+
+    /// Brings pools to their minimum and to their number of warm nodes. First cancels scale-downs that are in progress,
+    /// then buys the cheapest offering that is not in back-off.
+    ///
+    /// - Parameter keepsWarm: False while pending pods may need the remaining capacity below the pools' limits.
+    mutating func fillUp(_ minimums: PoolMinimums, keepsWarm: Bool, _ view: ClusterView) -> [Proposal] {
+        guard view.launches.areListed(view.templates.pools) else { return [] }
+        var proposals: [Proposal] = []
+        var counted = view.countedPools
+        for (index, pool) in view.poolsWithoutLeaving.enumerated() {
+            let missing = minimums.missingCount(in: pool, keepsWarm: keepsWarm)
+            guard missing > 0 else { continue }
+            let kept = PoolMinimums.drainingNodes(of: pool.name, view).prefix(missing)
+            proposals += kept.map(Proposal.keep)
+            let count = min(missing - kept.count, counted[index].headroom)
+            guard count > 0 else { continue }
+            guard let (purchase, offering) = PoolMinimums.cheapest(count, of: counted[index], view) else {
+                let opens = view.launches.backoff[pool.name].nextEnd(atSeconds: view.now.seconds)
+                self.times.tryAgain(atMillis: opens.map(Instant.init(seconds:)))
+                continue
+            }
+            proposals.append(.buy(purchase, minCount: 1))
+            // The purchase may use limits that several pools share.
+            counted.add(purchase.nodeCount, with: offering.capacity, toPoolAt: index)
+        }
+        return proposals
+    }
+
+    // MARK: Purchases that would not help
+
+    /// Plans purchases for the pods that stay pending in the future cluster, without repeating purchases that did not
+    /// help.
+    ///
+    /// - Parameter blocked: Offerings that must not be bought now.
+    /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
+    private mutating func planPurchases(
+        for ahead: Plan, _ future: FutureCluster, blocked: Set<NodeOffering.ID>, _ view: ClusterView
+    ) throws(RefusedPlan) -> PurchasePlan {
+        let planner = Self.planner(view)
+        self.vain.forget(before: view.templates.revisions)
+        var purchases = PurchasePlan()
+        for _ in 0..<Self.vainRounds {
+            let useless = self.uselessOfferings(ahead, future.snapshot)
+            let others = useless.isEmpty ? future.snapshot : future.snapshot.without(Set(useless.keys))
+            purchases = try planner.plan(
+                others, leaving: ahead, pools: view.countedPools.blocking(blocked),
+                atSeconds: view.wallSeconds)
+            if !useless.isEmpty, purchases.purchases.isEmpty {
+                // Nothing can be bought for the other pods, so these pods may use all remaining offerings.
+                let closed = useless.values.reduce(into: blocked) { $0.formUnion($1) }
+                purchases = try planner.plan(
+                    future.snapshot, leaving: ahead, pools: view.countedPools.blocking(closed),
+                    atSeconds: view.wallSeconds)
+            }
+            guard try self.noteVain(purchases, future, ahead, view) else { return purchases }
+        }
+        purchases.purchases = []
+        return purchases
+    }
+
+    /// The maximum number of planning rounds. Each round excludes at least one more offering that does not help.
+    private static let vainRounds = 8
+
+    /// For each pending pod, the offerings that are known not to help that pod or another member of its gang.
+    private func uselessOfferings(_ ahead: Plan, _ snapshot: ClusterSnapshot) -> [PodKey: Set<NodeOffering.ID>] {
+        guard !self.vain.isEmpty else { return [:] }
+        var byPod: [PodKey: Set<NodeOffering.ID>] = [:]
+        var byGroup: [PodGroupKey: Set<NodeOffering.ID>] = [:]
+        for pending in ahead.pending {
+            guard let index = snapshot.podIndex(of: pending.pod) else { continue }
+            let offerings = Set(self.vain.offerings(for: snapshot.pods[index]).keys)
+            guard !offerings.isEmpty else { continue }
+            byPod[pending.pod] = offerings
+            if let group = pending.group { byGroup[group, default: []].formUnion(offerings) }
+        }
+        for pending in ahead.pending {
+            if let group = pending.group, let offerings = byGroup[group] { byPod[pending.pod] = offerings }
+        }
+        return byPod
+    }
+
+    /// Records purchases that would not help. That is the case if unused nodes of the same offering already exist, and
+    /// the pods would fit there only if the nodes were as configured.
+    ///
+    /// - Returns: Whether such a purchase was found.
+    private mutating func noteVain(
+        _ purchases: PurchasePlan, _ future: FutureCluster, _ ahead: Plan, _ view: ClusterView
+    ) throws(RefusedPlan) -> Bool {
+        var isFound = false
+        for purchase in purchases.purchases where !purchase.pods.isEmpty {
+            let unused = self.unusedNodes(like: purchase, future, ahead, view)
+            guard let shown = unused.keys.min() else { continue }
+            var nodes = Dictionary(future.snapshot.nodes.map { ($0.name, $0) }) { $1 }
+            for (name, token) in unused {
+                nodes[name] = view.templates.declaredNode(purchase.offering, in: purchase.pool, name, token)
+            }
+            // Leave out the DaemonSet and static pods of these nodes, because those pods may be using up the capacity.
+            let others = future.snapshot.pods.filter { pod in pod.node.map { unused[$0] == nil } ?? true }
+            let hoped = ClusterSnapshot(
+                nodes: Array(nodes.values), pods: others, groups: future.snapshot.groups,
+                topology: future.snapshot.topology)
+            let placed = Set(try Planner(configuration: view.lookingAhead).plan(hoped).assignments.map(\.pod))
+            let served = purchase.pods.filter(placed.contains)
+            guard !served.isEmpty else { continue }
+            let pods = served.compactMap { future.snapshot.podIndex(of: $0).map { future.snapshot.pods[$0] } }
+            self.vain.note(
+                pods, purchase, revision: view.templates.revisions[purchase.pool] ?? 0, shownBy: shown)
+            isFound = true
+        }
+        return isFound
+    }
+
+    /// Nodes of the purchase's offering that accept pods, or will once they have started, and that no pod uses or will
+    /// use. The values are their launch tokens.
+    private func unusedNodes(
+        like purchase: Purchase, _ future: FutureCluster, _ ahead: Plan, _ view: ClusterView
+    ) -> [NodeName: String] {
+        var unused: [NodeName: String] = [:]
+        for (token, launch) in view.launches.byToken {
+            let claim = launch.claim
+            guard claim.pool == purchase.pool, claim.offering == purchase.offering, claim.phase == .launched else {
+                continue
+            }
+            for machine in claim.machines where machine.phase != .leaving {
+                guard let node = view.cluster.node(of: machine.id), view.scaleDowns[node.name] == nil,
+                    view.interrupted.notices[node.name] == nil,
+                    let state = future.snapshot.nodeIndex(of: node.name).map({ future.snapshot.nodes[$0] }),
+                    !state.taints.contains(where: \.isCondition)
+                else { continue }
+                unused[node.name] = token
+            }
+        }
+        guard !unused.isEmpty else { return [:] }
+        let used = Set(ahead.assignments.map(\.node))
+            .union(future.snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
+        return unused.filter { !used.contains($0.key) }
+    }
+}
+
+extension ClusterSnapshot {
+    fileprivate func without(_ keys: Set<PodKey>) -> ClusterSnapshot {
+        ClusterSnapshot(
+            nodes: self.nodes, pods: self.pods.filter { !keys.contains($0.key) }, groups: self.groups,
+            topology: self.topology, budgets: self.budgets)
+    }
+}

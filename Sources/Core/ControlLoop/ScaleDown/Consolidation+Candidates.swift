@@ -1,0 +1,82 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// Which nodes may be emptied, and when.
+extension Consolidation {
+    func question(
+        _ snapshot: ClusterSnapshot, _ candidates: [ConsolidationPlanner.OwnedNode], _ reserved: Set<NodeName>,
+        _ view: ClusterView
+    ) -> ConsolidationQuestion {
+        let fixed = snapshot.pods.filter { $0.refusesDisruption || view.pods[$0.key]?.isRecreated == false }
+        return ConsolidationQuestion(
+            snapshot: SnapshotDigest.text(of: snapshot), fixed: Set(fixed.map(\.key)),
+            budgets: view.scaleDownLimits.nodeBudgets,
+            staying: reserved.union(candidates.filter(\.mustStay).map(\.name)),
+            blocked: view.launches.backoff.notForSavings(atSeconds: view.now.seconds),
+            replaced: Set(self.history.replacedUntil.keys),
+            pools: view.poolsWithoutLeaving.map { pool in
+                [pool.minNodes, pool.maxNodes, pool.nodeCount, pool.priority].map(Int64.init)
+                    + pool.offerings.map(\.pricePerHourMicroUSD)
+            })
+    }
+
+    /// The next time at which the result may change without an event: a node's pods have not changed for long enough,
+    /// moved pods may be moved again, or an offering leaves back-off.
+    func nextLook(_ movableTimes: [Instant], _ view: ClusterView) -> Instant? {
+        let state = self.history
+        var times = movableTimes + state.resting.values
+        if !movableTimes.isEmpty {
+            times += state.replacedUntil.values
+            times += [view.launches.backoff.nextEnd(atSeconds: view.now.seconds)].compactMap {
+                $0.map(Instant.init(seconds:))
+            }
+        }
+        return times.filter { $0 > view.now }.min()
+    }
+
+    /// Bought nodes with pods, in pools that allow consolidation: most expensive first, then those with the fewest
+    /// pods, then by name.
+    ///
+    /// - Parameter kinds: Pods that were moved recently. Their nodes are left out.
+    func candidates(
+        resting kinds: [AwaitedReturn.Kind: Instant], _ view: ClusterView
+    ) -> [ConsolidationPlanner.OwnedNode] {
+        let resting = Set(
+            kinds.isEmpty
+                ? [] : view.pods.values.filter { kinds[AwaitedReturn.Kind($0.state)] != nil }.compactMap(\.state.node))
+        let pools = Set(view.templates.pools.filter(\.movesPods).map(\.name))
+        var owned: [ConsolidationPlanner.OwnedNode] = []
+        for launch in view.launches.all where pools.contains(launch.claim.pool) {
+            // If an earlier process moved pods to these nodes, only the claim records until when the pods must not move
+            // again.
+            let restsUntil = min(
+                view.configuration.instant(at: WallTime(millis: launch.claim.restsUntilMillis)),
+                launch.seenMillis + view.configuration.restMillis)
+            if launch.tries == 0, restsUntil > view.now { continue }
+            for machine in launch.claim.machines(.joined) {
+                guard let node = view.cluster.node(of: machine), self.scaleDowns[node.name] == nil,
+                    view.interrupted.notices[node.name] == nil,
+                    self.history.occupancy[node.name] != nil, !resting.contains(node.name), node.slice == nil
+                else { continue }
+                owned.append(view.owned(node, by: launch.claim))
+            }
+        }
+        let podCounts = self.history.occupancy.mapValues(\.pods.count)
+        return owned.sorted { one, other in
+            (other.pricePerHourMicroUSD, podCounts[one.name] ?? 0, one.name)
+                < (one.pricePerHourMicroUSD, podCounts[other.name] ?? 0, other.name)
+        }
+    }
+
+    /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`. If
+    /// a replacement node is ready, the pods may be moved now, because Berth is paying for both nodes.
+    func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ view: ClusterView) -> [Instant] {
+        let ready = view.launches.all.filter { !$0.claim.machines(.joined).isEmpty }
+        let replaced = Set(ready.filter { view.awaitsMove($0) }.compactMap(\.claim.replaces))
+        return candidates.map { node in
+            if replaced.contains(node.name) { return view.now }
+            let since = self.history.occupancy[node.name]?.sinceMillis ?? .max
+            return since + view.configuration.consolidateMillis
+        }
+    }
+}

@@ -1,0 +1,79 @@
+import CapacityPlanner
+import SchedulingCycle
+import SchedulingModel
+
+/// Tells the bought nodes that are needed from those that are idle, for one survey.
+struct IdleNodes {
+    /// Nodes with pods.
+    private let holders: Set<NodeName>
+    private let wanted: Set<NodeName>
+
+    /// - Parameter wanted: Nodes that pending pods will run on.
+    init(_ snapshot: ClusterSnapshot, wanted: Set<NodeName>) {
+        let holders = Set(snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
+        // The hosts of a TPU slice stay as long as one of them is needed.
+        let slices = Set(
+            snapshot.nodes.lazy.filter { $0.refusesDisruption || holders.contains($0.name) || wanted.contains($0.name) }
+                .compactMap(\.slice))
+        self.holders = holders
+        self.wanted =
+            slices.isEmpty
+            ? wanted : wanted.union(snapshot.nodes.filter { $0.slice.map(slices.contains) ?? false }.map(\.name))
+    }
+
+    /// Cancels the scale-downs of nodes that are needed after all.
+    func keepNeeded(_ view: ClusterView) -> [Proposal] {
+        view.scaleDowns.steps.sorted { $0.key < $1.key }.compactMap { name, step in
+            guard let node = view.nodes[name], self.wanted.contains(name) || node.refusesDisruption else { return nil }
+            return switch step {
+            case .emptying: .cancelEmptying(name)
+            case .draining: .keep(name)
+            case .cancelled: nil
+            }
+        }
+    }
+
+    /// Chooses the nodes to scale down: nodes that have been empty, and not needed by any plan, for `idleMillis`.
+    func drain(_ snapshot: ClusterSnapshot, _ view: ClusterView) throws(RefusedPlan) -> [Proposal] {
+        var owned: [ConsolidationPlanner.OwnedNode] = []
+        var idle: [NodeName: Instant] = [:]
+        for launch in view.launches.all {
+            // A node is not idle while other nodes of its launch are still expected, or while it waits for moved pods.
+            let isArriving = launch.isUnderWay || view.awaitsMove(launch)
+            let price = view.price(of: launch.claim)
+            for machine in launch.claim.machines(.joined) {
+                guard let name = view.cluster.nodeByMachine[machine], let node = view.nodes[name] else { continue }
+                guard !isArriving, !self.holders.contains(name), !self.wanted.contains(name),
+                    view.scaleDowns[name] == nil,
+                    view.interrupted.notices[name] == nil
+                else { continue }
+                let since = view.scaleDowns.idleSince[name] ?? view.now
+                idle[name] = since
+                owned.append(
+                    ConsolidationPlanner.OwnedNode(
+                        name: name, pool: launch.claim.pool, pricePerHourMicroUSD: price,
+                        emptySinceSeconds: since <= view.now - view.configuration.idleMillis ? .min / 2 : .max / 2,
+                        mustStay: node.refusesDisruption))
+            }
+        }
+        var proposals = [Proposal.noteIdle(idle)]
+        guard owned.contains(where: { ($0.emptySinceSeconds ?? .max) < 0 }) else { return proposals }
+        var planner = ConsolidationPlanner(configuration: view.configuration.planner)
+        planner.emptyDelaySeconds = 0
+        let given = try planner.plan(
+            snapshot, owned: owned, pools: view.poolsWithoutLeaving, limits: view.scaleDownLimits,
+            atSeconds: view.now.seconds)
+        let ending = Set(given.compactMap { view.nodes[$0.node]?.slice })
+        let hosts = owned.map(\.name).filter { view.nodes[$0]?.slice.map(ending.contains) ?? false }
+        let leaving = Set(given.map(\.node) + hosts)
+        let warm = owned.filter {
+            !leaving.contains($0.name) && view.templates.pool(named: $0.pool)?.warmNodes ?? 0 > 0
+        }
+        for node in owned.filter({ leaving.contains($0.name) }).sorted(by: { $0.name < $1.name }) {
+            let slice = view.nodes[node.name]?.slice
+            let others = slice == nil ? [] : snapshot.nodes.filter { $0.slice == slice }.map(\.name)
+            proposals.append(.drain(node.name, unused: others + warm.filter { $0.pool == node.pool }.map(\.name)))
+        }
+        return proposals
+    }
+}

@@ -1,0 +1,128 @@
+import CapacityPlanner
+import SchedulingCycle
+import SchedulingModel
+
+/// Tries whether the pods of a node fit elsewhere, or on a cheaper node, once the present plan has been carried out.
+struct MoveTrials {
+    private let view: ClusterView
+    private let snapshot: ClusterSnapshot
+    private let limits: ConsolidationPlanner.Limits
+
+    /// - Parameter reserved: Nodes that get no further pods.
+    init(_ plan: Plan, _ snapshot: ClusterSnapshot, closing reserved: Set<NodeName>, _ view: ClusterView) {
+        self.view = view
+        self.snapshot = Self.settled(plan, snapshot, closing: reserved, view)
+        self.limits = Self.limits(self.snapshot, view)
+    }
+
+    /// Whether all pods of a node that is not closed yet can move.
+    func canEmpty(_ node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> Bool {
+        try self.move(off: node, self.limits(for: node.name), self.view.poolsWithoutLeaving) != nil
+    }
+
+    /// The move of all pods off a node that is being emptied; nil if they must stay.
+    func move(off name: NodeName) throws(RefusedPlan) -> Proposal.Move? {
+        guard let node = self.view.nodes[name], let claim = self.view.claim(of: node) else { return nil }
+        // The node already counts as being scaled down. Add it back to the pool's count and budget, so that the trial
+        // does not count its removal twice.
+        var limits = self.limits(for: name)
+        if let budget = limits.nodeBudgets[claim.pool] { limits.nodeBudgets[claim.pool] = budget + 1 }
+        var pools = self.view.poolsWithoutLeaving
+        for index in pools.indices where pools[index].name == claim.pool { pools[index].nodeCount += 1 }
+        guard let move = try self.move(off: self.view.owned(node, by: claim), limits, pools) else { return nil }
+        let moved = move.moves.compactMap { self.view.pods[$0.pod]?.state }
+        let waitMillis = Int64(JobLosses(self.snapshot.pods).waitSeconds(afterEvicting: moved)) * 1000
+        return Proposal.Move(node: name, assignments: move.moves, jobWaitMillis: waitMillis, idle: limits.closedNodes)
+    }
+
+    /// A cheaper offering for the node's pods; nil if there is none, or if a replacement was bought recently.
+    ///
+    /// The purchase is a normal launch whose claim names the node to replace, so a restarted process can continue the
+    /// move.
+    func replacement(of node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> NodeOffering.ID? {
+        let view = self.view
+        let isReplaced = view.launches.all.contains { launch in
+            launch.claim.replaces == node.name && launch.claim.phase != .closing
+                && view.now < view.launches.since(launch) + view.configuration.restMillis
+        }
+        guard !isReplaced, let offering = view.nodes[node.name].flatMap(view.claim).flatMap(view.offering) else {
+            return nil
+        }
+        let planner = ReplacementPlanner(
+            interruptions: view.configuration.interruptions, configuration: view.lookingAhead)
+        let blocked = view.launches.backoff.notForSavings(atSeconds: view.now.seconds)
+        let found = try planner.replacement(
+            of: node, boughtAs: offering, in: self.snapshot, pools: view.poolsWithoutLeaving.blocking(blocked),
+            limits: self.limits, blocked: [], atSeconds: view.wallSeconds)
+        let headroom = view.countedPools.first { $0.name == found?.pool }?.headroom ?? 0
+        return headroom > 0 ? found?.id : nil
+    }
+
+    /// The limits for one node. Only its pods may move to the nodes that were bought to replace it.
+    private func limits(for name: NodeName) -> ConsolidationPlanner.Limits {
+        let claims = self.view.launches.all.map(\.claim).filter { $0.replaces == name }
+        var limits = self.limits
+        limits.closedNodes.subtract(
+            claims.flatMap { $0.machines(.joined) }.compactMap { self.view.cluster.nodeByMachine[$0] })
+        return limits
+    }
+
+    /// The result of `ConsolidationPlanner` for moving all pods off this node alone; nil if the node must stay.
+    private func move(
+        off node: ConsolidationPlanner.OwnedNode, _ limits: ConsolidationPlanner.Limits,
+        _ pools: [NodePool]
+    ) throws(RefusedPlan) -> ConsolidationPlanner.ScaleDown? {
+        var planner = ConsolidationPlanner(configuration: self.view.configuration.planner)
+        planner.configuration.preempts = false
+        planner.lostWorkHours =
+            self.view.configuration.interruptions.lostWorkHours + self.view.configuration.interruptions.restartHours
+        return try planner.plan(self.snapshot, owned: [node], pools: pools, limits: limits, atSeconds: 0).first
+    }
+
+    private static func limits(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> ConsolidationPlanner.Limits {
+        var limits = view.scaleDownLimits
+        let hierarchy = GroupHierarchy(snapshot.groups)
+        let protected = snapshot.pods.filter { pod in
+            let isInterrupted = hierarchy.gang(of: pod).map { view.interrupted.answers[$0] != nil } ?? false
+            return isInterrupted || Self.mustNotMove(pod, view)
+        }
+        limits.protectedPods = Set(protected.map(\.key))
+        limits.podBudgets = view.budgets.map { budget in
+            ConsolidationPlanner.PodBudget(
+                pods: Set(snapshot.pods.filter { $0.node != nil && budget.covers($0) }.map(\.key)),
+                allowedDisruptions: budget.disruptionsAllowed)
+        }
+        limits.podBudgets += JobLosses(snapshot.pods).accounts(snapshot.pods).map { pods, left in
+            ConsolidationPlanner.PodBudget(pods: pods, allowedDisruptions: left)
+        }
+        // Do not move pods to empty nodes that Berth bought: these are kept warm for other pods, or will be scaled down.
+        limits.closedNodes = view.boughtNodes.subtracting(view.nodesInUse())
+        return limits
+    }
+
+    private static func mustNotMove(_ state: PodState, _ view: ClusterView) -> Bool {
+        guard let pod = view.pods[state.key] else { return true }
+        let isDeciding = state.node != nil && pod.state.node == nil
+        let isPinnedByOthers = state.constraints.requiredNodeAffinity?.onlyNode != nil
+        return state.refusesDisruption || state.isProtected || isDeciding || isPinnedByOthers || !pod.isRecreated
+    }
+
+    /// The cluster after this cycle's plan has been carried out. Pods that Berth pinned to a node when it released them
+    /// count as free to go elsewhere, because re-created pods will not have the pin.
+    private static func settled(
+        _ plan: Plan, _ snapshot: ClusterSnapshot, closing reserved: Set<NodeName>, _ view: ClusterView
+    ) -> ClusterSnapshot {
+        let pods = FutureCluster.pods(plan, snapshot, taken: []).map { state in
+            guard state.node != nil, view.pods[state.key]?.isPinnedByUs == true else { return state }
+            var pod = state
+            pod.dropPin()
+            return pod
+        }
+        let nodes = snapshot.nodes.map { state in
+            var node = state
+            if reserved.contains(node.name) { node.taints.append(.scaleDown) }
+            return node
+        }
+        return ClusterSnapshot(nodes: nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
+    }
+}

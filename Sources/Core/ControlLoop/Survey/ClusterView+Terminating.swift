@@ -1,0 +1,39 @@
+import SchedulingModel
+
+/// Terminating pods, and whether Berth waits for their capacity or buys a node instead.
+extension ClusterView {
+    /// The shortest time in which a machine of any pool can become a usable node. Pods usually terminate faster.
+    private var bootMillis: Int64 { max(30, self.templates.pools.map(\.bootSeconds).min() ?? 0) * 1000 }
+
+    /// Terminating pods whose capacity Berth does not wait for: their grace period ends more than a boot time from now,
+    /// or ended more than a boot time ago.
+    var podsThatOutlastLaunches: Set<PodKey> {
+        let bootMillis = self.bootMillis
+        return Set(
+            self.cluster.terminatingSince.keys.filter { key in
+                self.endMillis(of: key).map { abs($0 - self.now) > bootMillis } ?? false
+            })
+    }
+
+    /// When a terminating pod must have ended, by this process's clock.
+    private func endMillis(of key: PodKey) -> Instant? {
+        self.pods[key]?.terminatesBySeconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
+    }
+
+    /// When each terminating pod will be so far past its grace period that Berth buys nodes instead of waiting for the
+    /// pod's capacity.
+    var overdueDeadlines: [Instant] {
+        guard !self.templates.pools.isEmpty else { return [] }
+        return self.cluster.terminatingSince.keys.compactMap { key in
+            self.endMillis(of: key).map { $0 + self.bootMillis + 1 }
+        }
+    }
+
+    /// Pods that consolidation has evicted and that still exist, unless their termination is overdue.
+    var movedPods: Set<PodKey> {
+        let evicted = self.scaleDowns.emptying.reduce(into: Set<String>()) { $0.formUnion($1.value.evicted) }
+        guard !evicted.isEmpty else { return [] }
+        let pods = self.pods.values.filter { evicted.contains($0.uid) }.map(\.state.key)
+        return Set(pods.filter { !self.isTerminationOverdue($0, self.now) })
+    }
+}

@@ -1,0 +1,47 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// The plan for the cluster as it will be once the bought nodes have joined.
+struct Outlook {
+    let future: FutureCluster
+    let plan: Plan
+    /// The nodes that pending pods will run on.
+    let usedNodes: Set<NodeName>
+
+    /// Nodes that are being emptied get no pods, unless using them leaves fewer pods pending.
+    ///
+    /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
+    init(_ present: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView) throws(RefusedPlan) {
+        let planner = Planner(configuration: view.lookingAhead)
+        var future = FutureCluster(view, present, snapshot)
+        var plan = try planner.plan(future.snapshot)
+        if !plan.pending.isEmpty, !view.scaleDowns.emptying.isEmpty {
+            let open = FutureCluster(view, present, snapshot, opensEmptying: true)
+            let better = try planner.plan(open.snapshot)
+            if better.pending.count < plan.pending.count { (future, plan) = (open, better) }
+        }
+        self.future = future
+        self.plan = plan
+        self.usedNodes = Set(plan.assignments.map(\.node))
+    }
+
+    /// The existing nodes that pods will move to when the cloud reclaims their own node.
+    func nodesForInterruptedPods(_ view: ClusterView) -> Set<NodeName> {
+        guard !view.interrupted.notices.isEmpty else { return [] }
+        return Set(self.plan.assignments.filter { view.pods[$0.pod].flatMap(view.place) != nil }.map(\.node))
+    }
+
+    /// Which pods wait for which new nodes, with these purchases.
+    func decision(_ purchases: PurchasePlan?, _ view: ClusterView) -> CapacityDecision {
+        var decision = CapacityDecision(purchases: purchases)
+        for assignment in self.plan.assignments {
+            if self.future.starting[assignment.node] != nil { decision.startingNodes[assignment.pod] = assignment.node }
+            guard let token = self.future.tokens[assignment.node] else { continue }
+            decision.newNodes[assignment.pod] = view.launches[token]?.claim.offering
+        }
+        for purchase in purchases?.purchases ?? [] {
+            for pod in purchase.pods { decision.newNodes[pod] = purchase.offering }
+        }
+        return decision
+    }
+}

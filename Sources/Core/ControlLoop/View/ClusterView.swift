@@ -1,0 +1,120 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// What the loop's parts may read: the cluster, the pools, and what has been decided so far.
+///
+/// A view is a value that later commands do not change. Keep it only for one call: while it lives, each change of the
+/// loop copies the changed collection.
+struct ClusterView: PodLocations {
+    let configuration: ControlLoopConfiguration
+    let now: Instant
+    let cluster: ObservedState
+    let decisions: PodDecisions
+    let scaleDowns: ScaleDowns
+    let deadNodes: DeadNodes
+    var templates: PoolTemplates
+    var launches: NodeLaunches
+    var interrupted: InterruptedNodes
+
+    var poolView: PoolView { PoolView(cluster: self.cluster, templates: self.templates, now: self.now) }
+
+    /// The time in seconds since 1970.
+    var wallSeconds: Int64 { self.configuration.wallTime(at: self.now).seconds }
+
+    /// The planner's configuration for finding the pods that would still be pending: no preemption, and no extra
+    /// searches.
+    var lookingAhead: PlannerConfiguration {
+        var configuration = self.configuration.planner
+        configuration.preempts = false
+        configuration.searchesFixes = false
+        configuration.provesBound = false
+        configuration.refillLimit = 0
+        return configuration
+    }
+
+    /// Nodes that must get no new pods because they are interrupted or being scaled down. The watch may not show their
+    /// taints yet.
+    func closedNodes() -> Set<NodeName> {
+        var names = Set(self.interrupted.notices.keys)
+        names.formUnion(self.scaleDowns.closedNodes)
+        for launch in self.launches.busy {
+            names.formUnion(launch.claim.machines(.leaving).compactMap { self.cluster.nodeByMachine[$0] })
+        }
+        return names
+    }
+
+    /// The gang's members that are bound to a node, and are neither terminating nor being evicted.
+    func holders(of gang: PodGroupKey) -> [ObservedPod] {
+        let hierarchy = GroupHierarchy(self.groups.values)
+        let groups = Set(self.groups.keys.filter { hierarchy.gang(of: $0) == gang } + [gang])
+        return groups.flatMap(self.cluster.members).filter { pod in
+            pod.state.node != nil && !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod)
+        }
+        .sorted { $0.state.key < $1.state.key }
+    }
+
+    // MARK: Bought nodes
+
+    /// The claim that contains the node's machine; nil if Berth does not own the machine.
+    func claim(of node: NodeState) -> LaunchClaim? {
+        node.machine.flatMap(self.launches.token).flatMap { self.launches[$0]?.claim }
+    }
+
+    /// The nodes whose machines are in a launch claim. Other nodes in a cloud have machines too, but Berth does not
+    /// scale them down.
+    var boughtNodes: Set<NodeName> {
+        Set(self.launches.all.flatMap(\.claim.machines).compactMap { self.cluster.nodeByMachine[$0.id] })
+    }
+
+    func offering(of claim: LaunchClaim) -> NodeOffering? { self.templates.offering(claim.offering, in: claim.pool) }
+
+    func price(of claim: LaunchClaim) -> Int64 { self.offering(of: claim)?.pricePerHourMicroUSD ?? 0 }
+
+    var poolsByNode: [NodeName: String] {
+        var pools: [NodeName: String] = [:]
+        for launch in self.launches.all {
+            for machine in launch.claim.machines {
+                if let node = self.cluster.nodeByMachine[machine.id] { pools[node] = launch.claim.pool }
+            }
+        }
+        return pools
+    }
+
+    /// Whether the launch still waits for the pods of the node that it replaces. It waits no longer than a machine may
+    /// take to join.
+    func awaitsMove(_ launch: Launch) -> Bool {
+        guard let node = launch.claim.replaces, self.nodes[node] != nil, self.interrupted.notices[node] == nil else {
+            return false
+        }
+        return self.now < self.launches.joinDeadline(launch)
+    }
+
+    // MARK: Pools
+
+    /// The pools with their current node counts, including nodes that Berth did not buy, and the minimums that apply
+    /// now.
+    var countedPools: [NodePool] { self.launches.countedPools(self.poolView) }
+
+    /// The pools, with node counts that leave out nodes that are already being scaled down or reclaimed. Pool minimums
+    /// are checked against these counts.
+    var poolsWithoutLeaving: [NodePool] {
+        let leaving = self.leavingCounts
+        return self.countedPools.map { pool in
+            var pool = pool
+            pool.nodeCount -= leaving[pool.name, default: 0]
+            return pool
+        }
+    }
+
+    /// Machines per pool that are being scaled down or reclaimed.
+    private var leavingCounts: [String: Int] {
+        let closed = self.closedNodes()
+        var counts: [String: Int] = [:]
+        for launch in self.launches.all {
+            counts[launch.claim.pool, default: 0] += launch.claim.machines.count { machine in
+                machine.phase == .leaving || self.cluster.nodeByMachine[machine.id].map(closed.contains) ?? false
+            }
+        }
+        return counts
+    }
+}

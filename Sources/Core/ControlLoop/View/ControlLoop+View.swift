@@ -1,0 +1,57 @@
+public import SchedulingCycle
+package import SchedulingModel
+
+/// What the parts have decided, for reading.
+extension ControlLoop: PodLocations {
+    /// The time of the last event.
+    var now: Instant { self.lastMillis }
+
+    var view: ClusterView { self.view(at: self.now) }
+
+    func view(at now: Instant) -> ClusterView {
+        ClusterView(
+            configuration: self.configuration, now: now, cluster: self.cluster, decisions: self.decisions,
+            scaleDowns: self.scaleDowns, deadNodes: self.deadNodes, templates: self.templates, launches: self.launches,
+            interrupted: self.interrupted)
+    }
+
+    var scaleDowns: ScaleDowns { self.consolidation.scaleDowns }
+    var deadNodes: DeadNodes { self.consolidation.deadNodes }
+    var interrupted: InterruptedNodes { self.interruptions.nodes }
+    var pinned: PinnedPods { self.recovery.pinned }
+    var partialGangs: PartialGangs { self.recovery.partialGangs }
+
+    func closedNodes() -> Set<NodeName> { self.view.closedNodes() }
+
+    /// Pods that a decision has given a node, and that are not bound yet.
+    var unboundPods: Set<PodKey> {
+        Set(self.pinned.holds.keys).union(self.decisions.byPod.keys.filter { self.decisions.assignment(of: $0) != nil })
+    }
+
+    /// Adds the stuck pods to the plan's pending pods.
+    func addingStuckPods(_ plan: Plan, _ snapshot: ClusterSnapshot) -> Plan {
+        self.recovery.addingStuckPods(plan, snapshot, self.view)
+    }
+
+    /// Whether the pod is terminating or being evicted.
+    package func countsAsLeaving(_ pod: ObservedPod) -> Bool { self.isLeaving(pod) }
+
+    /// Whether any pool is configured to buy nodes from.
+    package var hasPools: Bool { !self.templates.pools.isEmpty }
+
+    /// Gangs that leave all of their nodes because the cloud reclaims one of those nodes.
+    package var movingGangs: Set<PodGroupKey> { self.interrupted.movingGangs }
+
+    /// The planner's configuration for finding the pods that would still be pending: no preemption, and no extra
+    /// searches.
+    public var lookingAhead: PlannerConfiguration { self.view.lookingAhead }
+
+    /// Whether a notice may be deleted from the cloud's queue: Berth has acted on the notice, has recorded it as a
+    /// taint on the node, or has found that it concerns no node of this cluster.
+    ///
+    /// Call this after applying the notice. Leave an unsettled notice in the queue, because this process may exit
+    /// before it can act on the notice.
+    public func isSettled(_ notice: InterruptionNotice) -> Bool {
+        self.isLeader && self.interruptions.isSettled(notice, self.view)
+    }
+}

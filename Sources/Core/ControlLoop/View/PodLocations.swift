@@ -1,0 +1,103 @@
+import SchedulingModel
+
+/// Where pods are or will be, from what the watch has shown and what was decided. Both the loop and its view answer
+/// these questions.
+protocol PodLocations {
+    var configuration: ControlLoopConfiguration { get }
+    var cluster: ObservedState { get }
+    var decisions: PodDecisions { get }
+    var deadNodes: DeadNodes { get }
+    var now: Instant { get }
+}
+
+extension PodLocations {
+    var nodes: [NodeName: NodeState] { self.cluster.nodes }
+    var pods: [PodKey: ObservedPod] { self.cluster.pods }
+    var groups: [PodGroupKey: PodGroup] { self.cluster.groups }
+    var topology: Topology { self.cluster.topology }
+    var budgets: [DisruptionBudget] { self.cluster.budgets }
+    var hasSynced: Bool { self.cluster.hasSynced }
+
+    /// Whether the pod is terminating or being evicted. It still holds its capacity but no longer counts as a member of
+    /// its gang.
+    func isLeaving(_ pod: ObservedPod) -> Bool {
+        switch self.decisions[pod.state.key]?.kind {
+        case .evict, .gone: true
+        case .place, nil: pod.state.isTerminating
+        }
+    }
+
+    /// The node on which the pod is or will be.
+    func place(of pod: ObservedPod) -> NodeName? {
+        pod.state.node ?? pod.pinnedNode ?? self.decisions.assignment(of: pod.state.key)?.node
+    }
+
+    /// The pods that are or will be on the node, in no particular order.
+    func pods(on name: NodeName) -> [ObservedPod] {
+        let placed = self.decisions.byPod.compactMap { key, decision -> PodKey? in
+            if case .place(let assignment) = decision.kind, assignment.node == name { key } else { nil }
+        }
+        return self.cluster.pods(on: name)
+            + placed.compactMap { self.pods[$0] }.filter { $0.state.node == nil && $0.pinnedNode == nil }
+    }
+
+    /// Whether the node is one of `nodesInUse()`.
+    func isInUse(_ name: NodeName) -> Bool {
+        let isDead =
+            self.deadNodes.since[name].map { self.now >= $0 + self.configuration.unreadyMillis } ?? false
+        return self.pods(on: name).contains { !$0.state.isDaemonOrStaticPod && !(isDead && self.isLeaving($0)) }
+    }
+
+    /// Nodes that have pods or placements in progress. DaemonSet and static pods do not count, nor do terminating or
+    /// evicted pods on a node that has been not ready for `unreadyMillis`.
+    func nodesInUse() -> Set<NodeName> {
+        let users = self.pods.values.lazy.filter { !$0.state.isDaemonOrStaticPod }
+        let dead = self.deadNodes.names(atMillis: self.now, after: self.configuration.unreadyMillis)
+        guard !dead.isEmpty else { return Set(users.compactMap(self.place)) }
+        return Set(
+            users.compactMap { pod in
+                self.place(of: pod).flatMap { dead.contains($0) && self.isLeaving(pod) ? nil : $0 }
+            })
+    }
+
+    /// Whether the pod has been terminating for so long that the planner no longer expects its capacity to become free
+    /// soon.
+    func isTerminationOverdue(_ key: PodKey, _ now: Instant) -> Bool {
+        self.cluster.terminatingSince[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
+    }
+
+    // MARK: Evictions
+
+    /// Whether the PodDisruptionBudgets allow evicting all these pods. Pods without a node do not count against any
+    /// budget.
+    func budgetsAllow(_ keys: [PodKey]) -> Bool {
+        let running = keys.compactMap { self.pods[$0]?.state }.filter { $0.node != nil }
+        return self.budgets.allSatisfy { budget in
+            let count = running.count(where: budget.covers)
+            return count == 0 || count <= budget.disruptionsAllowed
+        }
+    }
+
+    /// The pods that each Job is losing, including those whose eviction is in progress.
+    var jobLosses: JobLosses {
+        let keys = Set(self.cluster.terminatingSince.keys).union(self.decisions.byPod.keys)
+        return JobLosses(
+            keys.lazy.compactMap { self.pods[$0] }.filter { $0.state.jobRetries != nil }.map { pod in
+                var state = pod.state
+                state.isTerminating = self.isLeaving(pod)
+                return state
+            })
+    }
+
+    /// For each of these pods, whether its controller replaces it if all are evicted together. A Job replaces only as
+    /// many pods as it has retries left, in the order of `keys`.
+    func areReplaced(_ keys: [PodKey]) -> [Bool] {
+        let pods = keys.map { self.pods[$0] }
+        let areSpared = self.jobLosses.spared(pods.compactMap { $0?.state })
+        var next = areSpared.makeIterator()
+        return pods.map { pod in
+            guard let pod else { return false }
+            return next.next() == true && pod.isRecreated
+        }
+    }
+}
