@@ -1,7 +1,7 @@
 /// The frozen view that one scheduling cycle decides from.
 ///
 /// Nodes are sorted by name, pods and groups by key, so equal clusters give equal snapshots, in whatever order they
-/// were read. `NodeIndex` and `PodIndex` are positions in these arrays and are valid only for their snapshot.
+/// were read. A position in one of these arrays is valid only for its snapshot.
 public struct ClusterSnapshot: Hashable, Sendable {
     public internal(set) var nodes: [NodeState]
     public internal(set) var pods: [PodState]

@@ -14,34 +14,7 @@ extension PodState: ComparedInPlace {
 
     @inline(__always)
     static func isSame(_ lhs: UnsafePointer<PodState>, _ rhs: UnsafePointer<PodState>) -> Bool {
-        Self.hasSameNumbers(lhs, rhs)
-            && lhs.pointee.key == rhs.pointee.key
-            && lhs.pointee.schedulingPhase == rhs.pointee.schedulingPhase
-            && lhs.pointee.labels == rhs.pointee.labels
-            && lhs.pointee.requests == rhs.pointee.requests
-            && lhs.pointee.deviceRequests == rhs.pointee.deviceRequests
-            && lhs.pointee.knownDevices == rhs.pointee.knownDevices
-            && lhs.pointee.claimedDevices == rhs.pointee.claimedDevices
-            && (lhs.pointee.boxedConstraints === rhs.pointee.boxedConstraints
-                || lhs.pointee.boxedConstraints == rhs.pointee.boxedConstraints)
-            && lhs.pointee.group == rhs.pointee.group
-            && lhs.pointee.nominatedNode == rhs.pointee.nominatedNode
-            && (lhs.pointee.jobRetries === rhs.pointee.jobRetries || lhs.pointee.jobRetries == rhs.pointee.jobRetries)
-            && lhs.pointee.boxedOrigins == rhs.pointee.boxedOrigins
-    }
-
-    @inline(__always)
-    private static func hasSameNumbers(_ lhs: UnsafePointer<PodState>, _ rhs: UnsafePointer<PodState>) -> Bool {
-        lhs.pointee.creationSeconds == rhs.pointee.creationSeconds
-            && lhs.pointee.priority == rhs.pointee.priority
-            && lhs.pointee.rank == rhs.pointee.rank
-            && lhs.pointee.deadline == rhs.pointee.deadline
-            && lhs.pointee.isTerminating == rhs.pointee.isTerminating
-            && lhs.pointee.mayPreempt == rhs.pointee.mayPreempt
-            && lhs.pointee.isDaemonOrStaticPod == rhs.pointee.isDaemonOrStaticPod
-            && lhs.pointee.isProtected == rhs.pointee.isProtected
-            && lhs.pointee.refusesDisruption == rhs.pointee.refusesDisruption
-            && lhs.pointee.isTerminationOverdue == rhs.pointee.isTerminationOverdue
+        lhs.pointee == rhs.pointee
     }
 }
 

@@ -1,4 +1,6 @@
 /// One pod as the planner sees it: the resources that it holds or requests, and its scheduling constraints.
+///
+/// Copies share their storage until one of them is changed, so a copy costs one reference.
 public struct PodState: Hashable, Sendable {
     /// Whether this planner has to place the pod.
     public enum SchedulingPhase: Hashable, Sendable {
@@ -17,23 +19,52 @@ public struct PodState: Hashable, Sendable {
         package static let awaitingMembers = Self.gatedElsewhere(gate: "")
     }
 
-    public var key: PodKey
-    public var schedulingPhase: SchedulingPhase
-    public var labels: [String: String]
+    var storage: Storage
+
+    public var key: PodKey {
+        get { self.storage.fields.key }
+        set { self.ownStorage().fields.key = newValue }
+    }
+    public var schedulingPhase: SchedulingPhase {
+        get { self.storage.fields.schedulingPhase }
+        set { self.ownStorage().fields.schedulingPhase = newValue }
+    }
+    public var labels: [String: String] {
+        get { self.storage.fields.labels }
+        set { self.ownStorage().fields.labels = newValue }
+    }
     /// Seconds since 1970; 0 if unknown.
-    public var creationSeconds: Int64
-    public var priority: Int32
+    public var creationSeconds: Int64 {
+        get { self.storage.fields.creationSeconds }
+        set { self.ownStorage().fields.creationSeconds = newValue }
+    }
+    public var priority: Int32 {
+        get { self.storage.fields.priority }
+        set { self.ownStorage().fields.priority = newValue }
+    }
     /// Effective requests: containers, init containers, sidecars and overhead. `pods`, which is always 1, is left out.
-    public var requests: ResourceAmounts
+    public var requests: ResourceAmounts {
+        get { self.storage.fields.requests }
+        set { self.ownStorage().fields.requests = newValue }
+    }
     /// The pod's device requests: the device resources in `requests`, and requests made by annotation.
-    public var deviceRequests: [DeviceRequest]
+    public var deviceRequests: [DeviceRequest] {
+        get { self.storage.fields.deviceRequests }
+        set { self.ownStorage().fields.deviceRequests = newValue }
+    }
     /// The devices that the API reports for the pod, or that are reserved for it on the node that it is pinned to. If
     /// the list is empty, the planner infers the devices from the node's allocation rule. The devices count as
     /// allocated only while the pod has a node.
-    public var knownDevices: [DeviceAssignment]
+    public var knownDevices: [DeviceAssignment] {
+        get { self.storage.fields.knownDevices }
+        set { self.ownStorage().fields.knownDevices = newValue }
+    }
     /// Devices that the pod holds through its claims, by position in its node's inventory. Empty if the pod has no
     /// node.
-    public var claimedDevices: [ClaimedDevice] = []
+    public var claimedDevices: [ClaimedDevice] {
+        get { self.storage.fields.claimedDevices }
+        set { self.ownStorage().fields.claimedDevices = newValue }
+    }
     public var constraints: SchedulingConstraints {
         get { self.boxedConstraints?.value ?? SchedulingConstraints() }
         set { self.boxedConstraints = ConstraintsBox(newValue) }
@@ -81,37 +112,76 @@ public struct PodState: Hashable, Sendable {
 
     /// Nil if the pod has no constraints, which is the usual case. This saves memory, because pods make up most of a
     /// large snapshot. Equality first compares the references, and then the values without a copy.
-    public private(set) var boxedConstraints: ConstraintsBox?
+    public private(set) var boxedConstraints: ConstraintsBox? {
+        get { self.storage.fields.boxedConstraints }
+        set { self.ownStorage().fields.boxedConstraints = newValue }
+    }
     /// The leaf group that the pod is a member of.
-    public var group: PodGroupKey?
+    public var group: PodGroupKey? {
+        get { self.storage.fields.group }
+        set { self.ownStorage().fields.group = newValue }
+    }
     /// The pod's position in the group's ring.
-    public var rank: Int?
+    public var rank: Int? {
+        get { self.storage.fields.rank }
+        set { self.ownStorage().fields.rank = newValue }
+    }
     /// Whether the pod is being deleted. It holds its resources until it is gone.
-    public var isTerminating: Bool
+    public var isTerminating: Bool {
+        get { self.storage.fields.isTerminating }
+        set { self.ownStorage().fields.isTerminating = newValue }
+    }
     /// The node where a preemptor waits for its victims to terminate. Other pods may still be placed there.
-    public var nominatedNode: NodeName?
+    public var nominatedNode: NodeName? {
+        get { self.storage.fields.nominatedNode }
+        set { self.ownStorage().fields.nominatedNode = newValue }
+    }
     /// Whether the pod may preempt others (`preemptionPolicy` is not `Never`).
-    public var mayPreempt: Bool
+    public var mayPreempt: Bool {
+        get { self.storage.fields.mayPreempt }
+        set { self.ownStorage().fields.mayPreempt = newValue }
+    }
     /// A DaemonSet pod or static pod cannot run on another node, so it is never preempted.
-    public var isDaemonOrStaticPod: Bool
+    public var isDaemonOrStaticPod: Bool {
+        get { self.storage.fields.isDaemonOrStaticPod }
+        set { self.ownStorage().fields.isDaemonOrStaticPod = newValue }
+    }
     /// Whether the pod must not be preempted: it is a system component of the cluster, or Berth is still acting on the
     /// pod or its gang.
-    public var isProtected = false
+    public var isProtected: Bool {
+        get { self.storage.fields.isProtected }
+        set { self.ownStorage().fields.isProtected = newValue }
+    }
     /// Whether the pod must not be moved to save cost: `karpenter.sh/do-not-disrupt` and similar annotations.
     /// Preemption ignores this.
-    public var refusesDisruption = false
+    public var refusesDisruption: Bool {
+        get { self.storage.fields.refusesDisruption }
+        set { self.ownStorage().fields.refusesDisruption = newValue }
+    }
     /// When the pod's work must be finished, and how long it takes.
-    public var deadline: WorkDeadline?
+    public var deadline: WorkDeadline? {
+        get { self.storage.fields.deadline }
+        set { self.ownStorage().fields.deadline = newValue }
+    }
     /// How the pod's Job reacts to losing it. Nil for pods without a Job.
-    public var jobRetries: JobRetries?
+    public var jobRetries: JobRetries? {
+        get { self.storage.fields.jobRetries }
+        set { self.ownStorage().fields.jobRetries = newValue }
+    }
     /// The pod has been terminating for so long that its capacity is no longer expected to become free soon.
-    public var isTerminationOverdue = false
+    public var isTerminationOverdue: Bool {
+        get { self.storage.fields.isTerminationOverdue }
+        set { self.ownStorage().fields.isTerminationOverdue = newValue }
+    }
     /// Where the pod's requests come from. Only for messages.
     public var origins: DemandOrigins {
         get { self.boxedOrigins?.value ?? DemandOrigins() }
         set { self.boxedOrigins = DemandOriginsBox(newValue) }
     }
-    var boxedOrigins: DemandOriginsBox?
+    private var boxedOrigins: DemandOriginsBox? {
+        get { self.storage.fields.boxedOrigins }
+        set { self.ownStorage().fields.boxedOrigins = newValue }
+    }
 
     public init(
         key: PodKey, schedulingPhase: SchedulingPhase = .pending, labels: [String: String] = [:],
@@ -121,21 +191,12 @@ public struct PodState: Hashable, Sendable {
         group: PodGroupKey? = nil, rank: Int? = nil, isTerminating: Bool = false, nominatedNode: NodeName? = nil,
         mayPreempt: Bool = true, isDaemonOrStaticPod: Bool = false
     ) {
-        self.key = key
-        self.schedulingPhase = schedulingPhase
-        self.labels = labels
-        self.creationSeconds = creationSeconds
-        self.priority = priority
-        self.requests = requests
-        self.deviceRequests = deviceRequests
-        self.knownDevices = knownDevices
-        self.boxedConstraints = ConstraintsBox(constraints)
-        self.group = group
-        self.rank = rank
-        self.isTerminating = isTerminating
-        self.nominatedNode = nominatedNode
-        self.mayPreempt = mayPreempt
-        self.isDaemonOrStaticPod = isDaemonOrStaticPod
+        self.storage = Storage(
+            Fields(
+                key: key, schedulingPhase: schedulingPhase, labels: labels, creationSeconds: creationSeconds,
+                priority: priority, requests: requests, deviceRequests: deviceRequests, knownDevices: knownDevices,
+                boxedConstraints: ConstraintsBox(constraints), group: group, rank: rank, isTerminating: isTerminating,
+                nominatedNode: nominatedNode, mayPreempt: mayPreempt, isDaemonOrStaticPod: isDaemonOrStaticPod))
     }
 
     public var node: NodeName? {

@@ -42,12 +42,16 @@ extension ClusterSnapshot {
     public mutating func apply(_ changes: SnapshotChanges) -> [Int32]? {
         _ = Self.merge(changes.nodes, removing: changes.removedNodes, into: &self.nodes) { $0.name }
         let moves = Self.merge(changes.pods, removing: changes.removedPods, into: &self.pods) { $0.key }
+        self.replaceLists(changes)
+        return moves
+    }
+
+    private mutating func replaceLists(_ changes: SnapshotChanges) {
         if let groups = changes.groups { self.groups = groups.sorted { $0.key < $1.key } }
         if let topology = changes.topology { self.topology = topology }
         if let budgets = changes.budgets {
             self.budgets = budgets.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) }
         }
-        return moves
     }
 
     /// Replaces objects at known positions. Nothing is added or removed. An object whose position is nil is skipped.
@@ -64,7 +68,7 @@ extension ClusterSnapshot {
             precondition(self.pods[position].key == pod.key, "\(pod.key) replaces \(self.pods[position].key)")
             self.pods[position] = pod
         }
-        if let groups = changes.groups { self.groups = groups.sorted { $0.key < $1.key } }
+        self.replaceLists(changes)
     }
 
     /// Compares two lists sorted by key. Returns the objects that are new or changed in `new`, and the keys that occur
@@ -144,27 +148,39 @@ extension ClusterSnapshot {
         let object: Object?
     }
 
+    /// Up to this many edits are made in place. Each moves the later objects in memory, which is much faster than
+    /// copying them to a new array one by one.
+    private static let editsInPlace = 16
+
     private static func splice<Object>(_ edits: [Edit<Object>], into objects: inout [Object]) -> [Int32] {
+        let isInPlace = edits.count <= Self.editsInPlace
         var result: [Object] = []
         var moves: [Int32] = []
-        result.reserveCapacity(objects.count + edits.count)
+        if !isInPlace { result.reserveCapacity(objects.count + edits.count) }
         moves.reserveCapacity(objects.count + edits.count)
         var next = 0
         func keep(upTo end: Int) {
-            result += objects[next..<end]
+            if !isInPlace { result += objects[next..<end] }
             moves += Int32(next)..<Int32(end)
             next = end
         }
         for edit in edits {
             keep(upTo: edit.position)
             if let object = edit.object {
-                result.append(object)
+                if !isInPlace { result.append(object) }
                 moves.append(edit.isNew ? -1 : Int32(edit.position))
             }
             if !edit.isNew { next += 1 }
         }
         keep(upTo: objects.count)
-        objects = result
+        guard isInPlace else {
+            objects = result
+            return moves
+        }
+        for edit in edits.reversed() {
+            let replaced = edit.position..<edit.position + (edit.isNew ? 0 : 1)
+            objects.replaceSubrange(replaced, with: edit.object.map { [$0] } ?? [])
+        }
         return moves
     }
 }
