@@ -9,7 +9,7 @@ protocol PodClassKey: Sendable {
 
 /// Finds the class of a pod without hashing the whole pod. Classes are numbered in order of appearance.
 struct EqualPods<Key: PodClassKey>: Sendable {
-    private var keys: [Key] = []
+    private(set) var keys: [Key] = []
     private var numbersByFingerprint: [UInt64: [Int32]] = [:]
     /// The class to try first, because equal pods are adjacent.
     private var last = 0

@@ -112,9 +112,9 @@ struct FillAssembly {
 
     /// The unused places of each node in the previous plan that still fit together.
     private func kept(from previous: FillPlan) -> [Int32: [FillItem]] {
-        var positions: [Int?] = []
-        for shape in previous.problem.shapes {
-            positions.append(self.problem.shapes.firstIndex { $0.shape == shape.shape })
+        var positions = [Int?](repeating: nil, count: previous.problem.shapes.count)
+        for (position, shape) in self.problem.shapes.enumerated() {
+            if let earlier = previous.position(ofShape: shape.shape) { positions[earlier] = position }
         }
         var byNode: [Int32: [(shape: Int, device: Int32)]] = [:]
         for (shape, places) in previous.places.enumerated() {

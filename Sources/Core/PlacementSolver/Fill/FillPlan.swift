@@ -22,14 +22,14 @@ struct FillPlan: Sendable {
     }
 
     /// The number of this plan among the plans of one state.
-    private let number: Int32
+    let number: Int32
 
-    let problem: FillProblem
+    private(set) var problem: FillProblem
     /// The position in `problem.shapes` for each solver shape; -1 for a shape unknown to the plan. Newer shapes are
     /// beyond the end.
-    private let positionByShape: [Int32]
+    private var positionByShape: [Int32]
     /// The position in `problem.resourceRows` for each solver row; -1 for a row that the plan ignores.
-    private let planRowBySolverRow: [Int32]
+    private var planRowBySolverRow: [Int32]
     /// The value of one more expected pod of each shape. The next plan starts from these prices.
     let prices: [Double]
     /// The total value of all places when the plan was made, in devices.
@@ -50,6 +50,8 @@ struct FillPlan: Sendable {
     private(set) var unitSlack: [Int32]
     /// For each solver shape, the similar shapes whose places it can use. Nil until first needed.
     private var substitutes: [[Int]?] = []
+    /// Finds the position in `problem.shapes` of a pod. Nil for a plan that stays in the state that made it.
+    var keys: EqualPods<ShapeKey>?
 
     /// - Parameters:
     ///   - places: By shape, in order of preference.
@@ -62,9 +64,7 @@ struct FillPlan: Sendable {
     ) {
         var positions = [Int32](repeating: -1, count: solverShapeCount)
         for (position, shape) in problem.shapes.enumerated() { positions[shape.shape] = Int32(position) }
-        var rows = [Int32](repeating: -1, count: solverRowCount)
-        for (position, row) in problem.resourceRows.enumerated() { rows[row] = Int32(position) }
-        self.planRowBySolverRow = rows
+        self.planRowBySolverRow = Self.planRows(problem.resourceRows, solverRowCount: solverRowCount)
         self.number = number
         self.problem = problem
         self.placeByPod = Array(repeating: nil, count: podCount)
@@ -76,6 +76,12 @@ struct FillPlan: Sendable {
         self.takenPrefix = Array(repeating: 0, count: places.count)
         self.slack = slack
         self.unitSlack = unitSlack
+    }
+
+    private static func planRows(_ resourceRows: [Int], solverRowCount: Int) -> [Int32] {
+        var rows = [Int32](repeating: -1, count: solverRowCount)
+        for (position, row) in resourceRows.enumerated() where row >= 0 { rows[row] = Int32(position) }
+        return rows
     }
 
     func position(ofShape shape: Int) -> Int? {
@@ -124,6 +130,25 @@ struct FillPlan: Sendable {
 
     func need(_ shape: Int, row: Int) -> Int64 { self.problem.needs[shape * self.problem.resourceRows.count + row] }
 
+    // MARK: Another state
+
+    /// Forgets the numbers of pods, shapes and resources, because the plan moves to another state of the same nodes.
+    ///
+    /// - Parameter resourceRows: The new state's row for each of the plan's resources; -1 if it has none.
+    mutating func renumber(resourceRows: [Int], solverRowCount: Int, podCount: Int) {
+        self.problem.resourceRows = resourceRows
+        self.planRowBySolverRow = Self.planRows(resourceRows, solverRowCount: solverRowCount)
+        self.placeByPod = Array(repeating: nil, count: podCount)
+        self.positionByShape = []
+        self.substitutes = []
+    }
+
+    /// Looks up the next shape of the state to which the plan has moved.
+    mutating func addShape(of example: PodState) {
+        guard self.keys != nil else { return }
+        self.positionByShape.append(Int32(self.keys?.number(of: 0, in: [example]) ?? -1))
+    }
+
     // MARK: Taking places
 
     func reference(shape: Int, index: Int) -> PlaceReference {
@@ -152,7 +177,7 @@ struct FillPlan: Sendable {
         return reference
     }
 
-    private mutating func setTaken(_ reference: PlaceReference, _ isTaken: Bool) {
+    mutating func setTaken(_ reference: PlaceReference, _ isTaken: Bool) {
         let (shape, index) = (Int(reference.shape), Int(reference.index))
         self.places[shape][index].isTaken = isTaken
         let sign: Int64 = isTaken ? 1 : -1
@@ -175,7 +200,13 @@ struct FillPlan: Sendable {
     @inline(__always)
     mutating func book(node: Int, solverRow: Int, amount: Int64) {
         let row = Int(self.planRowBySolverRow[solverRow])
-        if row >= 0 { self.slack[node * self.problem.resourceRows.count + row] += amount }
+        if row >= 0 { self.book(node: node, planRow: row, amount: amount) }
+    }
+
+    @inline(__always)
+    mutating func book(node: Int, planRow: Int, amount: Int64) {
+        let position = node * self.problem.resourceRows.count + planRow
+        self.slack[position] = self.slack[position].addingSaturated(amount)
     }
 
     /// The slack of a node in one resource, plus the amount that a place of `shape` reserves there. Unlimited for a
@@ -244,7 +275,7 @@ struct FillPlan: Sendable {
 
     /// The cost, in devices, if a pod with this profile uses a place reserved for the shape `other`. Nil if the pod's
     /// device request does not fit that place.
-    private func distance(from profile: Profile, to other: Int) -> Double? {
+    func distance(from profile: Profile, to other: Int) -> Double? {
         var distance = 0.0
         switch (profile.device, self.problem.shapes[other].device) {
         case (.none, .none): break

@@ -73,9 +73,14 @@ struct FillProblemBuilder {
     static func device(of shape: Int, in state: SolverState, partRow: Int?) -> FillShape.Device? {
         let constraints = state.classes.shapes[shape].constraints
         guard constraints.hostPorts.isEmpty, constraints.deviceChoices.isEmpty else { return nil }
-        let requests = state.classes.shapes[shape].deviceRequests
+        let shape = state.classes.shapes[shape]
+        return Self.device(of: shape.deviceRequests, poolRow: shape.poolRow, partRow: partRow)
+    }
+
+    /// - Parameter poolRow: The pool row of the first request.
+    static func device(of requests: [DeviceRequest], poolRow: Int?, partRow: Int?) -> FillShape.Device? {
         guard let request = requests.first else { return FillShape.Device.none }
-        guard requests.count == 1, let row = state.classes.shapes[shape].poolRow else { return nil }
+        guard requests.count == 1, let row = poolRow else { return nil }
         switch request.kind {
         case .whole, .slot, .mig: return .units(row: row, count: request.count)
         case .fraction: return request.count == 1 && row == partRow ? .part : nil
@@ -113,7 +118,7 @@ struct FillProblemBuilder {
     /// its share of the device's memory.
     ///
     /// - Parameter roundsDown: If true, only the share of memory counts if it is known, and the result is rounded down.
-    private static func partSize(_ request: DeviceRequest, _ pool: DevicePool?, roundsDown: Bool) -> Int32 {
+    static func partSize(_ request: DeviceRequest, _ pool: DevicePool?, roundsDown: Bool) -> Int32 {
         let declared = Int64(request.thousandthsPerDevice ?? 0)
         guard let pool, let memory = pool.memoryMiBPerDevice, memory > 0, let asked = request.memoryMiB(on: pool) else {
             return Int32(clamping: max(1, declared))

@@ -57,7 +57,7 @@ struct FillItem: Hashable {
 struct FillProblem {
     var shapes: [FillShape]
     /// Rows of the solver's matrix of free amounts that any of the shapes requests.
-    let resourceRows: [Int]
+    var resourceRows: [Int]
     /// `needs[shape * resourceRows.count + row]`, in the resource's unit.
     let needs: [Int64]
     /// For each entry of `resourceRows`, the cluster's allocatable amount divided by its number of devices. Differences

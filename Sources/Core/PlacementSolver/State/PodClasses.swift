@@ -19,6 +19,9 @@ struct PodClasses: Sendable {
 
     init(podCount: Int) { self.classByPod = Array(repeating: -1, count: podCount) }
 
+    /// One per shape.
+    var keys: [ShapeKey] { self.equalPods.keys }
+
     /// The class of a pod if it is already known, else -1.
     @inline(__always)
     func known(_ pod: Int) -> Int { self.shapes.isEmpty ? -1 : Int(self.classByPod[pod]) }

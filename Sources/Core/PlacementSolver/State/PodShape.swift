@@ -42,7 +42,7 @@ extension DeviceRequest.Kind {
 
 /// The fields of a pod that determine its shape. The key stores the first pod found with that shape as an example.
 struct ShapeKey: PodClassKey {
-    private let example: PodState
+    let example: PodState
     private let looksAtPods: Bool
 
     init(_ pod: PodState) {

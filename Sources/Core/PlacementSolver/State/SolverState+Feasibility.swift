@@ -133,7 +133,7 @@ extension SolverState {
     }
 
     /// Whether a pod with a node may have an anti-affinity term that matches this pod.
-    func mayBeKeptAway(_ pod: Int) -> Bool { self.counters.mayKeepAway(pod, in: self.snapshot.pods) }
+    package func mayBeKeptAway(_ pod: Int) -> Bool { self.counters.mayKeepAway(pod, in: self.snapshot.pods) }
 
     /// Checks topology spread, affinity and anti-affinity against all pods that currently have nodes.
     func neighboursAllow(_ pod: Int, _ shape: Int, on node: Int) -> Bool {

@@ -49,6 +49,14 @@ extension SolverState {
         return counts
     }
 
+    /// For each node, the amount of a resource that no pod requests.
+    package func freeAmounts(of resource: ResourceName) -> [Int64] {
+        guard let row = self.cluster.row(of: resource) else {
+            return self.snapshot.nodes.map { $0.allocatable[resource] }
+        }
+        return (0..<self.nodeCount).map { self.occupancy.free[$0 * self.cluster.rowCount + row] }
+    }
+
     /// The nodes on which the pod currently fits, ignoring the constraints of its gang.
     public mutating func fittingNodes(of pod: Int) -> NodeBitset {
         let capacity = CountableLeaf(pods: [pod], shape: self.shape(of: pod)).capacity(in: self.everyNode, &self)
