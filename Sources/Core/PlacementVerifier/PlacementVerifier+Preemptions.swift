@@ -2,14 +2,13 @@ import SchedulingModel
 
 /// Rules for evictions: which pods may be evicted, for which pods, and whether the evictions are enough.
 extension PlacementVerifier {
-    func preemptionViolations(in plan: Plan) -> [Violation] {
+    /// - Parameter isPending: Whether the plan leaves the pod pending.
+    func preemptionViolations(in plan: Plan, isPending: (PodKey) -> Bool) -> [Violation] {
         guard !plan.preemptions.isEmpty else { return [] }
         var violations: [Violation] = []
         var (victims, reserved): (Set<PodKey>, Set<PodKey>) = ([], [])
-        let pending = Set(plan.pending.map(\.pod))
         for preemption in plan.preemptions {
-            for key in preemption.reservations.map(\.pod) where !pending.contains(key) || !reserved.insert(key).inserted
-            {
+            for key in preemption.reservations.map(\.pod) where !isPending(key) || !reserved.insert(key).inserted {
                 violations.append(Violation(.preemptorNotPending, pod: key))
             }
             violations += self.rightViolations(preemption)

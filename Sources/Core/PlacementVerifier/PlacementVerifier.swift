@@ -24,8 +24,9 @@ public struct PlacementVerifier: Sendable {
     ///   spread.
     public func violations(in plan: Plan) -> [Violation] {
         let (replay, violations) = self.replayed(plan.assignments)
+        let pending = plan.preemptions.isEmpty ? [] : Set(plan.pending.map(\.pod))
         return violations + replay.reportViolations(in: plan) + replay.pendingViolations(in: plan)
-            + replay.summaryViolations(in: plan) + self.preemptionViolations(in: plan)
+            + replay.summaryViolations(in: plan) + self.preemptionViolations(in: plan, isPending: pending.contains)
     }
 
     /// Every rule that the assignments break. Does not check a plan's reports on groups, pending pods and totals.

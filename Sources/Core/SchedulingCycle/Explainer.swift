@@ -48,6 +48,9 @@ struct Explainer {
 
     private var snapshot: ClusterSnapshot { self.onFacts.search.state.snapshot }
 
+    /// Stands for a refusal whose reason is not wanted.
+    private static let unexplained = Diagnosis.Explanation(reason: .insufficientResource, evidence: Evidence())
+
     // MARK: Single pods
 
     /// Reuses the explanation of an equal pod that was refused earlier, without a new search. This is correct because
@@ -71,7 +74,7 @@ struct Explainer {
             return
         }
         self.diagnosisCount += 1
-        self.note([pod], self.explanation(of: pod, refusedBy: state))
+        self.note([pod], self.configuration.explains ? self.explanation(of: pod, refusedBy: state) : Self.unexplained)
         self.knownRefusals[key] = self.answerByPod[pod]
     }
 
@@ -102,6 +105,7 @@ struct Explainer {
     // MARK: Gangs
 
     mutating func explain(_ outcome: GangOutcome, of group: Int, _ pods: [Int], refusedBy state: SolverState) {
+        guard self.configuration.explains else { return }
         if case .satisfied = outcome {
             return self.explainLeftOver(pods, of: group, refusedBy: state)
         }

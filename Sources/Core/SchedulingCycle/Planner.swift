@@ -1,4 +1,4 @@
-import PlacementSolver
+package import PlacementSolver
 public import PlacementVerifier
 public import SchedulingModel
 
@@ -32,16 +32,38 @@ public struct Planner: Sendable {
     public func plan(
         _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil
     ) throws(RefusedPlan) -> Plan {
-        var facts = compiled.facts(of: snapshot, after: changes)
-        facts.deallocateAbandonedClaims()
+        try self.verifiedPlan(compiled.facts(of: snapshot, after: changes), following: nil)
+    }
+
+    /// Like `plan(_:)`, with a fill plan that was computed earlier for the same nodes.
+    package func plan(_ snapshot: ClusterSnapshot, following fillPlan: KeptFillPlan?) throws(RefusedPlan) -> Plan {
+        var compiled = CompiledCluster()
+        return try self.verifiedPlan(compiled.facts(of: snapshot, after: nil), following: fillPlan)
+    }
+
+    private func verifiedPlan(_ facts: SolverState, following fillPlan: KeptFillPlan?) throws(RefusedPlan) -> Plan {
+        let facts = Self.prepared(facts, following: fillPlan)
         return try self.plan(facts, verifiedBy: PlacementVerifier(snapshot: facts.snapshot).violations(in:))
     }
 
-    /// Plans until `verify` finds no violation. Each refusal sets aside the workloads that it names.
+    static func prepared(_ facts: SolverState, following fillPlan: KeptFillPlan?) -> SolverState {
+        var facts = facts
+        facts.deallocateAbandonedClaims()
+        if let fillPlan { facts.follow(fillPlan) }
+        return facts
+    }
+
     func plan(_ facts: SolverState, verifiedBy verify: (Plan) -> [Violation]) throws(RefusedPlan) -> Plan {
+        try Self.contained(facts, verifiedBy: verify) { self.unverifiedPlan(facts, without: $0) }
+    }
+
+    /// Plans until `verify` finds no violation. Each refusal sets aside the workloads that it names.
+    static func contained(
+        _ facts: SolverState, verifiedBy verify: (Plan) -> [Violation], _ makePlan: (Containment) -> Plan
+    ) throws(RefusedPlan) -> Plan {
         var containment = Containment()
         while true {
-            let plan = self.unverifiedPlan(facts, without: containment)
+            let plan = makePlan(containment)
             let violations = verify(plan)
             if violations.isEmpty { return plan }
             guard containment.setAside(for: violations, in: plan, facts) else {

@@ -20,6 +20,11 @@ public struct PlannerConfiguration: Hashable, Sendable {
     /// The step limit of all searches for victims in one plan. A step is one trial placement; a gang counts as twenty.
     /// One search may use at most an eighth of the remaining steps. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000
+    /// Whether to find out why pods stay pending. Only `Placer` does without.
+    var explains = true
+    /// Whether a plan computes fill plans and repacks nodes for its own pending pods. If not, it follows the fill plan
+    /// that it is given, or packs by best fit.
+    package var computesFillPlans = true
 
     public init() {}
 }

@@ -23,6 +23,8 @@ struct PreemptionRecord {
     /// Pods and gangs that will fit once the terminating pods are gone. Pods of lower priority must not take that
     /// capacity in the meantime.
     var patient: [DemandUnit] = []
+    /// The pods of all units that have been in `patient`.
+    var patientPods: [Int] = []
     /// How many more pods or gangs that cannot preempt may be checked for whether they fit once the terminating pods
     /// are gone.
     var patientTrialsLeft = 64
@@ -101,7 +103,10 @@ extension PlanningCycle {
         guard let victims = result.victims, isReserved else {
             let forbidden = result.victims == nil && mayEvict ? self.forbiddenEvictions(search) : nil
             self.state.rollback(to: start)
-            if result.victims != nil { self.preemption.patient.append(unit) }
+            if result.victims != nil {
+                self.preemption.patient.append(unit)
+                self.preemption.patientPods += pods
+            }
             if let forbidden { self.explainer.setFix(forbidden, of: pods) }
             if result.victims == nil, case .pod = unit.subject { self.preemption.hopeless[key] = .some(forbidden) }
             return false

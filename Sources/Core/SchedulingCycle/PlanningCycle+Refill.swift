@@ -18,6 +18,7 @@ extension PlanningCycle {
     ///   - waiting: The units that found no node.
     /// - Returns: The units that are still waiting, in the order of `units`.
     mutating func refilled(_ units: ArraySlice<DemandUnit>, waiting: [DemandUnit]) -> [DemandUnit] {
+        guard self.configuration.computesFillPlans else { return waiting }
         let singles = units.compactMap { unit -> Int? in
             guard case .pod(let pod) = unit.subject, self.state.isRefillable(pod) else { return nil }
             return pod

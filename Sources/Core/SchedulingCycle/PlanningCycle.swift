@@ -160,9 +160,7 @@ struct PlanningCycle {
         var plan = Plan()
         plan.preemptions = self.preemption.preemptions
         var ranks = MemberRanks(self.state.groups)
-        plan.assignments = self.placedPods.map { pod in
-            self.assignment(of: pod, rank: ranks.rank(of: pod, in: self.snapshot))
-        }
+        plan.assignments = self.assignments(&ranks)
         plan.groups = self.groupPlacements(&ranks)
         self.explainer.markClaimFixes(after: self.state)
         plan.pending = self.explainer.pendingPods()
@@ -170,6 +168,11 @@ struct PlanningCycle {
         plan.summary.pendingPods = plan.pending.count
         self.addFreeCapacity(to: &plan)
         return plan
+    }
+
+    /// In the order of the decisions.
+    func assignments(_ ranks: inout MemberRanks) -> [Assignment] {
+        self.placedPods.map { self.assignment(of: $0, rank: ranks.rank(of: $0, in: self.snapshot)) }
     }
 
     /// The pod's node and devices in this plan.

@@ -1,0 +1,34 @@
+import PlacementSolver
+import PlacementVerifier
+import SchedulingModel
+
+/// The verified decisions of one `PlanningCycle`, without reasons, reports or totals.
+struct PlacementRound {
+    /// Only `assignments`, `preemptions` and `setAside` are filled in.
+    private(set) var plan = Plan()
+    /// The node that each pod got, or that is reserved for it.
+    private(set) var nodes: [PodKey: NodeName] = [:]
+    /// Pods that will fit once the terminating pods are gone.
+    private(set) var patientPods: Set<PodKey> = []
+
+    /// A round that decides nothing.
+    init() {}
+
+    init(_ facts: SolverState, _ configuration: PlannerConfiguration) throws(RefusedPlan) {
+        let verify = { PlacementVerifier.violations(ofDecisionsIn: $0, facts.snapshot) }
+        self.plan = try Planner.contained(facts, verifiedBy: verify) { containment in
+            var cycle = PlanningCycle(facts.snapshot, facts, configuration)
+            cycle.placeDemand(without: containment)
+            let snapshot = facts.snapshot
+            self.nodes = [:]
+            for pod in cycle.placedPods + cycle.preemption.reserved {
+                self.nodes[snapshot.pods[pod].key] = cycle.state.node(of: pod).map { snapshot.nodes[$0].name }
+            }
+            self.patientPods = Set(cycle.preemption.patientPods.map { snapshot.pods[$0].key })
+            var ranks = MemberRanks(cycle.state.groups)
+            var plan = Plan(assignments: cycle.assignments(&ranks), preemptions: cycle.preemption.preemptions)
+            plan.setAside = containment.workloads(facts)
+            return plan
+        }
+    }
+}

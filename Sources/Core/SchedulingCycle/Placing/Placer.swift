@@ -1,0 +1,238 @@
+package import PlacementSolver
+package import SchedulingModel
+
+/// The quick half of planning: places and preempts like `Planner`, but tries only the workloads that a change can
+/// affect. It explains nothing, and computes no fill plan.
+///
+/// Protocol of use: 1. `take` each new snapshot with its changes; 2. call `place`, and again while `hasWork`;
+/// 3. run `fillRequest` elsewhere when `wantsFillPlan`, and `take` its result.
+///
+/// The solver's state holds the bound pods and the *active* workloads: those that are new or have changed, those that
+/// are due for another try, and those to which the last plan gave capacity. A workload that gets none waits in the
+/// `Backlog`.
+package struct Placer: Sendable {
+    private let configuration: PlannerConfiguration
+    /// Never holds a decision.
+    private var state = SolverState(ClusterSnapshot(nodes: [], pods: []))
+    private var directory = WorkloadDirectory()
+    private var backlog = Backlog()
+    private var gain = CapacityGain()
+    private var fill = FillKeeper()
+    private var active: Set<Workload> = []
+    /// Whether `retry` has made workloads active that are not in `state` yet.
+    private var hasRetries = false
+    /// The pods without a node that are in `state`.
+    private var admitted: [PodKey: PodState] = [:]
+    /// The gangs of `admitted`. Nil if the groups in `state` are outdated for another reason.
+    private var admittedGangs: Set<PodGroupKey>?
+    /// The nodes that the last plan assigned or reserved.
+    private var plannedNodes: [PodKey: NodeName] = [:]
+    /// How many workloads all plans so far have tried.
+    package private(set) var trialCount = 0
+
+    /// The most pods from the backlog that one plan tries. It bounds the time for which a new pod waits for them.
+    private static let retriedPodLimit = 256
+
+    package init(configuration: PlannerConfiguration) {
+        var configuration = configuration
+        configuration.explains = false
+        configuration.searchesFixes = false
+        configuration.computesFillPlans = false
+        self.configuration = configuration
+    }
+
+    // MARK: Changes
+
+    /// - Parameter changes: The difference from the previous snapshot; nil if unknown.
+    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a pod also moves the numbers of the bound pods
+    ///   in memory. Adding or removing a node compiles the cluster again.
+    package mutating func take(_ snapshot: ClusterSnapshot, after changes: SnapshotChanges?) {
+        let changes = changes ?? self.allChanges(to: snapshot)
+        var facts = changes
+        (facts.pods, facts.removedPods, facts.groups) = ([], [], nil)
+        if let groups = changes.groups {
+            for gang in self.directory.replaceGroups(by: groups) { self.activate(.gang(gang)) }
+            self.admittedGangs = nil
+        }
+        self.noteNodes(changes)
+        for pod in changes.pods { self.replace(pod.key, by: pod, &facts, snapshot) }
+        for key in changes.removedPods { self.replace(key, by: nil, &facts, snapshot) }
+        self.update(with: facts)
+    }
+
+    /// The difference between what was taken so far and a snapshot.
+    private func allChanges(to snapshot: ClusterSnapshot) -> SnapshotChanges {
+        let known = self.state.snapshot
+        var changes = ClusterSnapshot(
+            nodes: known.nodes, pods: known.pods.filter { $0.node != nil } + self.directory.unboundPods,
+            topology: known.topology, budgets: known.budgets
+        ).changes(to: snapshot)
+        changes.groups = snapshot.groups
+        return changes
+    }
+
+    private mutating func noteNodes(_ changes: SnapshotChanges) {
+        let known = self.state.snapshot
+        let keepsDevices = changes.nodes.allSatisfy { node in
+            known.nodeIndex(of: node.name).map { known.nodes[$0].devicePools == node.devicePools } ?? false
+        }
+        if !keepsDevices || !changes.removedNodes.isEmpty { self.fill.losePlan() }
+        for node in changes.nodes { self.gain.note(node.name) }
+        // The labels of a node say which pods share a domain with it, and a gang may have lost a member with its node.
+        let movesDomains = changes.nodes.contains { node in
+            known.nodeIndex(of: node.name).map { known.nodes[$0].labels != node.labels } ?? false
+        }
+        if movesDomains || changes.topology != nil || !changes.removedNodes.isEmpty { self.gain.noteEverywhere() }
+    }
+
+    /// Records a new, changed or removed pod, and adds it to `facts` if the solver's state has to follow.
+    private mutating func replace(
+        _ key: PodKey, by new: PodState?, _ facts: inout SnapshotChanges, _ snapshot: ClusterSnapshot
+    ) {
+        let old =
+            self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
+        self.directory.replace(old, by: new)
+        self.gain.note(from: old, to: new)
+        for pod in [old, new] {
+            guard let pod, pod.node == nil || pod.group != nil else { continue }
+            self.activate(self.directory.workload(of: pod))
+        }
+        if old?.node != new?.node {
+            if let old { self.fill.note(old, isBound: false, in: snapshot) }
+            if let new { self.fill.note(new, isBound: true, in: snapshot) }
+        }
+        let (oldGang, newGang) = (old?.node == nil ? nil : old?.group, new?.node == nil ? nil : new?.group)
+        if oldGang != newGang { self.admittedGangs = nil }
+        if let new, new.node != nil {
+            facts.pods.append(new)
+            self.admitted[key] = nil
+        } else if let old, old.node != nil {
+            // `update` removes the pod from the state, unless it is active.
+            self.admitted[key] = old
+        }
+    }
+
+    private mutating func activate(_ workload: Workload) {
+        self.backlog.remove(workload)
+        self.active.insert(workload)
+    }
+
+    /// Applies changes of nodes and bound pods to the solver's state, and exchanges its pods without a node for those of
+    /// the active workloads.
+    private mutating func update(with facts: SnapshotChanges) {
+        var changes = facts
+        var pods: [PodKey: PodState] = [:]
+        var gangs: Set<PodGroupKey> = []
+        for workload in self.active {
+            let members = self.directory.unboundPods(of: workload)
+            guard members.contains(where: \.takesPartInPlacing) else {
+                self.active.remove(workload)
+                continue
+            }
+            if case .gang(let gang) = workload { gangs.insert(gang) }
+            for pod in members { pods[pod.key] = pod }
+        }
+        changes.pods += pods.values.filter { self.admitted[$0.key] != $0 }
+        changes.pods.sort { $0.key < $1.key }
+        changes.removedPods = self.admitted.keys.filter { pods[$0] == nil }
+        if gangs != self.admittedGangs {
+            changes.groups = gangs.union(self.directory.runningGangs).flatMap(self.directory.groups(of:))
+        }
+        (self.admitted, self.admittedGangs) = (pods, gangs)
+        guard !changes.isEmpty else { return }
+        self.state.update(changes)
+        #if DEBUG
+        self.state.checkEquals(SolverState(self.state.snapshot))
+        #endif
+    }
+
+    /// Tries the workloads of these pods in the next plan, even if no change seems to help them.
+    package mutating func retry(_ pods: [PodKey]) {
+        for pod in pods.compactMap({ self.directory[unbound: $0] }) {
+            let workload = self.directory.workload(of: pod)
+            if self.backlog.remove(workload) {
+                self.active.insert(workload)
+                self.hasRetries = true
+            }
+        }
+    }
+
+    // MARK: Placing
+
+    /// Whether `place` has workloads to try, even if the cluster does not change.
+    package var hasWork: Bool {
+        self.hasRetries || self.backlog.hasDueWorkloads || !self.gain.isEmpty && !self.backlog.isEmpty
+    }
+
+    /// Plans the active workloads. The plan has their assignments and preemptions, and those that were set aside.
+    ///
+    /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
+    package mutating func place() throws(RefusedPlan) -> Plan {
+        if !self.gain.isEmpty, !self.backlog.isEmpty {
+            self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state))
+        }
+        self.gain = CapacityGain()
+        let due = self.backlog.takeDue(podLimit: Self.retriedPodLimit)
+        self.active.formUnion(due)
+        if !due.isEmpty || self.hasRetries { self.update(with: SnapshotChanges()) }
+        self.hasRetries = false
+        var round = PlacementRound()
+        defer { self.settle(round) }
+        guard !self.active.isEmpty else { return round.plan }
+        self.trialCount += self.active.count
+        round = try PlacementRound(Planner.prepared(self.state, following: self.fill.plan), self.configuration)
+        return round.plan
+    }
+
+    /// Moves the workloads that got no capacity to the backlog.
+    private mutating func settle(_ round: PlacementRound) {
+        for (key, node) in self.plannedNodes where round.nodes[key] != node {
+            let pod = self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
+            // The last plan may have refused other workloads because of this pod.
+            guard pod?.node != node else { continue }
+            if let pod, !pod.keepsOthersAway { self.gain.note(node) } else { self.gain.noteEverywhere() }
+        }
+        self.plannedNodes = round.nodes
+        for workload in self.active {
+            let pods = self.directory.unboundPods(of: workload)
+            let isWaitedFor = pods.contains { pod in
+                round.nodes[pod.key] != nil || round.patientPods.contains(pod.key) || pod.nominatedNode != nil
+            }
+            let pending = pods.filter { $0.schedulingPhase == .pending }
+            guard !isWaitedFor, !pending.isEmpty else { continue }
+            let isSpecial = pending.contains { pod in
+                round.plan.setAside.contains { $0.pods.contains(pod.key) }
+                    || self.state.snapshot.podIndex(of: pod.key).map(self.state.mayBeKeptAway) ?? false
+            }
+            self.active.remove(workload)
+            self.backlog.add(
+                workload, as: WorkloadForm(workload, pending: pending, isSpecial: isSpecial, self.directory),
+                creationSeconds: pending.reduce(.max) { min($0, $1.creationSeconds) })
+        }
+    }
+
+    // MARK: The fill plan
+
+    package var fillPlan: KeptFillPlan? { self.fill.plan }
+
+    package var wantsFillPlan: Bool { self.fill.isDue }
+
+    /// Replaces any earlier request.
+    ///
+    /// - Parameter snapshot: The snapshot that was taken last.
+    package mutating func fillRequest(for snapshot: ClusterSnapshot) -> FillRequest { self.fill.request(for: snapshot) }
+
+    /// Uses the new fill plan, unless a later request has replaced its request, or the nodes have changed.
+    package mutating func take(_ result: FillResult) { self.fill.take(result, in: self.state.snapshot) }
+}
+
+extension PodState {
+    /// Whether the pod is placed by this planner, or has a nomination from another scheduler that must be respected.
+    fileprivate var takesPartInPlacing: Bool {
+        switch self.schedulingPhase {
+        case .pending: true
+        case .foreignScheduler: self.nominatedNode != nil
+        case .bound, .gatedElsewhere, .invalid: false
+        }
+    }
+}

@@ -1,0 +1,162 @@
+import SchedulingCycle
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Placing only what a change can affect")
+struct PlacerTests {
+    private static func key(_ name: String) -> PodKey { PodKey(namespace: "ml", name: name) }
+
+    private static func gang(
+        _ name: String, of size: Int, priority: Int32 = 0, created: Int64 = 0
+    ) -> (PodGroup, [PodState]) {
+        (
+            PodGroup(key: PodGroupKey(namespace: "ml", name: name), minMember: size),
+            (0..<size).map { .gpu("\(name)-\($0)", count: 8, priority: priority, created: created, group: name) }
+        )
+    }
+
+    /// Two nodes with a pod of 7 GPUs each, and 300 gangs that need both nodes.
+    private static func backlog() throws -> PlacedCluster {
+        var cluster = PlacedCluster()
+        let gangs = (0..<300).map { Self.gang("g\($0)", of: 2, created: 300 - Int64($0)) }
+        try cluster.change {
+            $0.nodes = [.gpu("n0", count: 8), .gpu("n1", count: 8)]
+            $0.pods = [.gpu("a", count: 7, on: "n0"), .gpu("b", count: 7, on: "n1")] + gangs.flatMap(\.1)
+            $0.groups = gangs.map(\.0)
+        }
+        return cluster
+    }
+
+    @Test("a backlog is not tried again for a new pod, nor for capacity that is too small for it")
+    func backlogRests() throws {
+        var cluster = try Self.backlog()
+        #expect(try cluster.change { $0.pods = [.gpu("small", count: 1)] } == ["small"])
+        #expect(cluster.placer.trialCount == 301)
+        #expect(try cluster.change { $0.removedPods = [Self.key("a"), Self.key("small")] }.isEmpty)
+        #expect(cluster.placer.trialCount == 301)
+    }
+
+    @Test("freed capacity goes to the oldest of equal workloads, and one refusal spares the rest a trial")
+    func oldestFirst() throws {
+        var cluster = try Self.backlog()
+        #expect(try cluster.change { $0.removedPods = [Self.key("a"), Self.key("b")] } == ["g299-0", "g299-1"])
+        #expect(cluster.placer.trialCount <= 300 + 130)
+    }
+
+    @Test("a waiting gang of higher priority gets freed capacity before a pod that arrives at the same moment")
+    func priorityHolds() throws {
+        var cluster = PlacedCluster()
+        let (group, members) = Self.gang("g", of: 1, priority: 9)
+        try cluster.change {
+            $0.nodes = [.gpu("n0", count: 8)]
+            $0.pods = [.gpu("a", count: 8, on: "n0")] + members
+            $0.groups = [group]
+        }
+        let placed = try cluster.change {
+            $0.removedPods = [Self.key("a")]
+            $0.pods = [.gpu("small", count: 1)]
+        }
+        #expect(placed == ["g-0"])
+    }
+
+    @Test("capacity that terminating pods will free is kept for the waiting pod of higher priority")
+    func patience() throws {
+        var cluster = PlacedCluster(preempts: true)
+        var (leaving, large) = (PodState.gpu("a", count: 4, on: "n0"), PodState.gpu("large", count: 8, priority: 9))
+        large.mayPreempt = false
+        try cluster.change {
+            $0.nodes = [.gpu("n0", count: 8)]
+            $0.pods = [leaving, large]
+        }
+        leaving.isTerminating = true
+        try cluster.change { $0.pods = [leaving] }
+        #expect(try cluster.change { $0.pods = [.gpu("small", count: 1)] }.isEmpty)
+        #expect(try cluster.change { $0.removedPods = [leaving.key] } == ["large"])
+    }
+
+    @Test("more due pods than one plan tries are all placed, over several plans")
+    func severalRounds() throws {
+        var cluster = PlacedCluster()
+        try cluster.change { $0.pods = (0..<300).map { .pod("p\($0)") } }
+        #expect(try cluster.change { $0.nodes = (0..<3).map { .gpu("n\($0)", count: 8) } }.count == 300)
+        #expect(cluster.planCount > 2)
+    }
+
+    @Test("a pod that was refused because of a planned pod gets that capacity if the planned pod is deleted")
+    func plannedPodGoes() throws {
+        var cluster = PlacedCluster()
+        let placed = try cluster.change(binds: false) {
+            $0.nodes = [.gpu("n0", count: 8)]
+            $0.pods = [.gpu("a", count: 8), .gpu("b", count: 8)]
+        }
+        #expect(placed == ["a"])
+        #expect(try cluster.change(binds: false) { $0.removedPods = [Self.key("a")] } == ["b"])
+    }
+
+    @Test("a fill plan follows the bindings that it missed, and is dropped if the nodes change meanwhile")
+    func fillPlans() throws {
+        var cluster = PlacedCluster()
+        try cluster.change {
+            $0.nodes = (0..<4).map { .gpu("n\($0)", count: 8) }
+            $0.pods = (0..<4).map { .gpu("p\($0)", count: 2) }
+        }
+        #expect(cluster.placer.wantsFillPlan)
+        let overtaken = cluster.placer.fillRequest(for: cluster.snapshot).run()
+        let result = cluster.placer.fillRequest(for: cluster.snapshot).run()
+        cluster.placer.take(overtaken)
+        #expect(cluster.placer.fillPlan == nil && cluster.placer.wantsFillPlan)
+        var grown = cluster
+        try grown.change { $0.nodes = [.gpu("a", count: 8)] }
+        grown.placer.take(result)
+        #expect(grown.placer.fillPlan == nil && grown.placer.wantsFillPlan)
+        cluster.placer.take(result)
+        #expect(cluster.placer.fillPlan != nil && !cluster.placer.wantsFillPlan)
+        #expect(try cluster.change { $0.pods = (4..<17).map { .gpu("p\($0)", count: 2) } }.count == 12)
+    }
+
+    /// Each step turns the cluster into a mix of its present objects and those of another random cluster.
+    @Test("after random changes nothing that fits stays pending", .longCalculation, arguments: 0..<UInt64(4))
+    func nothingIsForgotten(part: UInt64) throws {
+        for seed in part * 60..<(part + 1) * 60 {
+            var generator = SeededGenerator(seed: seed)
+            var cluster = PlacedCluster()
+            var worlds: [SmallWorld] = []
+            for step in 0..<12 {
+                if step.isMultiple(of: 4) { worlds.append(SmallWorld(seed: generator.next(), demand: .mixed)) }
+                let newer = Self.mix(cluster.snapshot, generator.pick(worlds), isFirst: step == 0, &generator)
+                let changes = cluster.snapshot.changes(to: newer)
+                try cluster.change { $0 = changes }
+                if cluster.placer.wantsFillPlan, generator.once(in: 2) {
+                    cluster.placer.take(cluster.placer.fillRequest(for: cluster.snapshot).run())
+                }
+                let missed = Planner(configuration: Self.placing).unverifiedPlan(cluster.snapshot).assignments
+                #expect(missed.isEmpty, "seed \(seed), step \(step)")
+            }
+        }
+    }
+
+    private static var placing: PlannerConfiguration {
+        var configuration = PlannerConfiguration()
+        (configuration.searchesFixes, configuration.provesBound) = (false, false)
+        return configuration
+    }
+
+    private static func mix(
+        _ snapshot: ClusterSnapshot, _ world: SmallWorld, isFirst: Bool, _ generator: inout SeededGenerator
+    ) -> ClusterSnapshot {
+        func mixed<Object, Key: Hashable>(
+            _ old: [Object], _ new: [Object], keeps: Int, _ key: (Object) -> Key
+        ) -> [Object] {
+            let objects =
+                old.filter { _ in !generator.once(in: keeps) } + new.filter { _ in isFirst || generator.once(in: 4) }
+            return Array(Dictionary(objects.map { (key($0), $0) }) { $1 }.values)
+        }
+        let nodes = mixed(snapshot.nodes, world.nodes, keeps: 20, \.name)
+        let all = mixed(snapshot.groups, world.groups, keeps: 20, \.key)
+        let groups = all.filter { group in group.parent.map { key in all.contains { $0.key == key } } ?? true }
+        var pods = mixed(snapshot.pods, world.pods, keeps: 8, \.key)
+        pods.removeAll { pod in pod.group.map { key in !groups.contains { $0.key == key } } ?? false }
+        return ClusterSnapshot(nodes: nodes, pods: pods, groups: groups, topology: SmallWorld.topology)
+    }
+}
