@@ -254,7 +254,15 @@ struct ReleasingTests {
     func single() {
         var (loop, actions) = Self.leader([Self.pod("a", group: nil), Self.pod("b", group: nil)])
         #expect(actions.count == 2)
-        _ = Self.confirm([actions[0]], in: &loop, atMillis: 10)
+        actions = Self.confirm([actions[0]], in: &loop, atMillis: 10)
+        #expect(actions.steps == ["release a n1"])
+    }
+
+    @Test("a single pod waits after its nomination while another scheduler may be binding a pod")
+    func singleBesideRival() {
+        let rival = ObservedPod(state: .gpu("rival", count: 0), uid: "rival", version: 1, mechanism: .scheduler)
+        var (loop, actions) = Self.leader([Self.pod("a", group: nil), rival])
+        #expect(Self.confirm(actions, in: &loop, atMillis: 10).isEmpty)
         actions = loop.apply(.tick, atMillis: 110)
         #expect(actions.steps == ["release a n1"])
     }

@@ -21,7 +21,8 @@ private struct SurveyWorld {
     mutating func survey(after millis: Int64 = 0) throws -> CapacitySurvey {
         self.world.pass(millis)
         var loop = self.world.loop
-        let snapshot = loop.takeSnapshot(Instant(millis: self.world.now)).snapshot
+        _ = loop.updateSnapshot(Instant(millis: self.world.now))
+        let snapshot = loop.kept.snapshot
         let plan = try Planner(configuration: loop.configuration.planner).plan(snapshot)
         return loop.surveyCapacity(plan, snapshot, isNews: true, Instant(millis: self.world.now))
     }

@@ -62,9 +62,9 @@ extension ControlLoop {
     }
 
     /// The times at which a survey may decide differently, even if no event arrives.
-    var capacityCycleDeadlines: [Instant] {
+    func capacityCycleDeadlines(after time: Instant) -> [Instant] {
         let nodes = self.managesNodes ? [self.purchasing.nextSurvey, self.consolidation.nextSurvey] : []
-        return (nodes + [self.recovery.nextSurvey(after: self.cycleMillis)]).compactMap(\.self)
+        return (nodes + [self.recovery.nextSurvey(after: time)]).compactMap(\.self)
     }
 
     /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.

@@ -6,43 +6,83 @@ extension ControlLoop {
     /// One scheduling cycle: takes a snapshot, plans, and verifies the plan. A leader also requests the actions.
     mutating func runCycle(_ now: Instant) {
         if self.isLeader { self.markInterruptedPods() }
-        let (snapshot, changes) = self.takeSnapshot(now)
+        let changes = self.updateSnapshot(now)
         self.cycleCount += 1
+        if self.configuration.worksInBackground {
+            self.placeChangedWork(after: changes, now)
+        } else {
+            self.planEverything(after: changes, now)
+        }
+    }
+
+    /// The quick half of a cycle. The `Analysis` is the other half.
+    private mutating func placeChangedWork(after changes: SnapshotChanges?, _ now: Instant) {
+        if changes?.isEmpty != true { self.analyses.noteNews() }
+        self.placer.take(self.kept.snapshot, after: changes)
         let asked = self.outbox.podActions.count
-        var plan: Plan
-        var verdict = PublishedPlan.Verdict.accepted
+        var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            plan = try Planner(configuration: self.configuration.planner)
-                .plan(snapshot, on: &self.compiled, after: changes)
+            outcome = PlanOutcome(try self.placer.place())
         } catch {
-            plan = error.plan
-            verdict = .refused(error.violations)
+            outcome = PlanOutcome(error)
         }
-        if self.isLeader, case .accepted = verdict {
-            self.place(plan)
-            self.preempt(plan, now)
+        self.carryOut(outcome, now)
+        self.outbox.record(self.records(ofActionsFrom: asked, now))
+        self.lastPlacement = (self.cycleCount, now, outcome)
+    }
+
+    /// Both halves at once, with one plan of the whole cluster.
+    private mutating func planEverything(after changes: SnapshotChanges?, _ now: Instant) {
+        let snapshot = self.kept.snapshot
+        let asked = self.outbox.podActions.count
+        var outcome: PlanOutcome
+        do throws(RefusedPlan) {
+            let planner = Planner(configuration: self.configuration.planner)
+            outcome = PlanOutcome(try planner.plan(snapshot, on: &self.compiled, after: changes))
+        } catch {
+            outcome = PlanOutcome(error)
         }
-        var capacity = CapacityDecision()
-        if case .accepted = verdict {
-            let survey = self.surveyCapacity(plan, snapshot, isNews: changes?.isEmpty != true, now)
-            capacity = self.act(on: survey, now)
-        }
+        self.carryOut(outcome, now)
+        self.publish(self.analysis(of: outcome, snapshot, isNews: changes?.isEmpty != true, now), now)
+        let records = self.records(ofActionsFrom: asked, now)
+        self.published?.decisions = records
+    }
+
+    private mutating func carryOut(_ outcome: PlanOutcome, _ now: Instant) {
+        guard self.isLeader, case .accepted = outcome.verdict else { return }
+        self.place(outcome.plan)
+        self.preempt(outcome.plan, now)
+    }
+
+    /// Audit records of the actions that this cycle has requested.
+    ///
+    /// - Parameter digest: That of the snapshot on which the actions rest; nil for the cycle's own.
+    mutating func records(ofActionsFrom start: Int, digest: String? = nil, _ now: Instant) -> [DecisionRecord] {
         // The snapshot's digest is only needed to record actions, and most cycles request none.
-        let digest = asked < self.outbox.podActions.count ? SnapshotDigest.text(of: snapshot) : ""
-        if !digest.isEmpty { self.decisions.noteDigest(digest, of: self.cycleCount) }
-        let decisions = self.outbox.podActions[asked...].map {
+        guard start < self.outbox.podActions.count else { return [] }
+        let digest = digest ?? self.kept.digest()
+        self.decisions.noteDigest(digest, of: self.cycleCount)
+        return self.outbox.podActions[start...].map {
             DecisionRecord(atMillis: now.millis, cycle: self.cycleCount, snapshotDigest: digest, action: $0)
         }
-        self.published = PublishedPlan(
-            cycle: self.cycleCount, atMillis: now.millis, snapshot: snapshot,
-            plan: self.addingStuckPods(plan, snapshot),
-            verdict: verdict, decisions: decisions)
-        let unbound = self.unboundPods
-        self.published?.unbound = unbound
-        self.published?.purchases = capacity.purchases
-        self.published?.newNodes = capacity.newNodes
-        self.published?.keptNodes = capacity.keptNodes
-        self.published?.startingNodes = capacity.startingNodes
-        self.published?.purchaseViolations = capacity.violations
     }
+
+    /// The newest placements and preemptions, with the cluster for which they were planned. If the loop works in the
+    /// background, they are newer than `published`, and their plan has no reasons, reports or totals.
+    package var placements: PublishedPlan? {
+        guard let (cycle, time, outcome) = self.lastPlacement else { return self.published }
+        return PublishedPlan(
+            cycle: cycle, atMillis: time.millis, snapshot: self.kept.snapshot, plan: outcome.plan,
+            verdict: outcome.verdict, fillPlan: self.placer.fillPlan, decisions: [])
+    }
+}
+
+/// A plan with the verifier's verdict.
+struct PlanOutcome: Sendable {
+    let plan: Plan
+    let verdict: PublishedPlan.Verdict
+
+    init(_ plan: Plan) { (self.plan, self.verdict) = (plan, .accepted) }
+
+    init(_ refused: RefusedPlan) { (self.plan, self.verdict) = (refused.plan, .refused(refused.violations)) }
 }

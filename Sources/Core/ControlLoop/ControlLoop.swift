@@ -42,12 +42,17 @@ public struct ControlLoop: Sendable {
     var kept = KeptSnapshot()
     /// The planner's indexed form of the cluster, kept from the last cycle for reuse.
     var compiled = CompiledCluster()
+    /// These three are used instead of `compiled` if the loop `worksInBackground`.
+    var placer: Placer
+    var analyses = Analyses()
+    var lastPlacement: (cycle: UInt64, time: Instant, outcome: PlanOutcome)?
     /// The time of the last event.
     var lastMillis: Instant = .min
 
     public init(configuration: ControlLoopConfiguration = ControlLoopConfiguration()) {
         self.configuration = configuration
         self.outbox = Outbox(configuration)
+        self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
         self.launches = NodeLaunches(configuration)
         self.gathering = GatheringGroups(patienceMillis: configuration.gatheringMillis)
@@ -68,7 +73,7 @@ public struct ControlLoop: Sendable {
 
     /// When `.tick` must be applied; nil if nothing is due before the next event.
     public var nextDeadlineMillis: Int64? {
-        var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines.min()].compactMap(\.self)
+        var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
             deadlines += self.decisions.deadlines + self.capacityDeadlines + self.preemptions.writeDeadlines
         }
@@ -96,10 +101,11 @@ public struct ControlLoop: Sendable {
     }
 
     private mutating func advance(_ events: [Event], atMillis time: Int64) {
-        let now = max(Instant(millis: time), self.lastMillis)
-        self.lastMillis = now
+        self.advanceClock(toMillis: time)
+        let now = self.lastMillis
         for event in events { self.note(event, now) }
         self.passTime(now)
+        self.publishReceivedAnalysis(now)
         self.releaseNominated(now)
         self.scheduleCycle(now)
         if let due = self.cycleDueMillis, due <= now {
@@ -169,6 +175,8 @@ public struct ControlLoop: Sendable {
 
     // MARK: Time
 
+    mutating func advanceClock(toMillis time: Int64) { self.lastMillis = max(Instant(millis: time), self.lastMillis) }
+
     /// Handles everything that is due without an event.
     private mutating func passTime(_ now: Instant) {
         if self.isLeader {
@@ -179,24 +187,30 @@ public struct ControlLoop: Sendable {
         } else {
             self.decisions.expire(&self.outbox, now)
         }
-        if self.cycleDeadlines.contains(where: { $0 <= now }) { self.outbox.requestCycle() }
+        if self.cycleDeadlines(after: self.cycleMillis).contains(where: { $0 <= now }) { self.outbox.requestCycle() }
     }
 
-    /// Times after the last cycle at which a new cycle may decide differently, even if no event arrives.
-    private var cycleDeadlines: [Instant] {
+    /// Times at which a new cycle may decide differently, even if no event arrives.
+    func cycleDeadlines(after time: Instant) -> [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         if self.isLeader {
-            deadlines += self.preemptionDeadlines + self.capacityCycleDeadlines
+            deadlines += self.preemptionDeadlines + self.capacityCycleDeadlines(after: time)
         } else {
             deadlines += self.decisions.byPod.values.map(\.mayArriveUntil)
         }
-        return deadlines.filter { $0 > self.cycleMillis && $0 < .max }
+        return deadlines.filter { $0 > time && $0 < .max }
     }
 
-    /// Schedules a requested cycle for `debounceMillis` from now. Events that arrive until then share that cycle.
+    /// Schedules a requested cycle. Events that arrive until then share that cycle.
     private mutating func scheduleCycle(_ now: Instant) {
-        guard self.outbox.takeCycleRequest(), self.hasSynced, self.cycleDueMillis == nil else { return }
-        self.cycleDueMillis = now + self.configuration.debounceMillis
+        let isRequested = self.outbox.takeCycleRequest()
+        guard self.hasSynced, isRequested || self.placer.hasWork else { return }
+        let isQuick = self.configuration.worksInBackground
+        if isQuick, isRequested { self.analyses.want() }
+        // A quick cycle is cheaper than a wait. But a gang that may grow gets a better domain if its members are planned
+        // together.
+        let waits = !isQuick || self.gathering.takeGrowth()
+        if self.cycleDueMillis == nil { self.cycleDueMillis = now + (waits ? self.configuration.debounceMillis : 0) }
     }
 
     // MARK: Leadership
@@ -204,12 +218,14 @@ public struct ControlLoop: Sendable {
     private mutating func takeOver(_ now: Instant) {
         guard !self.isLeader else { return }
         self.isLeader = true
+        self.analyses.forgetRequest()
         self.takeOverCapacity(now)
         self.decisions.takeOver(now)
     }
 
     private mutating func stepDown(_ now: Instant) {
         self.isLeader = false
+        self.analyses.forgetRequest()
         self.outbox.stepDown()
         self.decisions.stepDown(now)
         self.preemptions = Preemptions()

@@ -10,7 +10,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// Whether single pods without a gate are nominated to their planned nodes, too.
     public var nominatesPlannedPods = false
     /// The delay between seeing a gang's last nomination and releasing the gang. The delay lets the watch show bindings
-    /// that kube-scheduler had just started.
+    /// that kube-scheduler had just started. A single pod is not delayed if no pod waits for another scheduler.
     public var nominationMillis: Int64 = 100
     /// How long a release may wait for kube-scheduler to finish binding older pods, counted from the decision.
     public var longestNominationMillis: Int64 = 15_000
@@ -82,6 +82,12 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     public var trustsClaims = false
     /// Whether Berth may taint nodes. If not, only Berth's own plans avoid an interrupted node.
     public var taintsNodes = true
+
+    /// Whether a cycle only places and preempts, and leaves the slow work to the caller's other threads
+    /// (`ControlLoop+Background.swift`). If not, each cycle does all the work before `apply` returns.
+    package var worksInBackground = false
+    /// Whether this process never leads, and only shows its plans.
+    package var isDryRun = false
 
     public init() {}
 }

@@ -57,6 +57,8 @@ struct Outbox: Sendable {
                 atMillis: now.millis, cycle: batch.cycle, snapshotDigest: batch.snapshotDigest, action: action))
     }
 
+    mutating func record(_ decisions: [DecisionRecord]) { self.output.releaseRecords += decisions }
+
     mutating func record(_ notice: NoticeRecord) { self.output.noticeRecords.append(notice) }
 
     mutating func record(_ node: LeftOverNode) { self.output.leftOverNodes.append(node) }

@@ -4,7 +4,8 @@ package struct Output: Sendable {
     package var actions: [Action] = []
     /// To be performed and answered with `Event.poolFinished`.
     package var poolActions: [PoolAction] = []
-    /// Audit records of the releases among `actions`. An earlier cycle decided each, which then waited for nominations.
+    /// Audit records of the actions that `PublishedPlan.decisions` does not have: releases that waited for nominations,
+    /// and all decisions of a loop that works in the background.
     package var releaseRecords: [DecisionRecord] = []
     package var noticeRecords: [NoticeRecord] = []
     package var machineEvents: [MachineEvent] = []

@@ -1,3 +1,4 @@
+package import PlacementSolver
 public import PlacementVerifier
 public import SchedulingModel
 
@@ -30,6 +31,8 @@ public struct PublishedPlan: Sendable {
     /// Why the verifier rejected a trial plan of the capacity planner. A violation is a bug in Berth; nothing is then
     /// bought.
     public var purchaseViolations: [Violation] = []
+    /// The fill plan that guided the placements, if it was computed beforehand.
+    package var fillPlan: KeptFillPlan?
     /// One record for each action that this cycle requested.
     public var decisions: [DecisionRecord]
 

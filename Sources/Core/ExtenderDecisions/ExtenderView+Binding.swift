@@ -33,7 +33,7 @@ extension ExtenderView {
         case .pod(let guest):
             let start = self.state.checkpoint
             defer { self.state.rollback(to: start) }
-            guard let node = self.nodeTable.position(of: name), let candidate = self.state.fit(guest, on: node) else {
+            guard let node = self.nodeTable.position(of: name), let candidate = self.placeOfGuest(on: node) else {
                 return .refused(Self.noCapacity)
             }
             self.state.assume(guest, candidate)
@@ -57,7 +57,7 @@ extension ExtenderView {
         }
         let start = self.free(pod)
         let beside = self.state.checkpoint
-        guard let candidate = self.state.fit(Self.guest, on: node) else {
+        guard let candidate = self.placeOfGuest(on: node) else {
             self.takeBack(pod, to: start)
             return .refused(Self.noCapacity)
         }

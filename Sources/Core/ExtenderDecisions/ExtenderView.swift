@@ -33,11 +33,13 @@ package struct ExtenderView: Sendable {
         let snapshot = published.snapshot
         self.keys = Set(snapshot.pods.map(\.key))
         var pods = snapshot.pods
+        var fillPlan = published.fillPlan
         for assignment in published.plan.assignments {
             guard let pod = snapshot.podIndex(of: assignment.pod) else { continue }
             pods[pod].schedulingPhase = .bound(assignment.node)
             pods[pod].holdDevices(of: assignment)
             pods[pod].knownDevices.removeAll(where: \.isAssumed)
+            fillPlan?.note(pods[pod], isBound: true, in: snapshot)
         }
         // Put preemptors on their nodes while the victims are still there, so that no other pod gets the capacity, now
         // or later.
@@ -50,6 +52,7 @@ package struct ExtenderView: Sendable {
         pods.append(Self.placeForGuests(on: snapshot.nodes))
         self.state = SolverState(
             ClusterSnapshot(nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology))
+        if let fillPlan { self.state.follow(fillPlan) }
         var podByUID: [String: Int] = [:]
         for (index, pod) in self.state.snapshot.pods.enumerated() {
             if let uid = uids[pod.key] { podByUID[uid] = index }
@@ -223,8 +226,11 @@ package struct ExtenderView: Sendable {
     // MARK: Prioritize
 
     /// Scores from 0 to 10. The planned node gets 10; the others get up to 9, more for nodes with fewer free devices.
+    ///
+    /// kube-scheduler often asks about a new pod before a plan has it. The 10 then goes to the node that a plan would
+    /// choose among these nodes.
     package mutating func scores(of pod: Int, on nodes: [Int?]) -> [Int] {
-        let planned = self.plannedPosition(of: pod)
+        let planned = self.plannedPosition(of: pod) ?? self.bestPosition(of: pod, among: nodes)
         let idle = self.idleDevicesByNode()
         let free = nodes.map { $0.map { idle[$0] } }
         // For each number of free devices, how many smaller numbers occur.
@@ -237,6 +243,20 @@ package struct ExtenderView: Sendable {
             if node != nil, node == planned { return 10 }
             return max(0, 9 - (free.map { rank[$0] } ?? levels - 1) * 10 / levels)
         }
+    }
+
+    private mutating func bestPosition(of pod: Int, among nodes: [Int?]) -> Int? {
+        guard pod == Self.guest else { return nil }
+        var offered = NodeBitset(capacity: self.nodeCount)
+        for case let node? in nodes { offered.insert(node) }
+        return self.state.bestNode(for: pod, in: offered)?.node
+    }
+
+    /// The guest's place on a node, with the device that the fill plan has for it.
+    mutating func placeOfGuest(on node: Int) -> Candidate? {
+        var only = NodeBitset(capacity: self.nodeCount)
+        only.insert(node)
+        return self.state.bestNode(for: Self.guest, in: only)
     }
 
     private mutating func idleDevicesByNode() -> [Int] {

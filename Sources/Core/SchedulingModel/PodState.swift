@@ -209,6 +209,13 @@ public struct PodState: Hashable, Sendable {
         self.claimedDevices = assignment.claimedDevices
     }
 
+    /// Removes the pin to one node that Berth sets when it releases a pod. The pin says nothing about what the pod
+    /// needs, and a re-created pod does not have it.
+    package mutating func dropPin() {
+        guard let selector = self.boxedConstraints?.value.requiredNodeAffinity, selector.onlyNode != nil else { return }
+        self.constraints.requiredNodeAffinity = selector.withoutNames
+    }
+
     /// Records that the pod holds no devices, like a pending pod.
     public mutating func dropDevices() {
         self.knownDevices = []

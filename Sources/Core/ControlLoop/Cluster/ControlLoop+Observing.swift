@@ -4,7 +4,7 @@ extension ControlLoop {
     /// - Returns: Whether a plan could differ from the last one.
     mutating func replaceAll(by cluster: ObservedCluster, _ now: Instant) -> Bool {
         let before = self.cluster
-        self.kept = KeptSnapshot()
+        self.kept.discard()
         self.cluster.replace(by: cluster)
         var isNews =
             !before.hasSynced || self.nodes != before.nodes || self.groups != before.groups
@@ -45,10 +45,10 @@ extension ControlLoop {
         }
         self.cluster.take(pod, now)
         self.consolidation.podChanged(pod, known: known)
-        if known?.uid != pod.uid, pod.state.node == nil, let group = pod.state.group,
-            self.groups[group]?.isMinimumDeclared != true
-        {
-            self.gathering.noteMember(of: group, now)
+        if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
+            let group = self.groups[key]
+            if group?.isMinimumDeclared != true { self.gathering.noteMember(of: key, now) }
+            if group?.desiredMembers != group?.minMember { self.gathering.noteGrowth() }
         }
         // A placement ends here: it has taken effect or is obsolete. An eviction ends only when the pod is gone.
         let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
@@ -57,7 +57,9 @@ extension ControlLoop {
         self.recovery.podChanged(pod, now)
         let isNews = known.map { !$0.saysTheSame(as: pod) } ?? true
         if isNews { self.kept.noteChange(of: key) }
-        if pod.state.nominatedNode != known?.state.nominatedNode { self.decisions.noteNomination(of: pod.state, now) }
+        if pod.state.nominatedNode != known?.state.nominatedNode {
+            self.decisions.noteNomination(of: pod.state, isWatched: true, now)
+        }
         // Berth's own nomination changes no plan: the snapshot already has the pod on that node.
         return isNews && !self.isOwnNomination(pod, known)
     }

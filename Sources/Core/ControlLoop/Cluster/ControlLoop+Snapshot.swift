@@ -2,33 +2,33 @@ import SchedulingCycle
 import SchedulingModel
 
 extension ControlLoop {
-    /// The cluster as if all decisions in progress had been carried out, and the changes since the last cycle's
-    /// snapshot. The changes are nil if there is no earlier snapshot.
+    /// Updates `kept.snapshot` to the cluster as if all decisions in progress had been carried out.
     ///
     /// Most of a large cluster does not change between two cycles. An object is compared again only if the watch has
     /// reported it since the last cycle, or if a decision affects it in the last cycle or the current one.
     ///
-    /// - Complexity: O(*k* log *n*) for *k* compared objects out of *n*, plus one pass over the pods.
-    mutating func takeSnapshot(_ now: Instant) -> (snapshot: ClusterSnapshot, changes: SnapshotChanges?) {
+    /// - Returns: The changes since the last snapshot; nil if the snapshot was built from scratch.
+    /// - Complexity: O(*k* log *n*) for *k* compared objects out of *n*.
+    mutating func updateSnapshot(_ now: Instant) -> SnapshotChanges? {
         let decided = self.decidedFacts(now)
-        var changes = self.kept.snapshot.map { self.changes(to: $0, decided, now) }
-        var snapshot = self.kept.snapshot ?? self.snapshotWithoutGroups(decided, now)
-        if let changes { snapshot.apply(changes) }
-        let missing = self.missingGroups(snapshot)
-        if self.kept.groupsChanged || missing != self.kept.missingGroups {
-            let groups = self.groupChanges(missing)
-            snapshot.apply(groups)
-            changes?.groups = groups.groups
+        var changes = self.kept.isDiscarded ? nil : self.changes(to: self.kept.snapshot, decided, now)
+        if let changes {
+            self.kept.apply(changes)
+        } else {
+            self.kept.replace(by: self.snapshotWithoutGroups(decided, now))
         }
+        let missing = self.missingGroups(after: changes)
+        if self.kept.groupsChanged || missing != self.kept.missingGroups {
+            self.kept.apply(self.groupChanges(missing))
+            changes?.groups = self.kept.snapshot.groups
+        }
+        self.kept.settle(decided, missingGroups: missing)
         #if DEBUG
         var rebuilt = self.snapshotWithoutGroups(decided, now)
-        rebuilt.apply(self.groupChanges(missing))
-        precondition(snapshot == rebuilt, "the incrementally updated snapshot differs from a rebuilt one")
+        rebuilt.apply(self.groupChanges(Set(rebuilt.pods.compactMap(\.group)).subtracting(self.groups.keys)))
+        precondition(self.kept.snapshot == rebuilt, "the incrementally updated snapshot differs from a rebuilt one")
         #endif
-        self.kept = KeptSnapshot(
-            snapshot: snapshot, missingGroups: missing, decided: decided, changedPods: [], changedNodes: [],
-            groupsChanged: false)
-        return (snapshot, changes)
+        return changes
     }
 
     private func snapshotWithoutGroups(_ decided: DecidedFacts, _ now: Instant) -> ClusterSnapshot {
@@ -43,12 +43,7 @@ extension ControlLoop {
         let before = self.kept.decided
         let unsettled = before.unsettledGroups.union(decided.unsettledGroups)
         var pods = self.kept.changedPods.union(before.pods).union(decided.pods)
-        if !unsettled.isEmpty {
-            for pod in snapshot.pods.indices {
-                guard let group = snapshot.pods[pod].group, unsettled.contains(group) else { continue }
-                pods.insert(snapshot.pods[pod].key)
-            }
-        }
+        pods.formUnion(unsettled.flatMap(self.cluster.members).map(\.state.key))
         for key in pods {
             let before = snapshot.podIndex(of: key).map { snapshot.pods[$0] }
             let state = self.pods[key].flatMap { self.fact($0, decided, now) }
@@ -80,10 +75,7 @@ extension ControlLoop {
                 .filter { $0.state.node == nil && self.place(of: $0) != nil }
             facts.unsettledGroups = Set(deciding.compactMap(\.state.group))
         }
-        if !gathering.isEmpty {
-            let members = self.pods.values.filter { $0.state.group.map(gathering.contains) ?? false }
-            facts.pods.formUnion(members.map(\.state.key))
-        }
+        facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
         return facts
     }
@@ -95,16 +87,19 @@ extension ControlLoop {
         return node
     }
 
-    private func missingGroups(_ snapshot: ClusterSnapshot) -> Set<PodGroupKey> {
-        var missing: Set<PodGroupKey> = []
-        var last: PodGroupKey?
-        for pod in snapshot.pods.indices {
-            // Neighbouring pods mostly belong to the same group.
-            guard let group = snapshot.pods[pod].group, group != last else { continue }
-            last = group
-            if self.groups[group] == nil { missing.insert(group) }
-        }
-        return missing
+    /// The groups that pods in the snapshot name, but that do not exist.
+    private func missingGroups(after changes: SnapshotChanges?) -> Set<PodGroupKey> {
+        let named =
+            self.kept.groupsChanged
+            ? self.cluster.namedGroups : Array(self.kept.missingGroups.union(changes?.pods.compactMap(\.group) ?? []))
+        let snapshot = self.kept.snapshot
+        return Set(
+            named.filter { group in
+                self.groups[group] == nil
+                    && self.cluster.members(of: group).contains { member in
+                        snapshot.podIndex(of: member.state.key).map { snapshot.pods[$0].group == group } ?? false
+                    }
+            })
     }
 
     private func groupChanges(_ missing: Set<PodGroupKey>) -> SnapshotChanges {
@@ -126,6 +121,8 @@ extension ControlLoop {
 
     private func plannedState(_ pod: ObservedPod, _ now: Instant) -> PodState? {
         var state = pod.state
+        // Berth's own pin would make every released pod a shape of its own, and spoil the estimate of future demand.
+        if pod.isPinnedByUs { state.dropPin() }
         if self.isLeaving(pod) {
             // The pod still holds its capacity, but must no longer count towards its gang's minimum.
             state.group = nil

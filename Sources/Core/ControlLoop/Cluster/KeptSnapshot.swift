@@ -2,8 +2,9 @@ import SchedulingModel
 
 /// The snapshot of the last cycle, and what may have changed since.
 struct KeptSnapshot {
-    /// Nil if the next snapshot must be built from scratch.
-    private(set) var snapshot: ClusterSnapshot?
+    private(set) var snapshot = ClusterSnapshot(nodes: [], pods: [])
+    /// Whether the next snapshot must be built from scratch.
+    private(set) var isDiscarded = true
     /// Groups that pods name but that do not exist: deleted before their pods, or not seen yet.
     private(set) var missingGroups: Set<PodGroupKey> = []
     private(set) var decided = DecidedFacts()
@@ -11,10 +12,36 @@ struct KeptSnapshot {
     private(set) var changedPods: Set<PodKey> = []
     private(set) var changedNodes: Set<NodeName> = []
     private(set) var groupsChanged = true
+    /// Nil until the first digest is needed.
+    private var sum: SnapshotDigest.Sum?
 
     mutating func noteChange(of pod: PodKey) { self.changedPods.insert(pod) }
     mutating func noteChange(of node: NodeName) { self.changedNodes.insert(node) }
     mutating func noteChangeOfGroups() { self.groupsChanged = true }
+
+    /// Notes that anything may have changed.
+    mutating func discard() { (self.isDiscarded, self.groupsChanged) = (true, true) }
+
+    mutating func replace(by snapshot: ClusterSnapshot) { (self.snapshot, self.sum) = (snapshot, nil) }
+
+    mutating func apply(_ changes: SnapshotChanges) {
+        self.sum?.apply(changes, to: self.snapshot)
+        self.snapshot.apply(changes)
+    }
+
+    /// Notes that the snapshot has all changes so far.
+    mutating func settle(_ decided: DecidedFacts, missingGroups: Set<PodGroupKey>) {
+        (self.decided, self.missingGroups) = (decided, missingGroups)
+        (self.changedPods, self.changedNodes) = ([], [])
+        (self.isDiscarded, self.groupsChanged) = (false, false)
+    }
+
+    /// - Complexity: O(*n*) at the first call, then O(1).
+    mutating func digest() -> String {
+        let sum = self.sum ?? SnapshotDigest.Sum(self.snapshot)
+        self.sum = sum
+        return sum.text(of: self.snapshot)
+    }
 }
 
 /// Decisions that make the snapshot differ from what the watch shows.

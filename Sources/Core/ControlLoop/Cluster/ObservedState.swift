@@ -23,6 +23,16 @@ struct ObservedState: Sendable {
     private var podsByNode: [NodeName: Set<PodKey>] = [:]
     private var podsByGroup: [PodGroupKey: Set<PodKey>] = [:]
 
+    /// Pods without a node that have a nomination.
+    private(set) var nominees: Set<PodKey> = []
+    /// Pods that another scheduler may bind to any node at any moment.
+    private var rivals: Set<PodKey> = []
+
+    var hasRivals: Bool { !self.rivals.isEmpty }
+
+    /// The groups that pods name, in no particular order.
+    var namedGroups: [PodGroupKey] { Array(self.podsByGroup.keys) }
+
     /// The pods that are bound or pinned to the node, in no particular order.
     func pods(on node: NodeName) -> [ObservedPod] { self.podsByNode[node]?.compactMap { self.pods[$0] } ?? [] }
 
@@ -70,6 +80,9 @@ struct ObservedState: Sendable {
     private mutating func index(_ key: PodKey, from old: ObservedPod?, to new: ObservedPod?) {
         self.podsByNode.move(key, from: old?.state.node ?? old?.pinnedNode, to: new?.state.node ?? new?.pinnedNode)
         self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)
+        let waiting = new?.state.node == nil ? new : nil
+        if waiting?.state.nominatedNode != nil { self.nominees.insert(key) } else { self.nominees.remove(key) }
+        if waiting?.isRival == true { self.rivals.insert(key) } else { self.rivals.remove(key) }
     }
 
     /// - Returns: Whether the group has changed.
@@ -80,6 +93,14 @@ struct ObservedState: Sendable {
     mutating func take(_ topology: Topology) { self.topology = topology }
 
     mutating func take(_ budgets: [DisruptionBudget]) { self.budgets = budgets }
+}
+
+extension ObservedPod {
+    /// For a pod without a node: whether a scheduler may bind it to a node that Berth does not count on.
+    fileprivate var isRival: Bool {
+        if case .gatedElsewhere = self.state.schedulingPhase { return false }
+        return self.mechanism == .scheduler && !self.isPinnedByUs
+    }
 }
 
 extension Dictionary where Value == Set<PodKey> {

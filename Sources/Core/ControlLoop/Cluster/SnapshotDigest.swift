@@ -10,17 +10,58 @@ struct SnapshotDigest {
     private var lastConstraints: (pod: PodState, digest: UInt64)?
     private var lastInventory: (inventory: DeviceInventory, digest: UInt64)?
 
-    static func text(of snapshot: ClusterSnapshot) -> String {
-        var digest = SnapshotDigest()
-        for level in snapshot.topology.levels { digest.mix(level.labelKey) }
-        for node in snapshot.nodes { digest.mix(node) }
-        for pod in snapshot.pods { digest.mix(pod) }
-        for group in snapshot.groups { digest.mix(group) }
-        for budget in snapshot.budgets {
-            digest.mix("\(budget.namespace)/\(budget.name) \(budget.selector.map { "\($0)" } ?? "-")")
-            digest.mix(UInt64(bitPattern: Int64(budget.disruptionsAllowed)))
+    /// The sum of the digests of a snapshot's objects. It follows the snapshot's changes at the cost of these changes.
+    struct Sum: Sendable {
+        private var nodesAndPods: UInt64 = 0
+        private var groups: UInt64 = 0
+
+        init(_ snapshot: ClusterSnapshot) {
+            var digest = SnapshotDigest()
+            for node in snapshot.nodes { self.nodesAndPods &+= digest.of { $0.mix(node) } }
+            for pod in snapshot.pods { self.nodesAndPods &+= digest.of { $0.mix(pod) } }
+            self.replaceGroups(by: snapshot.groups)
         }
-        return digest.text
+
+        /// - Parameter snapshot: The snapshot before the changes.
+        mutating func apply(_ changes: SnapshotChanges, to snapshot: ClusterSnapshot) {
+            var digest = SnapshotDigest()
+            for case let old? in snapshot.nodeIndexes(of: changes.nodes.map(\.name) + changes.removedNodes) {
+                self.nodesAndPods &-= digest.of { $0.mix(snapshot.nodes[old]) }
+            }
+            for case let old? in snapshot.podIndexes(of: changes.pods.map(\.key) + changes.removedPods) {
+                self.nodesAndPods &-= digest.of { $0.mix(snapshot.pods[old]) }
+            }
+            for node in changes.nodes { self.nodesAndPods &+= digest.of { $0.mix(node) } }
+            for pod in changes.pods { self.nodesAndPods &+= digest.of { $0.mix(pod) } }
+            if let groups = changes.groups { self.replaceGroups(by: groups) }
+        }
+
+        private mutating func replaceGroups(by groups: [PodGroup]) {
+            var digest = SnapshotDigest()
+            self.groups = groups.reduce(0) { sum, group in sum &+ digest.of { $0.mix(group) } }
+        }
+
+        /// The digest of the snapshot whose objects were added up.
+        func text(of snapshot: ClusterSnapshot) -> String {
+            var digest = SnapshotDigest()
+            for level in snapshot.topology.levels { digest.mix(level.labelKey) }
+            digest.mix(self.nodesAndPods)
+            digest.mix(self.groups)
+            for budget in snapshot.budgets {
+                digest.mix("\(budget.namespace)/\(budget.name) \(budget.selector.map { "\($0)" } ?? "-")")
+                digest.mix(UInt64(bitPattern: Int64(budget.disruptionsAllowed)))
+            }
+            return digest.text
+        }
+    }
+
+    static func text(of snapshot: ClusterSnapshot) -> String { Sum(snapshot).text(of: snapshot) }
+
+    /// The digest of one object, whatever was mixed in before.
+    private mutating func of(_ mixObject: (inout SnapshotDigest) -> Void) -> UInt64 {
+        self.state = SnapshotDigest().state
+        mixObject(&self)
+        return self.state
     }
 
     /// The digest text of one node without its pods.

@@ -4,6 +4,7 @@ import SchedulingModel
 struct GatheringGroups: Sendable {
     /// When each group counts as complete, unless it gets another member.
     private var completeMillis: [PodGroupKey: Instant] = [:]
+    private var hasGrown = false
     private let patienceMillis: Int64
 
     init(patienceMillis: Int64) { self.patienceMillis = patienceMillis }
@@ -11,6 +12,12 @@ struct GatheringGroups: Sendable {
     mutating func noteMember(of group: PodGroupKey, _ now: Instant) {
         self.completeMillis[group] = now + self.patienceMillis
     }
+
+    /// Notes a new member of a group that can start without it.
+    mutating func noteGrowth() { self.hasGrown = true }
+
+    /// Whether `noteGrowth` was called since the last call.
+    mutating func takeGrowth() -> Bool { exchange(&self.hasGrown, with: false) }
 
     mutating func forgetAll() { self.completeMillis = [:] }
 
@@ -30,10 +37,6 @@ extension ControlLoop {
     /// has a node yet.
     mutating func gatheringGroups(_ now: Instant) -> Set<PodGroupKey> {
         let open = self.gathering.open(among: self.groups, now)
-        guard !open.isEmpty else { return [] }
-        let begun = self.pods.values.filter { pod in
-            pod.state.group.map(open.contains) ?? false && self.place(of: pod) != nil
-        }
-        return open.subtracting(begun.compactMap(\.state.group))
+        return open.filter { self.cluster.members(of: $0).allSatisfy { self.place(of: $0) == nil } }
     }
 }

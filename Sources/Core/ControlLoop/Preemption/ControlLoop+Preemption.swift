@@ -57,8 +57,7 @@ extension ControlLoop {
     private mutating func nominate(_ reservations: [Assignment], _ now: Instant) {
         let before = self.preemptions.nominations
         self.preemptions.nominate(reservations)
-        let written = self.pods.values.filter { $0.state.nominatedNode != nil }.map(\.state.key)
-        for key in Set(written + self.preemptions.nominations.keys).sorted() {
+        for key in self.cluster.nominees.union(self.preemptions.nominations.keys).sorted() {
             guard let pod = self.pods[key], pod.state.node == nil, self.decisions.assignment(of: key) == nil,
                 self.mayChangeNomination(pod, before: before[key])
             else { continue }

@@ -169,10 +169,4 @@ extension PodState {
         self.dropDevices()
         self.dropPin()
     }
-
-    /// Removes the pin to one node that Berth sets when it releases a pod. A re-created pod does not have the pin.
-    mutating func dropPin() {
-        guard let selector = self.constraints.requiredNodeAffinity, selector.onlyNode != nil else { return }
-        self.constraints.requiredNodeAffinity = selector.withoutNames
-    }
 }

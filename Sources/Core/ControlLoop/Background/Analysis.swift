@@ -1,0 +1,72 @@
+import PlacementSolver
+import SchedulingCycle
+import SchedulingModel
+
+/// The slow half of a cycle: the plan of the whole cluster with its reasons and fixes, and the survey of what to buy,
+/// scale down and evict. It describes the cluster as it was when it was requested.
+package struct Analysis: Sendable {
+    /// The number of its request.
+    fileprivate(set) var number: UInt64 = 0
+    /// Empty unless the analysis ran in the background.
+    fileprivate(set) var snapshotDigest = ""
+    let time: Instant
+    let snapshot: ClusterSnapshot
+    let outcome: PlanOutcome
+    /// Nil if the verifier refused the plan.
+    let survey: CapacitySurvey?
+    /// Pods with a node in the snapshot that are not bound yet.
+    let unbound: Set<PodKey>
+}
+
+/// The computation of an `Analysis`. It holds its own copy of the loop, so it can run on any thread.
+package struct AnalysisRequest: Sendable {
+    let number: UInt64
+    let loop: ControlLoop
+    let fillPlan: KeptFillPlan?
+    let isNews: Bool
+    let time: Instant
+
+    /// - Complexity: At least one plan of the whole cluster.
+    package func run() -> Analysis {
+        var loop = self.loop
+        let changes = loop.updateSnapshot(self.time)
+        let snapshot = loop.kept.snapshot
+        var configuration = loop.configuration.planner
+        // The placer has taken what fits, so there is no batch to pack. A dry run shows the batch as `berth plan` does.
+        configuration.computesFillPlans = loop.configuration.isDryRun
+        let hasSameNodes = changes.map { $0.nodes.isEmpty && $0.removedNodes.isEmpty } ?? false
+        let fillPlan = hasSameNodes && !configuration.computesFillPlans ? self.fillPlan : nil
+        var outcome: PlanOutcome
+        do throws(RefusedPlan) {
+            outcome = PlanOutcome(try Planner(configuration: configuration).plan(snapshot, following: fillPlan))
+        } catch {
+            outcome = PlanOutcome(error)
+        }
+        var analysis = loop.analysis(of: outcome, snapshot, isNews: self.isNews || changes?.isEmpty != true, self.time)
+        analysis.number = self.number
+        if analysis.survey?.steps.isEmpty == false { analysis.snapshotDigest = loop.kept.digest() }
+        return analysis
+    }
+}
+
+extension ControlLoop {
+    /// - Parameter isNews: Whether the cluster may have changed since the last analysis that was published.
+    func analysis(of outcome: PlanOutcome, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> Analysis {
+        var survey: CapacitySurvey?
+        if case .accepted = outcome.verdict {
+            survey = self.surveyCapacity(outcome.plan, snapshot, isNews: isNews, now)
+        }
+        return Analysis(time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
+    }
+
+    /// Carries out what still holds of the analysis, and publishes it.
+    mutating func publish(_ analysis: Analysis, _ now: Instant) {
+        let capacity = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
+        self.published = PublishedPlan(
+            cycle: self.cycleCount, atMillis: analysis.time.millis, snapshot: analysis.snapshot,
+            plan: self.addingStuckPods(analysis.outcome.plan, analysis.snapshot), verdict: analysis.outcome.verdict,
+            purchases: capacity.purchases, newNodes: capacity.newNodes, keptNodes: capacity.keptNodes,
+            startingNodes: capacity.startingNodes, unbound: analysis.unbound, purchaseViolations: capacity.violations,
+            decisions: [])
+    }
+}

@@ -1,0 +1,48 @@
+package import SchedulingCycle
+import SchedulingModel
+
+/// The slow work of a loop that `worksInBackground`. The caller takes a request when it has time, runs it on another
+/// thread, and passes the result to `receive`. Results may come late, out of order or never. Only that of the newest
+/// request is used, and the work stays wanted until it has come.
+extension ControlLoop {
+    package var wantsAnalysis: Bool { self.analyses.isWanted }
+
+    package var wantsFillPlan: Bool { self.placer.wantsFillPlan }
+
+    /// Nil unless `wantsAnalysis`.
+    package mutating func takeAnalysisRequest(atMillis time: Int64) -> AnalysisRequest? {
+        guard self.wantsAnalysis else { return nil }
+        let (number, isNews) = self.analyses.request()
+        var view = self
+        // What the copy does not hold need not be copied when this loop changes it.
+        view.placer = Placer(configuration: self.configuration.planner)
+        view.published = nil
+        view.advanceClock(toMillis: time)
+        return AnalysisRequest(
+            number: number, loop: view, fillPlan: self.placer.fillPlan, isNews: isNews, time: view.lastMillis)
+    }
+
+    /// The next `apply` acts on the analysis and publishes it.
+    package mutating func receive(_ analysis: Analysis) { self.analyses.receive(analysis) }
+
+    /// Nil unless `wantsFillPlan`.
+    package mutating func takeFillRequest() -> FillRequest? {
+        self.wantsFillPlan ? self.placer.fillRequest(for: self.kept.snapshot) : nil
+    }
+
+    package mutating func receive(_ result: FillResult) { self.placer.take(result) }
+
+    mutating func publishReceivedAnalysis(_ now: Instant) {
+        guard let analysis = self.analyses.takeResult() else { return }
+        let asked = self.outbox.podActions.count
+        self.cycleCount += 1
+        self.publish(analysis, now)
+        self.outbox.record(self.records(ofActionsFrom: asked, digest: analysis.snapshotDigest, now))
+        // The placer tries a refused workload again only if a quick count gives hope. The plan of the whole cluster
+        // finds the rest, such as victims for a workload that has waited.
+        let plan = analysis.outcome.plan
+        self.placer.retry((plan.assignments + plan.preemptions.flatMap(\.reservations)).map(\.pod))
+        // A timer that the analysis has set may have run out before the result came.
+        if self.cycleDeadlines(after: analysis.time).contains(where: { $0 <= now }) { self.outbox.requestCycle() }
+    }
+}
