@@ -153,7 +153,9 @@ let package = Package(
                 "CapacityPlanner", "ControlLoop", "ExtenderDecisions", "NodeOrders", "SchedulingCycle",
                 "SchedulingModel",
             ]),
-        module("TraceReplay", on: .testing, imports: ["PlacementSolver", "SchedulingModel"]),
+        module(
+            "TraceReplay", on: .testing,
+            imports: ["ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel"]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(

@@ -11,6 +11,11 @@ struct OpenbRun: Sendable {
         case fgd
     }
 
+    enum Mechanism: String, CaseIterable, Sendable {
+        case binding
+        case gate
+    }
+
     let nodes: String
     let pods: String
     let arrivals: String?
@@ -19,6 +24,7 @@ struct OpenbRun: Sendable {
     let policy: Policy
     let placements: String?
     let provesBound: Bool
+    var mechanism = Mechanism.binding
     let output: OutputFormat
 
     func respond() -> CommandResponse {
@@ -110,7 +116,7 @@ struct OpenbRun: Sendable {
         }
         switch self.policy {
         case .berth:
-            var policy = BerthReplayPolicy(trace, sequence)
+            var policy = BerthReplayPolicy(trace, sequence, usesGate: self.mechanism == .gate)
             return try replay.run(&policy, nanoseconds: nanoseconds, onPlacement: onPlacement)
         case .firstFit:
             var policy = FirstFitPolicy(trace, nodeRanks: sequence.nodeRanks)

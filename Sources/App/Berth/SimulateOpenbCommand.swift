@@ -1,5 +1,4 @@
 import ArgumentParser
-import TraceReplay
 
 /// `berth simulate openb`: parses the arguments. `OpenbRun` does the work.
 struct SimulateOpenbCommand: ParsableCommand {
@@ -36,6 +35,9 @@ struct SimulateOpenbCommand: ParsableCommand {
     @Option(help: "The placement policy.")
     var policy: OpenbRun.Policy = .berth
 
+    @Option(help: "How the policy berth gets pods to their nodes: it binds them, or releases them from its gate.")
+    var mechanism: OpenbRun.Mechanism = .binding
+
     @Option(
         help:
             "Write one line per arriving pod to this file: its number, its row in --pods, its row in --nodes (-1 if it was not placed), and its GPUs."
@@ -54,10 +56,13 @@ struct SimulateOpenbCommand: ParsableCommand {
     func run() throws {
         let run = OpenbRun(
             nodes: self.nodes, pods: self.pods, arrivals: self.arrivals, nodeRanks: self.noderank, seed: self.seed,
-            policy: self.policy, placements: self.placements, provesBound: self.bound, output: self.output)
+            policy: self.policy, placements: self.placements, provesBound: self.bound, mechanism: self.mechanism,
+            output: self.output)
         let response = run.respond()
         throw Terminal.write(response)
     }
 }
 
 extension OpenbRun.Policy: ExpressibleByArgument {}
+
+extension OpenbRun.Mechanism: ExpressibleByArgument {}

@@ -4,7 +4,7 @@ import SchedulingModel
 /// Checks that a replica's plans treat its releases, bindings and evictions as done while they may still take effect.
 extension Auditor {
     mutating func checkFacts(_ replica: SimulatedReplica, _ store: SimulatedStore, atMillis now: Int64) {
-        guard now > self.forgiveUntilMillis, let snapshot = replica.loop.published?.snapshot else { return }
+        guard now > self.forgiveUntilMillis, let snapshot = replica.loop.placements?.snapshot else { return }
         for call in replica.calls.values.sorted(by: { $0.id < $1.id }) {
             guard let pod = replica.pod(call.target.key), pod.uid == call.target.uid, !pod.state.isTerminating,
                 store.pod(pod.state.key, uid: pod.uid) != nil

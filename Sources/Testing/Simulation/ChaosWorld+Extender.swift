@@ -48,7 +48,8 @@ extension ChaosWorld {
     /// pod that it refused and that now has a node, which triggers a retry. The update may fail.
     mutating func publishToExtender(of index: Int) {
         let replica = self.replicas[index]
-        guard self.hasExtender, let published = replica.loop.published, published.cycle != replica.extender.cycle else {
+        guard self.hasExtender, let published = replica.loop.placements, published.cycle != replica.extender.cycle
+        else {
             return
         }
         let recalls = self.replicas[index].extender.publish(published, uids: replica.view.pods.mapValues(\.uid))

@@ -59,12 +59,14 @@ extension ChaosWorld {
 
     mutating func apply(_ events: [Event], to index: Int) {
         let time = self.now + self.replicas[index].clockOffset
-        let cycle = self.replicas[index].loop.published?.cycle
+        let (placed, published) = (
+            self.replicas[index].loop.placements?.cycle, self.replicas[index].loop.published?.cycle
+        )
         let actions = self.replicas[index].loop.apply(events, atMillis: time)
-        if self.replicas[index].loop.published?.cycle != cycle {
+        if self.replicas[index].loop.placements?.cycle != placed {
             self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
-            self.releaseDevices(of: index)
         }
+        if self.replicas[index].loop.published?.cycle != published { self.releaseDevices(of: index) }
         let poolActions = self.replicas[index].loop.takePoolActions()
         self.replicas[index].forgetNotices()
         self.publishToExtender(of: index)
@@ -83,12 +85,17 @@ extension ChaosWorld {
             self.replicas[index].purchases.note(poolActions)
             self.sendPool(poolActions, from: index)
         }
-        if self.replicas[index].isAlive { self.scheduleWake(index) }
-        if case .refused(let violations)? = self.replicas[index].loop.published?.verdict {
-            self.auditor.report("the verifier refused a plan: \(violations)")
+        if self.replicas[index].isAlive {
+            self.scheduleWake(index)
+            self.startJobs(of: index)
         }
-        if let workload = self.replicas[index].loop.published?.plan.setAside.first {
-            self.auditor.report("the planner set \(workload.pods) aside: \(workload.violations)")
+        for case let plan? in [self.replicas[index].loop.placements, self.replicas[index].loop.published] {
+            if case .refused(let violations) = plan.verdict {
+                self.auditor.report("the verifier refused a plan: \(violations)")
+            }
+            if let workload = plan.plan.setAside.first {
+                self.auditor.report("the planner set \(workload.pods) aside: \(workload.violations)")
+            }
         }
         if let violations = self.replicas[index].loop.published?.purchaseViolations, !violations.isEmpty {
             self.auditor.report("the verifier refused a purchase: \(violations)")
@@ -156,6 +163,7 @@ extension ChaosWorld {
         guard !self.replicas[index].isAlive else { return }
         self.note("replica \(index) starts")
         var configuration = ControlLoopConfiguration()
+        configuration.worksInBackground = true
         configuration.planner.searchesFixes = false
         configuration.planner.provesBound = false
         configuration.planner.preempts = true

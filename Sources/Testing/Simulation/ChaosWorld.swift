@@ -10,6 +10,10 @@ struct ChaosWorld {
         case deliverToScheduler(SimulatedStore.Change)
         /// A replica's deadline has come.
         case wake(Int, generation: Int)
+        /// A result of slow work reaches a replica.
+        case receive(Int, generation: Int, JobResult)
+        /// A replica may start the next slow work of a kind.
+        case endJob(Int, generation: Int, Job)
         /// A call reaches the API server.
         case land(Call)
         case reply(Int, generation: Int, ActionID, ActionResult)
@@ -140,6 +144,8 @@ struct ChaosWorld {
         case .deliver(let replica, let epoch, let change): self.deliver(change, to: replica, epoch)
         case .deliverToScheduler(let change): self.deliverToScheduler(change)
         case .wake(let replica, let generation): self.wake(replica, generation)
+        case .receive(let replica, let generation, let result): self.receive(result, by: replica, generation)
+        case .endJob(let replica, let generation, let job): self.end(job, of: replica, generation)
         case .land(let call): self.land(call)
         case .reply(let replica, let generation, let id, let result): self.reply(replica, generation, id, result)
         case .landPool(let call): self.land(call)

@@ -16,6 +16,7 @@ struct SimulatedReplica {
     /// The time of the last delivery for each kind of object. Keeps the events of each watch in order.
     var lastDelivery = Array(repeating: Int64(0), count: 7)
     var wakeAtMillis: Int64?
+    var runningJobs: Set<ChaosWorld.Job> = []
     /// How far the process's clock is ahead of the simulation's, after suspensions and jumps.
     var clockOffset: Int64 = 0
     /// UIDs of the pods whose release or binding the process has requested.
@@ -44,6 +45,7 @@ struct SimulatedReplica {
     func owns(_ token: String) -> Bool { token.hasPrefix(self.loop.configuration.tokenPrefix + "-") }
 
     mutating func forgetActions() {
+        self.runningJobs = []
         self.committed = [:]
         self.evicted = [:]
         self.calls = [:]
@@ -56,7 +58,7 @@ struct SimulatedReplica {
     mutating func noteAsked(_ action: Action) {
         switch action.kind {
         case .release(let target, _), .bind(let target, _): self.committed[target.key] = target.uid
-        case .evict(let target, _): self.evicted[action.id] = (target.uid, self.loop.published?.cycle ?? 0)
+        case .evict(let target, _): self.evicted[action.id] = (target.uid, self.loop.placements?.cycle ?? 0)
         case .nominate, .read: return
         }
         self.calls[action.id] = action
@@ -78,7 +80,7 @@ struct SimulatedReplica {
     /// Whether the pod is terminating or missing in the last cycle's snapshot, or its eviction was requested since
     /// then.
     func isLeaving(_ pod: ObservedPod) -> Bool {
-        guard let published = self.loop.published else { return false }
+        guard let published = self.loop.placements else { return false }
         if self.evicted.values.contains(where: { $0.uid == pod.uid && $0.cycle == published.cycle }) { return true }
         return published.snapshot.podIndex(of: pod.state.key).map { published.snapshot.pods[$0].isTerminating } ?? true
     }
