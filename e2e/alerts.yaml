@@ -72,7 +72,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: The verifier refused a plan of Berth
-              description: Nothing of that plan was carried out. This is a bug of Berth; its log has the evidence.
+              description: The workloads that it refused stay pending. This is a bug of Berth; its log has the evidence.
 
   - name: a right is missing
     interval: 1m

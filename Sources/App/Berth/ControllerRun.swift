@@ -26,10 +26,11 @@ struct ControllerRun {
         settings.pools = await search?.news() ?? settings.pools
         let buying = await ConfiguredBuying(&settings, client, journal)
         let extender = self.command.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)
-        let feed = extender.map { ExtenderFeed($0, client: self.command.dryRun ? nil : client, journal) }
         let controller = Controller(
-            client, configuration: settings, options: self.options(access, buying), journal: journal,
-            onPlan: feed?.offer)
+            client, configuration: settings, options: self.options(access, buying), journal: journal)
+        let feed = extender.map {
+            ExtenderFeed($0, from: controller, client: self.command.dryRun ? nil : client, journal)
+        }
         let pages = ControllerPages(controller: controller, extender: extender, title: access.clusterTitle)
         let ports = PortsFile(
             path: self.command.portsFile, isComplete: extender == nil ? ["http"] : ["http", "extender"])

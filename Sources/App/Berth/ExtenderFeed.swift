@@ -6,33 +6,33 @@ import SchedulerExtender
 import SchedulingModel
 import Services
 
-/// Passes the newest plan to the extender without blocking the controller. Makes kube-scheduler retry the pods that the
+/// Passes the newest placements to the extender without blocking the controller. Makes kube-scheduler retry the pods that the
 /// extender refused and that now have a planned node.
 struct ExtenderFeed: Service {
-    private typealias News = (plan: PublishedPlan, uids: [PodKey: String])
-
     private let extender: SchedulerExtender
+    private let controller: Controller
     /// Nil if writing to the cluster is not allowed.
     private let client: KubernetesClient?
     private let journal: Journal
-    private let news: AsyncStream<News>
-    private let continuation: AsyncStream<News>.Continuation
 
-    init(_ extender: SchedulerExtender, client: KubernetesClient?, _ journal: Journal) {
+    init(_ extender: SchedulerExtender, from controller: Controller, client: KubernetesClient?, _ journal: Journal) {
         self.extender = extender
+        self.controller = controller
         self.client = client
         self.journal = journal
-        (self.news, self.continuation) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
-
-    func offer(_ plan: PublishedPlan, _ uids: [PodKey: String]) { self.continuation.yield((plan, uids)) }
 
     func run() async throws {
         await withDiscardingTaskGroup { group in
-            for await (plan, uids) in self.news {
-                let recalls = self.extender.publish(plan, uids: uids)
-                if recalls.isEmpty { continue }
-                group.addTask { for recall in recalls { await self.callBack(recall) } }
+            let thread = Background("extender")
+            var pace = WorkPace.extender
+            for await _ in self.controller.placementChanges {
+                let start = ContinuousClock.now
+                guard let (plan, uids) = await self.controller.placements() else { continue }
+                let recalls = await thread.run { self.extender.publish(plan, uids: uids) }
+                if !recalls.isEmpty { group.addTask { for recall in recalls { await self.callBack(recall) } } }
+                pace.took(.now - start, until: .now)
+                await pace.wait()
             }
         }
     }

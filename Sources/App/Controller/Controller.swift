@@ -19,7 +19,7 @@ public actor Controller {
     let options: ControllerOptions
     public nonisolated let metrics: Metrics
     let journal: Journal
-    private let onPlan: (@Sendable (PublishedPlan, [PodKey: String]) -> Void)?
+    let onPlan: (@Sendable (PublishedPlan, [PodKey: String]) -> Void)?
 
     var loop: ControlLoop
     private(set) var cache = ClusterCache(paths: [])
@@ -27,7 +27,11 @@ public actor Controller {
     private let began = ContinuousClock.now
     private var wake: Task<Void, Never>?
     private var importDue: Task<Void, Never>?
-    private var importPace = ImportPace()
+    private var importPace = WorkPace.placing
+    var jobs: [BackgroundJob.Kind: BackgroundJob] = [:]
+    let analysisThread = Background("analysis")
+    let fillThread = Background("fill-plan")
+    private let placementSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     private var queue: ArraySlice<Action> = []
     /// The running watches.
     var watchTasks: [ResourcePath: Task<Void, Never>] = [:]
@@ -55,7 +59,7 @@ public actor Controller {
     var spending = SpendMeter()
     var isStopping = false
     /// The newest plan that the verifier accepted, and its report.
-    private(set) var accepted: (plan: PublishedPlan, report: PlanReport)?
+    var accepted: (plan: PublishedPlan, report: PlanReport)?
     let election: LeaseElection
 
     /// - Parameter onPlan: Called with every new plan that the verifier accepts, and with the UIDs of all pods.
@@ -77,6 +81,8 @@ public actor Controller {
         var loop = ControlLoopConfiguration(configuration)
         loop.seed = FNV1a.hash(options.identity.utf8)
         CapacityOptions.apply(options.capacity, to: &loop)
+        loop.worksInBackground = true
+        loop.isDryRun = options.isDryRun
         self.loop = ControlLoop(configuration: loop)
     }
 
@@ -97,6 +103,15 @@ public actor Controller {
     /// The report of the newest plan that the verifier accepted; nil before the first.
     public var report: PlanReport? { self.accepted?.report }
 
+    /// Has a new element after each cycle. For one reader only.
+    package nonisolated var placementChanges: AsyncStream<Void> { self.placementSignal.stream }
+
+    /// The newest placements (`ControlLoop.placements`) with the UIDs of all pods; nil before the first cycle.
+    package nonisolated func placements() async -> (plan: PublishedPlan, uids: [PodKey: String])? {
+        let loop = await self.loop
+        return loop.placements.map { ($0, loop.podUIDs) }
+    }
+
     // MARK: Running
 
     /// Runs until the task is cancelled. Then it finishes the actions in progress, as far as the lease's renew deadline
@@ -109,6 +124,7 @@ public actor Controller {
         self.journal.log(.info, "watching", [("resources", paths.map(\.plural).joined(separator: ","))])
         // An alert on an increase misses a counter's first event unless the counter already exists.
         for result in ["accepted", "refused"] { self.metrics.add(.cycleResults, [result], by: 0) }
+        self.metrics.add(.setAside, [], by: 0)
         for path in paths { self.metrics.add(.selfCheckDifferences, [path.plural], by: 0) }
         await withDiscardingTaskGroup { group in
             for path in paths { group.addTask { await self.follow(path) } }
@@ -198,14 +214,11 @@ public actor Controller {
 
     private static let loggedDifferences = 10
 
-    /// Schedules an import. `ImportPace` delays it to batch changes and to limit the time spent on imports.
+    /// Schedules an import. In a busy cluster it waits, so that more changes share it.
     func importSoon() {
         guard self.importDue == nil, self.cache.isSynced, !self.isStopping else { return }
-        let change = ContinuousClock.now
         self.importDue = Task {
-            while case let start = self.importPace.start(after: change), start > .now, !Task.isCancelled {
-                try? await Task.sleep(until: start)
-            }
+            await self.importPace.wait()
             self.importNow()
         }
     }
@@ -217,15 +230,15 @@ public actor Controller {
         let start = ContinuousClock.now
         let events = self.observer.observe(changes)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
+        self.noteWork(since: start, .imports)
         self.apply(events)
         // This replica may become the leader before its first import. If so, audit the running pods now.
         if self.loop.isLeader, case .observed? = events.first {
             for record in PodRecord.present(in: self.loop) { self.journal.audit(record) }
         }
-        self.noteWork(since: start, .imports)
     }
 
-    /// Records the duration of an import or a scheduling cycle. The longer it took, the longer the next import waits.
+    /// Records the duration of an import or a scheduling cycle. Long work delays the next import.
     private func noteWork(since start: ContinuousClock.Instant, _ family: Metrics.Family) {
         let end = ContinuousClock.now
         self.importPace.took(end - start, until: end)
@@ -327,14 +340,13 @@ public actor Controller {
     func apply(_ event: Event) { self.apply([event]) }
 
     func apply(_ events: [Event]) {
-        let cycle = self.loop.published?.cycle
+        let cycle = self.loop.placements?.cycle
         if self.loop.isLeader { for record in PodRecord.all(in: events, self.loop) { self.journal.audit(record) } }
         let start = ContinuousClock.now
         let actions = self.loop.apply(events, atMillis: self.nowMillis)
-        if let published = self.loop.published, published.cycle != cycle {
-            self.note(published)
-            self.releaseClaims(of: published)
-            self.ungateUndecidedPods()
+        if let placements = self.loop.placements, placements.cycle != cycle {
+            self.noteVerdict(of: placements)
+            self.placementSignal.continuation.yield()
             self.noteWork(since: start, .cycles)
         }
         for record in self.loop.takeReleaseRecords() { self.journal.audit(record) }
@@ -345,6 +357,7 @@ public actor Controller {
         self.performPoolActions()
         self.settleSpending()
         self.reportLeftOverNodes()
+        self.startBackgroundWork()
         self.sleepUntilDeadline()
     }
 
@@ -357,40 +370,6 @@ public actor Controller {
             do { try await Task.sleep(for: .milliseconds(wait)) } catch { return }
             self.apply(.tick)
         }
-    }
-
-    /// Publishes a new plan in the metrics, the log and the report.
-    func note(_ published: PublishedPlan) {
-        self.metrics.add(.cycleResults, [published.isAccepted ? "accepted" : "refused"])
-        var pending: [[String]: Double] = [:]
-        for pod in published.plan.pending { pending[[pod.reason.rawValue], default: 0] += 1 }
-        self.metrics.replace(.pending, by: pending)
-        let summary = published.plan.summary
-        self.metrics.set(.gpus, ["allocatable"], to: Double(summary.acceleratorsAllocatable))
-        self.metrics.set(.gpus, ["allocated"], to: Double(summary.acceleratorsAllocatedBefore))
-        self.metrics.set(.gpus, ["fragmented"], to: summary.fragmentedAccelerators)
-        self.metrics.set(.nodes, to: Double(summary.nodeCount))
-        switch published.verdict {
-        case .accepted:
-            var report = PlanReport(plan: published.plan, snapshot: published.snapshot)
-            report.purchases = published.purchases.map {
-                PurchaseReport(plan: $0, hoursPerWeek: self.configuration.capacity.hoursPerWeek)
-            }
-            report.newNodes = published.newNodes
-            report.keptNodes = published.keptNodes
-            if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
-            report.startingNodes = published.startingNodes
-            self.noteShortfalls(published, report)
-            report.unbound = published.unbound
-            self.accepted = (published, report)
-            self.onPlan?(published, self.loop.podUIDs)
-        case .refused(let violations):
-            // The refused plan is not published: readers keep getting the last accepted one.
-            let found = violations.map { "\($0)" }.joined(separator: "; ")
-            self.journal.log(
-                .error, "the verifier refused a plan; none of its actions is performed", [("violations", found)])
-        }
-        for record in published.decisions { self.journal.audit(record) }
     }
 
     // MARK: Actions

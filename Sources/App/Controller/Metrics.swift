@@ -112,7 +112,13 @@ public final class Metrics: Sendable {
 
 extension Metrics.Family {
     static let cycles = Self(
-        "berth_cycle_duration_seconds", .histogram, "Duration of one scheduling cycle: planning and verification")
+        "berth_cycle_duration_seconds", .histogram, "Duration of one scheduling cycle: placing and verification")
+    static let backgroundWork = Self(
+        "berth_background_duration_seconds", .histogram, labels: ["work"],
+        "Duration of slow work that runs beside the scheduling cycles: analysis, fill_plan")
+    static let setAside = Self(
+        "berth_workloads_set_aside_total", .counter,
+        "Pods and gangs that a plan left pending, because the verifier refused their placement")
     static let imports = Self(
         "berth_import_duration_seconds", .histogram,
         "Time to import changed objects into the control loop's state, once per batch of changes")

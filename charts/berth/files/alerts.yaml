@@ -15,7 +15,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The verifier refused a plan of Berth
-          description: Nothing of that plan was carried out. This is a bug of Berth; its log has the evidence.
+          description: The workloads that it refused stay pending. This is a bug of Berth; its log has the evidence.
       - alert: BerthLacksPermission
         expr: sum by (verb) (increase(berth_api_requests_total{code="403"}[15m])) > 0
         for: 15m

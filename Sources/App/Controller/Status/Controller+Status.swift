@@ -1,6 +1,7 @@
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import PlanReport
 import SchedulingModel
 
 /// The state of the controller's status reports, which tell users why pods and gangs are pending.
@@ -15,7 +16,7 @@ struct StatusReporting {
     /// Events to write with the next batch.
     var events: [ClusterEvent] = []
     /// When the next delayed status update is due; nil if none is waiting.
-    var nextMillis: Int64? { self.updates.nextMillis }
+    var nextMillis: Int64? { self.round == nil ? self.updates.nextMillis : nil }
 }
 
 extension Controller {
@@ -28,18 +29,12 @@ extension Controller {
         let isDue = self.reporting.nextMillis.map { $0 <= self.nowMillis } ?? false
         guard isDue || !self.reporting.events.isEmpty || self.reporting.cycle != accepted.plan.cycle else { return }
         self.reporting.cycle = accepted.plan.cycle
-        let news = self.reporting.updates.due(
-            accepted.report, reportedAsPending: self.observer.reportedAsPending.sorted(), self.cache, self.paths,
-            at: self.nowMillis)
-        let events = self.reporting.events
-        self.reporting.events = []
-        guard !news.isEmpty || !events.isEmpty else { return }
-        let digest = accepted.plan.snapshotDigest
-        for update in news { self.journal.audit(update, cycle: accepted.plan.cycle, snapshotDigest: digest) }
+        let events = exchange(&self.reporting.events, with: [])
         let writer = StatusWriter(
             client: self.client.fenced(by: self.election.fence), timestamp: { Timestamp.now() },
             instance: self.options.identity, buysNodes: self.buysNodes && self.loop.hasPools)
         self.reporting.round = Task {
+            let news = await self.dueUpdates(accepted.plan, accepted.report)
             for event in events {
                 try? await event.create(with: writer.client, at: writer.timestamp(), by: writer.instance)
             }
@@ -55,13 +50,30 @@ extension Controller {
         }
     }
 
-    /// Writes an update after Berth's other calls about the same pod. A pending reason is skipped if an action on the
-    /// pod has started meanwhile: the reason would be outdated, and the write could delay the pod's release.
+    /// The updates that are due for the plan, which are also audited. A long backlog makes that slow work.
+    private func dueUpdates(_ plan: PublishedPlan, _ report: PlanReport) async -> [StatusUpdate] {
+        let (cache, paths, journal, now) = (self.cache, self.paths, self.journal, self.nowMillis)
+        let reported = self.observer.reportedAsPending
+        let known = exchange(&self.reporting.updates, with: StatusUpdates())
+        let (updates, news) = await self.analysisThread.run {
+            var updates = known
+            let news = updates.due(report, reportedAsPending: reported.sorted(), cache, paths, at: now)
+            let digest = news.isEmpty ? "" : plan.snapshotDigest
+            for update in news { journal.audit(update, cycle: plan.cycle, snapshotDigest: digest) }
+            return (updates, news)
+        }
+        self.reporting.updates = updates
+        return news
+    }
+
+    /// Writes an update after Berth's other calls about the same pod. A pending reason is skipped if the pod has
+    /// been placed since the plan: the reason would be outdated, and the write could delay the pod's release.
     private func writeInTurn(_ update: StatusUpdate, _ writer: StatusWriter) async {
         guard let pod = update.pod else { return await self.write(update, writer) }
         await self.beginTurn(pod)
         defer { self.endTurn(pod) }
-        if !update.isPlaced, self.loop.isActing(on: pod) { return self.reporting.updates.forget(update) }
+        let isPlaced = self.loop.isActing(on: pod) || self.loop.pod(pod)?.state.node != nil
+        if !update.isPlaced, isPlaced { return self.reporting.updates.forget(update) }
         await self.write(update, writer)
     }
 

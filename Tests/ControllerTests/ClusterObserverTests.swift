@@ -7,31 +7,6 @@ import Testing
 
 @testable import Controller
 
-@Suite("When changes are imported")
-struct ImportPaceTests {
-    @Test(
-        "a change after a pause waits 20 ms; otherwise planning takes a tenth of the time, and no change waits longer than 2 s"
-    )
-    func pace() {
-        let start = ContinuousClock.now
-        func wait(_ pace: ImportPace, after change: Duration = .zero) -> Duration {
-            pace.start(after: start + change) - (start + change)
-        }
-        var pace = ImportPace()
-        #expect(wait(pace) == .milliseconds(20))
-        pace.took(.milliseconds(1), until: start)
-        #expect(wait(pace) == .milliseconds(20))
-        pace.took(.milliseconds(100), until: start)
-        #expect(wait(pace) == .milliseconds(900))
-        #expect(wait(pace, after: .milliseconds(300)) == .milliseconds(600))
-        pace.took(.milliseconds(1), until: start + .milliseconds(100))
-        #expect(wait(pace) == .milliseconds(900))
-        #expect(wait(pace, after: .seconds(1)) == .milliseconds(20))
-        pace.took(.seconds(9), until: start)
-        #expect(wait(pace) == .seconds(2))
-    }
-}
-
 @Suite("Events for the control loop")
 struct ClusterObserverTests {
     private func object(_ text: String) throws -> ManifestObject {

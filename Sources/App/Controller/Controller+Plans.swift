@@ -1,0 +1,58 @@
+import ClusterImport
+import ControlLoop
+import PlanReport
+import SchedulingModel
+
+/// Shows the loop's plans in the metrics, the log and the report.
+extension Controller {
+    /// Publishes the plan of an analysis. If the verifier has refused it, readers keep getting the last accepted one.
+    func note(_ published: PublishedPlan) async {
+        self.noteVerdict(of: published)
+        guard published.isAccepted else { return }
+        let (metrics, hoursPerWeek) = (self.metrics, self.configuration.capacity.hoursPerWeek)
+        let report = await self.analysisThread.run {
+            metrics.show(published.plan)
+            var report = PlanReport(plan: published.plan, snapshot: published.snapshot)
+            report.purchases = published.purchases.map { PurchaseReport(plan: $0, hoursPerWeek: hoursPerWeek) }
+            report.newNodes = published.newNodes
+            report.keptNodes = published.keptNodes
+            report.startingNodes = published.startingNodes
+            report.unbound = published.unbound
+            return report
+        }
+        if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
+        self.noteShortfalls(published, report)
+        self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))
+        self.onPlan?(published, self.loop.podUIDs)
+    }
+
+    /// Counts the verifier's verdict, and logs what it has refused.
+    func noteVerdict(of published: PublishedPlan) {
+        let isClean = published.isAccepted && published.plan.setAside.isEmpty
+        self.metrics.add(.cycleResults, [isClean ? "accepted" : "refused"])
+        if case .refused(let violations) = published.verdict {
+            let found = violations.map { "\($0)" }.joined(separator: "; ")
+            self.journal.log(
+                .error, "the verifier refused a plan; none of its actions is performed", [("violations", found)])
+        }
+        for workload in published.plan.setAside {
+            self.metrics.add(.setAside, [])
+            let name = workload.group.map { "\($0)" } ?? workload.pods.map { "\($0)" }.joined(separator: ", ")
+            self.journal.log(
+                .error, "the verifier refused a placement; the workload stays pending",
+                [("workload", name), ("violations", workload.violations.joined(separator: "; "))])
+        }
+    }
+}
+
+extension Metrics {
+    fileprivate func show(_ plan: Plan) {
+        var pending: [ReasonCode: Double] = [:]
+        for pod in plan.pending { pending[pod.reason, default: 0] += 1 }
+        self.replace(.pending, by: Dictionary(uniqueKeysWithValues: pending.map { ([$0.key.rawValue], $0.value) }))
+        self.set(.gpus, ["allocatable"], to: Double(plan.summary.acceleratorsAllocatable))
+        self.set(.gpus, ["allocated"], to: Double(plan.summary.acceleratorsAllocatedBefore))
+        self.set(.gpus, ["fragmented"], to: plan.summary.fragmentedAccelerators)
+        self.set(.nodes, to: Double(plan.summary.nodeCount))
+    }
+}

@@ -1,0 +1,39 @@
+/// Limits the share of the time that repeated work takes. Quick work that is seldom repeated never waits.
+package struct WorkPace: Sendable {
+    /// The pause that work earns, as a multiple of its duration.
+    private let pauses: Int
+    /// The same multiple for long work, whose pause would otherwise end at `longestPause`.
+    private let leastPauses: Int
+    /// Pauses that add up to less than this are put off, and are forgotten if the work does not go on.
+    private let allowance: Duration
+    private let longestPause: Duration
+    /// When all pauses so far would end.
+    private var pausedUntil: ContinuousClock.Instant?
+
+    /// Imports and placements take about a fifth of the time at most. A pod waits only after 30 ms of work in a row.
+    static let placing = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .milliseconds(500))
+    /// Quick analyses and fill plans take a thirtieth of the time, and slow ones a sixth.
+    static let background = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 5)
+    /// Preparing a plan for the extender takes about a fifth of the time at most.
+    package static let extender = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .seconds(1))
+
+    private init(pauses: Int, allowance: Duration, longestPause: Duration, leastPauses: Int = 0) {
+        self.pauses = pauses
+        self.leastPauses = leastPauses
+        self.allowance = allowance
+        self.longestPause = longestPause
+    }
+
+    /// The earliest time for the next piece of work; nil if there was none yet.
+    package var nextStart: ContinuousClock.Instant? { self.pausedUntil.map { $0 - self.allowance } }
+
+    package mutating func took(_ time: Duration, until end: ContinuousClock.Instant) {
+        let pause = max(min(time * self.pauses, self.longestPause), time * self.leastPauses)
+        self.pausedUntil = max(self.pausedUntil ?? end, end) + pause
+    }
+
+    /// Returns at `nextStart`, or when the task is cancelled.
+    package func wait() async {
+        if let start = self.nextStart, start > .now { try? await Task.sleep(until: start) }
+    }
+}

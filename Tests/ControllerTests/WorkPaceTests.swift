@@ -1,0 +1,33 @@
+import Testing
+
+@testable import Controller
+
+@Suite("The pace of repeated work")
+struct WorkPaceTests {
+    private let start = ContinuousClock.now
+
+    @Test("a pod does not wait after a few quick cycles, and endless cycles take a fifth of the time")
+    func placing() throws {
+        var pace = WorkPace.placing
+        var now = self.start
+        for count in 1...1000 {
+            now += .milliseconds(2)
+            pace.took(.milliseconds(2), until: now)
+            let next = try #require(pace.nextStart)
+            if count <= 10 { #expect(next <= now) }
+            now = max(now, next)
+        }
+        #expect((.seconds(9.5)...(.seconds(10))).contains(now - self.start))
+        pace.took(.seconds(9), until: now + .seconds(9))
+        #expect(pace.nextStart == now + .milliseconds(9350))
+    }
+
+    @Test(
+        "background work pauses thirty times as long as it took, up to a second, and at least five times as long",
+        arguments: [(1, 30), (100, 1000), (3000, 15_000)])
+    func background(workMillis: Int, pauseMillis: Int) {
+        var pace = WorkPace.background
+        pace.took(.milliseconds(workMillis), until: self.start)
+        #expect(pace.nextStart == self.start + .milliseconds(pauseMillis))
+    }
+}
