@@ -190,7 +190,8 @@ let package = Package(
             imports: ["ClusterImport", "ControlLoop", "KubernetesAPI", "SchedulingModel", "TestSupport"]),
         tests(
             "ControlLoopTests",
-            imports: ["CapacityPlanner", "ControlLoop", "SchedulingCycle", "SchedulingModel", "TestSupport"]),
+            imports: ["CapacityPlanner", "ControlLoop", "SchedulingCycle", "SchedulingModel", "TestSupport"],
+            exclude: ["Scenarios"]),
         tests(
             "ControllerTests",
             imports: [

@@ -1,0 +1,200 @@
+import ControlLoop
+import SchedulingModel
+
+@testable import TestSupport
+
+/// The cluster of a scenario, with a loop that leads it. Every call succeeds at once and its result is watched at once,
+/// except launches, which the scenario answers.
+struct ScriptedCluster {
+    private var loop = ControlLoop(configuration: CapacityWorld.configuration())
+    private var startCount = 0
+    private var now: Int64 = 0
+    private var version: UInt64 = 0
+    private var nodes: [NodeName: NodeState] = [:]
+    private var pods: [PodKey: ObservedPod] = [:]
+    private var groups: [PodGroup] = []
+    private var pools: [NodePool] = []
+    private var claims: [String: LaunchClaim] = [:]
+    private var machines: [ListedMachine] = []
+    private var openLaunches: [(id: ActionID, claim: LaunchClaim)] = []
+    /// Events that the loop has not seen yet.
+    private var events: [Event] = []
+    private var transcript: [String] = []
+
+    /// - Returns: What the loop asks for in answer to these lines.
+    mutating func run(_ lines: [ScenarioLine]) throws(ScenarioError) -> [String] {
+        for var line in lines {
+            try self.read(&line)
+            try line.finish()
+        }
+        self.settle()
+        return exchange(&self.transcript, with: [])
+    }
+
+    // MARK: Events
+
+    private mutating func read(_ line: inout ScenarioLine) throws(ScenarioError) {
+        switch line.verb {
+        case "start": self.start()
+        case "pass":
+            guard let seconds = Int64(try line.name()) else { throw line.error("expected seconds") }
+            self.pass(until: self.now + seconds * 1000)
+        case "pool":
+            self.pools = [
+                CapacityWorld.pool(maxNodes: try line.integer("max") ?? 10, minNodes: try line.integer("min") ?? 0)
+            ]
+            self.events.append(.poolsChanged(self.pools))
+        case "node":
+            let name = try line.name()
+            self.put(CapacityWorld.node(name))
+            guard line.flag("bought") else { return }
+            let machine = ListedMachine(id: MachineID(name), offering: CapacityWorld.spot, token: "old-\(name)")
+            self.machines.append(machine)
+            self.put(
+                LaunchClaim(
+                    token: "old-\(name)", pool: "gpus", offering: machine.offering, count: 1, sinceMillis: 0,
+                    phase: .launched, machines: [.init(id: machine.id, phase: .joined)]))
+        case "lose": self.remove(MachineID(try line.name()))
+        case "gang":
+            let key = PodGroupKey(namespace: "ml", name: try line.name())
+            self.groups.append(PodGroup(key: key, minMember: try line.integer("min") ?? 1))
+            self.events += self.groups.suffix(1).map(Event.groupChanged)
+        case "pod": try self.readPod(&line)
+        case "end": self.remove(PodKey(namespace: "ml", name: try line.name()))
+        case "notice":
+            let machine = MachineID(try line.name())
+            let time = self.loop.configuration.epochMillis + self.now + Int64(try line.integer("in") ?? 120) * 1000
+            self.events.append(.noticed(InterruptionNotice(machine: machine, atMillis: time)))
+        case "launched":
+            guard !self.openLaunches.isEmpty else { throw line.error("no launch is open") }
+            let (id, claim) = self.openLaunches.removeFirst()
+            let machines = line.values("machine").map { MachineID($0) }
+            self.machines += machines.map { ListedMachine(id: $0, offering: claim.offering, token: claim.token) }
+            self.events.append(.poolFinished(id, machines.isEmpty ? .refused(.noCapacity) : .launched(machines)))
+        default: throw line.error("unknown verb")
+        }
+    }
+
+    private mutating func readPod(_ line: inout ScenarioLine) throws(ScenarioError) {
+        let name = try line.name()
+        var state = PodState.gpu(
+            name, count: try line.integer("gpus") ?? 8, on: try line.value("on"), group: try line.value("gang"))
+        state.labels = ["app": try line.value("app") ?? name]
+        var pod = ObservedPod(state: state, uid: "uid-\(self.version)", version: 0, mechanism: .binding)
+        pod.restartsWithGang = line.flag("restarts-with-gang")
+        if let node = try line.value("pinned") {
+            (pod.mechanism, pod.pinnedNode, pod.isPinnedByUs) = (.scheduler, NodeName(node), true)
+        }
+        self.put(pod)
+    }
+
+    /// Starts a new process, which knows only what the API server has.
+    private mutating func start() {
+        self.startCount += 1
+        var configuration = CapacityWorld.configuration()
+        configuration.tokenPrefix = "p\(self.startCount)"
+        self.loop = ControlLoop(configuration: configuration)
+        self.openLaunches = []
+        let cluster = ObservedCluster(
+            nodes: self.nodes.values.sorted { $0.name < $1.name }, pods: Array(self.pods.values), groups: self.groups,
+            pools: self.pools, claims: Array(self.claims.values))
+        self.events = [.observed(cluster), .leadershipGained]
+    }
+
+    // MARK: The API server and the cloud
+
+    private mutating func put(_ node: NodeState) {
+        self.nodes[node.name] = node
+        self.events.append(.nodeChanged(node))
+    }
+
+    private mutating func put(_ pod: ObservedPod) {
+        var pod = pod
+        self.version += 1
+        pod.version = self.version
+        self.pods[pod.state.key] = pod
+        self.events.append(.podChanged(pod))
+    }
+
+    private mutating func put(_ claim: LaunchClaim) {
+        var claim = claim
+        self.version += 1
+        claim.version = self.version
+        self.claims[claim.token] = claim
+        self.events.append(.claimChanged(claim))
+    }
+
+    private mutating func remove(_ key: PodKey) {
+        if let pod = self.pods.removeValue(forKey: key) { self.events.append(.podRemoved(key, uid: pod.uid)) }
+    }
+
+    private mutating func remove(_ machine: MachineID) {
+        let name = NodeName(machine.rawValue)
+        self.machines.removeAll { $0.id == machine }
+        for pod in self.pods.values where pod.state.node == name { self.remove(pod.state.key) }
+        if self.nodes.removeValue(forKey: name) != nil { self.events.append(.nodeRemoved(name)) }
+    }
+
+    // MARK: Actions
+
+    private mutating func pass(until end: Int64) {
+        self.settle()
+        while let next = self.loop.nextDeadlineMillis, next <= end {
+            self.now = next
+            self.settle()
+        }
+        self.now = end
+    }
+
+    /// Passes the events to the loop and performs its actions, until nothing more happens at the present time.
+    private mutating func settle() {
+        for _ in 0..<100 {
+            let output = self.loop.step(exchange(&self.events, with: []), atMillis: self.now)
+            for action in output.actions { self.perform(action) }
+            for action in output.poolActions { self.perform(action) }
+            if self.events.isEmpty, self.loop.nextDeadlineMillis ?? .max > self.now { return }
+        }
+        preconditionFailure("the loop does not come to rest: \(self.transcript.suffix(5))")
+    }
+
+    private mutating func note(_ text: String) { self.transcript.append("\(self.now / 1000)s \(text)") }
+
+    private mutating func perform(_ action: Action) {
+        guard var pod = self.pods[action.target.key] else { return self.events.append(.finished(action.id, .notFound)) }
+        self.events.append(.finished(action.id, .succeeded))
+        switch action.kind {
+        case .bind(_, let assignment), .release(_, let assignment):
+            self.note("place \(pod.state.key.name) on \(assignment.node)")
+            pod.state.schedulingPhase = .bound(assignment.node)
+            self.put(pod)
+        case .evict(_, let reason):
+            self.note("evict \(pod.state.key.name): \(String(describing: reason).prefix { $0 != "(" })")
+            self.remove(pod.state.key)
+        case .nominate, .read: self.note("unexpected \(action.kind)")
+        }
+    }
+
+    private mutating func perform(_ action: PoolAction) {
+        var result = PoolResult.succeeded
+        switch action.kind {
+        case .list: return self.events.append(.poolFinished(action.id, .machines(self.machines)))
+        case .launch(let claim):
+            self.openLaunches.append((action.id, claim))
+            return self.note(action.kind.brief)
+        case .record(let claim):
+            self.put(claim)
+            result = .recorded(version: self.version)
+        case .forget(let claim):
+            self.claims[claim.token] = nil
+            self.events.append(.claimRemoved(token: claim.token))
+        case .delete(_, let machines): for machine in machines { self.remove(machine) }
+        case .taint(let name, let taint, let isPresent):
+            guard var node = self.nodes[name] else { break }
+            node.taints = node.taints.filter { $0.key != taint.key } + (isPresent ? [taint] : [])
+            self.put(node)
+        case .mark: break
+        }
+        self.note(action.kind.brief)
+        self.events.append(.poolFinished(action.id, result))
+    }
+}
