@@ -6,10 +6,12 @@ usage: bench_openb.py BERTH TRACES [SEEDS] [TRACE ...]
 BERTH is the release executable, TRACES the folder with the node and pod lists, arrivals/ and published_results.csv, SEEDS a
 comma-separated list (42-51 if missing). FGD's figures are the published ones; first fit, Berth and the proven bound are
 replayed. Figures are GPUs unallocated at 100 % arrived, in percent, mean over the seeds. Nothing is installed: plain Python 3.
+MECHANISM=gate puts the pods behind Berth's gate.
 """
 import concurrent.futures
 import csv
 import json
+import os
 import pathlib
 import statistics
 import subprocess
@@ -23,8 +25,7 @@ def replay(job):
         "--nodes", f"{folder}/openb_node_list_gpu_node.csv", "--pods", f"{folder}/openb_pod_list_{trace}.csv",
         "--arrivals", f"{folder}/arrivals/{trace}_pods.csv.gz", "--noderank", f"{folder}/arrivals/{trace}_noderank.csv.gz",
     ]
-    if policy == "first-fit":
-        command.append("--bound")
+    command += ["--bound"] if policy == "first-fit" else ["--mechanism", os.environ.get("MECHANISM", "binding")]
     report = json.loads(subprocess.run(command, check=True, capture_output=True, text=True).stdout)
     return report["unallocatedPercent"]["100"], (report["leastUnallocatedPercent"] or {}).get("100")
 

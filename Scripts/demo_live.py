@@ -15,6 +15,7 @@ import time
 
 import demo_capacity
 import demo_karpenter
+import demo_speed
 from stage import PODS, Stage
 
 GROUPS = "/apis/scheduling.x-k8s.io/v1alpha1/namespaces/default/podgroups"
@@ -149,6 +150,7 @@ def main():
         demo_karpenter.play(Stage, binaries, folder / "karpenter")
         if "--karpenter" in sys.argv[2:]:
             return
+        demo_speed.play(binaries, folder / "speed")
         say("--- and on nodes that are there: what gangs do to each other ---\n")
         stage = Stage(binaries, folder / "live", "--nodes", "4xgpu:8")
         try:

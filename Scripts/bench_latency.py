@@ -1,0 +1,200 @@
+#!/usr/bin/env python3
+"""Measures the time from a pod's creation to its binding, for the controller and for kube-scheduler, side by side.
+
+It starts the etcd, kube-apiserver and kube-scheduler in KUBERNETES_BIN or on PATH, on loopback. The nodes of the openb
+trace are half full. Pods of the trace's mix arrive ten a second, and as many running pods are deleted. The controller
+has its default settings.
+
+  openb    the trace's 1,213 nodes; a request for a part of a GPU counts as a whole one. Also a gang of 64
+  shared   the same with parts of GPUs, which kube-scheduler does not know
+  large    5,000 nodes
+  backlog  5,000 gangs of 2 to 4 pods wait, because they require more GPUs in one rack than any rack has free
+"""
+import argparse
+import copy
+import itertools
+import json
+import os
+import pathlib
+import random
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.request
+from collections.abc import Iterator
+
+import arrivals
+from arrivals import Object
+from bench_releases import PODS, Bindings, in_parallel, pod
+from real_plane import RealPlane, missing_programs, wait_for
+
+GPU = "nvidia.com/gpu"
+RACK = "topology.kubernetes.io/rack"
+CLUSTERS = ["openb", "shared", "large", "backlog"]
+
+
+def amounts(pod: Object) -> list[float]:
+    """Thousandths of cores, MiB, and GPUs. A part of a GPU counts as a whole one, so that it surely fits."""
+    requests = pod["spec"]["containers"][0]["resources"]["requests"]
+    gpus = int(requests.get(GPU, "gpu-fraction" in pod["metadata"].get("annotations", {})))
+    return [int(requests["cpu"][:-1]), int(requests["memory"][:-2]), gpus]
+
+
+class Cluster:
+    """The nodes and running pods of one benchmark, and further pods of the same mix."""
+
+    def __init__(self, traces: pathlib.Path, name: str) -> None:
+        files = ["openb_node_list_gpu_node.csv", "openb_pod_list_default.csv", "arrivals/default_pods.csv.gz"]
+        command = [str(pathlib.Path(__file__).with_name("openb_manifests.py")), *(str(traces / file) for file in files)]
+        items = json.loads(subprocess.check_output([*command, "42"]))["items"]
+        kinds = [item for item in items if item["kind"] == "Node"]
+        count = 5000 if name == "large" else len(kinds)
+        self.nodes = [self.node(kinds[index % len(kinds)], index) for index in range(count)]
+        self.mix = self.pods([item for item in items if item["kind"] == "Pod"], shares=name == "shared")
+        self.running = self.fill_half()
+
+    @staticmethod
+    def node(kind: Object, index: int) -> Object:
+        node = copy.deepcopy(kind)
+        node["metadata"]["name"] = name = f"node-{index}"
+        node["metadata"]["labels"] |= {"kubernetes.io/hostname": name, RACK: f"rack-{index // 2}"}
+        return node
+
+    @staticmethod
+    def pods(kinds: list[Object], shares: bool) -> Iterator[Object]:
+        for number, kind in enumerate(itertools.cycle(kinds)):
+            made = copy.deepcopy(kind)
+            made["metadata"] |= {"name": f"pod-{number}", "namespace": "default"}
+            if not shares and made["metadata"].pop("annotations", None):
+                for limits in made["spec"]["containers"][0]["resources"].values():
+                    limits[GPU] = "1"
+            yield made
+
+    def fill_half(self) -> list[Object]:
+        """Puts pods on random nodes of two thirds of the cluster, until half of all GPUs are requested."""
+        chance = random.Random(1)
+        room = {
+            node["metadata"]["name"]: [int(have["cpu"][:-1]), int(have["memory"][:-2]), float(have.get(GPU, 0))]
+            for node in self.nodes for have in [node["status"]["allocatable"]]}
+        names = chance.sample(sorted(room), len(room) * 2 // 3)
+        left, running = sum(free[2] for free in room.values()) / 2, []
+        while left > 0:
+            made = next(self.mix)
+            needs = amounts(made)
+            for name in chance.choices(names, k=30):
+                after = [free - need for free, need in zip(room[name], needs, strict=True)]
+                if min(after) >= 0:
+                    room[name], left, made["spec"]["nodeName"] = after, left - needs[2], name
+                    running.append(made)
+                    break
+        return running
+
+
+def waiting_gangs() -> list[Object]:
+    """Racks have two nodes. A gang of 3 or 4 nodes fits in none, and neither do 2 members with more CPU than a node."""
+    chance, pods = random.Random(2), []
+    for number in range(5000):
+        size = chance.choice([2, 3, 4])
+        cpu = chance.choice([130, 160] if size == 2 else [32, 64, 88])
+        for rank in range(size):
+            member = pod(f"waits-{number}-{rank}", 8, cpu=cpu, gated=True, group=(f"waits-{number}", size))
+            member["metadata"]["annotations"]["berth.dev/topology-required"] = RACK
+            pods.append(member)
+    return pods
+
+
+def cpu_seconds(processes: list[subprocess.Popen[bytes]]) -> float:
+    fields = [pathlib.Path(f"/proc/{one.pid}/stat").read_text().rsplit(")", 1)[1].split() for one in processes]
+    return sum(int(ticks) for own in fields for ticks in own[11:13]) / os.sysconf("SC_CLK_TCK")
+
+
+class Run:
+    """One control plane with one cluster."""
+
+    def __init__(self, options: argparse.Namespace, name: str, plane: RealPlane) -> None:
+        self.options, self.name, self.plane = options, name, plane
+        self.cluster = Cluster(options.traces, name)
+        in_parallel(plane, "POST", "/api/v1/nodes", self.cluster.nodes)
+        in_parallel(plane, "POST", PODS, self.cluster.running + (waiting_gangs() if name == "backlog" else []))
+        self.leaving = iter([one["metadata"]["name"] for one in self.cluster.running])
+
+    def settle(self) -> None:
+        """Waits until all processes together use less than a fifth of a core, as after the last status is written."""
+        def is_quiet() -> bool:
+            before = cpu_seconds(self.plane.processes)
+            time.sleep(3)
+            return cpu_seconds(self.plane.processes) - before < 0.6
+        wait_for("the cluster is quiet", is_quiet, 900)
+
+    def start_controller(self) -> subprocess.Popen[bytes]:
+        ports = self.plane.folder / "ports.json"
+        controller = subprocess.Popen(
+            [self.options.berth, "controller", "--kubeconfig", self.plane.kubeconfig, "--lease-namespace", "default",
+             "--http-listen", "127.0.0.1:0", "--ports-file", ports], stderr=self.plane.log)
+        self.plane.processes.append(controller)
+        wait_for("the controller is ready", ports.exists)
+        address = f"http://127.0.0.1:{json.loads(ports.read_text())['http']}/metrics"
+        wait_for("the controller leads", lambda: b"berth_leader 1" in urllib.request.urlopen(address).read())
+        return controller
+
+    def measure(self, title: str, spec: Object, processes: list[subprocess.Popen[bytes]]) -> None:
+        self.settle()
+        pods = list(itertools.islice(self.cluster.mix, self.options.pods))
+        for one in pods:
+            one["spec"] |= spec
+        before = cpu_seconds(processes)
+        found = arrivals.measure(self.plane, pods, 10, list(itertools.islice(self.leaving, len(pods))))
+        cpu = (cpu_seconds(processes) - before) / len(pods) * 1000
+        times = f"{found.millis(50):.0f} / {found.millis(99):.0f} ms"
+        print(f"| {self.name} | {title} | {times} | {cpu:.1f} ms |", flush=True)
+
+    def measure_gang(self, title: str, gated: bool) -> None:
+        self.settle()
+        bindings = Bindings(self.plane)
+        bindings.start()
+        name = "gated" if gated else "bound"
+        members = [pod(f"{name}-{rank}", 8, gated=gated, own=not gated, group=(name, 64)) for rank in range(64)]
+        in_parallel(self.plane, "POST", PODS, members)
+        created = time.monotonic()
+        wait_for("the gang is bound", lambda: len(bindings.times) >= 64, 60)
+        millis = (max(bindings.times.values()) - created) * 1000
+        print(f"| {self.name} | gang of 64, {title}: last creation to last binding | {millis:.0f} ms | |", flush=True)
+
+    def run(self) -> None:
+        if self.name != "shared":
+            self.measure("kube-scheduler alone", {}, [self.plane.scheduler])
+        controller = self.start_controller()
+        self.measure("`schedulerName: berth`", {"schedulerName": "berth"}, [controller])
+        gate = {"schedulingGates": [{"name": "berth.dev/placement"}]}
+        self.measure("behind the gate", gate, [controller, self.plane.scheduler])
+        if self.name == "openb":
+            self.measure_gang("`schedulerName: berth`", gated=False)
+            self.measure_gang("behind the gate", gated=True)
+
+
+def main() -> None:
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("berth", help="an optimised executable")
+    parser.add_argument("traces", type=pathlib.Path, help="the folder of the openb traces")
+    parser.add_argument("--only", nargs="+", choices=CLUSTERS, default=CLUSTERS)
+    parser.add_argument("--pods", type=int, default=300, help="pods for each figure")
+    options = parser.parse_args()
+    if missing := missing_programs(("etcd", "kube-apiserver", "kube-scheduler")):
+        parser.error(f"neither on PATH nor in KUBERNETES_BIN: {', '.join(missing)}")
+    print("| cluster | placed by | creation to binding, p50 / p99 | CPU a pod |\n|---|---|--:|--:|")
+    for name in options.only:
+        with tempfile.TemporaryDirectory() as folder:
+            # The admission plugin would taint new nodes until a controller finds them ready.
+            flags = ["--disable-admission-plugins=TaintNodesByCondition"]
+            plane = RealPlane(folder, controllers=False, apiserver_flags=flags)
+            try:
+                Run(options, name, plane).run()
+            finally:
+                plane.stop()
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,30 @@
+"""The act of the demo in which the controller binds a few hundred pods of mixed sizes, and is timed."""
+import http.client
+import pathlib
+import random
+import types
+import urllib.parse
+
+import arrivals
+from bench_releases import pod
+from stage import Stage
+
+
+def play(binaries: pathlib.Path, folder: pathlib.Path) -> None:
+    print("--- how quickly, and how tightly, pods are placed ---\n")
+    print("300 pods of 1, 2, 4 and 8 GPUs arrive on 100 nodes, 20 a second, with `schedulerName: berth`:", flush=True)
+    chance = random.Random(1)
+    sizes = [chance.choice([1, 1, 1, 1, 1, 2, 2, 2, 4, 8]) for _ in range(300)]
+    pods = [pod(f"job-{n}", gpus, cpu=gpus * chance.choice([4, 8, 11]), own=True) for n, gpus in enumerate(sizes)]
+    stage = Stage(binaries, folder, "--nodes", "100xgpu:8")
+    try:
+        stage.wait_for("the controller leads", lambda: "berth_leader 1" in stage.page("/metrics"))
+        address = urllib.parse.urlsplit(stage.server).netloc
+        plane = types.SimpleNamespace(connect=lambda: http.client.HTTPConnection(address, timeout=60))
+        found = arrivals.measure(plane, pods, per_second=20)
+        nodes = {one["spec"]["nodeName"] for one in stage.pods().values()}
+    finally:
+        stage.stop()
+    print(f"    from creation to binding: median {found.millis(50):.0f} ms, 99th percentile {found.millis(99):.0f} ms")
+    print(f"    {sum(sizes)} GPUs on {len(nodes)} nodes; no packing needs fewer than {-(-sum(sizes) // 8)}")
+    print("    (this build is not optimised; docs/benchmarks.md has the figures beside kube-scheduler)\n", flush=True)
