@@ -13,6 +13,18 @@ struct SnapshotDigestTests {
         SnapshotDigest.text(of: ClusterSnapshot(nodes: [node], pods: [pod]))
     }
 
+    @Test("is the same whether it follows the changes or is computed again")
+    func incremental() {
+        var snapshot = ClusterSnapshot(nodes: [], pods: [])
+        var sum = SnapshotDigest.Sum(snapshot)
+        for seed in 0..<UInt64(30) {
+            let newer = SmallWorld(seed: seed, demand: .mixed).shuffledSnapshot()
+            sum.apply(snapshot.changes(to: newer), to: snapshot)
+            snapshot = newer
+            #expect(sum.text(of: snapshot) == SnapshotDigest.text(of: snapshot), "seed \(seed)")
+        }
+    }
+
     @Test("differs after each kind of update to a node or pod")
     func changes() {
         let nodeChanges: [(inout NodeState) -> Void] = [
