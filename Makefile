@@ -1,11 +1,19 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build test package lint format bench bench-openb bench-openb-batch bench-extender bench-releases bench-instructions demo e2e check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-openb bench-openb-batch bench-extender bench-releases bench-instructions demo e2e check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
 SEED  ?= $(shell date +%s)000
 DUMP  := examples/eks-p4d.json
+# Every debug build gets these flags, because other flags rebuild everything. They save a quarter of the time;
+# `make test DEBUG_FLAGS=` builds for a debugger. The index store stays, because SwiftPM finds tests in it.
+DEBUG_FLAGS ?= -debug-info-format none -Xswiftc -index-ignore-system-modules
+# The test modules that need neither a foreign module nor a C library.
+CORE_TESTS := PrimitivesTests SchedulingModelTests PlacementSolverTests PlacementVerifierTests SchedulingCycleTests \
+	CapacityPlannerTests ControlLoopTests ServingAdvisorTests PlanReportTests SimulationTests TraceReplayTests
+# The test modules that use `Sample`.
+SAMPLED_TESTS := SchedulingCycleTests SimulationTests
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-18s %s\n", $$1, $$2 }'
@@ -16,8 +24,25 @@ setup: ## install the Debian packages that are missing (libsimdjson-dev, ...)
 build: setup ## build the berth executable, optimised: .build/release/berth
 	$(SWIFT) build -c release --product berth
 
-test: setup ## build and pass every test
-	$(SWIFT) test
+debug: setup ## build berth and fake-apiserver quickly, without optimisation: .build/debug
+	$(SWIFT) build $(DEBUG_FLAGS) --product berth
+	$(SWIFT) build $(DEBUG_FLAGS) --product fake-apiserver
+
+build-tests: setup ## build the executables and the tests, and run nothing
+	$(SWIFT) build $(DEBUG_FLAGS) --build-tests
+
+test: setup ## build and pass the tests (ONLY=ControlLoopTests builds just these modules; FILTER=name selects tests)
+	$(if $(ONLY),BERTH_TARGETS='$(ONLY)') $(SWIFT) test $(DEBUG_FLAGS) $(if $(FILTER),--filter '$(FILTER)')
+
+test-core: ## the tests of the pure modules, which build no foreign module
+	@$(MAKE) --no-print-directory test ONLY='$(CORE_TESTS)'
+
+test-all-seeds: ## optimised: all seeds of the tests that `make test` samples, and 200 fresh simulations
+	BERTH_ALL_SEEDS=1 BERTH_FRESH_SEED=$(SEED) BERTH_TARGETS='$(SAMPLED_TESTS)' \
+		$(SWIFT) test -c release -debug-info-format none --scratch-path .build-seeds
+
+fuzz: setup ## feed random bytes to everything that reads outside input
+	Scripts/fuzz.sh
 
 package: setup ## make the archive, Debian package, chart and image for this machine's architecture: dist/
 	@Scripts/package.sh
@@ -49,17 +74,15 @@ bench-instructions: setup ## count the hot paths' instructions with callgrind an
 	cd Benchmarks && $(SWIFT) build -c release --product BerthBenchmarks
 	@Scripts/bench_instructions.py Benchmarks/.build/release/BerthBenchmarks
 
-demo: setup ## plan a real cluster's dump, then run the controller on a fake cluster (KEEP=1 leaves it up)
+demo: debug ## plan a real cluster's dump, then run the controller on a fake cluster (KEEP=1 leaves it up)
 	@Scripts/demo.sh $(DUMP) $(if $(KEEP),--keep)
 
 docs/page.png: build ## take the README's picture of the page
 	@Scripts/page_picture.py .build/release/berth $@
 
-e2e: setup ## manifests against schemas; alert rules; the controller under their account; its page in a browser; the documented examples and the chart; a real control plane if there is one; the fake server with clients; Cluster API on it; AWS against moto; the packages, installed in a bare root
+e2e: debug ## manifests against schemas; alert rules; the controller under their account; its page in a browser; the documented examples and the chart; a real control plane if there is one; the fake server with clients; Cluster API on it; AWS against moto; the packages, installed in a bare root
 	@e2e/manifests.sh
 	@e2e/alerts.sh
-	$(SWIFT) build --product fake-apiserver
-	$(SWIFT) build --product berth
 	@e2e/controller.sh .build/debug
 	@e2e/examples.sh .build/debug
 	@e2e/control-plane.sh .build/debug
@@ -70,12 +93,12 @@ e2e: setup ## manifests against schemas; alert rules; the controller under their
 	@Scripts/package.sh
 	@e2e/package.sh dist .build/debug/fake-apiserver
 
-check: ## all that a change must pass: build, lint, tests, fresh simulation seeds, a short fuzz run
-	$(MAKE) --no-print-directory build
+check: ## all that a change must pass: lint, tests, all seeds, and a fuzz run if a reader changed
 	$(MAKE) --no-print-directory lint
 	$(MAKE) --no-print-directory test
-	.build/release/berth simulate chaos --seeds 200 --from $(SEED)
-	Scripts/fuzz.sh
+	$(MAKE) --no-print-directory test-all-seeds
+	Scripts/fuzz_if_changed.sh
 
 clean: ## remove what the build made
 	$(SWIFT) package clean
+	rm -rf .build-seeds

@@ -1,16 +1,12 @@
 #!/usr/bin/env bash
 # Plans a checked-in dump of a real cluster and explains one answer; then runs the whole product on a fake cluster.
-# usage: demo.sh [DUMP] [--keep]
+# usage: demo.sh [DUMP] [--keep]      after `make debug`
 set -euo pipefail
 cd "$(dirname "$0")/.."
 dump=${1:-examples/eks-p4d.json}
 keep=${2:-}
 
-# A debug build is much quicker to make, and plans this dump in a blink.
-echo '$ swift build --product berth; swift build --product fake-apiserver' >&2
-swift build --product berth >&2
-swift build --product fake-apiserver >&2
-binaries=$(swift build --show-bin-path)
+binaries=.build/debug
 
 # Exit code 3 says that something stays pending, which this dump is meant to show.
 run() {

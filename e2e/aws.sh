@@ -15,9 +15,7 @@ end() {
 trap end EXIT
 
 [ -x "$venv/bin/moto_server" ] || { python3 -m venv "$venv" && "$venv/bin/pip" -q install 'moto[server]==5.2.*'; }
-"$swift" build --build-tests
-"$swift" build --product berth
-"$swift" build --product fake-apiserver
+make --no-print-directory build-tests
 
 # Port 0 would be answered in a log line only; a free one is taken and may in theory be lost again.
 port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])')

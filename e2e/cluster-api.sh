@@ -14,7 +14,7 @@ finish() {
 }
 trap finish EXIT
 
-"$swift" build --build-tests
+make --no-print-directory build-tests
 "$server" --port 0 --kubeconfig "$work/config" >"$work/log" 2>&1 &
 pid=$!
 for _ in $(seq 100); do [ -s "$work/config" ] && break; sleep 0.1; done

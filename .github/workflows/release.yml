@@ -26,7 +26,7 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - run: make test
       - run: make package
-      - run: swift build --product fake-apiserver && e2e/package.sh dist .build/debug/fake-apiserver
+      - run: e2e/package.sh dist .build/debug/fake-apiserver
       - name: publish the image
         run: |
           version=${GITHUB_REF_NAME#v}

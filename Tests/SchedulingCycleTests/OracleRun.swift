@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// A range of seeds, or the single seed in `BERTH_ORACLE_SEED`. `BERTH_ORACLE_FACTOR` multiplies the size of the range,
-/// and `BERTH_ORACLE_SHOWN` limits how many failing clusters are printed.
+/// and `BERTH_ORACLE_SHOWN` limits how many failing clusters are printed. The sample is a tenth of the range.
 struct OracleRun {
     private let cluster: (_ seed: UInt64) -> ClusterSnapshot
     let seeds: [UInt64]
@@ -17,7 +17,8 @@ struct OracleRun {
     init(count: UInt64, cluster: @escaping (_ seed: UInt64) -> ClusterSnapshot) {
         self.cluster = cluster
         let replayed = Self.number("BERTH_ORACLE_SEED").map { [$0] }
-        self.seeds = replayed ?? Array(0..<count * min(Self.number("BERTH_ORACLE_FACTOR") ?? 1, 1000))
+        let all = 0..<count * min(Self.number("BERTH_ORACLE_FACTOR") ?? 1, 1000)
+        self.seeds = replayed ?? Sample.first(all.count / 10, of: all)
         self.shownCount = Int(min(Self.number("BERTH_ORACLE_SHOWN") ?? 3, 1000))
     }
 
@@ -47,7 +48,7 @@ struct OracleRun {
             Issue.record(
                 """
                 seed \(seed): \(complaint)
-                replay: BERTH_ORACLE_SEED=\(seed) swift test --filter 'OracleTests/\(test)'
+                replay: BERTH_ORACLE_SEED=\(seed) make test ONLY=SchedulingCycleTests FILTER='OracleTests/\(test)'
                 smallest world: \(property(smallest) ?? "")
                 \(smallest.sketch)
                 """)

@@ -17,7 +17,7 @@ struct AuditorTests {
     }
 
     @Test(
-        "a deliberately broken rule is found",
+        "a deliberately broken rule is found", .allSeedsOnly,
         arguments: [
             (BrokenRule.forgetsRefusals, "is bought again"), (.keepsIdleNodes, "is empty and was not scaled down"),
             (.ignoresSuccessors, "is in no claim"),
@@ -26,27 +26,29 @@ struct AuditorTests {
         #expect(Self.finds(rule, words) { $0.seller = .cloud })
     }
 
-    @Test("NodeClaims that stay after one of their gang was lost are found")
+    @Test("NodeClaims that stay after one of their gang was lost are found", .allSeedsOnly)
     func restOfGang() {
         #expect(Self.finds(.keepsRestOfGang, "is launched without a launch claim") { $0.seller = .karpenter })
     }
 
-    @Test("a ProvisioningRequest that brings nodes after it was abandoned is found")
+    @Test("a ProvisioningRequest that brings nodes after it was abandoned is found", .allSeedsOnly)
     func request() {
         #expect(Self.finds(.keepsRequests, "is launched without a launch claim") { $0.seller = .autoscaler })
     }
 
-    @Test("a device in two claims is found")
+    @Test("a device in two claims is found", .allSeedsOnly)
     func device() {
         #expect(Self.finds(.takesDevicesOfOthers, "is allocated to") { $0.deviceClaims = true })
     }
 
-    @Test("an answer of the extender that a question in between has changed is found")
+    @Test("an answer of the extender that a question in between has changed is found", .allSeedsOnly)
     func extender() {
         #expect(Self.finds(.forgetsPlanWhenAsked, "changed the answer") { _ in })
     }
 
-    @Test("nodes with less than their pool promises are not bought again and again", arguments: UInt64(1)...12)
+    @Test(
+        "nodes with less than their pool promises are not bought again and again",
+        arguments: Sample.first(1, of: UInt64(1)...12))
     func nodesFallShort(seed: UInt64) {
         var options = ChaosOptions()
         (options.seller, options.nodesFallShort) = (.cloud, true)

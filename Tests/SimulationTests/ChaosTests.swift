@@ -1,3 +1,4 @@
+import Foundation
 import Simulation
 import TestSupport
 import Testing
@@ -12,7 +13,12 @@ struct ChaosTests {
         #expect(ChaosRun.run(seed: 7, options: options) == ChaosRun.run(seed: 7, options: options))
     }
 
-    @Test("every rule holds under faults", arguments: UInt64(1)...4)
+    /// 200 seeds from `BERTH_FRESH_SEED` on, which `make check` takes from the clock.
+    private static let freshSeeds: [UInt64] =
+        ProcessInfo.processInfo.environment["BERTH_FRESH_SEED"].flatMap { UInt64($0) }.map { Array($0..<$0 + 200) }
+        ?? []
+
+    @Test("every rule holds under faults", arguments: Sample.first(3, of: UInt64(1)...4) + freshSeeds)
     func holds(seed: UInt64) {
         let outcome = ChaosRun.run(seed: seed)
         #expect(outcome.finding == nil, "berth simulate chaos --seeds 1 --from \(seed) --trace")
@@ -21,7 +27,7 @@ struct ChaosTests {
     /// Seeds that failed with the current simulation. A change of the simulation changes what a seed does, so each
     /// repaired fault also has a smaller test of its own.
     @Test(
-        "seeds that once failed",
+        "seeds that once failed", .allSeedsOnly,
         arguments: [
             (
                 seed: UInt64(2_000_919),
