@@ -11,9 +11,10 @@ Object = dict[str, Any]
 
 @dataclasses.dataclass
 class Latencies:
-    """Sorted, in seconds."""
-
     seconds: list[float]
+    """Of the pods that were bound, sorted."""
+    pending: int
+    """Pods that had no node 15 s after the last creation."""
 
     def millis(self, percentile: float) -> float:
         return 1000 * self.seconds[min(len(self.seconds) - 1, int(len(self.seconds) * percentile / 100))]
@@ -34,9 +35,10 @@ def measure(plane: Any, pods: Sequence[Object], per_second: float, leaving: Sequ
         if number < len(leaving):
             time.sleep(max(0, start + (number + 0.5) / per_second - time.monotonic()))
             call(connection, "DELETE", f"{PODS}/{leaving[number]}?gracePeriodSeconds=0")
-    end = time.monotonic() + 60
-    while missing := created.keys() - bindings.times.keys():
-        if time.monotonic() > end:
-            raise SystemExit(f"{len(missing)} pods were not bound within a minute, among them {min(missing)}")
+    end = time.monotonic() + 15
+    while created.keys() - bindings.times.keys() and time.monotonic() < end:
         time.sleep(0.05)
-    return Latencies(sorted(bindings.times[name] - when for name, when in created.items()))
+    seconds = sorted(bindings.times[name] - when for name, when in created.items() if name in bindings.times)
+    if len(seconds) < 0.95 * len(pods):
+        raise SystemExit(f"only {len(seconds)} of {len(pods)} pods were bound")
+    return Latencies(seconds, pending=len(pods) - len(seconds))

@@ -148,6 +148,8 @@ class Run:
         found = arrivals.measure(self.plane, pods, 10, list(itertools.islice(self.leaving, len(pods))))
         cpu = (cpu_seconds(processes) - before) / len(pods) * 1000
         times = f"{found.millis(50):.0f} / {found.millis(99):.0f} ms"
+        if found.pending:
+            times += f"; {found.pending} pending"
         print(f"| {self.name} | {title} | {times} | {cpu:.1f} ms |", flush=True)
 
     def measure_gang(self, title: str, gated: bool) -> None:
