@@ -258,12 +258,15 @@ struct ReleasingTests {
         #expect(actions.steps == ["release a n1"])
     }
 
-    @Test("a single pod waits after its nomination while another scheduler may be binding a pod")
-    func singleBesideRival() {
-        let rival = ObservedPod(state: .gpu("rival", count: 0), uid: "rival", version: 1, mechanism: .scheduler)
+    @Test(
+        "a single pod waits after its nomination only if a pod of another scheduler fits on its node",
+        arguments: [0, 9])
+    func singleBesideRival(gpus: Int) {
+        let rival = ObservedPod(state: .gpu("rival", count: gpus), uid: "rival", version: 1, mechanism: .scheduler)
         var (loop, actions) = Self.leader([Self.pod("a", group: nil), rival])
-        #expect(Self.confirm(actions, in: &loop, atMillis: 10).isEmpty)
-        actions = loop.apply(.tick, atMillis: 110)
+        actions = Self.confirm(actions, in: &loop, atMillis: 10)
+        #expect(actions.isEmpty == (gpus == 0))
+        actions += loop.apply(.tick, atMillis: 110)
         #expect(actions.steps == ["release a n1"])
     }
 

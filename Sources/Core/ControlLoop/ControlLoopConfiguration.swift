@@ -10,7 +10,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// Whether single pods without a gate are nominated to their planned nodes, too.
     public var nominatesPlannedPods = false
     /// The delay between seeing a gang's last nomination and releasing the gang. The delay lets the watch show bindings
-    /// that kube-scheduler had just started. A single pod is not delayed if no pod waits for another scheduler.
+    /// that kube-scheduler had just started. A single pod is not delayed if no waiting pod of another scheduler fits on its node.
     public var nominationMillis: Int64 = 100
     /// How long a release may wait for kube-scheduler to finish binding older pods, counted from the decision.
     public var longestNominationMillis: Int64 = 15_000

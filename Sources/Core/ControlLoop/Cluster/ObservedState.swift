@@ -26,9 +26,7 @@ struct ObservedState: Sendable {
     /// Pods without a node that have a nomination.
     private(set) var nominees: Set<PodKey> = []
     /// Pods that another scheduler may bind to any node at any moment.
-    private var rivals: Set<PodKey> = []
-
-    var hasRivals: Bool { !self.rivals.isEmpty }
+    private(set) var rivals: Set<PodKey> = []
 
     /// The groups that pods name, in no particular order.
     var namedGroups: [PodGroupKey] { Array(self.podsByGroup.keys) }

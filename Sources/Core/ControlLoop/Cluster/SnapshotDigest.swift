@@ -190,9 +190,9 @@ struct SnapshotDigest {
         // Most pods have no constraints.
         guard constraints != SchedulingConstraints() else { return }
         self.mix(constraints.nodeSelector)
-        if let affinity = constraints.requiredNodeAffinity { self.mix("\(affinity)") }
+        for term in constraints.requiredNodeAffinity?.terms ?? [] { self.mix(term) }
         for term in constraints.preferredNodeAffinity { self.mix("\(term)") }
-        for toleration in constraints.tolerations { self.mix("\(toleration)") }
+        for toleration in constraints.tolerations { self.mix(toleration) }
         for port in constraints.hostPorts { self.mix("\(port)") }
         for use in constraints.volumeUses { self.mix("\(use)") }
         for claim in constraints.deviceClaims { self.mix("\(claim)") }
@@ -206,6 +206,31 @@ struct SnapshotDigest {
             constraints.topologySpread.count,
         ] {
             self.mix(UInt64(count))
+        }
+    }
+
+    // Nearly every pod has tolerations, and many have an affinity. Their descriptions would take longer than a placement.
+
+    private mutating func mix(_ toleration: Toleration) {
+        self.mix(toleration.key ?? "*")
+        self.mix(toleration.effect?.rawValue ?? "*")
+        switch toleration.match {
+        case .exists: self.mix("*")
+        case .equal(let value): self.mix("=" + value)
+        case .isGreater(let value): self.mix(">\(value)")
+        case .isLess(let value): self.mix("<\(value)")
+        }
+    }
+
+    private mutating func mix(_ term: NodeSelectorTerm) {
+        self.mix(UInt64(term.labels.count))
+        for requirement in term.labels + term.fields {
+            self.mix(requirement.key)
+            guard case .isIn(let values) = requirement.condition else {
+                self.mix("\(requirement.condition)")
+                continue
+            }
+            for value in values { self.mix(value) }
         }
     }
 
