@@ -24,6 +24,21 @@ struct StatusPaceTests {
         #expect(self.told(&pace, plans) == [2000, 4000, 8000, 16_000, 32_000, 64_000])
     }
 
+    @Test("objects beyond the limit of a pass stay due for the next")
+    func limit() {
+        var pace = StatusPace()
+        let pending = PendingPod(pod: PodKey(namespace: "ml", name: "p"), reason: .tooFewMembers)
+        let reported = [0, 2000, 2001, 2002].map { (now: Int64) in
+            pace.begin()
+            defer { pace.end() }
+            pace.reportsLeft = 2
+            let due = ["a", "b", "c"].filter { pace.isDue($0, pending, at: now) }
+            #expect((pace.nextMillis == nil) == (now > 2000))
+            return due
+        }
+        #expect(reported == [[], ["a", "b"], ["c"], []])
+    }
+
     @Test("an unchanged message is not written again")
     func sameNews() {
         var pace = StatusPace()

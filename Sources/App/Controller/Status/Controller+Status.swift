@@ -7,6 +7,8 @@ import SchedulingModel
 /// The state of the controller's status reports, which tell users why pods and gangs are pending.
 struct StatusReporting {
     fileprivate static let parallelCalls = 8
+    /// After this many updates in a round, 50 are written a second, so that they do not slow down the bindings.
+    fileprivate static let burst = 100
 
     fileprivate var updates = StatusUpdates()
     /// The task that writes the current batch of events and conditions; nil if none is running.
@@ -40,6 +42,9 @@ extension Controller {
             }
             await withTaskGroup(of: Void.self) { group in
                 for (count, update) in news.enumerated() {
+                    if count >= StatusReporting.burst {
+                        guard !self.isStopping, (try? await Task.sleep(for: .milliseconds(20))) != nil else { break }
+                    }
                     if count >= StatusReporting.parallelCalls { await group.next() }
                     group.addTask { await self.writeInTurn(update, writer) }
                 }

@@ -30,6 +30,9 @@ struct StatusPace {
     /// When the next delayed report is due; nil if no report is waiting.
     private(set) var nextMillis: Int64?
 
+    /// How many more objects may be reported in this pass. The others stay due.
+    var reportsLeft = Int.max
+
     /// Begins a pass over the pending objects of a plan. Objects that are not passed to `isDue` before `end` are no
     /// longer pending.
     mutating func begin() {
@@ -51,8 +54,9 @@ struct StatusPace {
         let reported = Reported(
             reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved)
         var wait = self.waits[uid] ?? Wait(sinceMillis: now, dueMillis: now + Self.firstMillis)
-        let isDue = wait.reported != reported && wait.dueMillis <= now
+        let isDue = wait.reported != reported && wait.dueMillis <= now && self.reportsLeft > 0
         if isDue {
+            self.reportsLeft -= 1
             wait.reported = reported
             wait.dueMillis = now + max(Self.firstMillis, now - wait.sinceMillis)
         } else if wait.reported != reported {

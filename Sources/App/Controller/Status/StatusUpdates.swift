@@ -26,7 +26,8 @@ struct StatusUpdates {
         self.pace.begin()
         var updates: [StatusUpdate] = []
         var stillSaying: Set<String> = []
-        for pending in report.plan.pending {
+        self.pace.reportsLeft = Self.roundLimit
+        for pending in Self.newestFirst(report) {
             guard let subject = StatusSubject(pending.pod, cache) else { continue }
             self.reportWaiting(subject, pending, report, &updates, at: now)
         }
@@ -34,6 +35,7 @@ struct StatusUpdates {
             report.plan.pending.compactMap { pod in pod.group.map { ($0, pod) } },
             uniquingKeysWith: { first, next in next.reason == .pinnedNodeUnavailable ? next : first })
         let placements = Dictionary(report.plan.groups.map { ($0.group, $0) }, uniquingKeysWith: { first, _ in first })
+        self.pace.reportsLeft = Self.roundLimit
         for group in report.snapshot.groups where group.parent == nil {
             guard let subject = StatusSubject(group, cache, paths) else { continue }
             let stuck = waiting[group.key].flatMap { $0.reason == .pinnedNodeUnavailable ? $0 : nil }
@@ -56,6 +58,19 @@ struct StatusUpdates {
         self.released = stillSaying
         self.pace.end()
         return updates
+    }
+
+    /// The most pods, and the most gangs, whose reasons one call returns.
+    static let roundLimit = 400
+
+    /// The pending pods. If one call cannot report all, new pods need not wait for a long backlog.
+    private static func newestFirst(_ report: PlanReport) -> [PendingPod] {
+        let (pending, snapshot) = (report.plan.pending, report.snapshot)
+        guard pending.count > Self.roundLimit else { return pending }
+        let created = snapshot.podIndexes(of: pending.map(\.pod)).map {
+            $0.map { snapshot.pods[$0].creationSeconds } ?? 0
+        }
+        return pending.indices.sorted { (created[$1], $0) < (created[$0], $1) }.map { pending[$0] }
     }
 
     /// Marks an update as not written, so that it is reported again.
