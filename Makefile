@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-openb bench-openb-batch bench-extender bench-releases bench-instructions demo e2e check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-latency bench-openb bench-openb-small bench-openb-batch bench-extender bench-releases bench-instructions demo e2e check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -55,6 +55,12 @@ format: ## format all Swift files in place
 
 bench: setup ## run the benchmarks (an own package), one JSON line each
 	cd Benchmarks && $(SWIFT) run -c release BerthBenchmarks
+
+bench-latency: build ## time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (25 minutes)
+	@Scripts/bench_latency.py .build/release/berth $(TRACES)
+
+bench-openb-small: build ## replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
+	@Scripts/bench_openb_small.py .build/release/berth $(TRACES)
 
 bench-openb: build ## replay the openb traces in TRACES=folder and print the quality table (several minutes)
 	@Scripts/bench_openb.py .build/release/berth $(TRACES)
