@@ -60,8 +60,9 @@ struct OrderedNodeTests {
             var node = CapacityWorld.node(name)
             node.labels["node.kubernetes.io/instance-type"] = "box-8"
             node.labels["group"] = group
-            world.apply(.nodeChanged(node))
-            return world.loop.takeLeftOverNodes().map { "\($0.node) of \($0.launch)" }
+            return world.loop.step([.nodeChanged(node)], atMillis: world.now).leftOverNodes.map {
+                "\($0.node) of \($0.launch)"
+            }
         }
         #expect(register("other", group: "cpus") == [])
         #expect(register("plain", group: nil) == [])

@@ -56,8 +56,6 @@ extension Controller {
         self.apply(.tick)
         guard let published = self.loop.published, published.cycle != before else { return }
         await self.note(published)
-        self.releaseClaims(of: published)
-        self.ungateUndecidedPods()
         self.reportStatus()
     }
 }

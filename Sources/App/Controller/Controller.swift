@@ -48,9 +48,9 @@ public actor Controller {
     var reporting = StatusReporting()
     var keptNodePace = KeptNodePace()
     var turns = PodTurns()
-    var claimRelease: Task<Void, Never>?
-    /// The task that removes the scheduling gate from pods that Berth leaves to kube-scheduler.
-    var ungating: Task<Void, Never>?
+    var cleanupsInQueue: ArraySlice<Cleanup> = []
+    /// The task that performs the cleanups.
+    var cleaning: Task<Void, Never>?
     /// The client tokens of the launches that are already in the audit log.
     var auditedLaunches: Set<String> = []
     /// What the last plan found missing on existing nodes, compared with their pools' settings. Used to log each
@@ -148,11 +148,10 @@ public actor Controller {
         self.isStopping = true
         self.wake?.cancel()
         self.importDue?.cancel()
-        self.ungating?.cancel()
         self.takeover?.cancel()
         let running =
             Array(self.running.values) + Array(self.runningPoolActions.values)
-            + [self.reporting.round, self.claimRelease, self.ungating].compactMap(\.self)
+            + [self.reporting.round, self.cleaning].compactMap(\.self)
         let deadline = Task { [fence = self.election.fence] in
             await fence.waitUntilClosed()
             for task in running { task.cancel() }
@@ -343,20 +342,22 @@ public actor Controller {
         let cycle = self.loop.placements?.cycle
         if self.loop.isLeader { for record in PodRecord.all(in: events, self.loop) { self.journal.audit(record) } }
         let start = ContinuousClock.now
-        let actions = self.loop.apply(events, atMillis: self.nowMillis)
+        let output = self.loop.step(events, atMillis: self.nowMillis)
         if let placements = self.loop.placements, placements.cycle != cycle {
             self.noteVerdict(of: placements)
             self.placementSignal.continuation.yield()
             self.noteWork(since: start, .cycles)
         }
-        for record in self.loop.takeReleaseRecords() { self.journal.audit(record) }
-        self.auditNotices(actions)
-        self.enqueue(actions)
+        for record in output.releaseRecords { self.journal.audit(record) }
+        self.auditNotices(output)
+        self.enqueue(output.actions)
         self.performQueued()
         self.reportStatus()
-        self.performPoolActions()
+        self.perform(output.poolActions)
+        self.perform(output.cleanups)
         self.settleSpending()
-        self.reportLeftOverNodes()
+        self.count(output.machineEvents)
+        self.report(output.leftOverNodes)
         self.startBackgroundWork()
         self.sleepUntilDeadline()
     }

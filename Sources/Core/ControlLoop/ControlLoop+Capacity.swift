@@ -12,6 +12,7 @@ extension ControlLoop {
         self.stepTaints(now)
         self.checkpointMarks.step(&self.outbox, now)
         self.settleLaunches()
+        if !self.cleanups.isEmpty { self.cleanups.step(self.view, &self.outbox) }
     }
 
     mutating func markInterruptedPods() { self.perform(self.interruptions.marks(self.view)) }
@@ -59,6 +60,7 @@ extension ControlLoop {
         self.interruptions = Interruptions()
         self.taintWrites = TaintWrites()
         self.checkpointMarks = CheckpointMarks()
+        self.cleanups = Cleanups()
     }
 
     /// The times at which a survey may decide differently, even if no event arrives.
@@ -69,11 +71,15 @@ extension ControlLoop {
 
     /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.
     var capacityDeadlines: [Instant] {
-        guard self.managesNodes || !self.checkpointMarks.isEmpty || !self.interrupted.lifted.isEmpty else { return [] }
-        let view = self.view
-        let calls = self.launches.deadlines + self.taintWrites.deadlines + self.checkpointMarks.deadlines
-        // Deadlines up to the time of the last event were already handled with that event.
-        return [calls.earliest(after: self.now), self.consolidation.nextStep(view), self.interruptions.nextStep(view)]
-            .compactMap(\.self)
+        var deadlines = [self.cleanups.nextStep]
+        if self.managesNodes || !self.checkpointMarks.isEmpty || !self.interrupted.lifted.isEmpty {
+            let view = self.view
+            let calls = self.launches.deadlines + self.taintWrites.deadlines + self.checkpointMarks.deadlines
+            // Deadlines up to the time of the last event were already handled with that event.
+            deadlines += [
+                calls.earliest(after: self.now), self.consolidation.nextStep(view), self.interruptions.nextStep(view),
+            ]
+        }
+        return deadlines.compactMap(\.self)
     }
 }

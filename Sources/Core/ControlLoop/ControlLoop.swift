@@ -35,6 +35,7 @@ public struct ControlLoop: Sendable {
     var interruptions = Interruptions()
     var purchasing = Purchasing()
     var consolidation = Consolidation()
+    var cleanups = Cleanups()
     private var cycleDueMillis: Instant?
     /// When the last cycle ran.
     private(set) var cycleMillis = Instant.min
@@ -91,6 +92,8 @@ public struct ControlLoop: Sendable {
     ///   write.
     public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
         self.advance(events, atMillis: time)
+        // Only `step` returns cleanups.
+        _ = self.outbox.take(\.cleanups)
         return self.outbox.take(\.actions)
     }
 
@@ -129,10 +132,6 @@ public struct ControlLoop: Sendable {
 
     /// What happened to bought machines since the last call. Call it after every `apply`.
     public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.take(\.machineEvents) }
-
-    /// Nodes that registered since the last call, although their order to the autoscaler had already failed. Call it
-    /// after every `apply`.
-    package mutating func takeLeftOverNodes() -> [LeftOverNode] { self.outbox.take(\.leftOverNodes) }
 
     private mutating func note(_ event: Event, _ now: Instant) {
         switch event {

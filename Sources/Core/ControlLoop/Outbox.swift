@@ -33,6 +33,12 @@ struct Outbox: Sendable {
         return id
     }
 
+    mutating func ask(_ kind: Cleanup.Kind, of target: PodTarget) -> ActionID {
+        let id = self.nextActionID()
+        self.output.cleanups.append(Cleanup(id: id, kind: kind, target: target))
+        return id
+    }
+
     private mutating func nextActionID() -> ActionID {
         self.lastActionID += 1
         return ActionID(rawValue: self.lastActionID)
@@ -86,6 +92,7 @@ struct Outbox: Sendable {
         self.podCalls = [:]
         self.poolCalls = [:]
         self.output.poolActions = []
+        self.output.cleanups = []
         self.output.noticeRecords = []
         self.output.machineEvents = []
         self.output.leftOverNodes = []

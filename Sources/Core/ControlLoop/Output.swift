@@ -4,6 +4,7 @@ package struct Output: Sendable {
     package var actions: [Action] = []
     /// To be performed and answered with `Event.poolFinished`.
     package var poolActions: [PoolAction] = []
+    package var cleanups: [Cleanup] = []
     /// Audit records of the actions that `PublishedPlan.decisions` does not have: releases that waited for nominations,
     /// and all decisions of a loop that works in the background.
     package var releaseRecords: [DecisionRecord] = []

@@ -80,30 +80,22 @@ extension ChaosWorld {
         return true
     }
 
-    /// Schedules the deallocation of devices that pending pods still hold, as Berth does after each plan.
-    mutating func releaseDevices(of index: Int) {
-        let replica = self.replicas[index]
-        guard self.deviceAllocator == .berth, replica.loop.isLeader, let plan = replica.loop.published?.plan else {
-            return
+    mutating func perform(_ cleanup: Cleanup, by index: Int, _ generation: Int) {
+        guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
+        if self.replicas[index].loop.needs(cleanup), !self.fate().isLost {
+            switch cleanup.kind {
+            case .freeClaims: self.releaseDevices(of: cleanup.target.key, uid: cleanup.target.uid)
+            case .ungate: self.auditor.report("\(cleanup.target.key) was ungated, although Berth knows its selectors")
+            }
         }
-        for key in plan.pending.map(\.pod) {
-            guard let pod = replica.view.pods[key], pod.mechanism == .binding, let name = pod.deviceClaimName,
-                let claim = replica.view.deviceClaims[name], claim.node != nil, claim.reservedFor.contains(pod.uid)
-            else { continue }
-            self.after(1...100, .releaseDevices(index, generation: replica.generation, key, uid: pod.uid))
-        }
+        self.replicas[index].loop.finish(cleanup, atMillis: self.now + self.replicas[index].clockOffset)
+        self.scheduleWake(index)
     }
 
-    mutating func releaseDevices(_ index: Int, _ generation: Int, _ key: PodKey, _ uid: String) {
-        let replica = self.replicas[index]
-        guard replica.isAlive, replica.generation == generation, replica.loop.isLeader, !replica.loop.isActing(on: key),
-            let pod = replica.loop.pod(key), pod.uid == uid, pod.state.node == nil,
-            let name = self.store.pod(key, uid: uid)?.observed.deviceClaimName,
+    private mutating func releaseDevices(of key: PodKey, uid: String) {
+        guard let name = self.store.pod(key, uid: uid)?.observed.deviceClaimName,
             var claim = self.store.deviceClaims[name], claim.reservedFor.contains(uid)
         else { return }
-        if self.fate().isLost {
-            return self.after(2000...2100, .releaseDevices(index, generation: generation, key, uid: uid))
-        }
         self.note("Berth takes \(claim.devices) from \(key)")
         claim.reservedFor.remove(uid)
         if claim.reservedFor.isEmpty { (claim.node, claim.devices) = (nil, []) }

@@ -59,15 +59,15 @@ extension ChaosWorld {
 
     mutating func apply(_ events: [Event], to index: Int) {
         let time = self.now + self.replicas[index].clockOffset
-        let (placed, published) = (
-            self.replicas[index].loop.placements?.cycle, self.replicas[index].loop.published?.cycle
-        )
-        let actions = self.replicas[index].loop.apply(events, atMillis: time)
+        let placed = self.replicas[index].loop.placements?.cycle
+        let output = self.replicas[index].loop.step(events, atMillis: time)
+        let (actions, poolActions) = (output.actions, output.poolActions)
         if self.replicas[index].loop.placements?.cycle != placed {
             self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
         }
-        if self.replicas[index].loop.published?.cycle != published { self.releaseDevices(of: index) }
-        let poolActions = self.replicas[index].loop.takePoolActions()
+        for cleanup in output.cleanups {
+            self.after(1...100, .cleanUp(index, generation: self.replicas[index].generation, cleanup))
+        }
         self.replicas[index].forgetNotices()
         self.publishToExtender(of: index)
         if !actions.isEmpty {
@@ -102,7 +102,7 @@ extension ChaosWorld {
         }
     }
 
-    private mutating func scheduleWake(_ index: Int) {
+    mutating func scheduleWake(_ index: Int) {
         guard let deadline = self.replicas[index].loop.nextDeadlineMillis, deadline < BrokenRule.neverMillis else {
             return
         }

@@ -54,7 +54,7 @@ struct ChaosWorld {
         case makeDeviceClaim(PodKey, uid: String)
         /// The ResourceClaim controller releases the claims of a pod that is gone.
         case freeDeviceClaims(uid: String)
-        case releaseDevices(Int, generation: Int, PodKey, uid: String)
+        case cleanUp(Int, generation: Int, Cleanup)
         /// A driver publishes the devices of a node.
         case publish(NodeName, [String])
         case disturb
@@ -171,8 +171,7 @@ struct ChaosWorld {
         case .schedulerBinds(let key, let uid, let node): self.schedulerBinds(key, uid, to: node)
         case .makeDeviceClaim(let key, let uid): self.makeDeviceClaim(key, uid)
         case .freeDeviceClaims(let uid): self.freeDeviceClaims(of: uid)
-        case .releaseDevices(let replica, let generation, let key, let uid):
-            self.releaseDevices(replica, generation, key, uid)
+        case .cleanUp(let replica, let generation, let cleanup): self.perform(cleanup, by: replica, generation)
         case .publish(let node, let devices): self.publish(node, devices)
         case .disturb: self.disturb()
         case .elect: self.elect()

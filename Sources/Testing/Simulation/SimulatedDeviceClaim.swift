@@ -62,6 +62,8 @@ struct DeviceImport {
         var pod = pod
         guard let node = pod.state.node else {
             pod.state.constraints.deviceClaims[0].sharedName = name
+            pod.state.constraints.deviceClaims[0].isReservedByUs =
+                pod.mechanism == .binding && claim.reservedFor.contains(pod.uid)
             return pod
         }
         let positions = self.nodes[node]?.claimableDevices?.positions(of: claim.devices) ?? []

@@ -29,9 +29,9 @@ extension Controller {
 
     /// Writes the interruption notices and the evictions that they cause to the audit log. These decisions are made
     /// between scheduling cycles, so no plan records them.
-    func auditNotices(_ actions: [Action]) {
-        for record in self.loop.takeNoticeRecords() { self.journal.audit(record) }
-        let evictions = actions.filter {
+    func auditNotices(_ output: Output) {
+        for record in output.noticeRecords { self.journal.audit(record) }
+        let evictions = output.actions.filter {
             if case .evict(_, let reason) = $0.kind { reason.isInterruption } else { false }
         }
         guard let published = self.loop.published, !evictions.isEmpty else { return }
@@ -51,8 +51,7 @@ extension Controller {
 
     /// Performs the pool actions concurrently with each other and with the actions on pods. No two pool actions concern
     /// the same claim, pool, node or pod.
-    func performPoolActions() {
-        let actions = self.loop.takePoolActions()
+    func perform(_ actions: [PoolAction]) {
         guard !self.isStopping else { return }
         self.marksInQueue += actions.filter(\.kind.isMark)
         let performer = PoolActionPerformer(

@@ -45,7 +45,10 @@ extension Controller {
         for machines in held {
             self.metrics.add(.machineEvents, Self.labels(machines) + [MachineEvent.Kind.lost.title], by: 0)
         }
-        for event in self.loop.takeMachineEvents() {
+    }
+
+    func count(_ events: [MachineEvent]) {
+        for event in events where self.buysNodes {
             self.metrics.add(
                 .machineEvents, [event.pool, event.offering.capacityType.rawValue, event.kind.title],
                 by: Double(event.count))

@@ -53,7 +53,7 @@ struct ClaimAllocator: Sendable {
     // MARK: Deallocation
 
     /// The names of the pod's existing claims.
-    static func claimNames(of pod: ManifestObject) -> [String] {
+    private static func claimNames(of pod: ManifestObject) -> [String] {
         var findings: [Finding] = []
         guard let pod = pod.read(Pod.self, into: &findings) else { return [] }
         return pod.spec.resourceClaims.compactMap { claim in
@@ -62,7 +62,7 @@ struct ClaimAllocator: Sendable {
     }
 
     /// Whether the claim has devices that Berth allocated, and is reserved for this pod.
-    func isHeld(_ claim: ManifestObject, by uid: String) -> Bool {
+    private func isHeld(_ claim: ManifestObject, by uid: String) -> Bool {
         var findings: [Finding] = []
         guard let claim = claim.read(ResourceClaim.self, into: &findings) else { return false }
         return claim.reservedFor.contains { $0.uid == uid } && self.isOwned(claim)

@@ -10,13 +10,13 @@ extension ControlLoop {
             var pool: String
             var capacityType: CapacityType
         }
-        let view = self.view
         var held: [Key: HeldMachines] = [:]
-        for claim in self.launches.all.map(\.claim) where !claim.machines.isEmpty {
-            let key = Key(pool: claim.pool, capacityType: claim.offering.capacityType)
+        for (offering, count) in self.launches.table.machineCounts {
+            let key = Key(pool: offering.pool, capacityType: offering.key.capacityType)
+            let price = self.templates.offering(offering.key, in: offering.pool)?.pricePerHourMicroUSD ?? 0
             var sum = held[key] ?? HeldMachines(pool: key.pool, capacityType: key.capacityType)
-            sum.count += claim.machines.count
-            sum.pricePerHourMicroUSD += view.price(of: claim) * Int64(claim.machines.count)
+            sum.count += count
+            sum.pricePerHourMicroUSD += price * Int64(count)
             held[key] = sum
         }
         return held.values.sorted { ($0.pool, $0.capacityType) < ($1.pool, $1.capacityType) }

@@ -7,11 +7,15 @@ struct LaunchTable: Sendable {
     private var tokenByMachine: [MachineID: String] = [:]
     /// Launches that have changed, or whose nodes have changed, since they were last found to have nothing to do.
     private(set) var busyTokens: Set<String> = []
+    /// The number of machines of each offering that has any.
+    private(set) var machineCounts: [NodeOffering.ID: Int] = [:]
 
     subscript(token: String) -> Launch? {
         get { self.byToken[token] }
         set {
             let before = self.byToken[token]?.claim.machines ?? []
+            self.count(self.byToken[token]?.claim, by: -1)
+            self.count(newValue?.claim, by: 1)
             self.byToken[token] = newValue
             if newValue == nil { self.busyTokens.remove(token) } else { self.busyTokens.insert(token) }
             let machines = newValue?.claim.machines ?? []
@@ -21,6 +25,13 @@ struct LaunchTable: Sendable {
             }
             for machine in machines { self.tokenByMachine[machine.id] = token }
         }
+    }
+
+    private mutating func count(_ claim: LaunchClaim?, by sign: Int) {
+        guard let claim else { return }
+        let offering = NodeOffering.ID(pool: claim.pool, key: claim.offering)
+        let count = self.machineCounts[offering, default: 0] + sign * claim.machines.count
+        self.machineCounts[offering] = count == 0 ? nil : count
     }
 
     func token(of machine: MachineID) -> String? { self.tokenByMachine[machine] }

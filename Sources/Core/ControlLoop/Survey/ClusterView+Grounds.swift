@@ -62,7 +62,8 @@ extension ClusterView {
             self.addMembers(of: Set(groups), to: &grounds)
             grounds.rules = [self.budgetsAllow(keys)] + self.areReplaced(keys)
         // These proposals harm nobody if they are stale, or check the present state themselves.
-        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices:
+        case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices,
+            .cleanUp:
             break
         }
         return grounds
@@ -136,7 +137,7 @@ extension Proposal {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
         case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
-            .cancelEmptying, .move, .postponeNotices, .answer, .moveGang:
+            .cancelEmptying, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
             []
         }
     }

@@ -36,7 +36,7 @@ extension ControlLoop {
             case .drain(let node, _), .beginEmptying(let node): if !mayGiveUp(node) { proposal = nil }
             case .move(let move): if !mayGiveUp(move.node) { proposal = nil }
             case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
-                .postponeNotices, .answer, .moveGang, .evict:
+                .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
                 break
             }
             if let proposal { self.accept(proposal) } else { isStale = true }
@@ -71,6 +71,7 @@ extension ControlLoop {
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))
         case .moveGang(let gang): self.perform(self.interruptions.move(gang, self.view))
+        case .cleanUp(let needs): self.cleanups.replace(by: needs)
         case .evict(let reasons, _, _):
             for (key, reason) in reasons.sorted(by: { $0.key < $1.key }) {
                 guard let pod = self.pods[key], !self.isLeaving(pod), !self.decisions.isLeftAlone(key, self.now) else {

@@ -78,6 +78,7 @@ private struct Draft {
     ) throws(RefusedPlan) -> CapacityDecision {
         // 1. Free the capacity that is held without use.
         self.add(self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view))
+        self.add(self.loop.cleanups.survey(plan, self.view))
         guard self.loop.managesNodes else {
             self.loop.recovery.noteGangsOnTheirWay(nil)
             return CapacityDecision()

@@ -51,6 +51,8 @@ enum Proposal: Sendable {
     ///   - groups: The leaf groups of the gang that is restarted; empty if none is.
     ///   - waiting: Pending pods that would get the freed capacity; empty if the eviction helps without any.
     case evict([PodKey: EvictionReason], groups: [PodGroupKey], waiting: [PodKey])
+    /// Replaces the pending pods that need a cleanup.
+    case cleanUp([Cleanups.Need])
 
     struct Move: Sendable {
         var node: NodeName
@@ -68,7 +70,7 @@ extension Proposal {
         switch self {
         case .drain, .beginEmptying, .move: true
         case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
-            .cancelEmptying, .postponeNotices, .answer, .moveGang, .evict:
+            .cancelEmptying, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
             false
         }
     }

@@ -92,6 +92,8 @@ public struct DeviceClaim: Hashable, Sendable {
     /// Whether Berth allocates the devices that the planner chose. Otherwise kube-scheduler allocates the first devices
     /// of the inventory that fit, and the planner does the same.
     public var isAllocatedByPlanner = false
+    /// Whether Berth has allocated the claim's devices and reserved them for this pod, which has no node.
+    package var isReservedByUs = false
 
     public init(
         name: String, sharedName: String? = nil, requests: [Request] = [], constraints: [Constraint] = [],

@@ -4,6 +4,8 @@ import SchedulingModel
 /// Reads a pod's ResourceClaims and the devices that are allocated to them.
 struct PodClaims {
     let objects: ObjectDirectory
+    /// The drivers whose devices Berth allocates.
+    let ownedDrivers: Set<String>
 
     struct Result: Equatable {
         var claims: [DeviceClaim] = []
@@ -50,6 +52,7 @@ struct PodClaims {
                 claim.resourceClaimName != nil || groupClaim != nil || node == nil && object.allocation != nil
             var demand = self.demand(object.spec, name: claim.name, of: pod)
             if isShared { demand.sharedName = "\(namespace)/\(name)" }
+            demand.isReservedByUs = node == nil && self.isReservedByUs(object, for: pod)
             if node == nil, object.metadata.isTerminating { demand.problem = .beingDeleted }
             if let node, let inventory = node.state.claimableDevices, let allocation = object.allocation {
                 result.devices += allocation.devices(
@@ -73,6 +76,13 @@ struct PodClaims {
             return result.claims.append(self.channel(named: claim.name, of: pod))
         }
         result.claims.append(DeviceClaim(name: claim.name, problem: node == nil ? .missing : nil))
+    }
+
+    private func isReservedByUs(_ claim: ResourceClaim, for pod: Pod) -> Bool {
+        guard pod.spec.schedulerName == BerthConfiguration.bindingSchedulerName, !self.ownedDrivers.isEmpty,
+            let allocation = claim.allocation, claim.reservedFor.contains(where: { $0.uid == pod.metadata.uid })
+        else { return false }
+        return allocation.results.allSatisfy { self.ownedDrivers.contains($0.driver) }
     }
 
     /// The claim that NVIDIA's driver will create for a ComputeDomain whose template does not exist yet.

@@ -1,0 +1,60 @@
+import ClusterImport
+import ControlLoop
+import KubernetesAPI
+import KubernetesClient
+import SchedulingModel
+
+/// Performs the loop's cleanups, one after the other, so that they never crowd out placements.
+extension Controller {
+    func perform(_ cleanups: [Cleanup]) {
+        self.cleanupsInQueue += cleanups
+        guard self.cleaning == nil, !self.cleanupsInQueue.isEmpty else { return }
+        self.cleaning = Task {
+            while !self.isStopping, let cleanup = self.cleanupsInQueue.popFirst() {
+                await self.beginTurn(cleanup.target.key)
+                if self.loop.needs(cleanup) { await self.perform(cleanup) }
+                self.endTurn(cleanup.target.key)
+                self.loop.finish(cleanup, atMillis: self.nowMillis)
+                self.sleepUntilDeadline()
+            }
+            self.cleanupsInQueue = []
+            self.cleaning = nil
+        }
+    }
+
+    private func perform(_ cleanup: Cleanup) async {
+        let key = cleanup.target.key
+        guard let pod = self.cache.object(.pods, ManifestObject.Key(namespace: key.namespace, name: key.name)),
+            pod.uid == cleanup.target.uid
+        else { return }
+        switch cleanup.kind {
+        case .freeClaims: await self.freeClaims(of: pod, key)
+        case .ungate: await self.ungate(pod, key)
+        }
+    }
+
+    private func freeClaims(of pod: ManifestObject, _ key: PodKey) async {
+        let allocator = ClaimAllocator(
+            client: self.client.fenced(by: self.election.fence), cache: self.cache, claims: self.deviceClaims,
+            ownedDrivers: self.configuration.ownedDeviceDrivers)
+        if await !allocator.release(pod) {
+            self.journal.log(.warning, "resource claims not freed", [("pod", "\(key)")])
+        }
+        // The allocator has put the changed claims into the cache.
+        self.importSoon()
+    }
+
+    private func ungate(_ pod: ManifestObject, _ key: PodKey) async {
+        guard let patch = ReleasePatch(ungating: pod, gate: self.configuration.placementGate) else { return }
+        do throws(KubernetesError) {
+            try await self.client.fenced(by: self.election.fence).patch(
+                .pod(key.namespace, key.name), .json, patch.operations)
+            self.journal.auditUngating(of: key, uid: pod.uid)
+        } catch {
+            self.journal.log(.warning, "scheduling gate not removed", [("pod", "\(key)"), ("error", "\(error)")])
+        }
+    }
+
+    /// The API path of ResourceClaims; nil if the cluster does not serve them.
+    var deviceClaims: ResourcePath? { self.paths.first { $0.plural == "resourceclaims" } }
+}

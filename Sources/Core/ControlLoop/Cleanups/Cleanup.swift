@@ -1,0 +1,20 @@
+/// An API call for a pod that stays pending. Repeating it is safe.
+///
+/// 1. Wait until no other call about the pod is in progress.
+/// 2. Perform it if `ControlLoop.needs(_:)` is still true.
+/// 3. Call `ControlLoop.finish(_:atMillis:)`, whatever the result was.
+package struct Cleanup: Hashable, Sendable {
+    package enum Kind: Hashable, Sendable {
+        /// Takes the pod off the ResourceClaims that Berth allocated for it, and deallocates those that no other pod
+        /// has reserved, as kube-scheduler does. Such allocations remain if a binding was refused, or if a process
+        /// ended before the binding.
+        case freeClaims
+        /// Removes Berth's gate without pinning the pod, so that kube-scheduler places it. For a pod with a device
+        /// selector that Berth cannot evaluate, and for the other members of its gang.
+        case ungate
+    }
+
+    package let id: ActionID
+    package let kind: Kind
+    package let target: PodTarget
+}

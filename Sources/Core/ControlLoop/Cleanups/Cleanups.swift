@@ -1,0 +1,80 @@
+import SchedulingModel
+
+/// Decides which pending pods need a `Cleanup`, and repeats it with growing pauses until the watch shows its effect.
+struct Cleanups: Sendable {
+    /// A cleanup, and the pod as the survey saw it. Any change of the pod ends the need until the next survey.
+    struct Need: Equatable, Sendable {
+        var kind: Cleanup.Kind
+        var pod: ObservedPod
+    }
+
+    private var needs: [PodKey: (need: Need, call: RetryState)] = [:]
+
+    var isEmpty: Bool { self.needs.isEmpty }
+
+    var nextStep: Instant? { self.needs.values.lazy.compactMap(\.call.deadline).min() }
+
+    func survey(_ plan: Plan, _ view: ClusterView) -> [Proposal] {
+        let gangs = Set(plan.pending.lazy.filter { $0.reason == .deviceSelectorUndecided }.compactMap(\.group))
+        let needs = plan.pending.compactMap { pending -> Need? in
+            guard let pod = view.pods[pending.pod] else { return nil }
+            switch pod.mechanism {
+            case .binding:
+                let holdsDevices = pod.state.constraints.deviceClaims.contains(where: \.isReservedByUs)
+                return holdsDevices ? Need(kind: .freeClaims, pod: pod) : nil
+            case .gate:
+                let isUndecided =
+                    pending.reason == .deviceSelectorUndecided || pending.group.map(gangs.contains) == true
+                return isUndecided ? Need(kind: .ungate, pod: pod) : nil
+            case .scheduler: return nil
+            }
+        }
+        return needs.isEmpty && self.isEmpty ? [] : [.cleanUp(needs)]
+    }
+
+    /// Replaces the needs. A cleanup that is already under way keeps its call and its pause.
+    mutating func replace(by needs: [Need]) {
+        self.needs = needs.reduce(into: [:]) { all, need in
+            let known = self.needs[need.pod.state.key]
+            let isSame = known?.need.kind == need.kind && known?.need.pod.uid == need.pod.uid
+            all[need.pod.state.key] = (need, (isSame ? known?.call : nil) ?? RetryState())
+        }
+    }
+
+    /// Requests the cleanups that are due, sorted by pod.
+    mutating func step(_ view: ClusterView, _ outbox: inout Outbox) {
+        for key in self.needs.filter({ $0.value.call.isFree(view.now) }).keys.sorted() {
+            guard let need = self.needs[key]?.need, Self.holds(need, view) else {
+                self.needs[key] = nil
+                continue
+            }
+            self.needs[key]?.call.begin(outbox.ask(need.kind, of: need.pod.target))
+        }
+    }
+
+    func needs(_ cleanup: Cleanup, _ view: ClusterView) -> Bool {
+        guard let (need, call) = self.needs[cleanup.target.key] else { return false }
+        return call.busy == cleanup.id && Self.holds(need, view)
+    }
+
+    /// Waits even after a success, so that the watch can show the change before the call is repeated.
+    mutating func finish(_ cleanup: Cleanup, _ outbox: inout Outbox, _ now: Instant) {
+        guard let call = self.needs[cleanup.target.key]?.call, call.busy == cleanup.id else { return }
+        self.needs[cleanup.target.key]?.call.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
+    }
+
+    private static func holds(_ need: Need, _ view: ClusterView) -> Bool {
+        let key = need.pod.state.key
+        return view.decisions[key] == nil && view.pods[key]?.saysTheSame(as: need.pod) == true
+    }
+}
+
+extension ControlLoop {
+    /// Whether a requested cleanup is still needed. The loop may have placed the pod since.
+    package func needs(_ cleanup: Cleanup) -> Bool { self.cleanups.needs(cleanup, self.view) }
+
+    /// Reports that a cleanup has ended, or was skipped. This may change `nextDeadlineMillis`.
+    package mutating func finish(_ cleanup: Cleanup, atMillis time: Int64) {
+        self.cleanups.finish(cleanup, &self.outbox, max(Instant(millis: time), self.now))
+    }
+}

@@ -1,0 +1,65 @@
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Cleanups for pods that stay pending")
+struct CleanupTests {
+    private var loop = ControlLoop(configuration: CapacityWorld.configuration())
+
+    /// A pod that Berth binds. No node has the GPU that it claims.
+    private static func claiming(isReserved: Bool, version: UInt64 = 1) -> ObservedPod {
+        var state = PodState.claiming("p", 1)
+        state.constraints.deviceClaims[0].isReservedByUs = isReserved
+        return ObservedPod(state: state, uid: "p", version: version, mechanism: .binding)
+    }
+
+    private mutating func start(_ cluster: ObservedCluster) -> [Cleanup] {
+        self.loop.step([.leadershipGained, .observed(cluster)], atMillis: 0).cleanups
+    }
+
+    @Test("a pod's claims are freed once at a time, with growing pauses, until the watch shows them free")
+    mutating func repeats() throws {
+        var cleanup = try #require(self.start(ObservedCluster(pods: [Self.claiming(isReserved: true)])).first)
+        #expect(cleanup.kind == .freeClaims && self.loop.needs(cleanup))
+        #expect(self.loop.step([.nodeChanged(.gpu("other", count: 1))], atMillis: 0).cleanups.isEmpty)
+        var now: Int64 = 0
+        for longest: Int64 in [1000, 2000, 4000] {
+            self.loop.finish(cleanup, atMillis: now)
+            let next = try #require(self.loop.nextDeadlineMillis)
+            #expect((longest / 2...longest).contains(next - now))
+            now = next
+            cleanup = try #require(self.loop.step([.tick], atMillis: now).cleanups.first)
+        }
+        self.loop.finish(cleanup, atMillis: now)
+        let freed = Self.claiming(isReserved: false, version: 2)
+        #expect(self.loop.step([.podChanged(freed)], atMillis: now).cleanups.isEmpty)
+        #expect(self.loop.nextDeadlineMillis == nil)
+    }
+
+    @Test(
+        "a cleanup is no longer needed once the pod is placed or gone, or another replica leads",
+        arguments: [
+            Event.nodeChanged(.claimable("n", .gpus(1))), .podRemoved(PodKey(namespace: "ml", name: "p"), uid: "p"),
+            .leadershipLost,
+        ])
+    mutating func overtaken(event: Event) throws {
+        let cleanup = try #require(self.start(ObservedCluster(pods: [Self.claiming(isReserved: true)])).first)
+        #expect(self.loop.step([event], atMillis: 1).cleanups.isEmpty)
+        #expect(!self.loop.needs(cleanup))
+    }
+
+    @Test("a gang with a selector that Berth cannot evaluate loses its gates, and other pending pods keep theirs")
+    mutating func ungates() {
+        var undecided = PodState.claiming("g-0", 1, isAllocatedByPlanner: false)
+        undecided.group = PodGroupKey(namespace: "ml", name: "g")
+        undecided.constraints.deviceClaims[0].problem = .undecided(condition: "url(x)", why: "url is not supported")
+        let pods = [undecided, .gpu("g-1", count: 1, group: "g"), .gpu("single", count: 9)].map {
+            ObservedPod(state: $0, uid: $0.key.name, version: 1, mechanism: .gate)
+        }
+        let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
+        let cleanups = self.start(ObservedCluster(nodes: [.claimable("n", .gpus(1))], pods: pods, groups: [gang]))
+        #expect(cleanups.map(\.target.key.name) == ["g-0", "g-1"])
+        #expect(cleanups.allSatisfy { $0.kind == .ungate })
+    }
+}
