@@ -12,8 +12,9 @@ extension PlacementVerifier {
                 violations.append(Violation(.preemptorNotPending, pod: key))
             }
             violations += self.rightViolations(preemption)
+            let lowest = self.pods(preemption.reservations.map(\.pod)).map(\.priority).min() ?? .min
             for disruption in preemption.disruptions {
-                violations += self.victimViolations(disruption, for: preemption)
+                violations += self.victimViolations(disruption, below: lowest)
                 for key in disruption.pods where !victims.insert(key).inserted {
                     violations.append(Violation(.victimTwice, pod: key))
                 }
@@ -36,9 +37,9 @@ extension PlacementVerifier {
             .map { Violation(.mustNotPreempt, pod: $0.key) }
     }
 
-    private func victimViolations(_ disruption: Disruption, for preemption: Preemption) -> [Violation] {
+    /// - Parameter lowest: The lowest priority among the pods that preempt.
+    private func victimViolations(_ disruption: Disruption, below lowest: Int32) -> [Violation] {
         let states = self.pods(disruption.pods)
-        let lowest = self.pods(preemption.reservations.map(\.pod)).map(\.priority).min() ?? .min
         var violations: [Violation] = []
         for pod in states {
             let isFree = pod.node != nil && !pod.isTerminating && !pod.isDaemonOrStaticPod && !pod.isProtected

@@ -20,8 +20,8 @@ public struct PlacementVerifier: Sendable {
     /// Every rule that the plan breaks: first those about placements, then those about reported groups, pending pods
     /// and totals.
     ///
-    /// - Complexity: O(*p* + *n*) for *p* pods and *n* nodes, and the same again for each assignment with affinity or
-    ///   spread.
+    /// - Complexity: O(*p* + *n*) for *p* pods and *n* nodes, and the same again for each distinct spread
+    ///   constraint. An assignment with affinity also looks at the pods of its domain.
     public func violations(in plan: Plan) -> [Violation] {
         let (replay, violations) = self.replayed(plan.assignments)
         let pending = plan.preemptions.isEmpty ? [] : Set(plan.pending.map(\.pod))

@@ -6,6 +6,11 @@ extension PlanReplay {
         node.flatMap { self.snapshot.nodes[$0].labels[key] }
     }
 
+    /// The placed pods on the nodes that have this value of the label.
+    private func pods(where key: String, is value: String) -> some Sequence<Int> {
+        (self.nodesByLabel[key]?[value] ?? []).lazy.flatMap { self.podsOnNode[$0] }
+    }
+
     private func matches(_ term: PodAffinityTerm, _ pod: Int) -> Bool {
         term.matches(namespace: self.snapshot.pods[pod].key.namespace, labels: self.snapshot.pods[pod].labels)
     }
@@ -18,20 +23,20 @@ extension PlanReplay {
     func affinityViolations(of pod: Int, on node: Int, without absent: Set<Int> = []) -> [Violation.Kind] {
         let terms = self.constraints(of: pod).value.requiredPodAffinity
         guard !terms.isEmpty else { return [] }
-        let friends = self.snapshot.pods.indices.filter { other in
-            other != pod && self.nodeOfPod[other] != nil && !absent.contains(other)
-                && terms.allSatisfy { self.matches($0, other) }
+        func isFriend(_ other: Int) -> Bool {
+            other != pod && !absent.contains(other) && terms.allSatisfy { self.matches($0, other) }
         }
         var unmet: [String] = []
         for term in terms {
             guard let value = self.label(term.topologyKey, ofNode: node) else {
                 return [.podAffinityUnsatisfied(topologyKey: term.topologyKey)]
             }
-            let isMet = friends.contains { self.label(term.topologyKey, ofNode: self.nodeOfPod[$0]) == value }
+            let isMet = self.pods(where: term.topologyKey, is: value).contains(where: isFriend)
             if !isMet { unmet.append(term.topologyKey) }
         }
-        let anyFriendCounts = friends.contains { friend in
-            terms.contains { self.label($0.topologyKey, ofNode: self.nodeOfPod[friend]) != nil }
+        if unmet.isEmpty { return [] }
+        let anyFriendCounts = self.placedPods.contains { other in
+            isFriend(other) && terms.contains { self.label($0.topologyKey, ofNode: self.nodeOfPod[other]) != nil }
         }
         if !anyFriendCounts && terms.allSatisfy({ self.matches($0, pod) }) { return [] }
         return unmet.map { .podAffinityUnsatisfied(topologyKey: $0) }
@@ -42,16 +47,13 @@ extension PlanReplay {
         var kinds: [Violation.Kind] = []
         for term in self.constraints(of: pod).value.requiredPodAntiAffinity {
             guard let value = self.label(term.topologyKey, ofNode: node) else { continue }
-            let other = self.snapshot.pods.indices.first { other in
-                other != pod && self.matches(term, other)
-                    && self.label(term.topologyKey, ofNode: self.nodeOfPod[other]) == value
-            }
+            let other = self.pods(where: term.topologyKey, is: value).filter { self.matches(term, $0) }.min()
             if let other { kinds.append(self.repelled(by: other, term)) }
         }
-        for other in self.repellers where other != pod {
-            for term in self.constraints(of: other).value.requiredPodAntiAffinity where self.matches(term, pod) {
-                guard let value = self.label(term.topologyKey, ofNode: self.nodeOfPod[other]) else { continue }
-                if self.label(term.topologyKey, ofNode: node) == value { kinds.append(self.repelled(by: other, term)) }
+        for key in self.repellers.keys.sorted() {
+            for other in self.label(key, ofNode: node).flatMap({ self.repellers[key]?[$0] }) ?? [] {
+                kinds += self.constraints(of: other).value.requiredPodAntiAffinity
+                    .filter { $0.topologyKey == key && self.matches($0, pod) }.map { self.repelled(by: other, $0) }
             }
         }
         return kinds

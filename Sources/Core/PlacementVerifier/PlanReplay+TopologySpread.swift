@@ -1,8 +1,24 @@
 import SchedulingModel
 
+/// The matching pods in each domain of one spread constraint.
+struct SpreadCount {
+    struct Key: Hashable {
+        let constraint: TopologySpreadConstraint
+        let namespace: String
+        /// The pod's other constraints decide which nodes count.
+        let constraints: ConstraintsBox
+    }
+
+    /// The domain of each node; nil for a node that does not count.
+    var domains: [String?]
+    var counts: [String: Int] = [:]
+    /// How many of `PlanReplay.placedPods` have been counted.
+    var seenCount = 0
+}
+
 /// DoNotSchedule constraints, by the rules of kube-scheduler's PodTopologySpread filter.
 extension PlanReplay {
-    func spreadViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
+    mutating func spreadViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         let constraints = self.constraints(of: pod).value.topologySpread.filter(\.isRequired)
         return constraints.compactMap { constraint in
             guard let here = self.snapshot.nodes[node].labels[constraint.topologyKey] else {
@@ -20,37 +36,37 @@ extension PlanReplay {
     }
 
     /// The number of matching pods per domain. Only nodes with the labels of all constraints count as domains.
-    private func matchingPods(
+    private mutating func matchingPods(
         of pod: Int, _ constraint: TopologySpreadConstraint, among all: [TopologySpreadConstraint]
     ) -> [String: Int] {
-        var counts: [String: Int] = [:]
-        var domains = [String?](repeating: nil, count: self.snapshot.nodes.count)
-        let constraints = self.snapshot.pods[pod].constraints
-        // Nodes and pods are accessed by index, because copying them would take most of the time.
-        for node in self.snapshot.nodes.indices {
-            guard let value = self.snapshot.nodes[node].labels[constraint.topologyKey],
-                all.allSatisfy({ self.snapshot.nodes[node].labels[$0.topologyKey] != nil }),
-                self.isIncluded(node, by: constraint, for: constraints)
-            else { continue }
-            domains[node] = value
-            counts[value, default: 0] += 0
-        }
-        for other in self.neighboursInNamespace(of: pod) {
-            guard let node = self.nodeOfPod[other], let value = domains[node],
+        let key = SpreadCount.Key(
+            constraint: constraint, namespace: self.snapshot.pods[pod].key.namespace,
+            constraints: self.constraints(of: pod))
+        var count = self.spreadCounts.removeValue(forKey: key) ?? self.emptyCount(key, among: all)
+        for other in self.placedPods[count.seenCount...] where self.snapshot.pods[other].key.namespace == key.namespace
+        {
+            guard let node = self.nodeOfPod[other], let value = count.domains[node],
                 self.counts(other, towards: constraint)
             else { continue }
-            counts[value, default: 0] += 1
+            count.counts[value, default: 0] += 1
         }
-        return counts
+        count.seenCount = self.placedPods.count
+        self.spreadCounts[key] = count
+        return count.counts
     }
 
-    /// The range of pods in the same namespace. Pods are sorted by namespace, then name.
-    private func neighboursInNamespace(of pod: Int) -> Range<Int> {
-        let namespace = self.snapshot.pods[pod].key.namespace
-        var (first, end) = (pod, pod + 1)
-        while first > 0, self.snapshot.pods[first - 1].key.namespace == namespace { first -= 1 }
-        while end < self.snapshot.pods.count, self.snapshot.pods[end].key.namespace == namespace { end += 1 }
-        return first..<end
+    private func emptyCount(_ key: SpreadCount.Key, among all: [TopologySpreadConstraint]) -> SpreadCount {
+        var count = SpreadCount(domains: Array(repeating: nil, count: self.snapshot.nodes.count))
+        // Nodes are accessed by index, because copying them would take most of the time.
+        for node in self.snapshot.nodes.indices {
+            guard let value = self.snapshot.nodes[node].labels[key.constraint.topologyKey],
+                all.allSatisfy({ self.snapshot.nodes[node].labels[$0.topologyKey] != nil }),
+                self.isIncluded(node, by: key.constraint, for: key.constraints.value)
+            else { continue }
+            count.domains[node] = value
+            count.counts[value] = 0
+        }
+        return count
     }
 
     private func isIncluded(

@@ -21,8 +21,13 @@ package struct PlanReplay {
     /// The load on each device, indexed by node, pool and device. Only for nodes that get assignments.
     package internal(set) var deviceLoads: [[[DeviceLoad]]]
     var claimBook = ClaimBook()
-    /// Placed pods with required anti-affinity.
-    private(set) var repellers: [Int] = []
+    /// The placed pods, in the order in which they got their nodes.
+    private(set) var placedPods: [Int] = []
+    /// Placed pods with required anti-affinity, by the topology key of a term, then by their nodes' value for that key.
+    private(set) var repellers: [String: [String: [Int]]] = [:]
+    /// The nodes with each value of a label. Only for the topology keys of assigned pods' affinity and anti-affinity.
+    private(set) var nodesByLabel: [String: [String: [Int]]] = [:]
+    var spreadCounts: [SpreadCount.Key: SpreadCount] = [:]
     /// Members of groups whose required affinity was not satisfied when they were assigned.
     package private(set) var unmetAffinity: [Int] = []
 
@@ -76,6 +81,7 @@ package struct PlanReplay {
         }
         guard self.nodeOfPod[pod] == nil else { return [Violation(.assignedTwice, pod: key, node: name)] }
 
+        self.indexDomains(of: pod)
         var kinds = self.nodeViolations(of: pod, on: node)
         kinds += self.amountViolations(of: pod, on: node)
         kinds += self.antiAffinityViolations(of: pod, on: node)
@@ -124,7 +130,25 @@ package struct PlanReplay {
     private mutating func settle(_ pod: Int, on node: Int) {
         self.nodeOfPod[pod] = node
         self.podsOnNode[node].append(pod)
-        if self.snapshot.pods[pod].keepsOthersAway { self.repellers.append(pod) }
+        self.placedPods.append(pod)
+        guard self.snapshot.pods[pod].keepsOthersAway else { return }
+        for key in Set(self.constraints(of: pod).value.requiredPodAntiAffinity.map(\.topologyKey)) {
+            guard let value = self.snapshot.nodes[node].labels[key] else { continue }
+            self.repellers[key, default: [:]][value, default: []].append(pod)
+        }
+    }
+
+    private mutating func indexDomains(of pod: Int) {
+        guard self.snapshot.pods[pod].looksAtOtherPods else { return }
+        let constraints = self.constraints(of: pod).value
+        for key in (constraints.requiredPodAffinity + constraints.requiredPodAntiAffinity).map(\.topologyKey)
+        where self.nodesByLabel[key] == nil {
+            var nodes: [String: [Int]] = [:]
+            for node in self.snapshot.nodes.indices {
+                if let value = self.snapshot.nodes[node].labels[key] { nodes[value, default: []].append(node) }
+            }
+            self.nodesByLabel[key] = nodes
+        }
     }
 
     private mutating func count(_ pod: Int, on node: Int) {
