@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-latency bench-openb bench-openb-small bench-openb-batch bench-extender bench-releases bench-instructions demo e2e check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-latency bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -67,6 +67,9 @@ bench-openb: build ## replay the openb traces in TRACES=folder and print the qua
 
 bench-openb-batch: build ## plan openb traces in TRACES=folder as one batch and print how far that is from its bound
 	@Scripts/bench_openb_batch.py .build/release/berth $(TRACES)
+
+bench-growth: build ## print how the time and output of berth plan grow with a cluster and its backlog (SHAPES: see the script)
+	Scripts/bench_growth.py .build/release/berth $(SHAPES)
 
 bench-extender: build ## ask the extender over HTTP 500 times a second with 5,000 nodes, and print the times
 	$(SWIFT) build -c release --product fake-apiserver
