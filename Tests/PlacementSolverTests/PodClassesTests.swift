@@ -26,7 +26,7 @@ struct PodClassesTests {
         #expect(Self.classes(of: [.gpu("a", count: 2, on: "a"), .gpu("b", count: 2)]).numbers == [0, 0])
     }
 
-    @Test("labels tell pods apart only if they look at other pods")
+    @Test("labels tell pods apart only if their rules about other pods select by them")
     func labels() {
         let pods = ["x", "y"].map { name in
             var pod = PodState.gpu(name, count: 1)
@@ -37,7 +37,8 @@ struct PodClassesTests {
         let spread = pods.map { pod in
             var pod = pod
             pod.constraints.topologySpread = [
-                TopologySpreadConstraint(maxSkew: 1, topologyKey: "zone", selector: LabelSelector([]))
+                TopologySpreadConstraint(
+                    maxSkew: 1, topologyKey: "zone", selector: LabelSelector([LabelRequirement(key: "app", .exists)]))
             ]
             return pod
         }

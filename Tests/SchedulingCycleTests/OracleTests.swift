@@ -36,7 +36,8 @@ struct OracleTests {
 
     @Test("the verifier accepts the first plan for a crowded cluster, with preemption", .longCalculation)
     func crowdedClusters() {
-        OracleRun(count: 100, cluster: CrowdedCluster.snapshot(seed:)).expect(OracleProperty.firstPlanIsAccepted)
+        OracleRun(count: Sample.isEverything ? 3000 : 1000, cluster: CrowdedCluster.snapshot(seed:)).expect(
+            OracleProperty.firstPlanIsAccepted)
     }
 
     @Test("the order of the objects in the input changes nothing", .longCalculation)

@@ -54,6 +54,39 @@ struct RefusalTests {
         #expect(self.cycle(pods, groups).explainer.diagnosisCount == 5)
     }
 
+    @Test("equal gangs with subgroups are evaluated once, and each reason names the gang's own subgroup")
+    func alikeTrees() {
+        let names = ["a", "b", "c"]
+        let groups = names.flatMap { name in
+            var leaf = self.group("\(name)-leaf", 2)
+            leaf.parent = PodGroupKey(namespace: "ml", name: name)
+            leaf.topology = [TopologyConstraint(axis: .host, isRequired: true)]
+            return [self.group(name, 1), leaf]
+        }
+        let explainer = self.cycle(names.flatMap { self.gang("\($0)-leaf", members: 2, count: 8) }, groups).explainer
+        #expect(explainer.diagnosisCount == 1)
+        #expect(
+            explainer.pendingPods().map(\.evidence.subgroup?.name) == names.flatMap { ["\($0)-leaf", "\($0)-leaf"] })
+    }
+
+    @Test("labels that no rule selects by do not make pods different, and neither does another pod's anti-affinity")
+    func ownLabels() {
+        let term = PodAffinityTerm(
+            selector: LabelSelector([LabelRequirement(key: "app", .isIn(["store"]))]), namespaces: ["ml"],
+            topologyKey: "kubernetes.io/hostname")
+        let replicas = (0..<30).map { number in
+            var pod = PodState.gpu("store-\(number)", count: 1)
+            pod.labels = ["app": "store", "ordinal": "\(number)"]
+            pod.constraints.requiredPodAntiAffinity = [term]
+            return pod
+        }
+        let gangs = ["a", "b", "c"]
+        let cycle = self.cycle(
+            replicas + gangs.flatMap { self.gang($0, members: 5, count: 8) }, gangs.map { self.group($0, 5) })
+        #expect(cycle.placedPods.count == 4)
+        #expect(cycle.explainer.diagnosisCount == 2)
+    }
+
     @Test("equal single pods are evaluated once")
     func alikePods() {
         let pods: [PodState] = (0..<50).map { .gpu("p\($0)", count: 9) }

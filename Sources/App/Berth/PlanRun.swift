@@ -215,6 +215,8 @@ struct PlanRun: Sendable {
         configuration.debounceMillis = 0
         configuration.purchaseDelayMillis = 0
         configuration.trustsClaims = true
+        // The workload to explain may be the last of a long backlog.
+        if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
         var loop = ControlLoop(configuration: configuration)
         let reader = ObservedPodReader(configuration: settings)
         let pods = snapshot.pods.map { state in

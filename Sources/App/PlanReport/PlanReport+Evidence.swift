@@ -119,14 +119,14 @@ extension PlanReport {
         ])
     }
 
-    func value(of fix: Fix, _ pending: PendingPod) -> ReportValue {
+    func value(of fix: Fix, _ pending: PendingPod, adding more: [ReportValue.Member] = []) -> ReportValue {
         var members: [ReportValue.Member] = [
             .init("kind", .string(fix.kindName)),
             .init("message", .string(self.reasons.fixMessage(pending) ?? "")),
         ]
         members += self.data(of: self.reasons.written(fix, pending))
         if pending.fixTakesPlannedRoom { members.append(.init("takesPlannedRoom", .bool(true))) }
-        return .object(members)
+        return .object(members + more)
     }
 
     private func data(of fix: Fix) -> [ReportValue.Member] {

@@ -17,7 +17,7 @@ extension PlanReport {
         members += [
             .init("placements", .array(self.placementsInOrder().map(self.value(of:)))),
             .init("groups", .array(self.plan.groups.map(self.value(of:)))),
-            .init("pending", .array(self.plan.pending.map(self.value(of:)))),
+            .init("pending", .array(self.pendingValues())),
             .init("summary", self.summaryValue()),
         ]
         let openings = self.openings()
@@ -102,41 +102,70 @@ extension PlanReport {
         ])
     }
 
-    private func value(of pending: PendingPod) -> ReportValue {
-        let newNode = self.startingNodes[pending.pod]?.rawValue ?? self.newNodes[pending.pod]?.description
-        return .object(
-            [
-                .init("namespace", .string(pending.pod.namespace)),
-                .init("pod", .string(pending.pod.name)),
-                .init("group", .optional(pending.group?.description)),
-                .init("reason", .string(pending.reason.rawValue)),
-                .init("message", .string(self.message(for: pending))),
-                .init("evidence", self.value(of: pending.evidence)),
-                .init("fix", pending.fix.map { self.value(of: $0, pending) } ?? .null),
-            ] + (newNode.map { [.init("newNode", .string($0))] } ?? []))
+    /// One value for each pending pod. Adjacent pods mostly have the same evidence, so they share its value.
+    private func pendingValues() -> [ReportValue] {
+        var last: (evidence: Evidence, value: ReportValue)?
+        var listed: [PodGroupKey: PendingPod] = [:]
+        return self.plan.pending.map { pending in
+            let evidence =
+                last.flatMap { $0.evidence == pending.evidence ? $0.value : nil } ?? self.value(of: pending.evidence)
+            last = (pending.evidence, evidence)
+            let newNode = self.startingNodes[pending.pod]?.rawValue ?? self.newNodes[pending.pod]?.description
+            return .object(
+                [
+                    .init("namespace", .string(pending.pod.namespace)),
+                    .init("pod", .string(pending.pod.name)),
+                    .init("group", .optional(pending.group?.description)),
+                    .init("reason", .string(pending.reason.rawValue)),
+                    .init("message", .string(self.message(for: pending))),
+                    .init("evidence", evidence),
+                    .init("fix", self.fixValue(of: pending, &listed)),
+                ] + (newNode.map { [.init("newNode", .string($0))] } ?? []))
+        }
+    }
+
+    /// The most victims that the fix lists for every member of a gang.
+    private static let repeatedVictimLimit = 64
+    private static let shortListLength = 4
+
+    /// A long list of victims is written once for each gang. Otherwise the output would grow with members times victims.
+    ///
+    /// - Parameter listed: For each gang, the member whose fix has the whole list.
+    private func fixValue(of pending: PendingPod, _ listed: inout [PodGroupKey: PendingPod]) -> ReportValue {
+        guard let fix = pending.fix else { return .null }
+        guard case .preempt(let pods, let nodes) = fix, pods.count > Self.repeatedVictimLimit, let group = pending.group
+        else { return self.value(of: fix, pending) }
+        guard let first = listed[group], first.fix == fix else {
+            listed[group] = pending
+            return self.value(of: fix, pending)
+        }
+        let short = Fix.preempt(
+            pods: Array(pods.prefix(Self.shortListLength)), nodes: Array(nodes.prefix(Self.shortListLength)))
+        return self.value(of: short, pending, adding: [.init("listedFor", .string(first.pod.description))])
     }
 
     private func summaryValue() -> ReportValue {
         let summary = self.plan.summary
         let ignored = self.ignoredObjects.sorted { $0.key < $1.key }
-        return .object([
-            .init("nodes", .integer(summary.nodeCount)),
-            .init("gpusAllocatable", .integer(summary.acceleratorsAllocatable)),
-            .init("gpusAllocatedBefore", .integer(summary.acceleratorsAllocatedBefore)),
-            .init("gpusAllocatedAfter", .integer(summary.acceleratorsAllocatedAfter)),
-            .init("fragmentedGPUs", .number(summary.fragmentedAccelerators)),
-            .init("unusableGPUs", .integer(summary.unusableAccelerators)),
-            .init("closedGPUs", .integer(summary.closedAccelerators)),
-            .init("requestedGPUs", .number(Self.thousandths(summary.demand.asked))),
-            .init("servedGPUs", .number(Self.thousandths(summary.demand.served))),
-            .init("servableGPUsAtMost", .number(Self.thousandths(summary.demand.atMost))),
-            .init("placedPods", .integer(summary.placedPods)),
-            .init("pendingPods", .integer(summary.pendingPods)),
-            .init("gatedElsewherePods", .integer(summary.gatedElsewhere)),
-            .init("foreignSchedulerPods", .integer(summary.foreignScheduler)),
-            .init("searchLimitReached", .bool(summary.searchLimitReached)),
-            .init("ignoredObjects", .object(ignored.map { .init($0.key, .integer($0.value)) })),
-        ])
+        return .object(
+            [
+                .init("nodes", .integer(summary.nodeCount)),
+                .init("gpusAllocatable", .integer(summary.acceleratorsAllocatable)),
+                .init("gpusAllocatedBefore", .integer(summary.acceleratorsAllocatedBefore)),
+                .init("gpusAllocatedAfter", .integer(summary.acceleratorsAllocatedAfter)),
+                .init("fragmentedGPUs", .number(summary.fragmentedAccelerators)),
+                .init("unusableGPUs", .integer(summary.unusableAccelerators)),
+                .init("closedGPUs", .integer(summary.closedAccelerators)),
+                .init("requestedGPUs", .number(Self.thousandths(summary.demand.asked))),
+                .init("servedGPUs", .number(Self.thousandths(summary.demand.served))),
+                .init("servableGPUsAtMost", .number(Self.thousandths(summary.demand.atMost))),
+                .init("placedPods", .integer(summary.placedPods)),
+                .init("pendingPods", .integer(summary.pendingPods)),
+                .init("gatedElsewherePods", .integer(summary.gatedElsewhere)),
+                .init("foreignSchedulerPods", .integer(summary.foreignScheduler)),
+                .init("searchLimitReached", .bool(summary.searchLimitReached)),
+                .init("ignoredObjects", .object(ignored.map { .init($0.key, .integer($0.value)) })),
+            ] + (summary.fixLimitReached ? [.init("fixLimitReached", .bool(true))] : []))
     }
 
     private static func thousandths(_ value: Double) -> Double { (value * 1000).rounded() / 1000 }

@@ -92,6 +92,10 @@ extension PlanReport {
         if summary.searchLimitReached {
             columns.add("note", "a search limit was reached, so more pods may fit")
         }
+        if summary.fixLimitReached {
+            columns.add(
+                "note", "only the first pending workloads were searched for a fix; berth explain searches for any")
+        }
         return [style.heading("Summary")] + columns.lines(indentation: 2)
     }
 

@@ -3,7 +3,12 @@ import SchedulingModel
 extension ReasonText {
     /// The fix as a sentence, followed by any caveats, such as a disruption budget that currently forbids it.
     func fixMessage(_ pending: PendingPod) -> String? {
-        pending.fix.map { fix in
+        if case .preempt(let pods, _)? = pending.fix, !pending.fixTakesPlannedRoom,
+            let known = pods.first.flatMap({ self.evictionMessages[$0] }), known.fix == pending.fix
+        {
+            return known.message
+        }
+        return pending.fix.map { fix in
             (self.shareAdvice(fix, pending) ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
@@ -20,7 +25,7 @@ extension ReasonText {
         return "give each pod a claim of its own"
     }
 
-    private func objection(to fix: Fix) -> String {
+    func objection(to fix: Fix) -> String {
         guard !self.snapshot.budgets.isEmpty else { return "" }
         let leaving: [PodKey]
         switch fix {

@@ -33,8 +33,8 @@ extension ReasonText {
         guard let name, let index = self.snapshot.nodeIndex(of: name) else { return [] }
         let own = self.podsByNode[name] ?? []
         guard let value = self.snapshot.nodes[index].labels[key] else { return own }
-        let others = self.snapshot.nodes.filter { $0.name != name && $0.labels[key] == value }
-        return own + others.flatMap { self.podsByNode[$0.name] ?? [] }
+        let others = (self.nodesByLabel[key]?[value] ?? []).filter { $0 != name }
+        return own + others.flatMap { self.podsByNode[$0] ?? [] }
     }
 
     /// For example `app=db`; nil for a term without labels.

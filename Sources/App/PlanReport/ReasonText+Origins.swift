@@ -56,7 +56,7 @@ extension ReasonText {
 
     private func silentMachine(_ pending: PendingPod) -> String {
         let wanted = self.pod(pending)?.deviceRequests.map(\.resource) ?? []
-        let silent = self.snapshot.nodes.filter { $0.unreportedDevices.map(wanted.contains) ?? false }
+        let silent = self.silentNodes.filter { $0.unreportedDevices.map(wanted.contains) ?? false }
         guard let first = silent.first, let resource = first.unreportedDevices else { return "" }
         if first.labels["nvidia.com/gpu.product"]?.hasSuffix("-MIG-INVALID") ?? false {
             return
@@ -72,14 +72,11 @@ extension ReasonText {
     /// instead.
     private func claimableOnly(_ pending: PendingPod) -> String {
         guard let pod = self.pod(pending), !pod.claimsDevices, let resource = pod.deviceRequests.first?.resource,
-            self.snapshot.nodes.allSatisfy({ $0.allocatable[resource] == 0 }),
-            let node = self.snapshot.nodes.first(where: {
-                $0.claimableDevices?.devices.contains(where: {
-                    $0.isAccelerator && $0.driver.hasSuffix(resource.rawValue.prefix { $0 != "/" })
-                }) ?? false
-            })
+            self.largestAllocatable[resource] ?? 0 == 0,
+            let node = self.nodeByDriver.filter({ $0.key.hasSuffix(resource.rawValue.prefix { $0 != "/" }) }).values
+                .min()
         else { return "" }
-        return "; a DRA driver publishes the GPUs of \(node.name): use a ResourceClaim. "
+        return "; a DRA driver publishes the GPUs of \(node): use a ResourceClaim. "
             + "A DeviceClass can serve \(resource) only for pods that kube-scheduler binds"
     }
 

@@ -33,34 +33,36 @@ struct UnmatchedLabels: Hashable, Sendable {
         }
         let what = parts.isEmpty ? "its node affinity" : parts.joined(separator: " and ")
         return "none of \(AmountText.count(nodes.count, "node")) matches \(what)"
-            + Self.present(requirements, on: nodes) + self.hopelessRequest(reasons)
+            + Self.present(requirements, reasons) + self.hopelessRequest(reasons)
     }
 
     // MARK: What there is
 
     /// For each requirement that no node matches, the values that nodes have for its label.
-    private static func present(_ requirements: [LabelRequirement], on nodes: [NodeState]) -> String {
+    private static func present(_ requirements: [LabelRequirement], _ reasons: ReasonText) -> String {
+        let nodes = reasons.snapshot.nodes
+        let values = reasons.labelValues.isEmpty ? ReasonText.labelValues(of: nodes) : reasons.labelValues
         var keys: Set<String> = []
         return requirements.filter { keys.insert($0.key).inserted }
             .filter { requirement in !nodes.contains { requirement.matches($0.labels) } }
-            .map { "; " + Self.present($0, on: nodes) }.joined()
+            .map { "; " + Self.present($0, among: values) }.joined()
     }
 
     /// The largest number of values to list for one label.
     private static let shownValues = 4
 
-    private static func present(_ requirement: LabelRequirement, on nodes: [NodeState]) -> String {
+    private static func present(_ requirement: LabelRequirement, among labelValues: [String: [String]]) -> String {
         let key = requirement.key
-        let values = Set(nodes.compactMap { $0.labels[key] })
-        guard !values.isEmpty else {
-            let alike = nodes.lazy.flatMap(\.labels.keys).first { $0.lowercased() == key.lowercased() }
+        guard let values = labelValues[key] else {
+            let alike = labelValues.keys.filter { $0.lowercased() == key.lowercased() }.min()
             return "no node has the label \(key)" + (alike.map { " (did you mean \($0)?)" } ?? "")
         }
         var wanted: [String] = []
         if case .isIn(let names) = requirement.condition { wanted = names.map { $0.lowercased() } }
         // A value that differs only in letter case is listed first, because it was probably meant.
-        let meant = values.filter { wanted.contains($0.lowercased()) }.sorted()
-        let shown = (meant + values.subtracting(meant).sorted()).prefix(Self.shownValues)
+        let meant = values.filter { wanted.contains($0.lowercased()) }
+        let shown = (meant + values.lazy.filter { !meant.contains($0) }.prefix(Self.shownValues)).prefix(
+            Self.shownValues)
         return "nodes have \(key)=\(shown.joined(separator: ", "))" + (values.count > shown.count ? ", …" : "")
     }
 
@@ -75,6 +77,12 @@ struct UnmatchedLabels: Hashable, Sendable {
 }
 
 extension ReasonText {
+    static func labelValues(of nodes: [NodeState]) -> [String: [String]] {
+        var values: [String: Set<String>] = [:]
+        for (key, value) in nodes.lazy.flatMap(\.labels) { values[key, default: []].insert(value) }
+        return values.mapValues { $0.sorted() }
+    }
+
     func selector(_ pending: PendingPod) -> String {
         guard let index = self.snapshot.podIndex(of: pending.pod) else { return "no node matches its node affinity" }
         let labels = UnmatchedLabels(of: self.snapshot.pods[index])

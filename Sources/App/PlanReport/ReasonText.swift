@@ -9,7 +9,18 @@ struct ReasonText: Sendable {
     let largestAllocatable: [ResourceName: Int64]
     /// Pods by node. Empty if no pod has affinity or anti-affinity to others.
     let podsByNode: [NodeName: [Int]]
+    /// Nodes whose device plugin does not report their devices.
+    let silentNodes: [NodeState]
+    /// For each driver that publishes accelerators, the first node that has one.
+    private(set) var nodeByDriver: [String: NodeName] = [:]
+    /// The values that nodes have for each label, sorted. Empty unless a pod's node selector matches no node.
+    private(set) var labelValues: [String: [String]] = [:]
+    /// The nodes with each value of a label. Only for the topology keys of required anti-affinity.
+    private(set) var nodesByLabel: [String: [String: [NodeName]]] = [:]
+    private var nodeCountByTaint: [Taint: Int] = [:]
     private(set) var unmatchedLabels: [UnmatchedLabels: String] = [:]
+    /// The messages of evictions, by their first victim. All members of a gang share one, and it may be long.
+    private(set) var evictionMessages: [PodKey: (fix: Fix, message: String)] = [:]
 
     /// - Parameter pending: The pods for which messages will be needed.
     init(snapshot: ClusterSnapshot, pending: [PendingPod] = []) {
@@ -22,6 +33,29 @@ struct ReasonText: Sendable {
             largest[entry.name] = max(largest[entry.name] ?? 0, entry.amount)
         }
         self.largestAllocatable = largest
+        self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
+        let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
+        let topologyKeys = Set(terms.map(\.topologyKey))
+        for node in snapshot.nodes {
+            for key in topologyKeys {
+                if let value = node.labels[key] {
+                    self.nodesByLabel[key, default: [:]][value, default: []].append(node.name)
+                }
+            }
+            for taint in Set(node.taints) { self.nodeCountByTaint[taint, default: 0] += 1 }
+            for device in node.claimableDevices?.devices ?? []
+            where self.nodeByDriver[device.driver] == nil && device.isAccelerator {
+                self.nodeByDriver[device.driver] = node.name
+            }
+        }
+        if pending.contains(where: { $0.reason == .nodeAffinityMismatch }) {
+            self.labelValues = Self.labelValues(of: snapshot.nodes)
+        }
+        for case let fix? in pending.lazy.map(\.fix) {
+            guard case .preempt(let pods, _) = fix, let first = pods.first, self.evictionMessages[first]?.fix != fix
+            else { continue }
+            self.evictionMessages[first] = (fix, self.message(for: fix) + self.objection(to: fix))
+        }
         for pending in pending where pending.reason == .nodeAffinityMismatch {
             guard let index = snapshot.podIndex(of: pending.pod) else { continue }
             let labels = UnmatchedLabels(of: snapshot.pods[index])
@@ -153,7 +187,7 @@ struct ReasonText: Sendable {
             return "taint\(isOne ? "" : "s") \(Self.text(of: taints)) \(isOne ? "is" : "are") not tolerated"
         }
         for case .untoleratedTaint(let taint) in pending.evidence.bestNodeReasons {
-            let count = self.snapshot.nodes.count { $0.taints.contains(taint) }
+            let count = self.nodeCountByTaint[taint] ?? 0
             return "taint \(Self.text(of: taint)) is not tolerated"
                 + " (\(count) of \(AmountText.count(self.snapshot.nodes.count, "node")))"
         }

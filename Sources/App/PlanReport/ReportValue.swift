@@ -82,6 +82,10 @@ extension ReportValue {
     /// Only escapes what RFC 8259 requires: quotes, backslashes and control characters below U+0020.
     private static func write(_ string: String, to output: inout String) {
         output += "\""
+        defer { output += "\"" }
+        guard string.utf8.contains(where: { $0 < 0x20 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") }) else {
+            return output += string
+        }
         for scalar in string.unicodeScalars {
             switch scalar {
             case "\"": output += "\\\""
@@ -97,6 +101,5 @@ extension ReportValue {
             default: output.unicodeScalars.append(scalar)
             }
         }
-        output += "\""
     }
 }

@@ -32,6 +32,8 @@ struct Diagnosis {
 
     var snapshot: ClusterSnapshot { self.search.state.snapshot }
 
+    private var searchesFixes: Bool { self.configuration.searchesFixes && self.search.stepsLeft > 0 }
+
     // MARK: One pod
 
     /// Explains a pod that fits on no node of the state, or only outside the domain that its gang must stay in.
@@ -45,7 +47,7 @@ struct Diagnosis {
         if explanation.reason == .topologySpreadViolated {
             explanation.evidence.unreachableDomain = self.search.state.unreachableSpreadDomain(of: pod)
         }
-        if self.configuration.searchesFixes {
+        if self.searchesFixes {
             explanation.set(self.search.fix(for: pod, explanation), foundBy: self.search)
         }
         return explanation
@@ -125,7 +127,7 @@ struct Diagnosis {
                 "\(existing) of at least \(needed) members can be placed; "
                 + "the others do not exist, or have another gate or scheduler"
             var explanation = Explanation(reason: .tooFewMembers, evidence: Evidence(detail: detail))
-            if self.configuration.searchesFixes, existing > 0 {
+            if self.searchesFixes, existing > 0 {
                 explanation.fix = self.search.fewerMembers(top)
             }
             return explanation
@@ -137,7 +139,7 @@ struct Diagnosis {
     }
 
     private mutating func setFix(forGroup top: Int, in explanation: inout Explanation) {
-        guard self.configuration.searchesFixes else { return }
+        guard self.searchesFixes else { return }
         explanation.set(self.search.fix(forGroup: top, explanation), foundBy: self.search)
     }
 
@@ -227,7 +229,7 @@ struct Diagnosis {
     }
 
     /// A message if the gang requests more whole devices than any one domain has, free or in use. Otherwise nil.
-    private func excess(of top: Int, overAnyDomainOf axis: TopologyAxis) -> String? {
+    private mutating func excess(of top: Int, overAnyDomainOf axis: TopologyAxis) -> String? {
         let groups = self.search.state.groups
         let members = groups.membersByGroup[top].map { self.snapshot.pods[$0] }
         let requests = members.flatMap(\.deviceRequests)
@@ -236,13 +238,9 @@ struct Diagnosis {
             requests.allSatisfy({ $0.kind == .whole && $0.resource == first.resource })
         else { return nil }
         // If some nodes lack the label, the missing label is the better explanation.
-        guard self.snapshot.nodes.allSatisfy({ $0.isLabeled(for: axis) }) else { return nil }
-        var counts: [TopologyDomain: Int] = [:]
-        for node in self.snapshot.nodes {
-            counts[node.domain(on: axis), default: 0] += node.pool(for: first.resource)?.deviceCount ?? 0
-        }
+        guard let most = self.search.state.mostDevices(of: first.resource, inOneDomainOf: axis) else { return nil }
         let needed = requests.reduce(0) { $0 + $1.count }
-        guard let most = counts.values.max(), most < needed else { return nil }
+        guard most < needed else { return nil }
         return
             "its members request \(needed) \(first.resource) in one \(self.snapshot.topology.name(of: axis)), and none has more "
             + "than \(most)"

@@ -15,35 +15,34 @@ struct Explainer {
     /// For each pod index, the position of the pod's explanation in `answers`.
     private var answerByPod: [Int: Int] = [:]
     private var knownRefusals: [RefusalKey: Int] = [:]
-    /// Positions in `answers`, for gangs that do not fit even before any decision.
-    private var knownGangRefusals: [GangForm: Int] = [:]
+    /// The state in which a pod with the key was last refused.
+    private var lastRefusals: [RefusalKey: SolverState.Checkpoint] = [:]
+    /// For each form of gang that did not fit, the first such gang.
+    private var knownGangRefusals: [GangKey: GangRefusal] = [:]
     /// The number of explanations that were searched for, without those reused for equal pods or gangs.
     private(set) var diagnosisCount = 0
 
-    /// Equal keys mean that the pods have the same explanation.
-    struct RefusalKey: Hashable {
-        let shape: Int
-        let priority: Int32
-        let mayPreempt: Bool
-        /// The pod's labels. Empty if no pod has a constraint that depends on other pods.
-        let labels: [String: String]
-        let namespace: String
-    }
-
-    /// A cache key for gangs that consist of identical pending members and differ only in their names. Such gangs have
-    /// the same explanation on the cluster before any decision.
-    private struct GangForm: Hashable {
-        /// The group with its name removed.
-        let group: PodGroup
-        let shape: Int
-        let memberCount: Int
-        let priority: Int32
-        let mayPreempt: Bool
+    private struct GangRefusal {
+        let top: Int
+        /// Positions in `answers`, in the order of the members.
+        let answers: [Int]
     }
 
     init(facts: SolverState, configuration: PlannerConfiguration) {
         self.onFacts = Diagnosis(state: facts, configuration: configuration)
+        self.onFacts.search.stepsLeft = configuration.fixStepLimit
         self.configuration = configuration
+    }
+
+    /// Whether the searches for fixes have used up `fixStepLimit`.
+    var fixLimitReached: Bool { self.configuration.searchesFixes && self.onFacts.search.stepsLeft <= 0 }
+
+    /// Runs a diagnosis on another state than the facts. All diagnoses share one budget for fixes.
+    private mutating func diagnosing<Result>(_ state: SolverState, _ body: (inout Diagnosis) -> Result) -> Result {
+        var diagnosis = Diagnosis(state: state, configuration: self.configuration)
+        diagnosis.search.stepsLeft = self.onFacts.search.stepsLeft
+        defer { self.onFacts.search.stepsLeft = diagnosis.search.stepsLeft }
+        return body(&diagnosis)
     }
 
     private var snapshot: ClusterSnapshot { self.onFacts.search.state.snapshot }
@@ -59,8 +58,9 @@ struct Explainer {
     /// Returns false if pods placed since then may have made a node suitable (pod affinity), or if the pod has a
     /// nominated node.
     mutating func reuseRefusal(of pod: Int, by state: inout SolverState) -> Bool {
-        guard !state.looksAtOtherPods, self.snapshot.pods[pod].nominatedNode == nil,
-            let known = self.knownRefusals[self.refusalKey(pod, &state)]
+        let key = RefusalKey(pod, &state)
+        guard self.snapshot.pods[pod].nominatedNode == nil, let known = self.knownRefusals[key],
+            !self.snapshot.pods[pod].followsOtherPods || self.lastRefusals[key] == state.checkpoint
         else { return false }
         self.answerByPod[pod] = known
         return true
@@ -68,7 +68,8 @@ struct Explainer {
 
     mutating func explain(_ pod: Int, refusedBy state: SolverState) {
         var state = state
-        let key = self.refusalKey(pod, &state)
+        let key = RefusalKey(pod, &state)
+        self.lastRefusals[key] = state.checkpoint
         if let known = self.knownRefusals[key] {
             self.answerByPod[pod] = known
             return
@@ -80,26 +81,18 @@ struct Explainer {
 
     private mutating func explanation(of pod: Int, refusedBy state: SolverState) -> Diagnosis.Explanation {
         guard self.onFacts.search.state.bestNode(for: pod) == nil else {
-            var diagnosis = Diagnosis(state: state, configuration: self.configuration)
-            return diagnosis.explain(pod)
+            return self.diagnosing(state) { $0.explain(pod) }
         }
         var explanation = self.onFacts.explain(pod)
         guard state.hasDecisions, let fix = explanation.fix, fix != .correctObject else { return explanation }
         // A fix does not change the pod's place in the order: pods placed before it keep their nodes.
-        var search = FixSearch(state: state)
-        if search.makesRoom(fix, for: pod) { return explanation }
-        let later = search.fix(for: pod, explanation)
-        if let later { explanation.set(later, foundBy: search) }
-        explanation.fixTakesPlannedRoom = later == nil
-        return explanation
-    }
-
-    func refusalKey(_ pod: Int, _ state: inout SolverState) -> RefusalKey {
-        let pods = self.snapshot.pods
-        let looksAtPods = state.looksAtOtherPods
-        return RefusalKey(
-            shape: state.shapeIdentity(of: pod), priority: pods[pod].priority, mayPreempt: pods[pod].mayPreempt,
-            labels: looksAtPods ? pods[pod].labels : [:], namespace: looksAtPods ? pods[pod].key.namespace : "")
+        return self.diagnosing(state) { diagnosis in
+            if diagnosis.search.makesRoom(fix, for: pod) { return explanation }
+            let later = diagnosis.search.fix(for: pod, explanation)
+            if let later { explanation.set(later, foundBy: diagnosis.search) }
+            explanation.fixTakesPlannedRoom = later == nil
+            return explanation
+        }
     }
 
     // MARK: Gangs
@@ -109,62 +102,53 @@ struct Explainer {
         if case .satisfied = outcome {
             return self.explainLeftOver(pods, of: group, refusedBy: state)
         }
-        let form = self.form(of: group, pods)
-        if case .noRoom = outcome, let form, let known = self.knownGangRefusals[form] {
-            for pod in pods { self.answerByPod[pod] = known }
-            return
+        let key = outcome == .noRoom ? GangKey(group, &self.onFacts.search.state) : nil
+        if let known = key.flatMap({ self.knownGangRefusals[$0] }), known.answers.count == pods.count {
+            return self.note(pods, of: group, like: known)
         }
         self.diagnosisCount += 1
-        if self.fitsFacts(group) {
-            var diagnosis = Diagnosis(state: state, configuration: self.configuration)
-            self.note(Self.explain(outcome, of: group, pods, by: &diagnosis))
-        } else {
-            let answers = Self.explain(outcome, of: group, pods, by: &self.onFacts)
-            self.note(answers.map { ($0.pods, Self.besidePlan($0.explanation, of: group, state)) })
-            // The members are identical, so they all have the first member's explanation.
-            if case .noRoom = outcome, let form, let pod = pods.first {
-                self.knownGangRefusals[form] = self.answerByPod[pod]
+        let isUndecided = outcome == .noRoom && state.stepsLeft <= 0 && self.onFacts.search.state.areCountable(pods)
+        let answers =
+            self.fitsFacts(group)
+            ? self.diagnosing(state) { Self.explain(outcome, of: group, pods, by: &$0) }
+            : Self.explain(outcome, of: group, pods, by: &self.onFacts).filter { !$0.pods.isEmpty }
+                .map { ($0.pods, self.besidePlan($0.explanation, of: group, state)) }
+        for (pods, explanation) in answers { self.note(pods, isUndecided ? Self.undecided(explanation) : explanation) }
+        guard let key else { return }
+        self.knownGangRefusals[key] = GangRefusal(top: group, answers: pods.compactMap { self.answerByPod[$0] })
+    }
+
+    /// Gives each member the explanation of the same member of an equal gang.
+    private mutating func note(_ pods: [Int], of top: Int, like known: GangRefusal) {
+        let tree = self.onFacts.search.state.groups
+        var own: [Int: Int] = [:]
+        for answer in Set(known.answers).sorted() {
+            guard let subgroup = self.answers[answer].evidence.subgroup else { continue }
+            let pair = zip(tree.subtree(of: known.top), tree.subtree(of: top)).first {
+                tree.groups[$0.0].key == subgroup
             }
+            var explanation = self.answers[answer]
+            explanation.evidence.subgroup = pair.map { tree.groups[$0.1].key }
+            own[answer] = self.answers.count
+            self.answers.append(explanation)
         }
+        for (pod, answer) in zip(pods, known.answers) { self.answerByPod[pod] = own[answer] ?? answer }
     }
 
     /// Checks that the fix still helps after the plan's earlier placements. If not, replaces it with a fix that does,
     /// or marks it as needing capacity that the plan has assigned.
-    private static func besidePlan(
+    private mutating func besidePlan(
         _ explanation: Diagnosis.Explanation, of group: Int, _ state: SolverState
     ) -> Diagnosis.Explanation {
         guard state.hasDecisions, let fix = explanation.fix, fix != .correctObject else { return explanation }
-        var search = FixSearch(state: state)
-        if search.makesRoom(fix, forGroup: group) { return explanation }
-        let later = search.fix(forGroup: group, explanation)
-        var explanation = explanation
-        if let later { explanation.set(later, foundBy: search) }
-        explanation.fixTakesPlannedRoom = later == nil
-        return explanation
-    }
-
-    /// The cache key for the gang's explanation. Nil if the explanation could depend on more than the key holds:
-    /// subgroups, members that differ, members that run or have other gates, a nominated node, constraints on other
-    /// pods, or exclusive domains.
-    private mutating func form(of top: Int, _ pods: [Int]) -> GangForm? {
-        let groups = self.onFacts.search.state.groups
-        guard let first = pods.first, groups.parentByGroup[top] < 0, groups.childrenByGroup[top].isEmpty,
-            groups.membersByGroup[top].count == pods.count, groups.groups[top].exclusiveAxis == nil,
-            !self.onFacts.search.state.looksAtOtherPods
-        else { return nil }
-        let shape = self.onFacts.search.state.shapeIdentity(of: first)
-        for pod in pods {
-            guard self.onFacts.search.state.shapeIdentity(of: pod) == shape,
-                self.snapshot.pods[pod].nominatedNode == nil,
-                self.snapshot.pods[pod].priority == self.snapshot.pods[first].priority,
-                self.snapshot.pods[pod].mayPreempt == self.snapshot.pods[first].mayPreempt
-            else { return nil }
+        return self.diagnosing(state) { diagnosis in
+            if diagnosis.search.makesRoom(fix, forGroup: group) { return explanation }
+            let later = diagnosis.search.fix(forGroup: group, explanation)
+            var explanation = explanation
+            if let later { explanation.set(later, foundBy: diagnosis.search) }
+            explanation.fixTakesPlannedRoom = later == nil
+            return explanation
         }
-        var group = groups.groups[top]
-        group.key = PodGroupKey(namespace: "", name: "")
-        return GangForm(
-            group: group, shape: shape, memberCount: pods.count, priority: self.snapshot.pods[first].priority,
-            mayPreempt: self.snapshot.pods[first].mayPreempt)
     }
 
     private static func explain(
@@ -183,8 +167,13 @@ struct Explainer {
         ]
     }
 
-    private mutating func note(_ answers: [(pods: [Int], explanation: Diagnosis.Explanation)]) {
-        for (pods, explanation) in answers { self.note(pods, explanation) }
+    /// The explanation for a gang whose search used up its steps. Counting has shown that each kind of member fits
+    /// alone, so a shortage only describes the one arrangement that the diagnosis tried.
+    private static func undecided(_ explanation: Diagnosis.Explanation) -> Diagnosis.Explanation {
+        guard FixSearch.shortResource(explanation) != nil else { return explanation }
+        var explanation = explanation
+        explanation.reason = .searchLimitReached
+        return explanation
     }
 
     /// Explains the pending members of a gang that already has its minimum. The gang's own domain or devices may be the
@@ -194,14 +183,14 @@ struct Explainer {
         var known: [Int: [RefusalKey: Int]] = [:]
         for pod in pods {
             let leaf = state.groups.leafByPod[pod]
-            let key = self.refusalKey(pod, &state)
+            let key = RefusalKey(pod, &state)
             if let answer = known[leaf]?[key] {
                 self.answerByPod[pod] = answer
                 continue
             }
-            var diagnosis = Diagnosis(state: state, configuration: self.configuration)
             let explanation =
-                diagnosis.explainLeftOver(pod, of: group) ?? self.explanation(ofMember: pod, of: group, state)
+                self.diagnosing(state) { $0.explainLeftOver(pod, of: group) }
+                ?? self.explanation(ofMember: pod, of: group, state)
             self.note([pod], explanation)
             known[leaf, default: [:]][key] = self.answerByPod[pod]
         }
@@ -216,8 +205,9 @@ struct Explainer {
         guard let fix = explanation.fix, fix != .correctObject, !explanation.fixTakesPlannedRoom else {
             return explanation
         }
-        var search = FixSearch(state: state)
-        if !search.letsJoin(fix, pod, group) { explanation.set(nil, foundBy: search) }
+        self.diagnosing(state) { diagnosis in
+            if !diagnosis.search.letsJoin(fix, pod, group) { explanation.set(nil, foundBy: diagnosis.search) }
+        }
         return explanation
     }
 
@@ -264,7 +254,10 @@ struct Explainer {
 
     /// Clears the cached refusals. Call this when refused pods may fit now: after nodes were repacked, or when claims
     /// no longer fail.
-    mutating func forgetRefusals() { self.knownRefusals.removeAll() }
+    mutating func forgetRefusals() {
+        self.knownRefusals.removeAll()
+        self.knownGangRefusals.removeAll()
+    }
 
     // MARK: The result
 
@@ -281,7 +274,7 @@ struct Explainer {
             if case .lowerDeviceCount? = self.answers[$0].fix { true } else { false }
         }
         guard !lowered.isEmpty else { return }
-        let search = FixSearch(state: state)
+        var search = FixSearch(state: state)
         let podByAnswer = Dictionary(self.answerByPod.map { ($0.value, $0.key) }, uniquingKeysWith: min)
         for answer in lowered {
             guard let pod = podByAnswer[answer], let fix = self.answers[answer].fix else { continue }

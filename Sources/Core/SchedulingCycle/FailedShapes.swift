@@ -18,9 +18,9 @@ struct FailedShapes {
 
 extension SolverState {
     /// Whether the pod fits on the same nodes as every other pod of its shape and gang. False if the pod has a
-    /// nominated node, or if any constraint depends on other pods, because the pods' labels then matter too.
-    fileprivate func isLikeItsShape(_ pod: Int) -> Bool {
-        !self.looksAtOtherPods && self.snapshot.pods[pod].nominatedNode == nil
+    /// nominated node, or if it depends on other pods, because the pods' labels then matter too.
+    fileprivate mutating func isLikeItsShape(_ pod: Int) -> Bool {
+        self.independentShape(of: pod) != nil && self.snapshot.pods[pod].nominatedNode == nil
     }
 
     /// Whether these pods have the same shape and fit on exactly the same nodes.
@@ -32,12 +32,12 @@ extension SolverState {
 
     /// For each pod of one gang whether it would find a node if it were alone.
     mutating func fitAlone(_ pods: [Int]) -> [Bool] {
-        var known: [Int: Bool] = [:]
+        var known: [RefusalKey: Bool] = [:]
         return pods.map { pod in
-            guard self.isLikeItsShape(pod) else { return self.bestNode(for: pod) != nil }
-            let shape = self.shapeIdentity(of: pod)
-            let fits = known[shape] ?? (self.bestNode(for: pod) != nil)
-            known[shape] = fits
+            guard self.snapshot.pods[pod].nominatedNode == nil else { return self.bestNode(for: pod) != nil }
+            let key = RefusalKey(pod, &self)
+            let fits = known[key] ?? (self.bestNode(for: pod) != nil)
+            known[key] = fits
             return fits
         }
     }

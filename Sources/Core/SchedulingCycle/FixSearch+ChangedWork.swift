@@ -56,14 +56,16 @@ extension FixSearch {
     /// domain.
     mutating func letsJoin(_ fix: Fix, _ pod: Int, _ top: Int) -> Bool {
         guard fix.changesTheWork else { return self.makesRoom(fix, forGroup: top) }
-        var trial = FixSearch(state: SolverState(self.snapshot(changing: [pod]) { $0.change(as: fix) }))
-        return trial.places(top)?.contains(pod) ?? false
+        var trial = self.trial(for: pod, changing: [pod]) { $0.change(as: fix) }
+        return trial.place().contains(trial.pod)
     }
 
     /// Whether the gang fits after this change to every pending member.
-    private func places(_ top: Int, changing change: (inout PodState) -> Void) -> Bool {
-        var trial = FixSearch(state: SolverState(self.snapshot(changing: Set(self.pending(top)), by: change)))
-        return trial.wouldPlace(top)
+    private mutating func places(_ top: Int, changing change: (inout PodState) -> Void) -> Bool {
+        let members = self.pending(top)
+        guard let first = members.first else { return false }
+        var trial = self.trial(for: first, changing: Set(members), by: change)
+        return !trial.place().isEmpty
     }
 
     // MARK: Single pods
@@ -76,9 +78,7 @@ extension FixSearch {
         guard spread.contains(where: { $0.isRequired && $0.honorsNodeTaints }) else { return choices.first }
         return choices.prefix(Self.changeLimit).first { fix in
             guard case .addTolerations(let taints, _) = fix else { return false }
-            let changed = self.snapshot(changing: [pod]) { $0.constraints.tolerations += Self.tolerating(taints) }
-            var trial = SolverState(changed)
-            return trial.bestNode(for: pod) != nil
+            return self.fits(pod) { $0.constraints.tolerations += Self.tolerating(taints) }
         }
     }
 
@@ -86,22 +86,22 @@ extension FixSearch {
     /// needs a trial, because another pod's anti-affinity may also exclude it.
     mutating func withoutAffinity(_ pod: Int, _ code: ReasonCode) -> Fix? {
         let state = self.snapshot.pods[pod]
+        let labels = self.state.selectedLabels(of: pod)
         // All pending pods of the workload are changed together. Running pods stay unchanged.
-        let alike = self.snapshot.pods.indices.filter { other in
-            let other = self.snapshot.pods[other]
+        let alike = self.snapshot.pods.indices.filter { index in
+            let other = self.snapshot.pods[index]
             return other.schedulingPhase == .pending && other.key.namespace == state.key.namespace
-                && other.labels == state.labels && other.constraints == state.constraints
+                && other.boxedConstraints == state.boxedConstraints && self.state.selectedLabels(of: index) == labels
         }
-        var trial = SolverState(self.snapshot(changing: Set(alike)) { $0.constraints.relax(code) })
-        let nodes = trial.rejectionsByNode(pod).nodes(where: \.isEmpty)
+        var trial = self.trial(for: pod, changing: Set(alike)) { $0.constraints.relax(code) }
+        let nodes = trial.fittingNodes()
         return nodes.isEmpty ? nil : self.opening(nodes, by: .relaxConstraint(code, nodeCount: nodes.count))
     }
 
     /// Tries `nodeTaintsPolicy: Honor`, so that topology spread ignores nodes with untolerated taints. Nil if that is
     /// not enough.
     mutating func honoringTaints(_ pod: Int) -> Fix? {
-        var trial = SolverState(self.snapshot(changing: [pod]) { $0.constraints.honorNodeTaints() })
-        return trial.bestNode(for: pod) == nil ? nil : .honorNodeTaints
+        self.fits(pod) { $0.constraints.honorNodeTaints() } ? .honorNodeTaints : nil
     }
 
     /// Accepts devices that other pods may share, if that alone is enough.
@@ -110,8 +110,8 @@ extension FixSearch {
             !reasons.isEmpty && reasons.allSatisfy { if case .unsuitableDevices = $0 { true } else { false } }
         }
         guard wouldDo else { return nil }
-        var trial = SolverState(self.snapshot(changing: [pod]) { $0.acceptSharing() })
-        let nodes = trial.rejectionsByNode(pod).nodes(where: \.isEmpty)
+        var trial = self.trial(for: pod, changing: [pod]) { $0.acceptSharing() }
+        let nodes = trial.fittingNodes()
         return nodes.isEmpty ? nil : self.opening(nodes, by: .shareDevices(nodeCount: nodes.count))
     }
 
@@ -124,31 +124,30 @@ extension FixSearch {
             if free > best?.freeMiB ?? 0 { best = (resource, free) }
         }
         guard let best else { return nil }
-        let changed = self.snapshot(changing: [pod]) { $0.declareMemory(of: best.resource, atMostMiB: best.freeMiB) }
-        var trial = SolverState(changed)
-        guard trial.bestNode(for: pod) != nil else { return nil }
-        return .lowerDeviceMemory(resource: best.resource, toMiB: best.freeMiB)
+        let fix = Fix.lowerDeviceMemory(resource: best.resource, toMiB: best.freeMiB)
+        return self.fits(pod) { $0.change(as: fix) } ? fix : nil
     }
 
     /// The most claimed devices with which the pod fits.
     mutating func fewerDevices(_ pod: Int) -> Fix? {
-        self.lowerDeviceCount(of: pod) { $0.fits(pod, after: $1) }
+        self.lowerDeviceCount(of: pod) { search, fix in search.fits(pod) { $0.change(as: fix) } }
     }
 
     /// Whether the pod, or its gang if it has one, fits after a fix that changes its own request.
-    func fitsWithGang(_ pod: Int, after fix: Fix) -> Bool {
+    mutating func fitsWithGang(_ pod: Int, after fix: Fix) -> Bool {
         let top = self.state.groups.topGroupByPod[pod]
-        return top < 0 ? self.fits(pod, after: fix) : self.places(top, changing: { $0.change(as: fix) })
+        return top < 0 ? self.fits(pod) { $0.change(as: fix) } : self.places(top, changing: { $0.change(as: fix) })
     }
 
-    private func fits(_ pod: Int, after fix: Fix) -> Bool {
-        var trial = SolverState(self.snapshot(changing: [pod]) { $0.change(as: fix) })
-        return trial.bestNode(for: pod) != nil
+    /// Whether the pod fits on some node after the change, regardless of its gang.
+    private mutating func fits(_ pod: Int, after change: (inout PodState) -> Void) -> Bool {
+        var trial = self.trial(for: pod, changing: [pod], by: change)
+        return trial.fitsAlone()
     }
 
     /// A fix that lowers the device count of one request in the pod's claims. It takes the unmet request on the node
     /// with the most free matching devices, and bisects for the largest count that `works` accepts.
-    private mutating func lowerDeviceCount(of pod: Int, works: (FixSearch, Fix) -> Bool) -> Fix? {
+    private mutating func lowerDeviceCount(of pod: Int, works: (inout FixSearch, Fix) -> Bool) -> Fix? {
         let claims = self.snapshot.pods[pod].constraints.deviceClaims.filter { $0.replacedResource == nil }
         let shortages = self.rejections(pod).answers.compactMap { reasons -> DeviceShortage? in
             guard reasons.count == 1, case .devicesUnavailable(let shortage) = reasons[0] else { return nil }
@@ -168,7 +167,7 @@ extension FixSearch {
         while least <= most {
             let count = (least + most + 1) / 2
             let fix = Fix.lowerDeviceCount(claim: claim.name, request: request.fullName(of: alternative), to: count)
-            if works(self, fix) { (best, least) = (fix, count + 1) } else { most = count - 1 }
+            if works(&self, fix) { (best, least) = (fix, count + 1) } else { most = count - 1 }
         }
         return best
     }

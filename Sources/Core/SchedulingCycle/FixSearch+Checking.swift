@@ -17,7 +17,7 @@ extension FixSearch {
         if case .addNodes(let count, let name) = fix, let pattern = self.snapshot.nodeIndex(of: name),
             let member = self.pending(top).first
         {
-            return self.tryNewNodes(count, like: pattern, for: member, of: top) == fix
+            return self.tryNewNodes(count, like: pattern, for: member) == fix
         }
         return self.makesRoom(fix) { $0.places(top) != nil }
     }

@@ -12,6 +12,7 @@ extension FixSearch {
     /// for terminating pods, a wider topology level, moving pods, evicting pods of lower priority, more nodes, fewer
     /// members, smaller requests.
     mutating func fix(forGroup top: Int, _ explanation: Diagnosis.Explanation) -> Fix? {
+        self.stepsLeft -= self.state.nodeCount
         switch explanation.reason {
         case .untoleratedTaint:
             if let fix = self.groupToleration(top) { return fix }
@@ -41,9 +42,9 @@ extension FixSearch {
     mutating func places(_ top: Int, _ query: GangQuery = GangQuery()) -> [Int]? {
         var query = query
         query.stepLimit = Self.gangStepLimit
-        return if case .satisfied(let placed) = self.state.placeGroup(top, query), !placed.isEmpty { placed } else {
-            nil
-        }
+        let outcome = self.state.placeGroup(top, query)
+        self.stepsLeft -= self.state.nodeCount + Self.gangStepLimit - self.state.stepsLeft
+        return if case .satisfied(let placed) = outcome, !placed.isEmpty { placed } else { nil }
     }
 
     private mutating func groupTermination(_ top: Int) -> Fix? {
@@ -53,8 +54,9 @@ extension FixSearch {
     }
 
     /// Finds the candidates that must leave for the gang to fit. Removes all of them from their nodes, then restores
-    /// each candidate that can stay, most valuable first. Nil if removing all is not enough, or if none has to leave.
-    private mutating func smallestRelease(_ candidates: [Int], lettingIn top: Int) -> [Int]? {
+    /// each candidate that can stay, most valuable first. Nil if removing all is not enough, or if none or more than
+    /// `limit` have to leave.
+    private mutating func smallestRelease(_ candidates: [Int], lettingIn top: Int, limit: Int = .max) -> [Int]? {
         guard candidates.count <= Self.victimLimit else { return nil }
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
@@ -69,6 +71,7 @@ extension FixSearch {
             if self.wouldPlace(top) { continue }
             self.state.rollback(to: before)
             needed.append(candidate)
+            if needed.count > limit { return nil }
         }
         return needed.isEmpty ? nil : needed
     }
@@ -125,11 +128,10 @@ extension FixSearch {
         let priority = self.pending(top).map { self.snapshot.pods[$0].priority }.max() ?? 0
         guard
             let needed = self.releaseOnNearNodes(
-                top,
+                top, limit: 2 * Self.moveLimit,
                 where: {
                     !$0.isTerminating && !$0.refusesDisruption && $0.priority <= priority
-                }),
-            needed.count <= 2 * Self.moveLimit
+                })
         else { return nil }
         let fix = self.moveBeside(top, needed)
         return fix.flatMap { fix in self.holdsAfterMoving(fix) { $0.places(top) != nil } ? fix : nil }
@@ -145,7 +147,9 @@ extension FixSearch {
 
     /// Selects a minimal set of eligible pods that must leave for the gang to fit. Only pods on the `nearNodes` of the
     /// first pending member are considered.
-    private mutating func releaseOnNearNodes(_ top: Int, where isEligible: (PodState) -> Bool) -> [Int]? {
+    private mutating func releaseOnNearNodes(
+        _ top: Int, limit: Int = .max, where isEligible: (PodState) -> Bool
+    ) -> [Int]? {
         guard let member = self.pending(top).first else { return nil }
         var candidates: [Int] = []
         for node in self.nearNodes(for: member) {
@@ -154,7 +158,7 @@ extension FixSearch {
             if candidates.count + onNode.count > Self.victimLimit { break }
             candidates += onNode
         }
-        return candidates.isEmpty ? nil : self.smallestRelease(candidates, lettingIn: top)
+        return candidates.isEmpty ? nil : self.smallestRelease(candidates, lettingIn: top, limit: limit)
     }
 
     /// Nodes that would fit the member if other pods were evicted, fewest used devices first.
@@ -189,6 +193,7 @@ extension FixSearch {
         while let position = self.state.firstPosition(in: order, from: next, offering: wanted) {
             next = position + 1
             let node = order[position]
+            if let largest, self.haveEqualCapacity(node, largest.node) { continue }
             let count = self.fitsEmpty(members, on: node)
             guard count > largest?.count ?? 0 else { continue }
             largest = (node, count)
@@ -211,7 +216,14 @@ extension FixSearch {
             left = left.dropFirst(nodes * taken)
             count += nodes
         }
-        return self.tryNewNodes(max(1, count), like: largest.node, for: members[0], of: top)
+        return self.tryNewNodes(max(1, count), like: largest.node, for: members[0])
+    }
+
+    private func haveEqualCapacity(_ node: Int, _ other: Int) -> Bool {
+        let nodes = self.snapshot.nodes
+        return nodes[node].allocatable == nodes[other].allocatable
+            && nodes[node].devicePools == nodes[other].devicePools
+            && nodes[node].claimableDevices == nodes[other].claimableDevices
     }
 
     private func requests(of members: ArraySlice<Int>) -> ResourceAmounts {
@@ -222,16 +234,13 @@ extension FixSearch {
 
     /// Plans the pod's gang on the cluster with the new nodes added. If `count` nodes are not enough, tries up to two
     /// more.
-    ///
-    /// - Parameter top: The top-level group, or -1 for a single pod.
-    func tryNewNodes(_ count: Int, like pattern: Int, for pod: Int, of top: Int) -> Fix? {
+    mutating func tryNewNodes(_ count: Int, like pattern: Int, for pod: Int) -> Fix? {
         guard count <= Self.newNodeLimit else {
             return .addNodes(count: count, like: self.snapshot.nodes[pattern].name)
         }
         for tried in count...count + 2 {
-            var trial = FixSearch(state: SolverState(self.snapshot(adding: tried, like: pattern)))
-            let fits = top < 0 ? trial.state.bestNode(for: pod) != nil : trial.places(top) != nil
-            if fits { return .addNodes(count: tried, like: self.snapshot.nodes[pattern].name) }
+            var trial = self.trial(for: pod, adding: tried, like: pattern)
+            if !trial.place().isEmpty { return .addNodes(count: tried, like: self.snapshot.nodes[pattern].name) }
         }
         return nil
     }

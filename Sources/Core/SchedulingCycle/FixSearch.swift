@@ -7,6 +7,8 @@ import SchedulingModel
 /// so it can miss a fix that exists.
 struct FixSearch {
     var state: SolverState
+    /// What is left of `PlannerConfiguration.fixStepLimit`. The search only counts; its caller decides when to stop.
+    var stepsLeft = 0
     /// Why the most recently examined pod may not run on each node, in the state before any trial.
     private var judged: (pod: Int, rejections: NodeRejections)?
     /// For each fix that was found, the nodes that it makes usable, ascending.
@@ -21,6 +23,8 @@ struct FixSearch {
     private static let newNodeTrials = 2
     /// The step limit of the exhaustive search each time a gang is tried on a changed state.
     static let gangStepLimit = 2_000
+    /// The steps for removing the pods of one node in a trial.
+    private static let emptyingSteps = 32
 
     init(state: SolverState) { self.state = state }
 
@@ -51,6 +55,7 @@ struct FixSearch {
     // MARK: One pod
 
     mutating func fix(for pod: Int, _ explanation: Diagnosis.Explanation) -> Fix? {
+        self.stepsLeft -= self.state.nodeCount
         switch explanation.reason {
         case .untoleratedTaint:
             return self.toleration(pod) ?? self.relaxed(pod, .nodeUnschedulable) ?? self.relaxed(pod, .nodeNotReady)
@@ -219,6 +224,7 @@ struct FixSearch {
     /// candidate that can stay, most valuable first. Nil if removing all is not enough, or if none has to leave.
     private mutating func smallestRelease(_ candidates: [Int], lettingIn pod: Int, on node: Int) -> [Int]? {
         guard !candidates.isEmpty else { return nil }
+        self.stepsLeft -= Self.emptyingSteps
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
         let places = candidates.map { self.state.candidate(of: $0) }
@@ -276,10 +282,8 @@ struct FixSearch {
             (devices: self.deviceCount($0), cpu: self.snapshot.pods[$0].requests[.cpu], pod: $0)
         }
         for moved in sizes.sorted(by: { ($1.devices, $1.cpu, $0.pod) < ($0.devices, $0.cpu, $1.pod) }).map(\.pod) {
-            let own = self.snapshot.pods[moved].node
-            let elsewhere = NodeBitset(capacity: self.state.nodeCount) {
-                isAllowed($0) && self.snapshot.nodes[$0].name != own
-            }
+            let own = self.snapshot.pods[moved].node.flatMap(self.snapshot.nodeIndex)
+            let elsewhere = NodeBitset(capacity: self.state.nodeCount) { isAllowed($0) && $0 != own }
             guard let target = self.state.bestNode(for: moved, in: elsewhere) else { return nil }
             self.state.assume(moved, target)
             targets[self.snapshot.pods[moved].key] = self.snapshot.nodes[target.node].name
@@ -308,7 +312,7 @@ struct FixSearch {
                 && (constraints.deviceClaims.isEmpty || !new.reachesSharedDevices)
                 && !self.state.pods(on: node).contains { self.snapshot.pods[$0].keepsOthersAway }
             if isFreeOfOthers { return .addNodes(count: 1, like: self.snapshot.nodes[node].name) }
-            if let fix = self.tryNewNodes(1, like: node, for: pod, of: top) { return fix }
+            if let fix = self.tryNewNodes(1, like: node, for: pod) { return fix }
             trials += 1
             if trials == Self.newNodeTrials { return nil }
         }
@@ -316,7 +320,9 @@ struct FixSearch {
     }
 
     /// How many of the pods fit on a node like this one if only its DaemonSet and static pods run there.
-    mutating func fitsEmpty(_ pods: some Sequence<Int>, on node: Int) -> Int {
+    mutating func fitsEmpty(_ pods: some Collection<Int>, on node: Int) -> Int {
+        guard let first = pods.first, self.state.suits(first, node: node) else { return 0 }
+        self.stepsLeft -= Self.emptyingSteps
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
         for other in self.state.pods(on: node) where !self.snapshot.pods[other].isDaemonOrStaticPod {

@@ -12,6 +12,9 @@ public struct PlannerConfiguration: Hashable, Sendable {
     /// Whether to search for the smallest change that would let pending pods fit. The search is limited per pod and
     /// gang.
     public var searchesFixes = true
+    /// The step limit of all searches for fixes in one plan. A step is about one look at one node. Workloads get their
+    /// fixes in the order of placement, and a search that has begun is finished. See `Plan.summary.fixLimitReached`.
+    public var fixStepLimit = 4_000_000
     /// Whether a plan with pending pods includes a proven upper bound on the devices that any placement could have
     /// served. If not, the bound is the whole demand.
     public var provesBound = true

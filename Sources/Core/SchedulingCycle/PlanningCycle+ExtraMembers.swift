@@ -18,6 +18,7 @@ extension PlanningCycle {
         guard self.mayMoveExtraMembers(for: pods) else { return }
         self.extraMembers.trialsLeft -= 1
         let start = self.state.checkpoint
+        let before = self
         for gang in self.extraMembers.gangs { self.releaseExtraMembers(of: gang.group) }
         guard case .satisfied = self.state.placeGroup(group, self.gangQuery) else {
             return self.state.rollback(to: start)
@@ -30,15 +31,17 @@ extension PlanningCycle {
         for gang in self.extraMembers.gangs { self.placeGroup(gang.group, gang.pods) }
         // The plan lists the members of a gang together.
         let moved = self.extraMembers.gangs.flatMap(\.pods)
+        guard !moved.contains(where: self.hasCardOfPlugin) else { return self = before }
         let members = Set(moved)
         self.placedPods.removeAll { members.contains($0) }
         self.placedPods += moved.filter { self.state.node(of: $0) != nil }
     }
 
     /// Whether extra members may be removed and placed again. This changes the order of placement, so the affected pods
-    /// must not have required pod affinity or topology spread.
+    /// must not have required pod affinity or topology spread, and no device plugin may have picked their cards.
     private func mayMoveExtraMembers(for pods: [Int]) -> Bool {
         guard let first = self.extraMembers.gangs.first, self.extraMembers.trialsLeft > 0 else { return false }
+        guard !self.extraMembers.gangs.flatMap(\.pods).contains(where: self.hasCardOfPlugin) else { return false }
         let members = Set(first.pods)
         let start = self.placedPods.firstIndex(where: members.contains) ?? 0
         return !(self.placedPods[start...] + pods).contains { self.snapshot.pods[$0].followsOtherPods }

@@ -24,15 +24,19 @@ extension PlanningCycle {
         for reservation in plan.preemptions.flatMap(\.reservations) {
             if let node = self.snapshot.nodeIndex(of: reservation.node) { usable.reservedNodes.insert(node) }
         }
-        var known: [Explainer.RefusalKey: NodeBitset] = [:]
+        var known: [RefusalKey: NodeBitset] = [:]
         var nodesByGroup: [PodGroupKey: NodeBitset] = [:]
+        var previous: (group: PodGroupKey, key: RefusalKey, domain: TopologyDomain?)?
         // Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for
         // the rest of its gang.
         for (pending, pod) in zip(plan.pending, pods) {
             guard let group = pending.group, let pod, self.snapshot.pods[pod].schedulingPhase == .pending else {
                 continue
             }
-            let key = self.explainer.refusalKey(pod, &self.state)
+            let key = RefusalKey(pod, &self.state)
+            let domain = pending.evidence.domains.first?.domain
+            if let previous, previous == (group, key, domain) { continue }
+            previous = (group, key, domain)
             if known[key] == nil {
                 guard known.count < Self.examinedPods else { continue }
                 let nodes = self.state.fittingNodes(of: pod)
@@ -40,7 +44,7 @@ extension PlanningCycle {
                 usable.add(nodes, for: self.snapshot.pods[pod])
             }
             guard var nodes = known[key] else { continue }
-            if let domain = pending.evidence.domains.first?.domain, let inDomain = self.state.nodes(in: domain) {
+            if let domain, !nodes.isEmpty, let inDomain = self.state.nodes(in: domain) {
                 nodes.formIntersection(inDomain)
             }
             nodesByGroup[group, default: NodeBitset(capacity: self.state.nodeCount)].formUnion(nodes)

@@ -15,7 +15,7 @@ struct PreemptionRecord {
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
     /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
     /// shrinks.
-    var hopeless: [Explainer.RefusalKey: Fix?] = [:]
+    var hopeless: [RefusalKey: Fix?] = [:]
     /// The lowest priority among pods that may be evicted. Nil if there are none.
     let lowestPriority: Int32?
     /// Pods that are already terminating, in snapshot order.
@@ -72,7 +72,7 @@ extension PlanningCycle {
             pods.allSatisfy { self.snapshot.pods[$0].mayPreempt }
             && self.preemption.lowestPriority.map { $0 < priority } ?? false
         guard isNominated || mayEvict || !self.preemption.leaving.isEmpty else { return false }
-        let key = self.explainer.refusalKey(pods[0], &self.state)
+        let key = RefusalKey(pods[0], &self.state)
         if !isNominated, case .pod = unit.subject, let fix = self.preemption.hopeless[key] {
             if let fix { self.explainer.setFix(fix, of: pods) }
             return false

@@ -28,9 +28,11 @@ extension PlanningCycle {
         guard !open.isEmpty, open.count < singles.count, steps > 0 else { return waiting }
         var generator = SeededGenerator(seed: UInt64(singles.count))
         var (hasGained, idle) = (false, 0)
+        let start = self.state.checkpoint
+        let fixed = self.nodesInFixedOrder(units, besides: singles)
         for _ in 0..<steps where idle < Self.idleSteps && !open.isEmpty {
             let placed = singles.filter { self.state.node(of: $0) != nil }
-            let nodes = Set(placed.compactMap { self.state.node(of: $0) }).sorted()
+            let nodes = Set(placed.compactMap { self.state.node(of: $0) }).subtracting(fixed).sorted()
             let count = min(Self.mostNodes, (nodes.count + 2) / 3)
             let drawn = Set(self.state.nodesToRefill(among: nodes, count: count, using: &generator))
             let moved = placed.filter { pod in self.state.node(of: pod).map(drawn.contains) ?? false }
@@ -43,15 +45,32 @@ extension PlanningCycle {
         }
         self.fillPlanIsDue = true
         guard hasGained else { return waiting }
-        return self.settled(units, singles: singles)
+        return self.settled(units, singles: singles, since: start)
+    }
+
+    /// Nodes that must not be repacked: a device plugin picks their cards, and a pod of these units has to stay there.
+    /// That pod's card depends on the pods that were placed before it.
+    private func nodesInFixedOrder(_ units: ArraySlice<DemandUnit>, besides singles: [Int]) -> Set<Int> {
+        let staying = Set(units.flatMap(\.pods)).subtracting(singles)
+        return Set(staying.compactMap { self.state.node(of: $0) }.filter(self.state.hasPluginChoice(on:)))
+    }
+
+    func hasCardOfPlugin(_ pod: Int) -> Bool {
+        self.state.node(of: pod).map(self.state.hasPluginChoice(on:)) ?? false && !self.state.devices(of: pod).isEmpty
     }
 
     /// Records which pods have a node now, and tries the others once more.
-    private mutating func settled(_ units: ArraySlice<DemandUnit>, singles: [Int]) -> [DemandUnit] {
+    private mutating func settled(
+        _ units: ArraySlice<DemandUnit>, singles: [Int], since start: SolverState.Checkpoint
+    ) -> [DemandUnit] {
         let known = Set(self.placedPods)
         self.placedPods.removeAll { self.state.node(of: $0) == nil }
         let new = singles.filter { self.state.node(of: $0) != nil && !known.contains($0) }
         self.placedPods += new
+        // If a device plugin picks the cards, the plan must list the pods in the order in which they got them.
+        let ordered = self.state.podsPlaced(since: start).filter(self.hasCardOfPlugin)
+        self.placedPods.removeAll(where: Set(ordered).contains)
+        self.placedPods += ordered
         self.explainer.forget(new)
         self.explainer.forgetRefusals()
         let waiting = units.filter { unit in unit.pods.contains { self.state.node(of: $0) == nil } }

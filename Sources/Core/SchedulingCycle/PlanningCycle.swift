@@ -16,6 +16,8 @@ struct PlanningCycle {
     var preemption: PreemptionRecord
     var preemptionLimitReached = false
     var extraMembers = ExtraMembers()
+    /// The state in which a gang with the key last found no room.
+    private var refusedGangs: [GangKey: SolverState.Checkpoint] = [:]
 
     /// - Parameter facts: The compiled snapshot, without any decisions.
     init(_ snapshot: ClusterSnapshot, _ facts: SolverState, _ configuration: PlannerConfiguration) {
@@ -142,7 +144,10 @@ struct PlanningCycle {
     /// Places pending members, and records why the others wait.
     @discardableResult
     mutating func placeGroup(_ group: Int, _ pods: [Int]) -> GangOutcome {
-        let outcome = self.state.placeGroup(group, self.gangQuery)
+        let key = GangKey(group, &self.state)
+        let isRefused = key.flatMap { self.refusedGangs[$0] } == self.state.checkpoint
+        let outcome = isRefused ? .noRoom : self.state.placeGroup(group, self.gangQuery)
+        if let key, outcome == .noRoom { self.refusedGangs[key] = self.state.checkpoint }
         if case .satisfied(let placed) = outcome {
             self.placedPods += placed
             self.fillPlanIsDue = self.fillPlanIsDue || !placed.isEmpty
@@ -194,6 +199,7 @@ struct PlanningCycle {
         summary.fragmentedAccelerators = self.state.fragmentedDevices()
         summary.placedPods = self.placedPods.count
         summary.searchLimitReached = self.state.searchLimitReached || self.preemptionLimitReached
+        summary.fixLimitReached = self.explainer.fixLimitReached
         for pod in self.facts.podsWithoutNode() {
             switch self.snapshot.pods[pod].schedulingPhase {
             case .gatedElsewhere: summary.gatedElsewhere += 1

@@ -44,7 +44,9 @@ struct PreemptionSearch {
         if self.fits(on: &state, node: nil) { return Result(victims: [], stepCount: 1) }
         switch self.subject {
         case .pod: self.lookOnNodes(&run, &state)
-        case .group: for region in self.domains(state) { run.look(in: region, &state) }
+        case .group where self.stepLimit < Self.gangStepCount:
+            run.limitReached = self.victims.units.indices.contains(where: self.isOpen)
+        case .group: for region in self.domains(&state) { run.look(in: region, &state) }
         }
         return Result(
             victims: run.best?.set, stepCount: self.stepLimit - run.stepsLeft, limitReached: run.limitReached)
@@ -109,18 +111,22 @@ struct PreemptionSearch {
         }
     }
 
-    private func domains(_ state: SolverState) -> [Region] {
-        let unitsByNode = self.victims.positionsByNode.mapValues { $0.filter(self.isOpen) }.filter { !$0.value.isEmpty }
+    private func domains(_ state: inout SolverState) -> [Region] {
+        let isOpen = self.victims.units.indices.map(self.isOpen)
+        let all = isOpen.indices.filter { isOpen[$0] }
+        guard !all.isEmpty else { return [] }
         var regions: [Region] = []
         let levels = state.snapshot.topology.levels.indices.reversed().map(TopologyAxis.level)
         for axis in [.host] + levels where regions.count < Self.regionLimit {
-            let byDomain = Dictionary(grouping: unitsByNode.keys) { state.snapshot.nodes[$0].domain(on: axis) }
-            for (_, nodes) in byDomain.sorted(by: { $0.key < $1.key }) where regions.count < Self.regionLimit {
-                regions.append(Region(units: Set(nodes.flatMap { unitsByNode[$0] ?? [] }).sorted()))
+            let domains = state.domainNumbers(axis)
+            var unitsByDomain = [[Int]](repeating: [], count: domains.count)
+            for (node, units) in self.victims.positionsByNode { unitsByDomain[Int(domains[node])] += units }
+            for units in unitsByDomain where regions.count < Self.regionLimit {
+                let open = Set(units.filter { isOpen[$0] })
+                if !open.isEmpty { regions.append(Region(units: open.sorted())) }
             }
         }
-        let all = self.victims.units.indices.filter(self.isOpen)
-        return all.isEmpty ? [] : regions + [Region(units: all)]
+        return regions + [Region(units: all)]
     }
 
     // MARK: One region
@@ -161,12 +167,13 @@ struct PreemptionSearch {
 
         /// As many units as the disruption budgets allow, cheapest first.
         private func withinBudgets(_ units: [VictimUnit]) -> [VictimUnit] {
-            var (taken, pods): ([VictimUnit], [Int]) = ([], [])
-            for unit in units where self.search.budgets.allows(pods + unit.pods) {
-                taken.append(unit)
-                pods += unit.pods
+            if self.search.budgets.isEmpty { return units }
+            var budgets = self.search.budgets
+            return units.filter { unit in
+                guard budgets.allows(unit.pods) else { return false }
+                budgets.spend(unit.pods)
+                return true
             }
-            return taken
         }
 
         /// Adds the members above `minMember` of each gang in `units`, because they are evicted with their gang.

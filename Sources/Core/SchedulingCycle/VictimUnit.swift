@@ -168,8 +168,10 @@ struct BudgetLedger {
     init(_ snapshot: ClusterSnapshot) {
         self.left = snapshot.budgets.map(\.disruptionsAllowed)
         var budgetsByPod: [Int: [Int]] = [:]
+        let bound = snapshot.budgets.isEmpty ? [] : snapshot.pods.indices.filter { snapshot.pods[$0].node != nil }
+        let podsByNamespace = Dictionary(grouping: bound) { snapshot.pods[$0].key.namespace }
         for (index, budget) in snapshot.budgets.enumerated() {
-            for (pod, state) in snapshot.pods.enumerated() where state.node != nil && budget.covers(state) {
+            for pod in podsByNamespace[budget.namespace] ?? [] where budget.covers(snapshot.pods[pod]) {
                 budgetsByPod[pod, default: []].append(index)
             }
         }

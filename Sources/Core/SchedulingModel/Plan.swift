@@ -316,6 +316,8 @@ public struct PlanSummary: Hashable, Sendable {
     public var foreignScheduler = 0
     /// Whether a search limit ended a search early.
     public var searchLimitReached = false
+    /// Whether the searches for fixes used up their budget. The workloads that were tried later have no fix then.
+    public var fixLimitReached = false
     /// How many devices the pending pods request, how many the plan assigns, and how many any plan could assign.
     public var demand = ServedDevices()
 

@@ -4,7 +4,7 @@ extension GangSearch {
     // MARK: Members that differ or depend on each other
 
     func placeGreedily(
-        _ group: Int, on axis: TopologyAxis?, _ cells: TopologyCells, _ state: inout SolverState
+        _ group: Int, on axis: TopologyAxis?, _ cells: TopologyCells, _ bound: CapacityBound, _ state: inout SolverState
     ) -> Bool {
         let demand = state.groups.pods(below: group).filter { state.isPlaceable($0) }
         let order = self.cellOrder(cells, demand: demand, &state)
@@ -14,7 +14,9 @@ extension GangSearch {
             state.claimExclusive(group)
             return true
         }
-        for cell in order {
+        let (most, least) = (bound.mostMembers(in: cells), self.leastMembers(of: group, state))
+        let able = order.filter { most[$0] >= least }
+        for cell in able {
             let nodes = cells.nodes(of: cell)
             if self.placeContents(group, in: nodes, &state), state.placedCount(below: group) >= goal {
                 state.claimExclusive(group)
@@ -22,7 +24,7 @@ extension GangSearch {
             }
             state.rollback(to: start)
         }
-        for cell in order where state.stepsLeft > 0 {
+        for cell in able where state.stepsLeft > 0 {
             let nodes = cells.nodes(of: cell)
             if self.placeExhaustively(group, in: nodes, &state) {
                 state.claimExclusive(group)

@@ -94,16 +94,27 @@ extension GangSearch {
             return self.placeCounted(leaf, group, in: allowed, &state)
         }
         var search = self
+        let bound = CapacityBound(of: group, in: allowed, &state)
+        let required = search.requiredCells(group, in: allowed, &state)
+        search.wantedCount = self.mode == .all ? self.wantedCount : 0
+        guard bound.mostMembers(in: required).max() ?? 0 >= search.leastMembers(of: group, state) else { return false }
         if search.mode == .atLeastMinimum {
             guard let most = search.mostPlaceable(group, in: allowed, &state) else { return false }
             search.wantedCount = most
         }
-        let required = search.requiredCells(group, in: allowed, &state)
         for axis in search.axisOrder(group, state) {
             guard let cells = self.cells(of: group, on: axis, within: required, &state) else { continue }
-            if search.placeGreedily(group, on: axis, cells, &state) { return true }
+            if search.placeGreedily(group, on: axis, cells, bound, &state) { return true }
         }
         return false
+    }
+
+    /// A number of pending members that every successful placement of the group reaches.
+    func leastMembers(of group: Int, _ state: SolverState) -> Int {
+        if self.mode == .all { return state.groups.pods(below: group).count(where: state.isPlaceable) }
+        let isLeaf = state.groups.childrenByGroup[group].isEmpty
+        let minimum = isLeaf ? self.minimum(of: group, state.groups) : state.groups.podMinimum(of: group)
+        return max(self.wantedCount, minimum - state.placedCount(below: group))
     }
 
     /// The number of members that fit without a common domain beyond the required ones. Nil if that is too few.
@@ -152,6 +163,7 @@ extension SolverState {
     ///
     /// - Complexity: O(*a* · *n*) for interchangeable members, *a* axes and *n* nodes.
     public mutating func placeGroup(_ top: Int, _ query: GangQuery = GangQuery()) -> GangOutcome {
+        self.stepsLeft = query.stepLimit
         let pods = self.groups.pods(below: top)
         for group in self.groups.subtree(of: top) {
             if let problem = self.groups.groups[group].problem { return .broken(problem) }
@@ -160,7 +172,6 @@ extension SolverState {
         var search = GangSearch(query: query, top: top)
         if let shortage = search.memberShortage(top, self) { return shortage }
         guard !pending.isEmpty else { return .satisfied(placed: []) }
-        self.stepsLeft = query.stepLimit
         for mode in search.isElastic(top, self) ? [GangSearch.Mode.all, .atLeastMinimum] : [.all] {
             search.mode = mode
             let start = self.checkpoint

@@ -5,11 +5,15 @@ extension RejectionSearch {
     /// See `SolverState.rejectionsByNode`.
     func rejectionsByNode(besides others: ArraySlice<Int>, _ state: inout SolverState) -> NodeRejections {
         var rejections = NodeRejections(nodeCount: state.nodeCount)
-        if state.needsNeighbourCheck(self.pod, self.shape) || state.classes.rules[self.shape].holdsPortsOrVolumes {
+        let hasNeighbours = state.needsNeighbourCheck(self.pod, self.shape)
+        if hasNeighbours && !others.isEmpty || state.classes.rules[self.shape].holdsPortsOrVolumes
+            || state.isCoupled(state.classes.shapes[self.shape].claims)
+        {
             for node in 0..<state.nodeCount { rejections.append(self.rejectionsAfterPlacing(others, on: node, &state)) }
             return rejections
         }
-        let states = self.filterStates(state)
+        var states = self.filterStates(state)
+        if hasNeighbours { self.numberNeighbours(in: &states, state) }
         var checked = CheckedNodes()
         for node in 0..<state.nodeCount {
             let key = RejectionKey(fingerprint: state.fingerprint(of: node), filterState: states[node])
@@ -42,6 +46,8 @@ extension RejectionSearch {
         var filterResult: Int32 = -1
         /// The same number for nodes on which the pod's own gang holds the same devices. 0 if it holds none.
         var siblings: Int32 = 0
+        /// The same number for nodes that topology spread and pod affinity reject for the same reasons. 0 if they do not.
+        var neighbours: Int32 = 0
     }
 
     /// Everything that determines the pod's rejection reasons on a node.
@@ -91,6 +97,20 @@ extension RejectionSearch {
         }
         self.numberSiblings(in: &states, state)
         return states
+    }
+
+    private func numberNeighbours(in states: inout [FilterState], _ state: SolverState) {
+        if state.counters.allowEveryNode(state.snapshot.pods[self.pod], state.classes.shapes[self.shape]) { return }
+        var known: [(spread: RejectionReason?, affinity: RejectionReason?)] = [(nil, nil)]
+        for node in states.indices {
+            let reasons = (
+                state.spreadRejection(self.pod, self.shape, on: node),
+                state.affinityRejection(self.pod, self.shape, on: node)
+            )
+            let number = known.firstIndex { $0 == reasons } ?? known.count
+            if number == known.count { known.append(reasons) }
+            states[node].neighbours = Int32(number)
+        }
     }
 
     private func numberSiblings(in states: inout [FilterState], _ state: SolverState) {

@@ -76,5 +76,7 @@ public struct GroupTree: Sendable {
     }
 
     /// The group and all groups below it, parents before their children.
-    func subtree(of group: Int) -> [Int] { [group] + self.childrenByGroup[group].flatMap { self.subtree(of: $0) } }
+    package func subtree(of group: Int) -> [Int] {
+        [group] + self.childrenByGroup[group].flatMap { self.subtree(of: $0) }
+    }
 }

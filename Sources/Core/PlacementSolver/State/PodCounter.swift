@@ -14,6 +14,13 @@ struct PodCounter {
         /// Pods that a spread constraint counts: not terminating, and on nodes that are eligible for one shape.
         case spreading(term: PodAffinityTerm, shapeConstraints: ShapeConstraintsKey)
 
+        var terms: [PodAffinityTerm] {
+            switch self {
+            case .matching(let terms): terms
+            case .holding(let term), .spreading(let term, _): [term]
+            }
+        }
+
         /// A term that every counted pod matches. Nil if pods are not counted by their labels.
         var countedTerm: PodAffinityTerm? {
             switch self {

@@ -8,6 +8,22 @@ extension PodCounters {
         !self.heldTerms.isEmpty && !self.heldTerms.candidates(for: pods[pod].labels).isEmpty
     }
 
+    /// Whether it is certain that no pod with a node excludes this pod from any node.
+    func allowEveryNode(_ pod: PodState, _ shape: PodShape) -> Bool {
+        !pod.followsOtherPods
+            && (shape.antiAffinityCounters + self.heldTerms.candidates(for: pod.labels)).allSatisfy {
+                self.counters[$0].total == 0
+            }
+    }
+
+    /// If the pod's anti-affinity matches pods like itself, each node's domain for that term.
+    func domainsOfOne(_ pod: PodState, _ shape: PodShape) -> [Int32]? {
+        let own = zip(shape.constraints.requiredPodAntiAffinity, shape.antiAffinityCounters).first {
+            $0.0.matches(namespace: pod.key.namespace, labels: pod.labels)
+        }
+        return own.map { self.labelDomains[self.counters[$0.1].labelRow].domainByNode }
+    }
+
     /// - Parameter shape: The pod's position in `shapes`.
     func spreadRejection(
         _ pod: Int, in pods: [PodState], _ shape: Int, of shapes: [PodShape], on node: Int
@@ -23,9 +39,12 @@ extension PodCounters {
             let inDomain =
                 isCounted || counter.eligibleDomains.contains(Int(domain))
                 ? Int(counter.countByDomain[Int(domain)]) : 0
-            var fewest = counter.eligibleDomains.lazy.map { Int(counter.countByDomain[$0]) }.min() ?? 0
-            if counter.eligibleDomains.count < (constraint.minDomains ?? 1) { fewest = 0 }
-            if inDomain + (isOwn ? 1 : 0) - fewest > constraint.maxSkew {
+            // The number of pods that every domain must have at least.
+            let needed = inDomain + (isOwn ? 1 : 0) - constraint.maxSkew
+            guard needed > 0 else { continue }
+            if counter.eligibleDomains.count < max(1, constraint.minDomains ?? 1)
+                || counter.eligibleDomains.contains(where: { counter.countByDomain[$0] < needed })
+            {
                 return .topologySpreadViolated(topologyKey: constraint.topologyKey)
             }
         }

@@ -9,6 +9,8 @@ struct PodCounters: Sendable {
     private(set) var labelDomains: [LabelDomains] = []
     /// Finds the counters of other pods' required anti-affinity terms that may match a pod.
     private(set) var heldTerms = TermIndex()
+    /// The label keys that the counters' terms select pods by.
+    private(set) var selectedKeys: Set<String> = []
 
     private var numberBySubject: [Key: Int] = [:]
     private var domainsByLabel: [String: Int] = [:]
@@ -130,6 +132,7 @@ struct PodCounters: Sendable {
             counter.add(1, node: Int(node), domain: domains.domainByNode[Int(node)])
         }
         if let term = subject.countedTerm { self.countedTerms.add(index, term) }
+        for term in subject.terms { self.selectedKeys.formUnion(term.selector?.requirements.map(\.key) ?? []) }
         self.counters.append(counter)
         self.numberBySubject[key] = index
         self.countersByPod.removeAll(keepingCapacity: true)

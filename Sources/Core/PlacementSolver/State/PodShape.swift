@@ -44,10 +44,13 @@ extension DeviceRequest.Kind {
 struct ShapeKey: PodClassKey {
     let example: PodState
     private let looksAtPods: Bool
+    /// The label keys that the pod's own affinity terms and spread constraints select by.
+    private let selectedKeys: [String]
 
     init(_ pod: PodState) {
         self.example = pod
         self.looksAtPods = pod.looksAtOtherPods
+        self.selectedKeys = pod.looksAtOtherPods ? pod.constraints.selectedLabelKeys : []
     }
 
     var requests: ResourceAmounts { self.example.requests }
@@ -64,10 +67,11 @@ struct ShapeKey: PodClassKey {
         else { return false }
         // The pod's own spread and affinity terms may match its labels.
         return !self.looksAtPods
-            || self.example.key.namespace == pods[pod].key.namespace && self.example.labels == pods[pod].labels
+            || self.example.key.namespace == pods[pod].key.namespace
+                && self.selectedKeys.allSatisfy { self.example.labels[$0] == pods[pod].labels[$0] }
     }
 
-    /// A fast number that is the same for equal keys. It uses amounts and devices, which distinguish most shapes.
+    /// A number that is the same for equal keys within one process. It is only for finding keys, not for ordering.
     static func fingerprint(of pod: Int, in pods: [PodState]) -> UInt64 {
         var mixed: UInt64 = 0x9E37_79B9_7F4A_7C15
         for entry in pods[pod].requests.entries {
@@ -81,6 +85,17 @@ struct ShapeKey: PodClassKey {
                 &* 0x94D0_49BB_1331_11EB
             mixed ^= mixed >> 31
         }
-        return mixed
+        guard let constraints = pods[pod].boxedConstraints else { return mixed }
+        return mixed ^ UInt64(truncatingIfNeeded: constraints.hashValue)
+    }
+}
+
+extension SchedulingConstraints {
+    fileprivate var selectedLabelKeys: [String] {
+        let terms =
+            self.requiredPodAffinity + self.requiredPodAntiAffinity
+            + (self.preferredPodAffinity + self.preferredPodAntiAffinity).map(\.term)
+        let selectors = terms.map(\.selector) + self.topologySpread.map(\.selector)
+        return selectors.flatMap { $0?.requirements.map(\.key) ?? [] }
     }
 }

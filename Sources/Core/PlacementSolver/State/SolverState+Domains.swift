@@ -15,8 +15,8 @@ extension SolverState {
         return divisions
     }
 
-    /// The number of each node's domain on the axis.
-    mutating func domainNumbers(_ axis: TopologyAxis) -> [Int32] {
+    /// The number of each node's domain on the axis. Domains are numbered in their order.
+    package mutating func domainNumbers(_ axis: TopologyAxis) -> [Int32] {
         axis == .host ? (0..<self.nodeCount).map(Int32.init) : self.axisDomains(axis).domainByNode
     }
 

@@ -2,7 +2,7 @@ import SchedulingModel
 
 extension SolverState {
     /// A position in the log to which the state can be rolled back.
-    public struct Checkpoint: Sendable {
+    public struct Checkpoint: Equatable, Sendable {
         fileprivate let length: Int
     }
 
@@ -76,7 +76,7 @@ extension SolverState {
     public mutating func forgetHistory() { self.log.removeAll(keepingCapacity: true) }
 
     /// Pods that were assumed after a checkpoint and still have their nodes, in the order of the decisions.
-    func podsPlaced(since checkpoint: Checkpoint) -> [Int] {
+    package func podsPlaced(since checkpoint: Checkpoint) -> [Int] {
         var placed: [Int] = []
         for entry in self.log[checkpoint.length...] {
             switch entry {

@@ -46,7 +46,7 @@ public struct SolverState: Sendable {
     var log: [LogEntry] = []
 
     /// The number of exhaustive search steps left for the current gang.
-    var stepsLeft = 0
+    package internal(set) var stepsLeft = 0
     public internal(set) var searchLimitReached = false
 
     enum LogEntry: Sendable {
