@@ -24,15 +24,16 @@ struct PurchaseTests {
         #expect(plan.unserved == [])
     }
 
-    @Test("pods of different Jobs count as equal, unless they have rules about other pods")
+    @Test("pods of different Jobs count as equal, unless their rules about other pods select by the Job")
     func jobs() {
         func shapes(apart: Bool) -> Int {
             let pods = (0..<3).map { index in
                 var pod = PodState.gpu("a-\(index)", count: 1)
                 pod.labels = ["job-name": "a-\(index)"]
                 if apart {
+                    let selector = LabelSelector([LabelRequirement(key: "job-name", .exists)])
                     pod.constraints.requiredPodAntiAffinity = [
-                        .init(selector: LabelSelector([]), namespaces: nil, topologyKey: "kubernetes.io/hostname")
+                        .init(selector: selector, namespaces: nil, topologyKey: "kubernetes.io/hostname")
                     ]
                 }
                 return pod

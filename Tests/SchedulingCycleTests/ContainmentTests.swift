@@ -17,7 +17,7 @@ struct ContainmentTests {
             groups: gangs.map { PodGroup(key: self.group($0.key), minMember: $0.value) }, budgets: budgets)
         var configuration = PlannerConfiguration()
         configuration.preempts = true
-        return try Planner(configuration: configuration).plan(SolverState(snapshot)) {
+        return try Planner(configuration: configuration).plan(SolverState(snapshot), atSeconds: 0) {
             PlacementVerifier(snapshot: snapshot).violations(in: $0) + fault($0)
         }
     }

@@ -19,8 +19,7 @@ struct PoolObstacles {
             guard unserved.reason == .noOfferingFits, unserved.shortfall == nil,
                 let position = self.snapshot.podIndex(of: unserved.pod)
             else { continue }
-            var pod = self.snapshot.pods[position]
-            pod.standAlone()
+            let pod = PodDemand(self.snapshot.pods[position]).podAlone
             if known[pod] == nil {
                 guard known.count < Self.limit else { break }
                 known[pod] = .some(self.shortfall(of: pod))

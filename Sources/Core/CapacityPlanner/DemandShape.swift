@@ -1,31 +1,31 @@
 import SchedulingModel
 
-/// Pods with the same requirements for a node. They differ only in fields such as name, age, rank, deadline and Job.
+/// Pods with the same `PodDemand`, namespace, priority and gang.
 struct DemandShape {
     /// A representative of all the pods.
     let pod: PodState
     /// Positions in the snapshot, ascending.
     var pods: [Int]
 
+    private struct Key: Hashable {
+        let demand: PodDemand
+        let namespace: String
+        let priority: Int32
+        let group: PodGroupKey?
+    }
+
     /// Shapes in the order of their first pods.
     static func shapes(of pods: [Int], in snapshot: ClusterSnapshot) -> [DemandShape] {
-        var positions: [PodState: Int] = [:]
+        var positions: [Key: Int] = [:]
         var shapes: [DemandShape] = []
         for index in pods {
-            var pod = snapshot.pods[index]
-            pod.key = PodKey(namespace: pod.key.namespace, name: "")
-            pod.creationSeconds = 0
-            pod.rank = nil
-            pod.origins = DemandOrigins()
-            pod.jobRetries = nil
-            pod.deadline = nil
-            // Ignore labels, which differ between Jobs, unless the pod has affinity or spread rules: those usually
-            // select by the pod's own labels.
-            if !pod.looksAtOtherPods { pod.labels = [:] }
-            if let position = positions[pod] {
+            let pod = snapshot.pods[index]
+            let key = Key(
+                demand: PodDemand(pod), namespace: pod.key.namespace, priority: pod.priority, group: pod.group)
+            if let position = positions[key] {
                 shapes[position].pods.append(index)
             } else {
-                positions[pod] = shapes.count
+                positions[key] = shapes.count
                 shapes.append(DemandShape(pod: pod, pods: [index]))
             }
         }

@@ -22,7 +22,7 @@ extension ControlLoop {
         let asked = self.outbox.podActions.count
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            outcome = PlanOutcome(try self.placer.place())
+            outcome = PlanOutcome(try self.placer.place(atSeconds: self.configuration.wallTime(at: now).seconds))
         } catch {
             outcome = PlanOutcome(error)
         }
@@ -38,7 +38,8 @@ extension ControlLoop {
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
             let planner = Planner(configuration: self.configuration.planner)
-            outcome = PlanOutcome(try planner.plan(snapshot, on: &self.compiled, after: changes))
+            let seconds = self.configuration.wallTime(at: now).seconds
+            outcome = PlanOutcome(try planner.plan(snapshot, on: &self.compiled, after: changes, atSeconds: seconds))
         } catch {
             outcome = PlanOutcome(error)
         }

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// The part of a pod that all pods of a class have in common. Pods with the same key have the same
-/// `ShapeKey.fingerprint`.
+/// `PodDemand.fingerprint`.
 protocol PodClassKey: Sendable {
     /// Takes the array and an index, because passing the pod itself would copy it.
     func isKey(of pod: Int, in pods: [PodState]) -> Bool
@@ -18,7 +18,7 @@ struct EqualPods<Key: PodClassKey>: Sendable {
     @inline(__always)
     mutating func number(of pod: Int, in pods: [PodState]) -> Int? {
         if self.last < self.keys.count, self.keys[self.last].isKey(of: pod, in: pods) { return self.last }
-        let candidates = self.numbersByFingerprint[ShapeKey.fingerprint(of: pod, in: pods)]
+        let candidates = self.numbersByFingerprint[PodDemand.fingerprint(of: pod, in: pods)]
         guard let number = candidates?.first(where: { self.keys[Int($0)].isKey(of: pod, in: pods) }) else { return nil }
         self.last = Int(number)
         return self.last

@@ -31,11 +31,12 @@ struct DemandUnit {
         var deviceMemoryMiB: Int64 = 0
         var cpuMillis: Int64 = 0
         var memoryBytes: Int64 = 0
-        var creationSeconds = Int64.max
+        /// Of the oldest pod.
+        var ageSeconds = Int64.min
         /// The lowest pod index, which sorts like the name because pods are sorted by key.
         var pod = Int.max
 
-        mutating func add(_ pod: Int, _ size: PodSize, in pods: [PodState]) {
+        mutating func add(_ pod: Int, _ size: PodSize, in pods: [PodState], atSeconds now: Int64) {
             self.priority = max(self.priority, Int(pods[pod].priority))
             self.isNominated = self.isNominated || pods[pod].nominatedNode != nil
             self.unitThousandths += size.thousandths
@@ -43,7 +44,7 @@ struct DemandUnit {
             self.deviceMemoryMiB = max(self.deviceMemoryMiB, size.deviceMemoryMiB)
             self.cpuMillis = max(self.cpuMillis, size.cpuMillis)
             self.memoryBytes = max(self.memoryBytes, size.memoryBytes)
-            self.creationSeconds = min(self.creationSeconds, pods[pod].creationSeconds)
+            self.ageSeconds = max(self.ageSeconds, now.subtractingSaturated(pods[pod].creationSeconds))
             self.pod = min(self.pod, pod)
         }
 
@@ -56,14 +57,15 @@ struct DemandUnit {
             if self.deviceMemoryMiB != other.deviceMemoryMiB { return self.deviceMemoryMiB > other.deviceMemoryMiB }
             if self.cpuMillis != other.cpuMillis { return self.cpuMillis > other.cpuMillis }
             if self.memoryBytes != other.memoryBytes { return self.memoryBytes > other.memoryBytes }
-            if self.creationSeconds != other.creationSeconds { return self.creationSeconds < other.creationSeconds }
+            if self.ageSeconds != other.ageSeconds { return self.ageSeconds > other.ageSeconds }
             return self.pod < other.pod
         }
     }
 
     /// - Parameter pods: Must not be empty.
     private init(
-        subject: Subject, pods: [Int], isBegun: Bool = false, _ state: inout SolverState, _ sizes: inout PodSizes
+        subject: Subject, pods: [Int], isBegun: Bool = false, atSeconds now: Int64, _ state: inout SolverState,
+        _ sizes: inout PodSizes
     ) {
         self.subject = subject
         self.pods = pods
@@ -72,21 +74,21 @@ struct DemandUnit {
         var dependsOnOthers = false
         for pod in pods {
             let size = sizes.size(of: pod, in: &state)
-            order.add(pod, size, in: state.snapshot.pods)
+            order.add(pod, size, in: state.snapshot.pods, atSeconds: now)
             dependsOnOthers = dependsOnOthers || size.dependsOnOthers
         }
         self.order = order
         self.dependsOnOthers = dependsOnOthers
     }
 
-    /// All pending pods, in the order in which they are placed.
-    ///
-    /// - Parameter demand: Pending pods, ascending.
-    static func ordered(_ demand: [Int], _ state: inout SolverState) -> [DemandUnit] {
+    func precedes(_ other: DemandUnit) -> Bool { self.order.precedes(other.order) }
+
+    /// The units of all pending pods.
+    static func all(_ state: inout SolverState, atSeconds now: Int64) -> [DemandUnit] {
         var sizes = PodSizes()
         var units: [DemandUnit] = []
-        for index in demand where state.groups.topGroupByPod[index] < 0 {
-            units.append(DemandUnit(subject: .pod(index), pods: [index], &state, &sizes))
+        for index in state.demand() where state.groups.topGroupByPod[index] < 0 {
+            units.append(DemandUnit(subject: .pod(index), pods: [index], atSeconds: now, &state, &sizes))
         }
         for top in state.groups.topGroups {
             let members = state.groups.pods(below: top)
@@ -94,11 +96,10 @@ struct DemandUnit {
             guard !pending.isEmpty else { continue }
             let running = members.count { state.snapshot.pods[$0].node != nil }
             let isBegun = running > 0 && running < state.groups.groups[top].minMember
-            units.append(DemandUnit(subject: .group(top), pods: pending, isBegun: isBegun, &state, &sizes))
+            units.append(
+                DemandUnit(subject: .group(top), pods: pending, isBegun: isBegun, atSeconds: now, &state, &sizes))
         }
-        let order = units.indices.map { (order: units[$0].order, position: $0) }
-            .sorted { $0.order.precedes($1.order) }
-        return order.map { units[$0.position] }
+        return units
     }
 }
 

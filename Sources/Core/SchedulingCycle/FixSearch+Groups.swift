@@ -111,28 +111,22 @@ extension FixSearch {
 
     // MARK: Capacity freed by other pods
 
-    private mutating func groupPreemption(_ top: Int) -> Fix? {
-        let members = self.pending(top)
-        // A victim must have a lower priority than every pending member of the gang.
-        let priority = members.map { self.snapshot.pods[$0].priority }.min() ?? 0
-        guard let needed = self.releaseOnNearNodes(top, where: { $0.priority < priority }) else { return nil }
-        let mayPreempt = members.allSatisfy { self.snapshot.pods[$0].mayPreempt }
-        let nodes = self.nodes(of: needed)
-        return mayPreempt
-            ? .preempt(pods: self.keys(needed), nodes: nodes) : .freePods(pods: self.keys(needed), nodes: nodes)
+    private func rule(forGroup top: Int) -> EvictionRule {
+        EvictionRule(forGang: self.pending(top).map { self.snapshot.pods[$0] })
     }
 
-    /// A fix that moves other pods to other nodes so that the gang fits. Only pods whose priority is not above the
-    /// gang's are moved.
+    private mutating func groupPreemption(_ top: Int) -> Fix? {
+        let rule = self.rule(forGroup: top)
+        guard let needed = self.releaseOnNearNodes(top, where: { rule.outranks($0.priority) }) else { return nil }
+        return rule.fix(evicting: self.keys(needed), from: self.nodes(of: needed))
+    }
+
+    /// A fix that moves other pods to other nodes so that the gang fits.
     private mutating func groupMove(_ top: Int) -> Fix? {
-        let priority = self.pending(top).map { self.snapshot.pods[$0].priority }.max() ?? 0
-        guard
-            let needed = self.releaseOnNearNodes(
-                top, limit: 2 * Self.moveLimit,
-                where: {
-                    !$0.isTerminating && !$0.refusesDisruption && $0.priority <= priority
-                })
-        else { return nil }
+        let rule = self.rule(forGroup: top)
+        guard let needed = self.releaseOnNearNodes(top, limit: 2 * Self.moveLimit, where: rule.mayMove) else {
+            return nil
+        }
         let fix = self.moveBeside(top, needed)
         return fix.flatMap { fix in self.holdsAfterMoving(fix) { $0.places(top) != nil } ? fix : nil }
     }

@@ -179,18 +179,15 @@ struct FixSearch {
     }
 
     private mutating func preemption(_ pod: Int, _ candidates: [Int]) -> Fix? {
-        let state = self.snapshot.pods[pod]
+        let rule = EvictionRule(for: self.snapshot.pods[pod])
         var best: (victims: [Int], node: Int)?
         for node in candidates {
-            let lower = self.victims(on: node) { self.snapshot.pods[$0].priority < state.priority }
+            let lower = self.victims(on: node) { rule.outranks(self.snapshot.pods[$0].priority) }
             guard let needed = self.smallestRelease(lower, lettingIn: pod, on: node) else { continue }
             if best.map({ needed.count < $0.victims.count }) ?? true { best = (needed, node) }
         }
         guard let best else { return nil }
-        let nodes = [self.snapshot.nodes[best.node].name]
-        return state.mayPreempt
-            ? .preempt(pods: self.keys(best.victims), nodes: nodes)
-            : .freePods(pods: self.keys(best.victims), nodes: nodes)
+        return rule.fix(evicting: self.keys(best.victims), from: [self.snapshot.nodes[best.node].name])
     }
 
     /// Bound pods that may be evicted, least valuable first: by priority, then fewest devices, then youngest.
@@ -244,11 +241,10 @@ struct FixSearch {
 
     /// Moves up to `moveLimit` pods off one node to others where they fit.
     private mutating func move(_ pod: Int, _ nodes: [Int]) -> Fix? {
+        let rule = EvictionRule(for: self.snapshot.pods[pod])
         var moves: [(pods: [Int], node: Int)] = []
         for node in nodes {
-            let movable = self.victims(on: node) {
-                !self.snapshot.pods[$0].isTerminating && !self.snapshot.pods[$0].refusesDisruption
-            }
+            let movable = self.victims(on: node) { rule.mayMove(self.snapshot.pods[$0]) }
             guard let needed = self.smallestRelease(movable, lettingIn: pod, on: node) else { continue }
             if needed.count <= Self.moveLimit { moves.append((needed, node)) }
         }

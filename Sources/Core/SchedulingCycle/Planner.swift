@@ -12,38 +12,45 @@ public struct Planner: Sendable {
 
     /// Places the pods that fit, explains the others, and checks the result with the verifier.
     ///
-    /// Pods are placed by priority, then size, then age (`DemandUnit`). Pods that depend on other pods (pod affinity)
+    /// Pods are placed by priority, then size, then age (`DemandQueue`). Pods that depend on other pods (pod affinity)
     /// are tried again until nothing changes.
     ///
     /// If the verifier rejects the result, the workloads that the violations name are set aside (`Plan.setAside`), and
     /// the others are planned again.
     ///
+    /// - Parameter now: Seconds since 1970; 0 if unknown. The ages of workloads are counted from it.
     /// - Throws: `RefusedPlan` if setting workloads aside does not lead to a valid plan. That is a bug in Berth; the
     ///   error contains the evidence.
-    public func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> Plan {
+    public func plan(_ snapshot: ClusterSnapshot, atSeconds now: Int64 = 0) throws(RefusedPlan) -> Plan {
         var compiled = CompiledCluster()
-        return try self.plan(snapshot, on: &compiled)
+        return try self.plan(snapshot, on: &compiled, atSeconds: now)
     }
 
-    /// Like `plan(_:)`, for callers that plan repeatedly. Updates the compiled cluster of the previous cycle instead of
+    /// Like `plan(_:atSeconds:)`, for callers that plan repeatedly. Updates the compiled cluster of the previous cycle instead of
     /// building a new one.
     ///
     /// - Parameter changes: The difference from the previously planned snapshot; nil if unknown.
     public func plan(
-        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil
+        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil,
+        atSeconds now: Int64 = 0
     ) throws(RefusedPlan) -> Plan {
-        try self.verifiedPlan(compiled.facts(of: snapshot, after: changes), following: nil)
+        try self.verifiedPlan(compiled.facts(of: snapshot, after: changes), following: nil, atSeconds: now)
     }
 
-    /// Like `plan(_:)`, with a fill plan that was computed earlier for the same nodes.
-    package func plan(_ snapshot: ClusterSnapshot, following fillPlan: KeptFillPlan?) throws(RefusedPlan) -> Plan {
+    /// Like `plan(_:atSeconds:)`, with a fill plan that was computed earlier for the same nodes.
+    package func plan(
+        _ snapshot: ClusterSnapshot, following fillPlan: KeptFillPlan?, atSeconds now: Int64
+    ) throws(RefusedPlan) -> Plan {
         var compiled = CompiledCluster()
-        return try self.verifiedPlan(compiled.facts(of: snapshot, after: nil), following: fillPlan)
+        return try self.verifiedPlan(compiled.facts(of: snapshot, after: nil), following: fillPlan, atSeconds: now)
     }
 
-    private func verifiedPlan(_ facts: SolverState, following fillPlan: KeptFillPlan?) throws(RefusedPlan) -> Plan {
+    private func verifiedPlan(
+        _ facts: SolverState, following fillPlan: KeptFillPlan?, atSeconds now: Int64
+    ) throws(RefusedPlan) -> Plan {
         let facts = Self.prepared(facts, following: fillPlan)
-        return try self.plan(facts, verifiedBy: PlacementVerifier(snapshot: facts.snapshot).violations(in:))
+        return try self.plan(
+            facts, atSeconds: now, verifiedBy: PlacementVerifier(snapshot: facts.snapshot).violations(in:))
     }
 
     static func prepared(_ facts: SolverState, following fillPlan: KeptFillPlan?) -> SolverState {
@@ -53,8 +60,10 @@ public struct Planner: Sendable {
         return facts
     }
 
-    func plan(_ facts: SolverState, verifiedBy verify: (Plan) -> [Violation]) throws(RefusedPlan) -> Plan {
-        try Self.contained(facts, verifiedBy: verify) { self.unverifiedPlan(facts, without: $0) }
+    func plan(
+        _ facts: SolverState, atSeconds now: Int64, verifiedBy verify: (Plan) -> [Violation]
+    ) throws(RefusedPlan) -> Plan {
+        try Self.contained(facts, verifiedBy: verify) { self.unverifiedPlan(facts, without: $0, atSeconds: now) }
     }
 
     /// Plans until `verify` finds no violation. Each refusal sets aside the workloads that it names.
@@ -84,10 +93,12 @@ public struct Planner: Sendable {
         self.unverifiedPlan(compiled.facts(of: snapshot, after: changes))
     }
 
-    private func unverifiedPlan(_ facts: SolverState, without containment: Containment = Containment()) -> Plan {
+    private func unverifiedPlan(
+        _ facts: SolverState, without containment: Containment = Containment(), atSeconds now: Int64 = 0
+    ) -> Plan {
         var cycle = PlanningCycle(facts.snapshot, facts, self.configuration)
         let before = ClusterFigures(cycle.state)
-        cycle.placeDemand(without: containment)
+        cycle.placeDemand(without: containment, atSeconds: now)
         var plan = cycle.makePlan(before: before)
         plan.setAside = containment.workloads(facts)
         return plan

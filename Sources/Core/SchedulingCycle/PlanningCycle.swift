@@ -13,6 +13,7 @@ struct PlanningCycle {
     /// the start, and after gangs, reservations or repacking have changed the free capacity.
     var fillPlanIsDue = true
     var explainer: Explainer
+    var reservations: Reservations
     var preemption: PreemptionRecord
     var preemptionLimitReached = false
     var extraMembers = ExtraMembers()
@@ -27,10 +28,7 @@ struct PlanningCycle {
         self.configuration = configuration
         self.explainer = Explainer(facts: self.facts, configuration: configuration)
         self.preemption = PreemptionRecord(snapshot, configuration)
-        self.preemption.foreignNominees = facts.podsWithoutNode().filter { pod in
-            guard case .foreignScheduler = snapshot.pods[pod].schedulingPhase else { return false }
-            return snapshot.pods[pod].nominatedNode != nil
-        }.sorted { (snapshot.pods[$0].priority, $1) < (snapshot.pods[$1].priority, $0) }
+        self.reservations = Reservations(facts, awaitsTermination: configuration.preempts)
     }
 
     var snapshot: ClusterSnapshot { self.state.snapshot }
@@ -38,50 +36,47 @@ struct PlanningCycle {
     /// Places the pending pods and gangs in order, and repeats while a round places any pod. Only two kinds are tried
     /// again: those that depend on other pods, and those whose claims made kube-scheduler's allocator fail on a device
     /// that has since been allocated.
-    mutating func placeDemand(without containment: Containment = Containment()) {
-        var units = DemandUnit.ordered(self.facts.demand(), &self.state).filter { unit in
+    ///
+    /// - Parameter now: Seconds since 1970.
+    mutating func placeDemand(without containment: Containment = Containment(), atSeconds now: Int64 = 0) {
+        var queue = DemandQueue(&self.state, atSeconds: now) { unit in
             guard let explanation = containment.explanation(of: unit.subject) else { return true }
             self.explainer.note(unit.pods, explanation)
             return false
         }
-        var progressed = true
-        while progressed {
-            let before = self.placedPods.count
-            units = self.placed(units)
-            let reserved = Set(self.preemption.reserved)
-            var hasOutlivedFailures = false
-            units.removeAll { unit in
-                guard reserved.isDisjoint(with: unit.pods) else { return true }
-                let mayFit = unit.pods.contains { self.explainer.hasOutlivedFailure($0, in: self.state) }
-                hasOutlivedFailures = hasOutlivedFailures || mayFit
-                return !mayFit && !unit.dependsOnOthers
-            }
-            if hasOutlivedFailures { self.explainer.forgetRefusals() }
-            progressed = self.placedPods.count > before && !units.isEmpty
-        }
+        var before: Int
+        repeat {
+            before = self.placedPods.count
+            let waiting = queue.takeRound().flatMap { self.placed($0.units, priority: $0.priority) }
+            self.reservations.endRound()
+            queue.requeue(self.worthAnotherTry(waiting))
+        } while self.placedPods.count > before && !queue.isEmpty
     }
 
-    /// Tries each unit once. Returns those that found no node.
+    private mutating func worthAnotherTry(_ units: [DemandUnit]) -> [DemandUnit] {
+        let reserved = Set(self.reservations.pods)
+        var hasOutlivedFailures = false
+        let again = units.filter { unit in
+            guard reserved.isDisjoint(with: unit.pods) else { return false }
+            let mayFit = unit.pods.contains { self.explainer.hasOutlivedFailure($0, in: self.state) }
+            hasOutlivedFailures = hasOutlivedFailures || mayFit
+            return mayFit || unit.dependsOnOthers
+        }
+        if hasOutlivedFailures { self.explainer.forgetRefusals() }
+        return again
+    }
+
+    /// Tries each unit of one priority once. Returns those that found no node.
     ///
-    /// Each priority takes two passes, guided by the fill plan, which packs the single pods in advance. The first pass
+    /// That takes two passes, guided by the fill plan, which packs the single pods in advance. The first pass
     /// places nominated pods, gangs, and the pods that have a place in the fill plan. The second pass places the other
     /// pods where they disturb the fill plan least.
-    private mutating func placed(_ units: [DemandUnit]) -> [DemandUnit] {
-        var left: [DemandUnit] = []
-        var start = units.startIndex
-        while start < units.endIndex {
-            let priority = units[start].priority
-            let end = units[start...].firstIndex { $0.priority != priority } ?? units.endIndex
-            self.keepPatientRoom()
-            self.keepForeignRoom(from: priority)
-            self.extraMembers.gangs = []
-            let others = units[start..<end].filter { !self.placeChecked($0, keptPlacesOnly: true) }
-            let waiting = others.filter { !self.placeChecked($0, keptPlacesOnly: false) }
-            left += self.preempting(self.refilled(units[start..<end], waiting: waiting))
-            start = end
-        }
-        self.preemption.patient = []
-        return left
+    private mutating func placed(_ units: ArraySlice<DemandUnit>, priority: Int) -> [DemandUnit] {
+        if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
+        self.extraMembers.gangs = []
+        let others = units.filter { !self.placeChecked($0, keptPlacesOnly: true) }
+        let waiting = others.filter { !self.placeChecked($0, keptPlacesOnly: false) }
+        return self.preempting(self.refilled(units, waiting: waiting))
     }
 
     /// Tries to place one pod or gang, and returns whether all of its pods have a node. In debug builds, also checks
@@ -161,7 +156,7 @@ struct PlanningCycle {
     // MARK: The plan
 
     mutating func makePlan(before: ClusterFigures) -> Plan {
-        self.forgetReservations()
+        self.reservations.withdraw(from: &self.state)
         var plan = Plan()
         plan.preemptions = self.preemption.preemptions
         var ranks = MemberRanks(self.state.groups)

@@ -22,8 +22,8 @@ struct PreemptionSearch {
 
     let subject: DemandUnit.Subject
     let victims: VictimUnits
-    /// Only pods below this priority may be evicted. Nil if none may.
-    let priority: Int32?
+    /// Nil if no pod may be evicted.
+    let rule: EvictionRule?
     var budgets: BudgetLedger
     let stepLimit: Int
 
@@ -52,21 +52,6 @@ struct PreemptionSearch {
             victims: run.best?.set, stepCount: self.stepLimit - run.stepsLeft, limitReached: run.limitReached)
     }
 
-    /// Places the subject on the nodes where it currently fits.
-    ///
-    /// - Returns: The pods that got a node.
-    func place(on state: inout SolverState) -> [Int] {
-        switch self.subject {
-        case .pod(let pod):
-            guard let candidate = state.bestNode(for: pod) else { return [] }
-            state.assume(pod, candidate)
-            return [pod]
-        case .group(let top):
-            if case .satisfied(let placed) = state.placeGroup(top, Self.query) { return placed }
-            return []
-        }
-    }
-
     private func fits(on state: inout SolverState, node: Int?) -> Bool {
         switch self.subject {
         case .pod(let pod):
@@ -90,7 +75,7 @@ struct PreemptionSearch {
     }
 
     private func isOpen(_ position: Int) -> Bool {
-        self.priority.map { self.victims.isOpen(position, below: $0) } ?? false
+        self.rule.map { self.victims.isOpen(position, under: $0) } ?? false
     }
 
     /// Searches each node as a region, in the order of the nodes' cheapest victims. Evicting a gang also evicts its

@@ -13,15 +13,6 @@ struct VictimUnit {
     let cost: DisruptionCost
 }
 
-extension VictimUnit {
-    /// Whether all pods of the unit have a lower priority. A gang is evicted as a whole, so one member of a higher
-    /// priority protects it.
-    func isBelow(_ priority: Int32, in victims: VictimUnits) -> Bool {
-        self.priority < priority
-            && (self.kind != .gang || victims.highestPriorityByGroup[self.group, default: .min] < priority)
-    }
-}
-
 /// All possible victims: single pods, whole gangs, and members above a gang's minimum. The members with the last ranks
 /// are the ones that count as above the minimum.
 ///
@@ -60,9 +51,12 @@ struct VictimUnits {
         }
     }
 
-    /// Whether the unit may still be evicted for a preemptor of that priority.
-    func isOpen(_ position: Int, below priority: Int32) -> Bool {
-        !self.isGone[position] && self.units[position].isBelow(priority, in: self)
+    /// Whether the unit may still be evicted. A gang is evicted as a whole, so one member of a higher priority protects
+    /// it.
+    func isOpen(_ position: Int, under rule: EvictionRule) -> Bool {
+        guard !self.isGone[position], rule.outranks(self.units[position].priority) else { return false }
+        return self.units[position].kind != .gang
+            || rule.outranks(self.highestPriorityByGroup[self.units[position].group, default: .min])
     }
 
     /// Excludes the units of these groups and pods from now on.

@@ -38,7 +38,9 @@ package struct AnalysisRequest: Sendable {
         let fillPlan = hasSameNodes && !configuration.computesFillPlans ? self.fillPlan : nil
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            outcome = PlanOutcome(try Planner(configuration: configuration).plan(snapshot, following: fillPlan))
+            let seconds = loop.configuration.wallTime(at: self.time).seconds
+            outcome = PlanOutcome(
+                try Planner(configuration: configuration).plan(snapshot, following: fillPlan, atSeconds: seconds))
         } catch {
             outcome = PlanOutcome(error)
         }

@@ -1,6 +1,6 @@
 import CapacityPlanner
 import SchedulingCycle
-package import SchedulingModel
+import SchedulingModel
 
 /// Explains why nothing is bought for a pod that fits a pool's settings: the pool's real nodes lack something.
 extension Purchasing {
@@ -12,12 +12,12 @@ extension Purchasing {
         var known: [PodState: OfferingShortfall?] = [:]
         for index in purchases.unserved.indices {
             let unserved = purchases.unserved[index]
-            guard unserved.reason != .notForLackOfNodes, var pod = view.pods[unserved.pod]?.state else { continue }
-            let vain = self.vain.offerings(for: pod)
+            guard unserved.reason != .notForLackOfNodes, let state = view.pods[unserved.pod]?.state else { continue }
+            let vain = self.vain.offerings(for: state)
             let isPaused =
                 unserved.reason == .offeringsExhausted && unserved.fullPools.isEmpty && !view.launches.unusable.isEmpty
             guard unserved.reason == .noOfferingFits || !vain.isEmpty || isPaused else { continue }
-            pod.standAlone()
+            let pod = PodDemand(state).podAlone
             if known[pod] == nil {
                 guard known.count < Self.shortfallLimit else { return }
                 known[pod] = .some(try self.shortfall(of: pod, vain, view))
@@ -58,24 +58,5 @@ extension Purchasing {
         let plan = try Planner(configuration: view.lookingAhead).plan(
             ClusterSnapshot(nodes: [node], pods: [pod], topology: view.topology))
         return plan.pending.first?.evidence.bestNodeReasons ?? []
-    }
-}
-
-extension PodState {
-    /// Turns the pod into a single pending pod without a gang or rules about other pods.
-    package mutating func standAlone() {
-        self.key = PodKey(namespace: self.key.namespace, name: "pod")
-        self.schedulingPhase = .pending
-        self.creationSeconds = 0
-        self.group = nil
-        self.rank = nil
-        self.nominatedNode = nil
-        self.dropDevices()
-        guard self.looksAtOtherPods else { return }
-        self.constraints.requiredPodAffinity = []
-        self.constraints.requiredPodAntiAffinity = []
-        self.constraints.preferredPodAffinity = []
-        self.constraints.preferredPodAntiAffinity = []
-        self.constraints.topologySpread = []
     }
 }

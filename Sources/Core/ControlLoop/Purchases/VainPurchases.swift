@@ -8,8 +8,22 @@ import SchedulingModel
 struct VainPurchases: Sendable {
     private struct Key: Hashable {
         var offering: NodeOffering.ID
-        /// The pod without its name and the other fields that differ between similar pods.
-        var pod: PodState
+        var pod: PodKind
+    }
+
+    /// A purchase that did not help a pod would not help such pods of another Job or gang either.
+    private struct PodKind: Hashable {
+        let demand: PodDemand
+        let namespace: String
+        let priority: Int32
+        let isMember: Bool
+
+        init(_ pod: PodState) {
+            self.demand = PodDemand(pod)
+            self.namespace = pod.key.namespace
+            self.priority = pod.priority
+            self.isMember = pod.group != nil
+        }
     }
 
     /// The revision of the pool's settings and DaemonSets when the purchase did not help, and the node on which the
@@ -29,7 +43,7 @@ struct VainPurchases: Sendable {
         guard self.found.count < Self.limit else { return }
         for pod in pods {
             let key = Key(
-                offering: NodeOffering.ID(pool: purchase.pool, key: purchase.offering), pod: pod.asKind)
+                offering: NodeOffering.ID(pool: purchase.pool, key: purchase.offering), pod: PodKind(pod))
             self.found[key] = Finding(revision: revision, node: node)
         }
     }
@@ -44,26 +58,8 @@ struct VainPurchases: Sendable {
     /// Offerings that do not help the pod, each with a node of that offering on which the pod did not fit.
     func offerings(for pod: PodState) -> [NodeOffering.ID: NodeName] {
         guard !self.found.isEmpty else { return [:] }
-        let kind = pod.asKind
+        let kind = PodKind(pod)
         return Dictionary(
             self.found.filter { $0.key.pod == kind }.map { ($0.key.offering, $0.value.node) }, uniquingKeysWith: min)
-    }
-}
-
-extension PodState {
-    fileprivate var asKind: PodState {
-        var kind = self
-        kind.key = PodKey(namespace: self.key.namespace, name: "")
-        kind.schedulingPhase = .pending
-        kind.creationSeconds = 0
-        kind.rank = nil
-        kind.nominatedNode = nil
-        kind.dropDevices()
-        kind.deadline = nil
-        kind.jobRetries = nil
-        // Ignore labels and the gang's name: the purchase would not help such pods of another Job or gang either.
-        if !kind.looksAtOtherPods { kind.labels = [:] }
-        if kind.group != nil { kind.group = PodGroupKey(namespace: "", name: "") }
-        return kind
     }
 }

@@ -51,7 +51,7 @@ struct FillPlan: Sendable {
     /// For each solver shape, the similar shapes whose places it can use. Nil until first needed.
     private var substitutes: [[Int]?] = []
     /// Finds the position in `problem.shapes` of a pod. Nil for a plan that stays in the state that made it.
-    var keys: EqualPods<ShapeKey>?
+    var keys: EqualPods<PodDemand>?
 
     /// - Parameters:
     ///   - places: By shape, in order of preference.

@@ -19,11 +19,11 @@ package struct KeptFillPlan: Sendable {
         self.plan = state.fillPlan
         self.resources = self.plan.problem.resourceRows.map { state.cluster.resources[$0] }
         self.poolRowByResource = state.cluster.poolRowByResource
-        var keys = EqualPods<ShapeKey>()
+        var keys = EqualPods<PodDemand>()
         var placesByNode = [[FillPlan.PlaceReference]](repeating: [], count: state.nodeCount)
         for (position, shape) in self.plan.problem.shapes.enumerated() {
             let key = state.classes.keys[shape.shape]
-            _ = keys.add(key, fingerprint: ShapeKey.fingerprint(of: 0, in: [key.example]))
+            _ = keys.add(key, fingerprint: PodDemand.fingerprint(of: 0, in: [key.example]))
             for (index, place) in self.plan.places[position].enumerated() {
                 placesByNode[Int(place.node)].append(self.plan.reference(shape: position, index: index))
             }

@@ -9,7 +9,7 @@ struct AllowedNodes {
     private(set) var meetSoftTaints = false
 
     /// - Complexity: One check per kind of nodes. Selectors, volumes and node features are checked for each node.
-    init(_ key: ShapeKey, _ nodes: [NodeState], _ kinds: NodeKinds) {
+    init(_ key: PodDemand, _ nodes: [NodeState], _ kinds: NodeKinds) {
         let constraints = key.constraints
         let judgements = kinds.examples.map { KindJudgement(key, $0) }
         let looksAtEachNode =
@@ -41,7 +41,7 @@ struct AllowedNodes {
         let isShared: Bool
         let hasSoftTaint: Bool
 
-        init(_ key: ShapeKey, _ node: NodeState) {
+        init(_ key: PodDemand, _ node: NodeState) {
             self.isAllowed =
                 key.constraints.untoleratedTaint(of: node) == nil
                 && key.deviceRequests.allSatisfy { request in

@@ -22,7 +22,7 @@ struct BoundPodClasses: Sendable {
     }
 
     private struct Key: PodClassKey {
-        let shape: ShapeKey
+        let shape: PodDemand
         let knowsDevices: Bool
         let isTerminating: Bool
 
@@ -47,7 +47,7 @@ struct BoundPodClasses: Sendable {
         of pod: Int, in pods: [PodState], rowByResource: [ResourceName: Int], poolRowByResource: [ResourceName: Int]
     ) -> Int32 {
         if let known = self.equalPods.number(of: pod, in: pods) { return Int32(known) }
-        return self.add(pods[pod], ShapeKey.fingerprint(of: pod, in: pods), rowByResource, poolRowByResource)
+        return self.add(pods[pod], PodDemand.fingerprint(of: pod, in: pods), rowByResource, poolRowByResource)
     }
 
     private mutating func add(
@@ -55,7 +55,7 @@ struct BoundPodClasses: Sendable {
         _ poolRowByResource: [ResourceName: Int]
     ) -> Int32 {
         let key = Key(
-            shape: ShapeKey(pod), knowsDevices: !pod.knownDevices.isEmpty, isTerminating: pod.isTerminating)
+            shape: PodDemand(pod), knowsDevices: !pod.knownDevices.isEmpty, isTerminating: pod.isTerminating)
         let start = self.rows.count
         for entry in pod.requests.entries {
             guard let row = rowByResource[entry.name], row > 0 else { continue }

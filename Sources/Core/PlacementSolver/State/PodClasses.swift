@@ -12,7 +12,7 @@ struct PodClasses: Sendable {
     /// The requested amounts of all shapes. `ShapeRule.requests` is the range of one shape.
     private(set) var requestRows: [Int32] = []
     private(set) var requestAmounts: [Int64] = []
-    private var equalPods = EqualPods<ShapeKey>()
+    private var equalPods = EqualPods<PodDemand>()
     private var classByPod: [Int32]
     /// The class for each position in `BoundPodClasses`; -1 if not computed yet. The array grows on demand.
     private var classByKind: [Int32] = []
@@ -20,7 +20,7 @@ struct PodClasses: Sendable {
     init(podCount: Int) { self.classByPod = Array(repeating: -1, count: podCount) }
 
     /// One per shape.
-    var keys: [ShapeKey] { self.equalPods.keys }
+    var keys: [PodDemand] { self.equalPods.keys }
 
     /// The class of a pod if it is already known, else -1.
     @inline(__always)
@@ -50,7 +50,7 @@ struct PodClasses: Sendable {
     ///   - levelRow: See `ClusterTables`.
     /// - Returns: The number of the class.
     mutating func add(
-        _ shape: PodShape, _ key: ShapeKey, fingerprint: UInt64, meetsSoftTaints: Bool, hasCoupledClaims: Bool,
+        _ shape: PodShape, _ key: PodDemand, fingerprint: UInt64, meetsSoftTaints: Bool, hasCoupledClaims: Bool,
         levelRow: Int
     ) -> Int {
         let start = Int32(self.requestRows.count)

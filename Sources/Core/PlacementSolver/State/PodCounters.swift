@@ -69,7 +69,7 @@ struct PodCounters: Sendable {
 
     /// The counter of a topology spread constraint for pods with this key.
     mutating func spreadCounter(
-        _ constraint: TopologySpreadConstraint, of key: ShapeKey, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot
+        _ constraint: TopologySpreadConstraint, of key: PodDemand, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot
     ) -> Int {
         let keys = key.constraints.topologySpread.filter { $0.isRequired == constraint.isRequired }.map(\.topologyKey)
         let domains = keys.map { self.labelDomains[self.labelRow($0, snapshot)].domainByNode }

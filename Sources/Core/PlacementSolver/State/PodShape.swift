@@ -40,36 +40,9 @@ extension DeviceRequest.Kind {
     var isMIG: Bool { if case .mig = self { true } else { false } }
 }
 
-/// The fields of a pod that determine its shape. The key stores the first pod found with that shape as an example.
-struct ShapeKey: PodClassKey {
-    let example: PodState
-    private let looksAtPods: Bool
-    /// The label keys that the pod's own affinity terms and spread constraints select by.
-    private let selectedKeys: [String]
-
-    init(_ pod: PodState) {
-        self.example = pod
-        self.looksAtPods = pod.looksAtOtherPods
-        self.selectedKeys = pod.looksAtOtherPods ? pod.constraints.selectedLabelKeys : []
-    }
-
-    var requests: ResourceAmounts { self.example.requests }
-    var deviceRequests: [DeviceRequest] { self.example.deviceRequests }
-    var constraints: SchedulingConstraints { self.example.constraints }
-    /// Empty if no constraint depends on the namespace, so that equal workloads of several tenants share a shape.
-    var namespace: String { self.looksAtPods ? self.example.key.namespace : "" }
-
-    /// Whether the pod has this key. This is fast for pods of one owner, because they share storage.
+extension PodDemand: PodClassKey {
     @inline(__always)
-    func isKey(of pod: Int, in pods: [PodState]) -> Bool {
-        guard self.example.requests == pods[pod].requests, self.example.deviceRequests == pods[pod].deviceRequests,
-            self.example.boxedConstraints == pods[pod].boxedConstraints
-        else { return false }
-        // The pod's own spread and affinity terms may match its labels.
-        return !self.looksAtPods
-            || self.example.key.namespace == pods[pod].key.namespace
-                && self.selectedKeys.allSatisfy { self.example.labels[$0] == pods[pod].labels[$0] }
-    }
+    func isKey(of pod: Int, in pods: [PodState]) -> Bool { self.isDemand(of: pods[pod]) }
 
     /// A number that is the same for equal keys within one process. It is only for finding keys, not for ordering.
     static func fingerprint(of pod: Int, in pods: [PodState]) -> UInt64 {
@@ -87,15 +60,5 @@ struct ShapeKey: PodClassKey {
         }
         guard let constraints = pods[pod].boxedConstraints else { return mixed }
         return mixed ^ UInt64(truncatingIfNeeded: constraints.hashValue)
-    }
-}
-
-extension SchedulingConstraints {
-    fileprivate var selectedLabelKeys: [String] {
-        let terms =
-            self.requiredPodAffinity + self.requiredPodAntiAffinity
-            + (self.preferredPodAffinity + self.preferredPodAntiAffinity).map(\.term)
-        let selectors = terms.map(\.selector) + self.topologySpread.map(\.selector)
-        return selectors.flatMap { $0?.requirements.map(\.key) ?? [] }
     }
 }

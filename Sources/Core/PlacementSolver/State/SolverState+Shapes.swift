@@ -37,7 +37,7 @@ extension SolverState {
     }
 
     private mutating func compile(_ pod: Int) -> Int {
-        let key = ShapeKey(self.snapshot.pods[pod])
+        let key = PodDemand(self.snapshot.pods[pod])
         let constraints = key.constraints
         let claims =
             constraints.deviceClaims.isEmpty
@@ -58,7 +58,7 @@ extension SolverState {
         shape.claims = claims
         self.addCounters(to: &shape, key)
         let number = self.classes.add(
-            shape, key, fingerprint: ShapeKey.fingerprint(of: pod, in: self.snapshot.pods),
+            shape, key, fingerprint: PodDemand.fingerprint(of: pod, in: self.snapshot.pods),
             meetsSoftTaints: nodes.meetSoftTaints, hasCoupledClaims: self.isCoupled(claims),
             levelRow: self.cluster.levelRow)
         self.fillPlan.addShape(of: key.example)
@@ -68,7 +68,7 @@ extension SolverState {
     }
 
     /// Adds the counters that tell whether other pods allow the shape on a node.
-    private mutating func addCounters(to shape: inout PodShape, _ key: ShapeKey) {
+    private mutating func addCounters(to shape: inout PodShape, _ key: PodDemand) {
         let nodeByPod = self.occupancy.places.nodeByPod
         let constraints = key.constraints
         shape.affinityCounters = constraints.requiredPodAffinity.map { term in

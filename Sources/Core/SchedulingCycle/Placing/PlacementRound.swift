@@ -14,17 +14,17 @@ struct PlacementRound {
     /// A round that decides nothing.
     init() {}
 
-    init(_ facts: SolverState, _ configuration: PlannerConfiguration) throws(RefusedPlan) {
+    init(_ facts: SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64) throws(RefusedPlan) {
         let verify = { PlacementVerifier.violations(ofDecisionsIn: $0, facts.snapshot) }
         self.plan = try Planner.contained(facts, verifiedBy: verify) { containment in
             var cycle = PlanningCycle(facts.snapshot, facts, configuration)
-            cycle.placeDemand(without: containment)
+            cycle.placeDemand(without: containment, atSeconds: now)
             let snapshot = facts.snapshot
             self.nodes = [:]
-            for pod in cycle.placedPods + cycle.preemption.reserved {
+            for pod in cycle.placedPods + cycle.reservations.pods {
                 self.nodes[snapshot.pods[pod].key] = cycle.state.node(of: pod).map { snapshot.nodes[$0].name }
             }
-            self.patientPods = Set(cycle.preemption.patientPods.map { snapshot.pods[$0].key })
+            self.patientPods = Set(cycle.reservations.patientPods.map { snapshot.pods[$0].key })
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks), preemptions: cycle.preemption.preemptions)
             plan.setAside = containment.workloads(facts)

@@ -166,8 +166,9 @@ package struct Placer: Sendable {
 
     /// Plans the active workloads. The plan has their assignments and preemptions, and those that were set aside.
     ///
+    /// - Parameter now: Seconds since 1970; 0 if unknown.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
-    package mutating func place() throws(RefusedPlan) -> Plan {
+    package mutating func place(atSeconds now: Int64 = 0) throws(RefusedPlan) -> Plan {
         if !self.gain.isEmpty, !self.backlog.isEmpty {
             self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state))
         }
@@ -180,7 +181,8 @@ package struct Placer: Sendable {
         defer { self.settle(round) }
         guard !self.active.isEmpty else { return round.plan }
         self.trialCount += self.active.count
-        round = try PlacementRound(Planner.prepared(self.state, following: self.fill.plan), self.configuration)
+        round = try PlacementRound(
+            Planner.prepared(self.state, following: self.fill.plan), self.configuration, atSeconds: now)
         return round.plan
     }
 

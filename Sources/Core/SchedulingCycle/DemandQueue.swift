@@ -1,0 +1,35 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Decides which pods and gangs may try in each round of a cycle, and in which order.
+///
+/// Protocol of use: 1. `takeRound` empties the queue; 2. `requeue` adds the units that deserve another try.
+struct DemandQueue {
+    private var units: [DemandUnit]
+
+    /// - Parameters:
+    ///   - now: Seconds since 1970, from which the age of each unit is counted.
+    ///   - isAdmitted: Whether a unit takes part in the cycle.
+    init(_ state: inout SolverState, atSeconds now: Int64, isAdmitted: (DemandUnit) -> Bool) {
+        let units = DemandUnit.all(&state, atSeconds: now).filter(isAdmitted)
+        self.units = units.indices.sorted { units[$0].precedes(units[$1]) }.map { units[$0] }
+    }
+
+    var isEmpty: Bool { self.units.isEmpty }
+
+    /// The units of each priority, highest first. The units of one priority are packed together.
+    mutating func takeRound() -> [(priority: Int, units: ArraySlice<DemandUnit>)] {
+        var tiers: [(priority: Int, units: ArraySlice<DemandUnit>)] = []
+        var rest = self.units[...]
+        while let priority = rest.first?.priority {
+            let tier = rest.prefix { $0.priority == priority }
+            tiers.append((priority, tier))
+            rest = rest.dropFirst(tier.count)
+        }
+        self.units = []
+        return tiers
+    }
+
+    /// - Parameter units: In the order in which they were taken.
+    mutating func requeue(_ units: [DemandUnit]) { self.units += units }
+}

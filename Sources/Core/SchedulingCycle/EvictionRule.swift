@@ -1,0 +1,39 @@
+import SchedulingModel
+
+/// Which pods may be evicted or moved for a pending pod or gang. The search for victims and the search for fixes both
+/// ask this rule; the verifier has its own.
+///
+/// Whether a pod can leave its node at all is `PodState.isEvictable`. Disruption budgets are in `BudgetLedger`.
+struct EvictionRule {
+    /// Whether Berth may evict by itself. If not, a fix can still name the pods to evict by hand.
+    let mayPreempt: Bool
+    private let lowestPriority: Int32
+    /// The highest priority of a pod that may be asked to move.
+    private let movablePriority: Int32
+
+    init(for pod: PodState) {
+        self.mayPreempt = pod.mayPreempt
+        self.lowestPriority = pod.priority
+        self.movablePriority = .max
+    }
+
+    /// - Parameter members: The gang's pending members.
+    init(forGang members: [PodState]) {
+        self.mayPreempt = members.allSatisfy(\.mayPreempt)
+        self.lowestPriority = members.map(\.priority).min() ?? 0
+        self.movablePriority = members.map(\.priority).max() ?? 0
+    }
+
+    /// Whether a victim may have this priority. It must be lower than that of every pending pod.
+    func outranks(_ priority: Int32) -> Bool { priority < self.lowestPriority }
+
+    /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
+    func mayMove(_ pod: PodState) -> Bool {
+        !pod.isTerminating && !pod.refusesDisruption && pod.priority <= self.movablePriority
+    }
+
+    /// The fix that evicts these pods.
+    func fix(evicting pods: [PodKey], from nodes: [NodeName]) -> Fix {
+        self.mayPreempt ? .preempt(pods: pods, nodes: nodes) : .freePods(pods: pods, nodes: nodes)
+    }
+}

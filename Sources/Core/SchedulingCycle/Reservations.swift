@@ -1,0 +1,133 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Capacity that is kept for pods that cannot start yet, so that pods of lower priority do not take it.
+///
+/// A reserved pod is booked in the solver's state on its future node, beside the pods that have yet to leave. Pods that
+/// are placed afterwards must therefore fit both before and after these are gone.
+///
+/// Protocol of use: 1. `looking` tells whether a workload would fit later; 2. `reserve` books it; 3. `withdraw` removes
+/// all reserved pods from the state before the plan is reported.
+struct Reservations {
+    /// In the order of the decisions.
+    private(set) var pods: [Int] = []
+    /// Pods that are terminating, and pods that this plan evicts.
+    private var leaving: Set<Int>
+    /// Whether any pod was terminating before this plan.
+    let hasTerminatingPods: Bool
+    /// Pods that another scheduler has nominated to a node, and that have no reservation yet. Lowest priority first.
+    private var foreignNominees: [Int]
+    /// Workloads that will fit once the terminating pods are gone, and that have no reservation yet.
+    private var patient: [DemandUnit.Subject] = []
+    /// The pods of all workloads that have been in `patient`.
+    private(set) var patientPods: [Int] = []
+
+    /// - Parameter awaitsTermination: Whether the capacity of terminating pods can be reserved for pending pods.
+    init(_ facts: SolverState, awaitsTermination: Bool) {
+        let pods = facts.snapshot.pods
+        self.leaving = awaitsTermination ? Set(pods.indices.filter { pods[$0].isLeaving }) : []
+        self.hasTerminatingPods = !self.leaving.isEmpty
+        self.foreignNominees = facts.podsWithoutNode().filter { pod in
+            guard case .foreignScheduler = pods[pod].schedulingPhase else { return false }
+            return pods[pod].nominatedNode != nil
+        }.sorted { (pods[$0].priority, $1) < (pods[$1].priority, $0) }
+    }
+
+    /// Calls `body` on the expected future state: the leaving pods are gone, and the reserved pods run. All changes are
+    /// rolled back.
+    func looking<Result>(at state: inout SolverState, _ body: (inout SolverState) -> Result) -> Result {
+        state.expectLater(self.pods, false)
+        defer { state.expectLater(self.pods, true) }
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        for pod in self.leaving.sorted() { state.release(pod) }
+        return body(&state)
+    }
+
+    /// Reserves the capacity that the workload gets once the leaving pods and `victims` are gone.
+    ///
+    /// - Returns: The pods that got a reservation.
+    mutating func reserve(
+        for subject: DemandUnit.Subject, evicting victims: [Int], in state: inout SolverState
+    ) -> [Int] {
+        defer { self.leaving.formUnion(victims) }
+        return self.book(besides: self.leaving.sorted() + victims, in: &state, subject.place(on:))
+    }
+
+    /// Notes a workload that waits only for terminating pods. It gets its reservation when its priority is done.
+    mutating func notePatient(_ subject: DemandUnit.Subject, pods: [Int]) {
+        self.patient.append(subject)
+        self.patientPods += pods
+    }
+
+    /// Drops the patient workloads without a reservation, because no lower priority follows in this round.
+    mutating func endRound() { self.patient = [] }
+
+    /// Makes the reservations that pods of this priority must respect. The plan does not list them, because the next
+    /// plan makes them again.
+    ///
+    /// - Returns: Whether any pod got a reservation.
+    mutating func reserve(ahead priority: Int, in state: inout SolverState) -> Bool {
+        let before = self.pods.count
+        for subject in self.patient { _ = self.reserve(for: subject, evicting: [], in: &state) }
+        self.patient = []
+        while let pod = self.foreignNominees.last, Int(state.snapshot.pods[pod].priority) >= priority {
+            self.foreignNominees.removeLast()
+            self.reserve(forNominee: pod, in: &state)
+        }
+        return self.pods.count > before
+    }
+
+    /// The pod's scheduler has already evicted pods to free this capacity, and would evict more. kube-scheduler keeps
+    /// the nomination even if the pod no longer fits there (`NominatedNodeNameForExpectation`, on since 1.35).
+    ///
+    /// A pod whose gang also has pending members gets no reservation, because the gang would count it as running.
+    private mutating func reserve(forNominee pod: Int, in state: inout SolverState) {
+        let snapshot = state.snapshot
+        let top = state.groups.topGroupByPod[pod]
+        let gang = top < 0 ? [] : state.groups.pods(below: top)
+        guard let node = snapshot.pods[pod].nominatedNode.flatMap(snapshot.nodeIndex),
+            !gang.contains(where: { snapshot.pods[$0].schedulingPhase == .pending })
+        else { return }
+        let leaving = state.pods(on: node).filter { snapshot.pods[$0].isLeaving || self.leaving.contains($0) }
+        _ = self.book(besides: leaving, in: &state) { state in
+            state.assume(pod, state.fit(pod, on: node) ?? state.overcommittedPlace(of: pod, on: node))
+            return [pod]
+        }
+    }
+
+    /// Removes the `leaving` pods, calls `place`, and then restores them.
+    private mutating func book(
+        besides leaving: [Int], in state: inout SolverState, _ place: (inout SolverState) -> [Int]
+    ) -> [Int] {
+        state.expectLater(self.pods, false)
+        defer { state.expectLater(self.pods, true) }
+        let places = leaving.compactMap { pod in state.candidate(of: pod).map { (pod: pod, place: $0) } }
+        for pod in leaving { state.release(pod) }
+        let booked = place(&state)
+        for (pod, place) in places { state.assume(pod, place) }
+        self.pods += booked
+        return booked
+    }
+
+    /// Removes the reserved pods from the state, because they have no node yet.
+    func withdraw(from state: inout SolverState) {
+        state.expectLater(self.pods, false)
+        for pod in self.pods { state.release(pod) }
+    }
+}
+
+extension DemandUnit.Subject {
+    /// Places the pod or gang on the nodes where it currently fits, and returns the pods that got a node.
+    fileprivate func place(on state: inout SolverState) -> [Int] {
+        switch self {
+        case .pod(let pod):
+            guard let candidate = state.bestNode(for: pod) else { return [] }
+            state.assume(pod, candidate)
+            return [pod]
+        case .group(let top):
+            if case .satisfied(let placed) = state.placeGroup(top, PreemptionSearch.query) { return placed }
+            return []
+        }
+    }
+}
