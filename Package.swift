@@ -209,7 +209,7 @@ let package = Package(
             imports: [
                 "FakeAPIServerCommand", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "KubernetesAPI",
                 "KubernetesClient",
-            ]),
+            ], exclude: ["Scripts"]),
         tests("HTTPTransportTests", imports: ["HTTPTransport"]),
         tests("KubernetesAPITests", imports: ["KubernetesAPI"]),
         tests(

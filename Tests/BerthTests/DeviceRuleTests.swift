@@ -268,9 +268,87 @@ struct DeviceRuleTests {
             expected: ["p on d0", "q on d1"]),
     ]
 
+    private static let numa = [0, 0, 1].map { "attributes: {numa: {int: \($0)}}" }
+
+    private static let choices = [
+        RuleRow(
+            name: "matchAttribute takes devices with one value",
+            objects: [
+                node(numa.reversed()),
+                pod("p", exactly("count: 2"), constraints: "{matchAttribute: gpu.example.com/numa}"),
+            ], expected: ["p on d1 d2"]),
+        RuleRow(
+            name: "distinctAttribute needs as many values as devices",
+            objects: [
+                node(numa), pod("p", exactly("count: 3"), constraints: "{distinctAttribute: gpu.example.com/numa}"),
+            ], expected: ["p: DeviceConstraintUnsatisfied"]),
+        RuleRow(
+            name: "allocationMode All takes every device of the node",
+            objects: [plain(3), pod("p", exactly("allocationMode: All"))], expected: ["p on d0 d1 d2"]),
+        RuleRow(
+            name: "partitions of one card share its counters",
+            objects: [
+                node(
+                    Array(
+                        repeating: "consumesCounters: [{counterSet: card, counters: {memory: {value: 6Gi}}}]", count: 2)
+                )
+                .replacing("resourceSliceCount: 1", with: "resourceSliceCount: 2"),
+                slice("sharedCounters: [{name: card, counters: {memory: {value: 8Gi}}}]", sliceCount: 2),
+                pod("p", exactly()), pod("q", exactly()),
+            ], expected: ["p on d0", "q: InsufficientDeviceCounters"]),
+    ]
+
+    /// A second ResourceSlice of the pool of node `a`.
+    private static func slice(_ content: String, generation: Int = 1, sliceCount: Int = 1) -> String {
+        """
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: t}, spec: {driver: gpu.example.com, nodeName: a,
+         pool: {name: a, generation: \(generation), resourceSliceCount: \(sliceCount)}, \(content)}}
+        """
+    }
+
+    private static let pools = [
+        RuleRow(
+            name: "only the newest generation of a pool counts",
+            objects: [
+                plain(2), slice("devices: [{name: new}]", generation: 2), pod("p", exactly()), pod("q", exactly()),
+            ],
+            expected: ["p on new", "q: InsufficientDevices"]),
+        RuleRow(
+            name: "a pool that lacks a slice gives no devices",
+            objects: [plain(1).replacing("resourceSliceCount: 1", with: "resourceSliceCount: 2"), pod("p", exactly())],
+            expected: ["p: IncompleteDevicePool"]),
+        RuleRow(
+            name: "a device for all nodes is given out once",
+            objects: [
+                plain(1).replacing("nodeName: a", with: "allNodes: true"), pod("p", exactly()), pod("q", exactly()),
+            ],
+            expected: ["p on d0", "q: InsufficientDevices"]),
+    ]
+
+    private static let references = [
+        RuleRow(
+            name: "a pod waits for a claim that does not exist",
+            objects: [
+                plain(1), pod("p", exactly()).replacing("resourceClaimName: p", with: "resourceClaimName: lost"),
+            ],
+            expected: ["p: ClaimMissing"]),
+        RuleRow(
+            name: "for a class that does not exist",
+            objects: [plain(1), pod("p", "{name: r, exactly: {deviceClassName: lost}}")],
+            expected: ["p: DeviceClassMissing"]),
+        RuleRow(
+            name: "and for a claim that is being deleted",
+            objects: [
+                plain(1),
+                pod("p", exactly()).replacing(
+                    "namespace: ml}", with: "namespace: ml, deletionTimestamp: '2025-01-01T00:00:00Z'}"),
+            ], expected: ["p: ClaimBeingDeleted"]),
+    ]
+
     @Test(
         "each claim gets what kube-scheduler would give it",
-        arguments: capacities + failures + laterChances + shares + elsewhere + taints + groups)
+        arguments: capacities + failures + laterChances + shares + elsewhere + taints + groups + choices + pools
+            + references)
     func verdict(_ row: RuleRow) throws {
         let (plan, warnings) = try row.plan(as: Plan.self)
         let placed = plan.placements.map { placement in

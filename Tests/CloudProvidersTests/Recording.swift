@@ -21,6 +21,8 @@ struct Recording {
 
     var events: [Event]
 
+    init(events: [Event]) { self.events = events }
+
     /// - Parameter step: Part of the comment in the file that names the step to load; nil for the whole file.
     init(_ name: String, step: String? = nil) throws {
         let text = try String(contentsOf: Self.folder.appending(path: "\(name).jsonl"), encoding: .utf8)

@@ -5,6 +5,24 @@ import SchedulingModel
 import TestSupport
 import Testing
 
+@Suite("The example dump of a real cluster")
+struct ExampleDumpTests {
+    @Test("eks-p4d: 75 GPUs free on 10 nodes, three network layers below the zone")
+    func eks() throws {
+        let cluster = try ClusterDump.cluster("eks-p4d.json")
+        let idle = cluster.idle("nvidia.com/gpu").filter { $0.value > 0 }
+        #expect(idle.values.filter { $0 == 8 }.count == 8)
+        #expect(idle["ip-10-0-16-41.ec2.internal"] == 7)
+        #expect(idle["ip-10-0-48-118.ec2.internal"] == 4)
+        #expect(idle.values.reduce(0, +) == 75)
+        #expect(cluster.snapshot.topology.levels.map(\.name) == ["zone", "layer-1", "layer-2", "layer-3"])
+        #expect(cluster.pending.count == 14)
+        let bound = cluster.snapshot.pods.first { $0.key.name == "eval-needs-od" }
+        #expect(bound?.node != nil)
+        #expect(cluster.findings.map(\.description) == [])
+    }
+}
+
 @Suite("Dumps of real clusters", .enabled(if: ClusterDump.isPresent, "the folder of dumps is not here"))
 struct ClusterDumpTests {
     @Test("small-dgx: 8 of 32 GPUs are free; finished pods hold none, terminating pods do")
@@ -32,21 +50,6 @@ struct ClusterDumpTests {
         let backward = ClusterImporter().importCluster(objects.reversed())
         #expect(forward.snapshot == backward.snapshot)
         #expect(forward.ignoredKinds == backward.ignoredKinds)
-    }
-
-    @Test("eks-p4d: 75 GPUs free on 10 nodes, three network layers below the zone")
-    func eks() throws {
-        let cluster = try ClusterDump.cluster("eks-p4d.json")
-        let idle = cluster.idle("nvidia.com/gpu").filter { $0.value > 0 }
-        #expect(idle.values.filter { $0 == 8 }.count == 8)
-        #expect(idle["ip-10-0-16-41.ec2.internal"] == 7)
-        #expect(idle["ip-10-0-48-118.ec2.internal"] == 4)
-        #expect(idle.values.reduce(0, +) == 75)
-        #expect(cluster.snapshot.topology.levels.map(\.name) == ["zone", "layer-1", "layer-2", "layer-3"])
-        #expect(cluster.pending.count == 14)
-        let bound = cluster.snapshot.pods.first { $0.key.name == "eval-needs-od" }
-        #expect(bound?.node != nil)
-        #expect(cluster.findings.map(\.description) == [])
     }
 
     @Test("shared-inference: free slots per node, without unhealthy cards")

@@ -8,17 +8,21 @@ import Testing
 @testable import FakeKubernetesAPI
 
 private enum Recordings {
-    static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-        .appendingPathComponent("../../../shared/fixtures/kube-api").standardizedFileURL
-    static let topics = ((try? FileManager.default.contentsOfDirectory(atPath: Self.folder.path)) ?? [])
-        .filter { $0.hasSuffix(".jsonl") }.map { String($0.dropLast(6)) }.sorted()
+    /// The last folder is outside the repository, and may be missing.
+    private static let folders = [
+        "Scripts", "../FakeKubernetesAPITests/Recordings", "../../../shared/fixtures/kube-api",
+    ]
+    static let here = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
+    /// Paths relative to `here`.
+    static let files = Self.folders.flatMap { folder in
+        ((try? FileManager.default.contentsOfDirectory(atPath: Self.here.appendingPathComponent(folder).path)) ?? [])
+            .filter { $0.hasSuffix(".jsonl") }.sorted().map { "\(folder)/\($0)" }
+    }
 }
 
 /// Sends recorded requests to two fake servers with the same seed and clock, one over a socket and one in process, and
 /// compares the answers. `RecordedExchangeTests` compares them with a real server's.
-@Suite(
-    "Recorded exchanges over a socket", .serialized,
-    .enabled(if: !Recordings.topics.isEmpty, "no recordings beside the repository"))
+@Suite("Recorded exchanges over a socket", .serialized)
 struct RecordedOverASocketTests {
     private static let limits = HTTPTimeLimits(total: .seconds(120))
 
@@ -50,9 +54,9 @@ struct RecordedOverASocketTests {
         }
     }
 
-    @Test("get the same response as in process, byte for byte", arguments: Recordings.topics)
-    func sameAsInProcess(topic: String) async throws {
-        let text = try String(contentsOf: Recordings.folder.appendingPathComponent("\(topic).jsonl"), encoding: .utf8)
+    @Test("get the same response as in process, byte for byte", arguments: Recordings.files)
+    func sameAsInProcess(file: String) async throws {
+        let text = try String(contentsOf: Recordings.here.appendingPathComponent(file), encoding: .utf8)
         let clock = Clock()
         let served = InProcessTransport(FakeAPIServer(now: { clock.seconds }))
         let faulty = RuledFaultTransport(served)
@@ -74,9 +78,6 @@ struct RecordedOverASocketTests {
 
     private static func exchange(_ entry: JSONTree, _ pair: Pair) async throws {
         let name = entry["name"]?.string ?? ""
-        // The HTTP parser rejects any other method with status 400 and no body.
-        let methods = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"]
-        guard methods.contains(entry["request"]?["method"]?.string ?? "") else { return }
         let isAnonymous = entry["request"]?["auth"] == "none"
         pair.twin.requiresCredentials = isAnonymous
         pair.served.withServer { $0.requiresCredentials = isAnonymous }

@@ -278,6 +278,25 @@ struct SchedulerExtenderTests {
         #expect(differences == 0)
     }
 
+    @Test("a scheduler without nodeCacheCapable sends whole nodes and victims, and gets the same answers")
+    func wholeObjects() throws {
+        let pods: [PodState] = [.gpu("large", count: 8, on: "b"), .gpu("p", count: 4, priority: 10)]
+        let (extender, pod) = (try Self.extender(self.nodes, pods), Self.pod("p", gpus: 4))
+        let items = ["a", "b", "c"].map { #"{"metadata":{"name":"\#($0)"},"spec":{}}"# }.joined(separator: ",")
+        let whole = Array(#"{"Pod":\#(pod),"Nodes":{"metadata":{},"items":[\#(items)]},"NodeNames":null}"#.utf8)
+        let named = Self.args(pod, ["a", "b", "c"])
+
+        let (answer, expected) = (try Self.tree(try extender.filter(whole)), try Self.tree(try extender.filter(named)))
+        #expect(answer["Nodes"]?["items"]?.elements.map { $0["metadata"]?["name"] } == ["a"])
+        for key in ["FailedNodes", "FailedAndUnresolvableNodes", "Error"] { #expect(answer[key] == expected[key]) }
+        #expect(try extender.prioritize(whole) == extender.prioritize(named))
+
+        let victims = #"{"b":{"Pods":[\#(Self.pod("large", gpus: 8))],"NumPDBViolations":0}}"#
+        let body = #"{"Pod":\#(pod),"NodeNameToVictims":\#(victims),"NodeNameToMetaVictims":null}"#
+        let chosen = try Self.tree(try extender.preempt(Array(body.utf8)))["NodeNameToMetaVictims"]
+        #expect(chosen?["b"]?["Pods"] == [["UID": "uid-large"]])
+    }
+
     private static let recordings = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
         .appendingPathComponent("../../../shared/fixtures/extender").standardizedFileURL
 

@@ -112,6 +112,21 @@ struct ProvisioningRequestTests {
         #expect(try await world.names(RecordedWorld.requests) == [])
     }
 
+    @Test("a refused request is deleted, and the nodes that have already joined are returned", arguments: [0, 2])
+    func refusal(joinedCount: Int) async throws {
+        let world = RecordedWorld()
+        let provider = await world.provider(of: self.pool())
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request("t", 4)) }
+        let names = (0..<joinedCount).map { "new-\($0)" }
+        try await self.addNodes(names, to: world)
+        try await self.set("Provisioned", "False", "CapacityIsNotFound", of: "t", in: world)
+        let result = try await world.play(Recording(events: []), self.request("t", 4), provider)
+        let expected: Result<[String], NodePoolError> =
+            names.isEmpty ? .failure(NodePoolError(.noCapacity)) : .success(names)
+        #expect(result.map { $0.map(\.id.rawValue) } == expected)
+        #expect(try await world.names(RecordedWorld.requests) == [])
+    }
+
     @Test("the template's pod needs a whole machine, and fits on no existing node")
     func template() async throws {
         let world = RecordedWorld()
