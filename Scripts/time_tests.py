@@ -14,7 +14,7 @@ import sys
 import time
 
 PROGRAM = pathlib.Path(__file__).resolve().parent.parent / ".build/debug/berthPackageTests.xctest"
-TEST_END = re.compile(r". Test (?!run with|case )(.*) (passed|failed) after ")
+TEST_END = re.compile(r" Test (?!run with|case )(.*) (passed|failed) after ")
 
 
 def cpu_seconds(pid: int) -> float:
@@ -32,7 +32,7 @@ def main() -> int:
         for line in tests.stdout:
             if "recorded an issue" in line:
                 print(line, end="", file=sys.stderr)
-            if end := TEST_END.match(line):
+            if end := TEST_END.search(line):
                 cpu_before, wall_before = cpu, wall
                 cpu, wall = cpu_seconds(tests.pid), time.monotonic()
                 if wall - wall_before >= 1:
