@@ -6,14 +6,15 @@ struct PreemptionRecord {
     var preemptions: [Preemption] = []
     /// Top-level groups that lose members. They get no new members in the same plan.
     var victimGroups: Set<Int> = []
-    var budgets: BudgetLedger
+    /// This and `lowestPriority` take a pass over all pods, which a plan whose pods all fit does not need.
+    lazy var budgets = BudgetLedger(self.snapshot)
     var stepsLeft: Int
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
     /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
     /// shrinks.
     var hopeless: [RefusalKey: Fix?] = [:]
     /// The lowest priority among pods that may be evicted. Nil if there are none.
-    let lowestPriority: Int32?
+    private(set) lazy var lowestPriority = self.snapshot.pods.lazy.filter(\.isEvictable).map(\.priority).min()
     /// How many more pods or gangs that cannot preempt may be checked for whether they fit once the terminating pods
     /// are gone.
     var patientTrialsLeft = 64
@@ -21,12 +22,11 @@ struct PreemptionRecord {
     var candidates: VictimUnits?
     /// The number of placed pods that `candidates` already takes into account.
     var seenPlacedCount = 0
+    private let snapshot: ClusterSnapshot
 
     init(_ snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration) {
-        self.budgets = BudgetLedger(snapshot)
+        self.snapshot = snapshot
         self.stepsLeft = configuration.preemptionStepLimit
-        self.lowestPriority =
-            configuration.preempts ? snapshot.pods.lazy.filter(\.isEvictable).map(\.priority).min() : nil
     }
 }
 

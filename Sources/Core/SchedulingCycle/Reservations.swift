@@ -25,7 +25,7 @@ struct Reservations {
     /// - Parameter awaitsTermination: Whether the capacity of terminating pods can be reserved for pending pods.
     init(_ facts: SolverState, awaitsTermination: Bool) {
         let pods = facts.snapshot.pods
-        self.leaving = awaitsTermination ? Set(pods.indices.filter { pods[$0].isLeaving }) : []
+        self.leaving = awaitsTermination ? Set(facts.terminatingPods().filter { pods[$0].isLeaving }) : []
         self.hasTerminatingPods = !self.leaving.isEmpty
         self.foreignNominees = facts.podsWithoutNode().filter { pod in
             guard case .foreignScheduler = pods[pod].schedulingPhase else { return false }

@@ -42,6 +42,7 @@ public struct GroupTree: Sendable {
     }
 
     private static func leaves(_ snapshot: ClusterSnapshot, _ numbers: [PodGroupKey: Int]) -> [Int] {
+        guard !numbers.isEmpty else { return Array(repeating: -1, count: snapshot.pods.count) }
         // Adjacent pods are mostly in the same group.
         var last: (group: PodGroupKey, number: Int)?
         return snapshot.pods.indices.map { pod in
