@@ -25,7 +25,9 @@ struct RefusedPlanTests {
         #expect(await controller.isReady)
         await controller.note(refused)
         #expect(await controller.published?.cycle == accepted.cycle)
-        #expect(shown.withLock { $0 } == [accepted.cycle])
         #expect(controller.metrics.text().contains(#"berth_cycles_total{result="refused"} 2.0"#))
+        await controller.noteWholePlan(accepted)
+        await controller.noteWholePlan(refused)
+        #expect(shown.withLock { $0 } == [accepted.cycle])
     }
 }

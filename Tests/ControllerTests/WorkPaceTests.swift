@@ -22,6 +22,13 @@ struct WorkPaceTests {
         #expect(pace.nextStart == now + .milliseconds(9350))
     }
 
+    @Test("work that does not wait for its pauses delays the next import by less than half a second")
+    func debt() {
+        var pace = WorkPace.placing
+        for count in 1...150 { pace.took(.milliseconds(20), until: self.start + .milliseconds(20 * count)) }
+        #expect(pace.nextStart == self.start + .milliseconds(3350))
+    }
+
     @Test(
         "background work pauses thirty times as long as it took, up to a second, and at least five times as long",
         arguments: [(1, 30), (100, 1000), (3000, 15_000)])

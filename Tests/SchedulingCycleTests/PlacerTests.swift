@@ -75,6 +75,43 @@ struct PlacerTests {
         #expect(try cluster.change { $0.removedPods = [leaving.key] } == ["large"])
     }
 
+    @Test("one terminating pod does not make every cycle try the whole backlog")
+    func fewArePatient() throws {
+        var cluster = PlacedCluster(preempts: true)
+        var leaving = PodState.gpu("a", count: 8, on: "n0")
+        try cluster.change {
+            $0.nodes = [.gpu("n0", count: 8), .gpu("n1", count: 0)]
+            $0.pods =
+                [leaving, .gpu("low", count: 0, on: "n1", priority: -1)] + (0..<300).map { .gpu("p\($0)", count: 8) }
+        }
+        leaving.isTerminating = true
+        try cluster.change { $0.pods = [leaving] }
+        let before = cluster.placer.trialCount
+        try cluster.change { _ in }
+        #expect(cluster.placer.trialCount - before <= 32)
+        #expect(try cluster.change { $0.removedPods = [leaving.key] } == ["p0"])
+    }
+
+    @Test("a new pod does not overtake a due pod of higher priority that the first plan had no time for")
+    func noOvertaking() throws {
+        var cluster = PlacedCluster()
+        // Each passes the quick count, but is larger than the node's only card.
+        let hopeless = (0..<260).map { number -> PodState in
+            var pod = PodState.pod("h\(number)", requests: [.fraction(memoryMiB: 2000)], priority: 100)
+            pod.requests[.cpu] = Int64(number + 1)
+            return pod
+        }
+        try cluster.change {
+            $0.nodes = [.gpu("n0", count: 1, memoryMiBPerDevice: 1000)]
+            $0.pods = [.gpu("a", count: 1, on: "n0"), .gpu("middle", count: 1, priority: 50)] + hopeless
+        }
+        let placed = try cluster.change {
+            $0.removedPods = [Self.key("a")]
+            $0.pods = [.gpu("new", count: 1)]
+        }
+        #expect(placed == ["middle"])
+    }
+
     @Test("more due pods than one plan tries are all placed, over several plans")
     func severalRounds() throws {
         var cluster = PlacedCluster()

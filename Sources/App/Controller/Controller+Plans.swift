@@ -20,10 +20,20 @@ extension Controller {
             report.unbound = published.unbound
             return report
         }
+        guard published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
         self.noteShortfalls(published, report)
         self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))
-        self.onPlan?(published, self.loop.podUIDs)
+    }
+
+    /// Publishes the plan of a cycle that has planned the whole cluster.
+    func noteWholePlan(_ published: PublishedPlan) {
+        for record in published.decisions { self.journal.audit(record) }
+        if published.isAccepted { self.onPlan?(published, self.loop.podUIDs) }
+        Task {
+            await self.note(published)
+            self.reportStatus()
+        }
     }
 
     /// Counts the verifier's verdict, and logs what it has refused.

@@ -30,6 +30,7 @@ public actor Controller {
     private var importPace = WorkPace.placing
     var jobs: [BackgroundJob.Kind: BackgroundJob] = [:]
     let analysisThread = Background("analysis")
+    let statusThread = Background("status")
     let fillThread = Background("fill-plan")
     private let placementSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     private var queue: ArraySlice<Action> = []
@@ -62,7 +63,8 @@ public actor Controller {
     var accepted: (plan: PublishedPlan, report: PlanReport)?
     let election: LeaseElection
 
-    /// - Parameter onPlan: Called with every new plan that the verifier accepts, and with the UIDs of all pods.
+    /// - Parameter onPlan: Called with every new plan that the verifier accepts, and with the UIDs of all pods. To have
+    ///   such plans, with all their placements and reasons, each cycle plans the whole cluster. That is much slower.
     public init(
         _ client: KubernetesClient, configuration: BerthConfiguration = BerthConfiguration(),
         options: ControllerOptions = ControllerOptions(), metrics: Metrics = Metrics(), journal: Journal = .silent,
@@ -81,7 +83,7 @@ public actor Controller {
         var loop = ControlLoopConfiguration(configuration)
         loop.seed = FNV1a.hash(options.identity.utf8)
         CapacityOptions.apply(options.capacity, to: &loop)
-        loop.worksInBackground = true
+        loop.worksInBackground = onPlan == nil
         loop.isDryRun = options.isDryRun
         self.loop = ControlLoop(configuration: loop)
     }
@@ -344,11 +346,15 @@ public actor Controller {
         let start = ContinuousClock.now
         let output = self.loop.step(events, atMillis: self.nowMillis)
         if let placements = self.loop.placements, placements.cycle != cycle {
-            self.noteVerdict(of: placements)
+            if self.loop.configuration.worksInBackground {
+                self.noteVerdict(of: placements)
+            } else {
+                self.noteWholePlan(placements)
+            }
             self.placementSignal.continuation.yield()
             self.noteWork(since: start, .cycles)
         }
-        for record in output.releaseRecords { self.journal.audit(record) }
+        for record in output.decisionRecords { self.journal.audit(record) }
         self.auditNotices(output)
         self.enqueue(output.actions)
         self.performQueued()

@@ -28,8 +28,8 @@ package struct WorkPace: Sendable {
     package var nextStart: ContinuousClock.Instant? { self.pausedUntil.map { $0 - self.allowance } }
 
     package mutating func took(_ time: Duration, until end: ContinuousClock.Instant) {
-        let pause = max(min(time * self.pauses, self.longestPause), time * self.leastPauses)
-        self.pausedUntil = max(self.pausedUntil ?? end, end) + pause
+        let earned = max(self.pausedUntil ?? end, end) + time * self.pauses
+        self.pausedUntil = min(earned, end + max(self.longestPause, time * self.leastPauses))
     }
 
     /// Returns at `nextStart`, or when the task is cancelled.

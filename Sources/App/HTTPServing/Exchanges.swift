@@ -37,10 +37,10 @@ final class Exchanges: Sendable {
         }
     }
 
-    /// Refuses new requests, and waits at most `idleSeconds` for those in progress.
+    /// Refuses new requests, and waits at most five seconds for those in progress, well within a pod's grace period.
     func finish() async {
         self.state.withLock { $0.isFinishing = true }
-        let deadline = ContinuousClock.now + .seconds(self.configuration.idleSeconds)
+        let deadline = ContinuousClock.now + .seconds(min(5, self.configuration.idleSeconds))
         while self.state.withLock({ $0.openCount > 0 }), ContinuousClock.now < deadline {
             try? await Task.sleep(for: .milliseconds(10))
         }

@@ -125,7 +125,7 @@ public struct ControlLoop: Sendable {
 
     /// Audit records of the pod releases that were requested since the last call. An earlier cycle decided each
     /// release, which then waited for nominations.
-    public mutating func takeReleaseRecords() -> [DecisionRecord] { self.outbox.take(\.releaseRecords) }
+    public mutating func takeReleaseRecords() -> [DecisionRecord] { self.outbox.take(\.decisionRecords) }
 
     /// What happened to interruption notices since the last call. Call it after every `apply`.
     public mutating func takeNoticeRecords() -> [NoticeRecord] { self.outbox.take(\.noticeRecords) }

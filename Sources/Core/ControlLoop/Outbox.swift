@@ -58,12 +58,12 @@ struct Outbox: Sendable {
     /// Records a release for the audit log, under the cycle that decided it.
     mutating func recordRelease(_ id: ActionID, of batch: ReleaseBatches.Batch, _ now: Instant) {
         guard let action = self.podCalls[id]?.action else { return }
-        self.output.releaseRecords.append(
+        self.output.decisionRecords.append(
             DecisionRecord(
                 atMillis: now.millis, cycle: batch.cycle, snapshotDigest: batch.snapshotDigest, action: action))
     }
 
-    mutating func record(_ decisions: [DecisionRecord]) { self.output.releaseRecords += decisions }
+    mutating func record(_ decisions: [DecisionRecord]) { self.output.decisionRecords += decisions }
 
     mutating func record(_ notice: NoticeRecord) { self.output.noticeRecords.append(notice) }
 

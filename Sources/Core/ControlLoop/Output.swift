@@ -7,7 +7,7 @@ package struct Output: Sendable {
     package var cleanups: [Cleanup] = []
     /// Audit records of the actions that `PublishedPlan.decisions` does not have: releases that waited for nominations,
     /// and all decisions of a loop that works in the background.
-    package var releaseRecords: [DecisionRecord] = []
+    package var decisionRecords: [DecisionRecord] = []
     package var noticeRecords: [NoticeRecord] = []
     package var machineEvents: [MachineEvent] = []
     /// Nodes that registered although their order to the autoscaler had already failed.

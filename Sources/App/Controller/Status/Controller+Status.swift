@@ -36,7 +36,8 @@ extension Controller {
             client: self.client.fenced(by: self.election.fence), timestamp: { Timestamp.now() },
             instance: self.options.identity, buysNodes: self.buysNodes && self.loop.hasPools)
         self.reporting.round = Task {
-            let news = await self.dueUpdates(accepted.plan, accepted.report)
+            let (news, digest) = await self.dueUpdates(accepted.plan, accepted.report)
+            let source = Source(cycle: accepted.plan.cycle, snapshotDigest: digest)
             for event in events {
                 try? await event.create(with: writer.client, at: writer.timestamp(), by: writer.instance)
             }
@@ -46,7 +47,7 @@ extension Controller {
                         guard !self.isStopping, (try? await Task.sleep(for: .milliseconds(20))) != nil else { break }
                     }
                     if count >= StatusReporting.parallelCalls { await group.next() }
-                    group.addTask { await self.writeInTurn(update, writer) }
+                    group.addTask { await self.writeInTurn(update, from: source, writer) }
                 }
             }
             self.reporting.round = nil
@@ -55,34 +56,40 @@ extension Controller {
         }
     }
 
-    /// The updates that are due for the plan, which are also audited. A long backlog makes that slow work.
-    private func dueUpdates(_ plan: PublishedPlan, _ report: PlanReport) async -> [StatusUpdate] {
-        let (cache, paths, journal, now) = (self.cache, self.paths, self.journal, self.nowMillis)
+    /// The plan on which an update rests, for the audit log.
+    private struct Source {
+        let cycle: UInt64
+        let snapshotDigest: String
+    }
+
+    /// The updates that are due for the plan, and the digest of its snapshot. A long backlog makes that slow work.
+    private func dueUpdates(_ plan: PublishedPlan, _ report: PlanReport) async -> ([StatusUpdate], String) {
+        let (cache, paths, now) = (self.cache, self.paths, self.nowMillis)
         let reported = self.observer.reportedAsPending
         let known = exchange(&self.reporting.updates, with: StatusUpdates())
-        let (updates, news) = await self.analysisThread.run {
+        let (updates, news, digest) = await self.statusThread.run {
             var updates = known
             let news = updates.due(report, reportedAsPending: reported.sorted(), cache, paths, at: now)
-            let digest = news.isEmpty ? "" : plan.snapshotDigest
-            for update in news { journal.audit(update, cycle: plan.cycle, snapshotDigest: digest) }
-            return (updates, news)
+            return (updates, news, news.isEmpty ? "" : plan.snapshotDigest)
         }
         self.reporting.updates = updates
-        return news
+        return (news, digest)
     }
 
     /// Writes an update after Berth's other calls about the same pod. A pending reason is skipped if the pod has
     /// been placed since the plan: the reason would be outdated, and the write could delay the pod's release.
-    private func writeInTurn(_ update: StatusUpdate, _ writer: StatusWriter) async {
-        guard let pod = update.pod else { return await self.write(update, writer) }
+    private func writeInTurn(_ update: StatusUpdate, from source: Source, _ writer: StatusWriter) async {
+        guard let pod = update.pod else { return await self.write(update, from: source, writer) }
         await self.beginTurn(pod)
         defer { self.endTurn(pod) }
         let isPlaced = self.loop.isActing(on: pod) || self.loop.pod(pod)?.state.node != nil
         if !update.isPlaced, isPlaced { return self.reporting.updates.forget(update) }
-        await self.write(update, writer)
+        await self.write(update, from: source, writer)
     }
 
-    private func write(_ update: StatusUpdate, _ writer: StatusWriter) async {
+    private func write(_ update: StatusUpdate, from source: Source, _ writer: StatusWriter) async {
+        guard self.loop.isLeader else { return self.reporting.updates.forget(update) }
+        self.journal.audit(update, cycle: source.cycle, snapshotDigest: source.snapshotDigest)
         do throws(KubernetesError) {
             try await writer.write(update)
             self.metrics.add(.actions, ["tell", "success"])

@@ -17,6 +17,7 @@ struct Backlog: Sendable {
     var forms: some Sequence<WorkloadForm> { self.queues.keys }
     var isEmpty: Bool { self.queues.isEmpty }
     var hasDueWorkloads: Bool { !self.due.isEmpty }
+    var highestDuePriority: Int32? { self.due.lazy.map(\.priority).max() }
 
     /// Adds a workload that has just been refused. The others of its form are then no longer due.
     mutating func add(_ workload: Workload, as form: WorkloadForm, creationSeconds: Int64) {

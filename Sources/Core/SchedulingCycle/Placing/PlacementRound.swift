@@ -8,8 +8,8 @@ struct PlacementRound {
     private(set) var plan = Plan()
     /// The node that each pod got, or that is reserved for it.
     private(set) var nodes: [PodKey: NodeName] = [:]
-    /// Pods that will fit once the terminating pods are gone.
-    private(set) var patientPods: Set<PodKey> = []
+    /// Pods that will fit once the terminating pods are gone, in the order of their trials.
+    private(set) var patientPods: [PodKey] = []
 
     /// A round that decides nothing.
     init() {}
@@ -24,7 +24,7 @@ struct PlacementRound {
             for pod in cycle.placedPods + cycle.reservations.pods {
                 self.nodes[snapshot.pods[pod].key] = cycle.state.node(of: pod).map { snapshot.nodes[$0].name }
             }
-            self.patientPods = Set(cycle.reservations.patientPods.map { snapshot.pods[$0].key })
+            self.patientPods = cycle.reservations.patientPods.map { snapshot.pods[$0].key }
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks), preemptions: cycle.preemption.preemptions)
             plan.setAside = containment.workloads(facts)

@@ -19,8 +19,10 @@ package struct Placer: Sendable {
     private var gain = CapacityGain()
     private var fill = FillKeeper()
     private var active: Set<Workload> = []
-    /// Whether `retry` has made workloads active that are not in `state` yet.
+    /// Whether workloads are active that are not in `state` yet.
     private var hasRetries = false
+    /// The number of plans in a row that have left out `overtakingWorkloads`.
+    private var heldRounds = 0
     /// The pods without a node that are in `state`.
     private var admitted: [PodKey: PodState] = [:]
     /// The gangs of `admitted`. Nil if the groups in `state` are outdated for another reason.
@@ -32,6 +34,11 @@ package struct Placer: Sendable {
 
     /// The most pods from the backlog that one plan tries. It bounds the time for which a new pod waits for them.
     private static let retriedPodLimit = 256
+    /// The most plans in a row for which a workload waits for due ones of higher priority.
+    private static let heldRoundLimit = 32
+    /// The most workloads that stay active only because they would fit once the terminating pods are gone. One such
+    /// pod can give hope to a whole backlog.
+    private static let patientLimit = 32
 
     package init(configuration: PlannerConfiguration) {
         var configuration = configuration
@@ -44,8 +51,9 @@ package struct Placer: Sendable {
     // MARK: Changes
 
     /// - Parameter changes: The difference from the previous snapshot; nil if unknown.
-    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a pod also moves the numbers of the bound pods
-    ///   in memory. Adding or removing a node compiles the cluster again.
+    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a pod also renumbers the bound pods and the
+    ///   members of running gangs. A changed group takes a pass over all groups. Adding or removing a node compiles the
+    ///   cluster again.
     package mutating func take(_ snapshot: ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot)
         var facts = changes
@@ -175,15 +183,31 @@ package struct Placer: Sendable {
         self.gain = CapacityGain()
         let due = self.backlog.takeDue(podLimit: Self.retriedPodLimit)
         self.active.formUnion(due)
-        if !due.isEmpty || self.hasRetries { self.update(with: SnapshotChanges()) }
-        self.hasRetries = false
+        let held = self.overtakingWorkloads
+        self.heldRounds = held.isEmpty ? 0 : self.heldRounds + 1
+        self.active.subtract(held)
+        if !due.isEmpty || !held.isEmpty || self.hasRetries { self.update(with: SnapshotChanges()) }
+        self.hasRetries = !held.isEmpty
         var round = PlacementRound()
-        defer { self.settle(round) }
+        defer {
+            self.settle(round)
+            self.active.formUnion(held)
+        }
         guard !self.active.isEmpty else { return round.plan }
         self.trialCount += self.active.count
         round = try PlacementRound(
             Planner.prepared(self.state, following: self.fill.plan), self.configuration, atSeconds: now)
         return round.plan
+    }
+
+    /// The active workloads that have no capacity yet, and could take it from a due workload of higher priority.
+    private var overtakingWorkloads: [Workload] {
+        guard let priority = self.backlog.highestDuePriority, self.heldRounds < Self.heldRoundLimit else { return [] }
+        return self.active.filter { workload in
+            self.directory.unboundPods(of: workload).allSatisfy { pod in
+                pod.priority < priority && pod.nominatedNode == nil && self.plannedNodes[pod.key] == nil
+            }
+        }
     }
 
     /// Moves the workloads that got no capacity to the backlog.
@@ -195,11 +219,13 @@ package struct Placer: Sendable {
             if let pod, !pod.keepsOthersAway { self.gain.note(node) } else { self.gain.noteEverywhere() }
         }
         self.plannedNodes = round.nodes
-        for workload in self.active {
+        var patient: Set<Workload> = []
+        for key in round.patientPods where patient.count < Self.patientLimit {
+            if let pod = self.directory[unbound: key] { patient.insert(self.directory.workload(of: pod)) }
+        }
+        for workload in self.active.subtracting(patient) {
             let pods = self.directory.unboundPods(of: workload)
-            let isWaitedFor = pods.contains { pod in
-                round.nodes[pod.key] != nil || round.patientPods.contains(pod.key) || pod.nominatedNode != nil
-            }
+            let isWaitedFor = pods.contains { round.nodes[$0.key] != nil || $0.nominatedNode != nil }
             let pending = pods.filter { $0.schedulingPhase == .pending }
             guard !isWaitedFor, !pending.isEmpty else { continue }
             let isSpecial = pending.contains { pod in
