@@ -1,8 +1,12 @@
+import ClusterImport
+import Controller
 import FakeKubernetesAPI
 import Foundation
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
+import PlanReport
+import SchedulingModel
 import Synchronization
 import Testing
 
@@ -61,6 +65,37 @@ struct LivePlanTests {
             #expect(live.standardError == "")
         }
         #expect(self.server.withServer { $0.resourceVersion } == version)
+    }
+
+    @Test("is the JSON that the controller reports, including why a pool does not help", arguments: [false, true])
+    func sameAsController(hasPools: Bool) async throws {
+        try await self.fill()
+        let picky = Manifest.pod("picky", gpus: "\"8\"", more: #""nodeSelector":{"disk":"tape"},"#)
+        try await self.client.create(
+            try #require(JSONTree(parsing: picky)), in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: "ml"))
+        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
+            path: "../../examples/pools-spot.yaml"
+        )
+        .standardized
+        let planned = try await LivePlan(run: PlanRun(request: Manifest.json))
+            .respond(from: self.client, configurationFile: hasPools ? file.path : nil)
+        let settings =
+            hasPools
+            ? BerthConfiguration.read(Array(try Data(contentsOf: file)), file: file.path).configuration
+            : BerthConfiguration()
+        var options = ControllerOptions()
+        options.isDryRun = true
+        let controller = Controller(self.client, configuration: settings, options: options, journal: Journal { _ in })
+        let running = Task { try await controller.run() }
+        let patience = ContinuousClock.now + .seconds(1_200)
+        while await controller.report == nil, ContinuousClock.now < patience {
+            try await Task.sleep(for: .milliseconds(10))
+        }
+        let report = await controller.report
+        running.cancel()
+        _ = await running.result
+        #expect(report?.json() == planned.standardOutput)
+        #expect((report?.shortfall(of: PodKey(namespace: "ml", name: "picky")) != nil) == hasPools)
     }
 
     @Test("reads launches in progress, and buys nothing for the pods that they are for")

@@ -1,6 +1,7 @@
 import CapacityPlanner
 import ClusterImport
 import ControlLoop
+import Controller
 import KubernetesAPI
 import PlacementVerifier
 import PlanPage
@@ -160,19 +161,10 @@ struct PlanRun: Sendable {
         do throws(RefusedPlan) {
             let published = try self.oneTick(snapshot, pools, claims, settings, stranded: stranded)
             var report = PlanReport(
-                plan: published.plan, snapshot: published.snapshot, ignoredObjects: cluster.ignoredKinds)
-            let obstacles = PoolObstacles(pools: pools, snapshot: published.snapshot)
-            var purchases = obstacles.explaining(published.purchases ?? PurchasePlan())
-            let bought = Set(purchases.purchases.map(\.pool))
-            let full = Set(purchases.unserved.flatMap(\.fullPools).map(\.name))
-            // With discovered pools, list a pod that gets no node only if a pool is at its limit, or if the pool's
-            // machines are unsuitable for a reason other than their size.
-            if !found.isEmpty { purchases.unserved.removeAll { $0.fullPools.isEmpty && $0.lacksAmountsOnly } }
-            if !pools.isEmpty, found.isEmpty || !purchases.purchases.isEmpty || !purchases.unserved.isEmpty {
-                report.purchases = PurchaseReport(plan: purchases, hoursPerWeek: settings.capacity.hoursPerWeek)
-            }
-            report.newNodes = published.newNodes
-            report.startingNodes = published.startingNodes
+                published, settings: ReportSettings(settings, pools: pools), ignoredObjects: cluster.ignoredKinds)
+            if !found.isEmpty { report.purchases = report.purchases?.forFoundPools }
+            let bought = Set(published.purchases?.purchases.map(\.pool) ?? [])
+            let full = Set(published.purchases?.unserved.flatMap(\.fullPools).map(\.name) ?? [])
             let settings = [
                 InputDoubt.unusedSettings(findings, includesWarnings: true), FoundPool.doubt(found, bought),
                 FoundPool.closureDoubt(found, full),
@@ -297,6 +289,17 @@ extension InputDoubt {
     /// Whether the warning matters: missing pods are irrelevant if there is nothing to place.
     fileprivate func concerns(_ plan: Plan) -> Bool {
         self.code != .missingPods || !plan.assignments.isEmpty || !plan.pending.isEmpty
+    }
+}
+
+extension PurchaseReport {
+    /// The report for pools that the user did not configure; nil if it is empty. It lists a pod that gets no node only
+    /// if a pool is at its limit, or if the pool's machines are unsuitable for a reason other than their size.
+    fileprivate var forFoundPools: PurchaseReport? {
+        var plan = self.plan
+        plan.unserved.removeAll { $0.fullPools.isEmpty && $0.lacksAmountsOnly }
+        if plan.purchases.isEmpty, plan.unserved.isEmpty { return nil }
+        return PurchaseReport(plan: plan, hoursPerWeek: self.hoursPerWeek)
     }
 }
 

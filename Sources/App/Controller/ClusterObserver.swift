@@ -17,6 +17,8 @@ final class ClusterObserver {
     private var topology: Topology?
     private var surroundings = NodeSurroundings()
     private var poolFindingCount = 0
+    /// The pools that the loop was last given.
+    private var declaredPools: [NodePool] = []
     /// Pods whose condition says that they are pending, whether or not that is still true.
     private(set) var reportedAsPending: Set<PodKey> = []
 
@@ -30,6 +32,8 @@ final class ClusterObserver {
 
     /// The number of objects or fields in the cluster that cannot be used.
     var findingCount: Int { self.importer.findingCount + self.poolFindingCount }
+
+    var reportSettings: ReportSettings { ReportSettings(self.configuration, pools: self.declaredPools) }
 
     /// Returns the whole cluster on the first call, and the changes after that.
     ///
@@ -89,6 +93,7 @@ final class ClusterObserver {
     /// Stops buying: from now on the loop has no pools.
     func stopBuying() -> [Event] {
         self.buysNodes = false
+        self.declaredPools = []
         return [.poolsChanged([])]
     }
 
@@ -100,6 +105,7 @@ final class ClusterObserver {
             configuration: self.configuration, topology: topology, surroundings: self.surroundings
         ).pools()
         self.poolFindingCount = built.findings.count
-        return self.isDryRun ? built.pools : built.pools.filter { bought.contains($0.name) }
+        self.declaredPools = self.isDryRun ? built.pools : built.pools.filter { bought.contains($0.name) }
+        return self.declaredPools
     }
 }

@@ -9,16 +9,10 @@ extension Controller {
     func note(_ published: PublishedPlan) async {
         self.noteVerdict(of: published)
         guard published.isAccepted else { return }
-        let (metrics, hoursPerWeek) = (self.metrics, self.configuration.capacity.hoursPerWeek)
+        let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let report = await self.analysisThread.run {
             metrics.show(published.plan)
-            var report = PlanReport(plan: published.plan, snapshot: published.snapshot)
-            report.purchases = published.purchases.map { PurchaseReport(plan: $0, hoursPerWeek: hoursPerWeek) }
-            report.newNodes = published.newNodes
-            report.keptNodes = published.keptNodes
-            report.startingNodes = published.startingNodes
-            report.unbound = published.unbound
-            return report
+            return PlanReport(published, settings: settings)
         }
         guard published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }

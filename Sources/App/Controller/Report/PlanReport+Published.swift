@@ -1,0 +1,35 @@
+package import ClusterImport
+package import ControlLoop
+package import PlanReport
+package import SchedulingModel
+
+/// What a report needs besides the published plan.
+package struct ReportSettings: Sendable {
+    let hoursPerWeek: Double
+    let pools: [NodePool]
+
+    /// - Parameter pools: The pools that the loop was given.
+    package init(_ configuration: BerthConfiguration, pools: [NodePool]) {
+        self.hoursPerWeek = configuration.capacity.hoursPerWeek
+        self.pools = pools
+    }
+}
+
+extension PlanReport {
+    /// The report of a cycle, for both the controller and `berth plan`. A pure function, so any thread may call it.
+    ///
+    /// - Complexity: Besides indexing the plan, one trial per offering for each of up to 16 different pods that fit no
+    ///   offering.
+    package init(_ published: PublishedPlan, settings: ReportSettings, ignoredObjects: [String: Int] = [:]) {
+        self.init(plan: published.plan, snapshot: published.snapshot, ignoredObjects: ignoredObjects)
+        if !settings.pools.isEmpty {
+            let obstacles = PoolObstacles(pools: settings.pools, snapshot: published.snapshot)
+            self.purchases = PurchaseReport(
+                plan: obstacles.explaining(published.purchases ?? PurchasePlan()), hoursPerWeek: settings.hoursPerWeek)
+        }
+        self.newNodes = published.newNodes
+        self.keptNodes = published.keptNodes
+        self.startingNodes = published.startingNodes
+        self.unbound = published.unbound
+    }
+}
