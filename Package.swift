@@ -136,14 +136,36 @@ let package = Package(
                 "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport", "Primitives",
                 "SchedulingCycle", "SchedulingModel",
             ]),
+        module(
+            "CommandIO", on: .app,
+            imports: ["BerthSettings", "CZlib", "HTTPTransport", "PlanReport", "PrometheusClient"]),
+        module(
+            "Inspection", on: .app,
+            imports: [
+                "AuditLog", "BerthSettings", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
+                "CommandIO", "ControlLoop", "Controller", "GPUUsage", "HTTPTransport", "KubernetesAPI",
+                "KubernetesClient", "PlacementVerifier", "PlanPage", "PlanReport", "PrometheusClient",
+                "SchedulingCycle", "SchedulingModel",
+            ]),
+        module(
+            "Advising", on: .app,
+            imports: [
+                "BerthSettings", "ClusterImport", "CommandIO", "Controller", "HTTPServing", "KubernetesAPI",
+                "KubernetesClient", "PlanReport", "PrometheusClient", "SchedulingModel", "Services", "ServingAdvisor",
+            ]),
+        module(
+            "ControllerServices", on: .app,
+            imports: [
+                "CZlib", "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
+                "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
+                "PlanPage", "PlanReport", "PrometheusClient", "SchedulerExtender", "SchedulingModel", "Services",
+            ]),
         executable(
             "Berth", on: .app,
             imports: [
-                "AuditLog", "CZlib", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
-                "ControlLoop", "Controller", "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport",
-                "KubernetesAPI", "KubernetesClient", "PlacementVerifier", "PlanPage", "PlanReport", "PrometheusClient",
-                "SchedulerExtender", "SchedulingCycle", "SchedulingModel", "Services", "ServingAdvisor", "Simulation",
-                "TraceReplay",
+                "Advising", "AuditLog", "ClusterImport", "CommandIO", "Controller", "ControllerServices", "HTTPServing",
+                "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "ServingAdvisor", "Simulation",
+                "TraceReplay", "TraceRuns",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
 
@@ -156,6 +178,7 @@ let package = Package(
         module(
             "TraceReplay", on: .testing,
             imports: ["ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel"]),
+        module("TraceRuns", on: .testing, imports: ["CommandIO", "KubernetesAPI", "PlanReport", "TraceReplay"]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
@@ -169,10 +192,11 @@ let package = Package(
         tests(
             "BerthTests",
             imports: [
-                "AuditLog", "Berth", "ClusterImport", "ControlLoop", "Controller", "FakeAPIServerCommand",
-                "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
-                "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender", "SchedulingCycle",
-                "SchedulingModel", "ServingAdvisor", "TestSupport", "TraceReplay",
+                "Advising", "AuditLog", "Berth", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
+                "ControllerServices", "FakeAPIServerCommand", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport",
+                "Inspection", "KubernetesAPI", "KubernetesClient", "PlacementVerifier", "PlanReport",
+                "PrometheusClient", "SchedulerExtender", "SchedulingCycle", "SchedulingModel", "ServingAdvisor",
+                "TestSupport", "TraceReplay", "TraceRuns",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], exclude: ["KubeScheduler", "Openb", "SavedInputs"]),
         tests("CELTests", imports: ["CEL", "KubernetesAPI"]),

@@ -28,7 +28,7 @@ MODULES = {
                        "Primitives", "FoundationEssentials"},
     "Simulation": {"Core"},
     # `berth simulate` is a command of the product.
-    "Berth": FLOORS["App"] | {"Simulation", "TraceReplay"},
+    "Berth": FLOORS["App"] | {"Simulation", "TraceReplay", "TraceRuns"},
 }
 
 

@@ -5,7 +5,8 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Berth
+@testable import Advising
+@testable import CommandIO
 @testable import ServingAdvisor
 
 @Suite("berth advise", .longCalculation)

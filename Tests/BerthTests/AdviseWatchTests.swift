@@ -3,7 +3,8 @@ import Foundation
 import Synchronization
 import Testing
 
-@testable import Berth
+@testable import Advising
+@testable import CommandIO
 
 @Suite("berth advise --watch")
 struct AdviseWatchTests {

@@ -2,7 +2,8 @@ import AuditLog
 import KubernetesAPI
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 @Suite("berth audit")
 struct AuditRunTests {

@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// An invalid object, which is tested in a file together with a valid node and a valid pod.
 struct BadObject: Sendable, CustomTestStringConvertible {

@@ -1,7 +1,8 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 private let worlds = URL(filePath: #filePath).deletingLastPathComponent()
     .appending(path: "../../../shared/fixtures/dra").standardized

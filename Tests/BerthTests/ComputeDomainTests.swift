@@ -1,7 +1,8 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// Gangs whose pods claim channels of NVIDIA's ComputeDomains. Nodes have 4 GPUs of a device plugin and one channel
 /// each.

@@ -1,7 +1,8 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// kube-scheduler's rules about claimed devices. Node `a` has devices of the driver `gpu.example.com`; pods `p` and `q`
 /// claim some.

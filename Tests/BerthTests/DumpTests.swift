@@ -1,7 +1,8 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// The dump that the demo plans. The expected result was worked out by hand.
 @Suite("the checked-in dump of a real cluster")

@@ -7,7 +7,9 @@ import KubernetesClient
 import Synchronization
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import ControllerServices
+@testable import Inspection
 
 @Suite("berth explain")
 struct ExplainCommandTests {
@@ -50,7 +52,7 @@ struct ExplainCommandTests {
         ] as [(Int, String, Int, Int32)])
     func controller(status: Int, text: String, pending: Int, expected: Int32) async {
         let transport = OneAnswer(status, text, pending: pending)
-        let response = await ExplainCommand.ask(transport, "ml/p", at: "http://c")
+        let response = await RemoteExplanation.ask(transport, "ml/p", at: "http://c")
         #expect(transport.asked == ["GET /explain/ml/p"])
         #expect(response.status.rawValue == expected)
         #expect(response.standardOutput == (status == 200 ? text : ""))
@@ -65,7 +67,7 @@ struct ExplainCommandTests {
         ] as [(String, String?, String)])
     func target(subject: String, namespace: String?, expected: String) async {
         let transport = OneAnswer(200, "", pending: 0)
-        _ = await ExplainCommand.ask(transport, subject, in: namespace, at: "http://c")
+        _ = await RemoteExplanation.ask(transport, subject, in: namespace, at: "http://c")
         #expect(transport.asked == ["GET /explain/\(expected)"])
     }
 

@@ -11,6 +11,8 @@ import SchedulingModel
 import Testing
 
 @testable import Berth
+@testable import CommandIO
+@testable import ControllerServices
 
 @Suite("Bindings through the extender on the fake API server")
 struct ExtenderBinderTests {

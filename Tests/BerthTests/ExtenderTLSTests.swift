@@ -2,7 +2,8 @@ import Foundation
 import HTTPServing
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import ControllerServices
 
 @Suite("The extender's certificates")
 struct ExtenderTLSTests {

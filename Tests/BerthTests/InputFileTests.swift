@@ -2,7 +2,8 @@ import Foundation
 import ServingAdvisor
 import Testing
 
-@testable import Berth
+@testable import Advising
+@testable import CommandIO
 
 @Suite("input files")
 struct InputFileTests {

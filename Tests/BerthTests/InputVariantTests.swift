@@ -3,7 +3,8 @@ import KubernetesAPI
 import SchedulingModel
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// A way in which an exported file may be changed before `berth plan` reads it.
 struct InputVariant: Sendable, CustomTestStringConvertible {

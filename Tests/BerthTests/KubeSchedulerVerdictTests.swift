@@ -1,7 +1,8 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// Full clusters with the messages of a real kube-scheduler about each pod that it could not place.
 /// `KubeScheduler/README.md` describes the files.

@@ -4,7 +4,8 @@ import KubernetesAPI
 import KubernetesClient
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 @Suite(
     "berth plan of a running cluster, from the command line",

@@ -10,7 +10,8 @@ import SchedulingModel
 import Synchronization
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 @Suite("berth plan of a running cluster")
 struct LivePlanTests {

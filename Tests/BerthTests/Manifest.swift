@@ -1,7 +1,8 @@
 import ClusterImport
 import PlanReport
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// Small manifests as JSON text, and a way to run `berth plan` on them.
 enum Manifest {

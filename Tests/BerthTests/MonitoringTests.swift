@@ -25,7 +25,7 @@ struct MonitoringTests {
     static func exported() throws -> Set<String> {
         let sources = Self.root.appending(path: "Sources/App")
         var names: Set<String> = []
-        for module in ["Berth", "Controller", "SchedulerExtender"] {
+        for module in ["Advising", "Controller", "ControllerServices", "SchedulerExtender"] {
             let folder = sources.appending(path: module)
             let files = FileManager.default.enumerator(at: folder, includingPropertiesForKeys: nil)
             for case let file as URL in files ?? .init() where file.pathExtension == "swift" {

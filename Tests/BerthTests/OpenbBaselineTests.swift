@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import TraceReplay
 
-@testable import Berth
+@testable import CommandIO
 
 /// Runs two traces of the benchmark, each with another seed: the baselines reproduce the published figures, and Berth's
 /// policy is better.

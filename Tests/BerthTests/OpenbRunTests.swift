@@ -1,7 +1,8 @@
 import Foundation
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import TraceRuns
 
 /// `berth simulate openb` from files to text.
 @Suite("berth simulate openb")

@@ -2,7 +2,8 @@ import PlacementVerifier
 import SchedulingModel
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 @testable import SchedulingCycle
 
 @Suite("berth plan, from bytes to bytes")

@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// A cluster whose GPUs are all in use, with a Karpenter NodePool that could add more.
 @Suite("why a pool of the cluster does not help")

@@ -1,7 +1,8 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 @Suite("What berth plan buys from limited pools and TPU slices")
 struct PoolPurchaseTests {

@@ -5,7 +5,8 @@ import ServingAdvisor
 import Synchronization
 import Testing
 
-@testable import Berth
+@testable import Advising
+@testable import CommandIO
 
 /// A Prometheus with one request counter, one request rate, and the `up` metric.
 private struct SmallPrometheus: HTTPTransport {

@@ -1,7 +1,8 @@
 import Foundation
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// Pods whose constraints, not only their number of GPUs, determine which nodes are needed.
 @Suite("berth plan buys the nodes that the pods' constraints require")

@@ -1,7 +1,8 @@
 import Foundation
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 @Suite("Purchases in berth plan")
 struct PurchasesTests {

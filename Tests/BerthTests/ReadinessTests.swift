@@ -8,7 +8,8 @@ import SchedulerExtender
 import SchedulingModel
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import ControllerServices
 
 @Suite("Readiness")
 struct ReadinessTests {

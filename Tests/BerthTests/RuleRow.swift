@@ -1,7 +1,8 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// A small cluster whose plan depends on one rule of kube-scheduler.
 struct RuleRow: Sendable, CustomTestStringConvertible {

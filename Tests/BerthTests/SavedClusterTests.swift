@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// Small clusters from public bug reports and from the tests of other schedulers. Each is a folder of `SavedInputs`.
 @Suite("Clusters as people have them")

@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// Files with mistakes that occur when people save, copy or edit exports.
 @Suite("exported files with common mistakes")

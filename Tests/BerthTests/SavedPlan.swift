@@ -1,7 +1,8 @@
 import Foundation
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 /// The answer of `berth plan` to files in one folder of `SavedInputs`.
 struct SavedPlan {

@@ -2,7 +2,8 @@ import Foundation
 import Testing
 import TraceReplay
 
-@testable import Berth
+@testable import CommandIO
+@testable import TraceRuns
 
 @Suite("Traces of spot capacity")
 struct SpotTraceTests {

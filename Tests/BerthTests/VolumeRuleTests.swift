@@ -1,7 +1,7 @@
 import FoundationEssentials
 import Testing
 
-@testable import Berth
+@testable import CommandIO
 
 /// kube-scheduler's rules about pod placement, volumes and node features, on nodes `a` and `b` with pods `p`, `q` and
 /// `r`.

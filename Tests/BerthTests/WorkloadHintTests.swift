@@ -1,6 +1,7 @@
 import Testing
 
-@testable import Berth
+@testable import CommandIO
+@testable import Inspection
 
 @Suite("Hints of berth plan about pending workloads")
 struct WorkloadHintTests {

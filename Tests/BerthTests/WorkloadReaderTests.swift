@@ -4,7 +4,9 @@ import Foundation
 import ServingAdvisor
 import Testing
 
+@testable import Advising
 @testable import Berth
+@testable import CommandIO
 
 @Suite("Reading a service's needs from manifests")
 struct WorkloadReaderTests {

@@ -1,5 +1,7 @@
 import ArgumentParser
 import AuditLog
+import CommandIO
+import Inspection
 
 /// `berth audit`: where pods ran, when, and who decided it, from the controller's log.
 struct AuditCommand: ParsableCommand {

@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandIO
 import Controller
 
 @main
@@ -17,3 +18,5 @@ struct Berth: AsyncParsableCommand {
         await self.main(nil)
     }
 }
+
+extension OutputFormat: ExpressibleByArgument {}

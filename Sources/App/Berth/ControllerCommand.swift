@@ -1,9 +1,7 @@
 import ArgumentParser
-import ClusterImport
-import Controller
-import FoundationEssentials
+import CommandIO
+import ControllerServices
 import HTTPServing
-import KubernetesAPI
 import KubernetesClient
 
 /// `berth controller`: parses the arguments. `ControllerRun` does the work.
@@ -75,8 +73,13 @@ struct ControllerCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
+        let request = ControllerRun.Request(
+            configurationFile: self.configurationFile, kubeconfig: self.kubeconfig, context: self.context,
+            extenderListen: self.extenderListen, extenderTLS: self.extenderTLS,
+            extenderAnyClient: self.extenderAnyClient, extenderBind: self.extenderBind, httpListen: self.httpListen,
+            portsFile: self.portsFile, leaseNamespace: self.leaseNamespace, dryRun: self.dryRun)
         do {
-            try await ControllerRun(self).run()
+            try await ControllerRun(request).run()
         } catch let error as KubernetesError {
             Terminal.writeError("berth: cannot access the cluster: \(error)\n")
             throw ExitCode(ExitStatus.unavailable.rawValue)
@@ -87,22 +90,5 @@ struct ControllerCommand: AsyncParsableCommand {
             Terminal.writeError("berth: \(error)\n")
             throw ExitCode(ExitStatus.badInput.rawValue)
         }
-    }
-}
-
-struct ListenAddress: Equatable {
-    let host: String
-    let port: Int
-
-    /// Parses `HOST:PORT`, `[::1]:PORT`, or `:PORT` for all addresses.
-    init?(_ text: String) {
-        guard let colon = text.lastIndex(of: ":"), let port = UInt16(text[text.index(after: colon)...]) else {
-            return nil
-        }
-        var host = text[..<colon]
-        if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
-        guard !host.contains("[") else { return nil }
-        self.host = host.isEmpty ? "0.0.0.0" : String(host)
-        self.port = Int(port)
     }
 }

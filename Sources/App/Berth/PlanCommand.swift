@@ -1,5 +1,7 @@
 import ArgumentParser
+import CommandIO
 import FoundationEssentials
+import Inspection
 import KubernetesAPI
 
 /// `berth plan`: parses the arguments. `PlanRun` does the work.
@@ -137,18 +139,4 @@ struct PlanCommand: AsyncParsableCommand {
     }
 }
 
-/// The output formats of `berth plan`.
-enum PlanFormat: String, ExpressibleByArgument, CaseIterable, Sendable {
-    case table
-    case wide
-    case json
-    case yaml
-    case name
-    case html
-}
-
-/// The output formats of simulations.
-enum OutputFormat: String, ExpressibleByArgument, CaseIterable, Sendable {
-    case table
-    case json
-}
+extension PlanFormat: ExpressibleByArgument {}

@@ -1,8 +1,6 @@
 import ArgumentParser
-import ClusterImport
-import ClusterReading
-import KubernetesAPI
-import KubernetesClient
+import CommandIO
+import Inspection
 
 /// `berth pools`: prints the pools found in a cluster as a `berth.yaml`.
 struct PoolsCommand: AsyncParsableCommand {
@@ -30,33 +28,7 @@ struct PoolsCommand: AsyncParsableCommand {
     var context: String?
 
     func run() async throws {
-        throw Terminal.write(self.files.isEmpty ? await self.respondFromCluster() : self.respondFromFiles())
-    }
-
-    private func respondFromFiles() -> CommandResponse {
-        var objects: [ManifestObject] = []
-        var findings: [Finding] = []
-        do throws(InputError) {
-            for path in self.files {
-                for file in try InputFile.paths(at: path) {
-                    let contents = ManifestReader.read(try InputFile(readingFrom: file).bytes, file: file)
-                    objects += contents.objects
-                    findings += contents.findings
-                }
-            }
-        } catch { return .failed(.badInput, ["error: \(error)"]) }
-        if objects.isEmpty { return PlanRun.refused(findings) }
-        return Self.response(to: objects)
-    }
-
-    private func respondFromCluster() async -> CommandResponse {
-        do throws(KubernetesError) {
-            let client = try ClusterAccess.find(kubeconfig: self.kubeconfig, context: self.context).client()
-            return Self.response(to: try await client.list(.nodes).objects + PoolSources(client).objects())
-        } catch { return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"]) }
-    }
-
-    static func response(to objects: [ManifestObject]) -> CommandResponse {
-        CommandResponse(standardOutput: FoundPool.yaml(FoundPool.all(in: objects)), status: .success)
+        let run = PoolsRun(files: self.files, kubeconfig: self.kubeconfig, context: self.context)
+        throw Terminal.write(await run.respond())
     }
 }

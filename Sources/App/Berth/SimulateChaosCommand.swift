@@ -1,4 +1,5 @@
 import ArgumentParser
+import CommandIO
 import Simulation
 
 /// `berth simulate chaos`: runs the control loop in simulated clusters with faults, one for each seed.

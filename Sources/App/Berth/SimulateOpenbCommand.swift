@@ -1,4 +1,6 @@
 import ArgumentParser
+import CommandIO
+import TraceRuns
 
 /// `berth simulate openb`: parses the arguments. `OpenbRun` does the work.
 struct SimulateOpenbCommand: ParsableCommand {

@@ -1,5 +1,7 @@
 import ArgumentParser
+import CommandIO
 import TraceReplay
+import TraceRuns
 
 /// `berth simulate spot`: parses the arguments. `SpotRun` does the work.
 struct SimulateSpotCommand: ParsableCommand {

@@ -153,3 +153,8 @@ struct FixedAuthorization: CredentialSource {
 
     func renew() async -> Bool { false }
 }
+
+extension ClusterAccess {
+    /// The name of the context; nil inside a pod, which has none.
+    package var clusterTitle: String? { self.title == Self.inClusterTitle ? nil : self.title }
+}

@@ -1,0 +1,172 @@
+import CommandIO
+import SchedulingModel
+import ServingAdvisor
+
+/// The text output of `berth advise`. The JSON output is in `AdviceReport+JSON.swift`.
+struct AdviceReport {
+    /// Nil if the command is only about training.
+    var advice: Advice?
+    let workload: Workload
+    var training: TrainingReport
+    var traffic: LoadedTraffic?
+    /// The workload values that the user did not give, grouped by the object, file or metrics they were read from.
+    var sources: [ValueSource] = []
+    var simulated: SimulatedPool?
+
+    var table: String {
+        var sections: [[String]] = []
+        if let advice {
+            sections.append(self.trafficLines(advice.traffic))
+            sections.append(["Recommendation"] + self.recommendations(advice).map { "  " + $0 })
+            sections.append(["Options"] + Self.optionRows(advice) + self.unlikeGPUs(advice))
+        }
+        if !self.training.jobs.isEmpty { sections.append(["Training"] + self.training.lines) }
+        if let advice {
+            sections.append(["Decision criteria"] + AdviceQuestions(advice: advice, workload: self.workload).lines)
+            if !advice.assumptions.isEmpty {
+                sections.append(
+                    ["Assumed, because neither the options nor the file set it"]
+                        + advice.assumptions.map { self.sentence($0, advice) })
+            }
+        }
+        if let simulated { sections.append(["The simulated nodes, as berth.yaml", "", simulated.yaml]) }
+        let text = sections.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+        return text.hasSuffix("\n") ? text : text + "\n"
+    }
+
+    func trafficLines(_ traffic: TrafficFigures) -> [String] {
+        var lines = [
+            "Traffic: \(NumberText.number(traffic.requestCount, 0)) requests in \(NumberText.duration(Double(traffic.durationSeconds))), "
+                + "\(NumberText.number(traffic.requestsPerSecond, 2)) a second on average and "
+                + "\(NumberText.number(traffic.peakRequestsPerSecond, 2)) in the busiest 15 s"
+        ]
+        if let source = self.traffic?.source { lines.append("Counted by \(source)") }
+        lines += self.sources.map { source in
+            let values = source.values.map { "\($0.value.rawValue) \(NumberText.number($0.amount, 3))" }
+            return "From \(source.title): \(values.joined(separator: ", "))"
+        }
+        if let interval = self.traffic?.traffic.intervalSeconds, interval > 1 {
+            lines.append(
+                "Counts of \(NumberText.duration(Double(interval))) are spread evenly with smooth transitions; "
+                    + "shorter peaks are not visible")
+        }
+        if traffic.durationSeconds < 7 * 86_400 {
+            lines.append("The sample is shorter than a week; the monthly figures assume that all traffic is like it")
+        }
+        return lines
+    }
+
+    /// The recommendation for the service, then the rates at which it changes, then the total with training.
+    func recommendations(_ advice: Advice) -> [String] {
+        var lines = [self.recommendation(advice)] + Self.sentences(advice.turningPoints)
+        if !self.training.jobs.isEmpty, let cost = self.training.dollarsPerMonth, let chosen = advice.chosen,
+            let serving = chosen.figures?.dollarsPerMonth
+        {
+            lines.append(
+                "Together $\(NumberText.number(cost + serving, 2)) a month: training on \(self.training.place), "
+                    + "the service on \(chosen.name).")
+        }
+        return lines
+    }
+
+    // MARK: Recommendation
+
+    func recommendation(_ advice: Advice) -> String {
+        guard let chosen = advice.chosen, let figures = chosen.figures else {
+            return "No option can run this service; see the reasons below."
+        }
+        let target = NumberText.seconds(self.workload[.latencySeconds])
+        let cost = "$\(NumberText.number(figures.dollarsPerMonth, 2)) a month"
+        return advice.meetsLatency
+            ? "\(chosen.name), \(cost): the cheapest option that answers 99 % of the requests within \(target)."
+            : "\(chosen.name), \(cost): no option answers 99 % of the requests within \(target), and this is the fastest."
+    }
+
+    /// One sentence for each turning point, a request rate at which the recommendation changes. Two points within 5 %
+    /// of each other that name the same option share a sentence.
+    static func sentences(_ points: [TurningPoint]) -> [String] {
+        guard points.count == 2, points[0].option == points[1].option,
+            abs(points[0].requestsPerSecond / points[1].requestsPerSecond - 1) < 0.05
+        else { return points.map(Self.sentence) }
+        return ["The choice is close: with slightly more or less traffic, \(points[0].option) is the better one."]
+    }
+
+    static func sentence(_ point: TurningPoint) -> String {
+        "\(point.isAbove ? "Above" : "Below") \(NumberText.number(point.requestsPerSecond, point.requestsPerSecond < 0.1 ? 3 : 2)) requests a second on average, "
+            + "\(point.option) is the better choice."
+    }
+
+    // MARK: Options
+
+    private static func optionRows(_ advice: Advice) -> [String] {
+        let header = ["OPTION", "$/MONTH", "$/MILLION", "P50", "P99", "COLD STARTS", "GPU USE", "NODES AT THE PEAK"]
+        let rows = advice.options.compactMap { option -> [String]? in
+            guard let figures = option.figures else { return nil }
+            let nodes = figures.nodes.map {
+                "\($0.peakNodes) \($0.offering.instanceType) for \($0.peakReplicas) replica\($0.peakReplicas == 1 ? "" : "s")"
+                    + ($0.isAtLimit ? ", the pool's limit" : "")
+            }
+            return [
+                option.name, NumberText.number(figures.dollarsPerMonth, 2),
+                NumberText.number(figures.dollarsPerMillion, 2),
+                NumberText.seconds(figures.latency.quantile(0.5)), NumberText.seconds(figures.latency.quantile(0.99)),
+                NumberText.percent(figures.latency.coldShare), figures.gpuUse.map(NumberText.percent) ?? "-",
+                nodes ?? "-",
+            ]
+        }
+        let lines = TextTable.lines(header, rows, lastIsText: true)
+        let refused = advice.options.compactMap { option -> String? in
+            guard case .cannotRun(let refusal) = option.outcome else { return nil }
+            return "  \(option.name): not possible, \(Self.text(refusal))"
+        }
+        return lines + refused
+    }
+
+    /// A note that request times differ between GPU types, which the simulation cannot know.
+    private func unlikeGPUs(_ advice: Advice) -> [String] {
+        guard self.workload.machine == nil, self.workload[.gpuMemory] > 0 else { return [] }
+        let machines = advice.options.compactMap { $0.figures?.nodes?.offering.instanceType }
+        let families = Set(machines.map { $0.prefix { $0 != "." && $0 != "-" } })
+        guard families.count > 1 else { return [] }
+        return [
+            "  \(Set(machines).sorted().joined(separator: " and ")) have different GPUs, and requests are assumed to be equally "
+                + "fast on each; set --machine to the one on which you measured them"
+        ]
+    }
+
+    static func text(_ refusal: Refusal) -> String {
+        switch refusal {
+        case .limit(let what, let unit, let needed, let most):
+            "\(what): \(NumberText.number(needed, 0))\(unit.isEmpty ? "" : " \(unit)") needed, and the limit is \(NumberText.number(most, 0))"
+        case .noGPU: "the platform has no GPUs"
+        case .noCustomDrivers: "the platform does not support custom drivers"
+        case .sharedMachines: "its machines are shared with other customers"
+        case .noPrice: "the catalogue has no price for it"
+        case .notSold: "the machine types of the pools have no known price for this capacity type"
+        case .noMachineFits: "no machine type of the pools is large enough for a replica"
+        case .noSteadyPart: "the traffic has no steady part that keeps a whole replica busy"
+        case .noPartner: "it needs both Kubernetes and a serverless platform, and one of them cannot run the workload"
+        }
+    }
+
+    // MARK: Assumptions
+
+    func sentence(_ assumption: Assumption, _ advice: Advice) -> String {
+        let changes = assumption.changes.map { change in
+            let miss = change.meetsLatency ? "" : " (misses the latency target)"
+            let outcome =
+                change.option.map { "\($0), $\(NumberText.number(change.dollarsPerMonth, 2))\(miss)" }
+                ?? "no option can run it"
+            return "with \(NumberText.number(change.value, 3)): \(outcome)"
+        }
+        let isStable = assumption.changes.allSatisfy {
+            $0.option == advice.chosen?.name && $0.meetsLatency == advice.meetsLatency
+        }
+        return "  \(assumption.value.rawValue) \(NumberText.number(assumption.assumed, 3))  "
+            + (isStable ? "same recommendation " : "matters: ") + changes.joined(separator: "; ")
+    }
+}
+
+extension Advice {
+    var chosen: ServingOption? { self.recommended.map { self.options[$0] } }
+}

@@ -1,0 +1,56 @@
+import ArgumentParser
+import CommandIO
+import FoundationEssentials
+import Inspection
+
+/// `berth usage`: prints the measured GPU utilization of a cluster.
+struct UsageCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "usage",
+        abstract:
+            "Shows GPU utilization by namespace, gang and pool, and which workloads hold idle GPUs.",
+        discussion: """
+            Reads dcgm-exporter's metrics from Prometheus, and nodes and pods from the cluster. Changes nothing.
+
+              berth usage --prometheus http://127.0.0.1:9090
+              berth usage --config berth.yaml --hours 168 -o json
+
+            Exit codes: 0 done, 64 usage, 65 bad input, 69 Prometheus or the cluster cannot be read.
+            """)
+
+    @OptionGroup var prometheus: PrometheusOptions
+
+    @Option(help: "Number of hours to look back.")
+    var hours = 24
+
+    @Option(name: .customLong("config"), help: "A berth.yaml with Prometheus' address, pools and prices.")
+    var configurationFile: String?
+
+    @Option(
+        name: [.customShort("f"), .customLong("filename")], parsing: .upToNextOption,
+        help: "Nodes and pods from files, folders or - for standard input, in place of the running cluster.")
+    var files: [String] = []
+
+    @Option(help: "The kubeconfig, in place of $KUBECONFIG and ~/.kube/config.")
+    var kubeconfig: String?
+
+    @Option(help: "The kubeconfig's context, in place of its current one.")
+    var context: String?
+
+    @Option(name: .shortAndLong, help: "What to print.")
+    var output: OutputFormat = .table
+
+    func validate() throws {
+        guard (1...8760).contains(self.hours) else {
+            throw ValidationError("--hours: found \(self.hours), expected 1 to 8760")
+        }
+    }
+
+    func run() async throws {
+        let run = UsageRun(
+            prometheus: self.prometheus.settings(besides:), hours: self.hours,
+            configurationFile: self.configurationFile,
+            files: self.files, kubeconfig: self.kubeconfig, context: self.context, output: self.output)
+        throw Terminal.write(await run.respond(atSeconds: Int64(Date().timeIntervalSince1970)))
+    }
+}

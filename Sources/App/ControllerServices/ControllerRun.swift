@@ -1,0 +1,194 @@
+import CloudProviders
+import ClusterImport
+import CommandIO
+import ControlLoop
+import Controller
+import FoundationEssentials
+import HTTPServing
+import KubernetesAPI
+import KubernetesClient
+import SchedulerExtender
+import SchedulingModel
+import Services
+import Synchronization
+
+/// Runs the controller, its HTTP pages and the extender until a signal arrives.
+package struct ControllerRun {
+    /// The options of `berth controller`, whose help describes them.
+    package struct Request {
+        let configurationFile: String?
+        let kubeconfig: String?
+        let context: String?
+        let extenderListen: String?
+        let extenderTLS: String?
+        let extenderAnyClient: Bool
+        let extenderBind: Bool
+        let httpListen: String
+        let portsFile: String?
+        let leaseNamespace: String?
+        let dryRun: Bool
+
+        package init(
+            configurationFile: String?, kubeconfig: String?, context: String?, extenderListen: String?,
+            extenderTLS: String?, extenderAnyClient: Bool, extenderBind: Bool, httpListen: String, portsFile: String?,
+            leaseNamespace: String?, dryRun: Bool
+        ) {
+            self.configurationFile = configurationFile
+            self.kubeconfig = kubeconfig
+            self.context = context
+            self.extenderListen = extenderListen
+            self.extenderTLS = extenderTLS
+            self.extenderAnyClient = extenderAnyClient
+            self.extenderBind = extenderBind
+            self.httpListen = httpListen
+            self.portsFile = portsFile
+            self.leaseNamespace = leaseNamespace
+            self.dryRun = dryRun
+        }
+    }
+
+    private let request: Request
+
+    package init(_ request: Request) { self.request = request }
+
+    package func run() async throws {
+        var settings = try self.settings()
+        let access = try ClusterAccess.find(kubeconfig: self.request.kubeconfig, context: self.request.context)
+        let journal = Journal { Terminal.writeError($0 + "\n") }
+        let client = try access.client()
+        let search = settings.findsPools ? PoolSearch(client, journal) : nil
+        settings.pools = await search?.news() ?? settings.pools
+        let buying = await ConfiguredBuying(&settings, client, journal)
+        let extender = self.request.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)
+        let controller = Controller(
+            client, configuration: settings, options: self.options(access, buying), journal: journal)
+        let feed = extender.map {
+            ExtenderFeed($0, from: controller, client: self.request.dryRun ? nil : client, journal)
+        }
+        let pages = ControllerPages(controller: controller, extender: extender, title: access.clusterTitle)
+        let ports = PortsFile(
+            path: self.request.portsFile, isComplete: extender == nil ? ["http"] : ["http", "extender"])
+        // Services stop in reverse order, so the controller releases the lease before the servers close their
+        // connections.
+        var services: [any Service] = []
+        if let address = ListenAddress(self.request.httpListen) {
+            services.append(
+                HTTPServer(.init(host: address.host, port: address.port), onReady: { ports.note("http", $0) }) {
+                    await pages.answer($0)
+                })
+        }
+        if let extender, let address = self.request.extenderListen.flatMap(ListenAddress.init) {
+            let configuration = HTTPServerConfiguration(
+                host: address.host, port: address.port,
+                tls: try self.request.extenderTLS.map {
+                    try Self.tls(in: $0, anyClient: self.request.extenderAnyClient)
+                })
+            let calls = ExtenderCalls(
+                extender: extender, metrics: controller.metrics,
+                binder: self.request.extenderBind ? ExtenderBinder(client: client) : nil)
+            services.append(
+                HTTPServer(configuration, onReady: { ports.note("extender", $0) }) { await calls.answer($0) })
+        }
+        services.append(PortsService(ports: ports, pages: pages))
+        if let feed { services.append(feed) }
+        services.append(ControllerService(controller: controller))
+        if let buying {
+            services.append(
+                SupplyService(
+                    buying: buying, search: search, settings: settings, controller: controller, journal: journal))
+        }
+        if let queue = buying?.providers.now.notices {
+            services.append(NoticeService(queue: queue, controller: controller, journal: journal))
+        }
+        if let prometheus = settings.prometheus {
+            let pools = NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools
+            services.append(
+                UsageService(
+                    client: try prometheus.client(), controller: controller, prices: NodePrices(pools), journal: journal
+                ))
+        }
+        try await ServiceGroup(services).runUntilSignal()
+    }
+
+    private func settings() throws -> BerthConfiguration {
+        guard let path = self.request.configurationFile else { return BerthConfiguration() }
+        let file = try InputFile(readingFrom: path)
+        let read = BerthConfiguration.read(file.bytes, file: file.name)
+        for finding in read.findings { Terminal.writeError("\(finding.severity.rawValue): \(finding)\n") }
+        // Errors are fatal, because a default in place of the intended setting might evict pods or buy nodes.
+        let errors = read.findings.filter { $0.severity == .error }
+        if let first = errors.first {
+            let place = first.field.map { "\($0): " } ?? ""
+            throw InputError(path: path, found: place + first.found, expected: first.expected)
+        }
+        return read.configuration
+    }
+
+    private func options(_ access: ClusterAccess, _ buying: ConfiguredBuying?) -> ControllerOptions {
+        var options = ControllerOptions()
+        options.capacity = buying?.options
+        options.isDryRun = self.request.dryRun
+        let isOwn = access.title == ClusterAccess.inClusterTitle
+        options.leaseNamespace = self.request.leaseNamespace ?? (isOwn ? access.namespace : "berth-system")
+        let host = ProcessInfo.processInfo.environment["HOSTNAME"] ?? "berth"
+        options.identity = "\(host)_\(UUID().uuidString)"
+        return options
+    }
+
+    /// Clients need a certificate signed by the folder's `ca.crt`, unless `anyClient` is set.
+    static func tls(in folder: String, anyClient: Bool) throws -> HTTPServerConfiguration.TLS {
+        .init(
+            certificateChain: try InputFile.bytes(readingFrom: "\(folder)/tls.crt"),
+            key: try InputFile.bytes(readingFrom: "\(folder)/tls.key"),
+            clientAuthorities: anyClient ? nil : try InputFile.bytes(readingFrom: "\(folder)/ca.crt"))
+    }
+}
+
+/// Runs the controller until shutdown begins.
+private struct ControllerService: Service {
+    let controller: Controller
+
+    func run() async throws { try await self.controller.run() }
+}
+
+/// Writes the ports in use to `--ports-file`, once they are known and the controller and the extender are ready.
+final class PortsFile: Sendable {
+    private let path: String?
+    private let wanted: Set<String>
+    private let ports = Mutex<[String: Int]>([:])
+
+    init(path: String?, isComplete wanted: Set<String>) {
+        self.path = path
+        self.wanted = wanted
+    }
+
+    func note(_ name: String, _ port: Int) { self.ports.withLock { $0[name] = port } }
+
+    /// Writes the file if everything is ready. Returns false if the caller must try again later.
+    func write(ifReady isReady: Bool) -> Bool {
+        guard let path = self.path else { return true }
+        let known = self.ports.withLock { $0 }
+        guard isReady, Set(known.keys) == self.wanted else { return false }
+        let tree = JSONTree.object(known.sorted { $0.key < $1.key }.map { .init($0.key, .integer(Int64($0.value))) })
+        // The file is written atomically, because another process may be waiting to read it.
+        do {
+            try Data(tree.bytes).write(to: URL(filePath: path), options: .atomic)
+        } catch {
+            Terminal.writeError("berth: \(path): the ports file could not be written\n")
+        }
+        return true
+    }
+}
+
+private struct PortsService: Service {
+    let ports: PortsFile
+    let pages: ControllerPages
+
+    func run() async throws {
+        while !Task.isCancelled, !self.ports.write(ifReady: await self.pages.isReady) {
+            try? await Task.sleep(for: .milliseconds(50))
+        }
+        // Keep running: the service group stops all services as soon as one of them returns.
+        await Task.untilCancelled()
+    }
+}

@@ -1,0 +1,92 @@
+import CloudProviders
+import ClusterImport
+import ClusterReading
+package import CommandIO
+import FoundationEssentials
+import HTTPTransport
+import KubernetesAPI
+import KubernetesClient
+
+/// `berth plan` for a running cluster, from a kubeconfig or from inside a pod. It only reads.
+package struct LivePlan {
+    var run: PlanRun
+    var kubeconfig: String?
+    var context: String?
+
+    package init(run: PlanRun, kubeconfig: String? = nil, context: String? = nil) {
+        self.run = run
+        self.kubeconfig = kubeconfig
+        self.context = context
+    }
+
+    package func respond(configurationFile: String?) async -> CommandResponse {
+        do throws(KubernetesError) {
+            let access = try ClusterAccess.find(kubeconfig: self.kubeconfig, context: self.context)
+            self.run.progress("connecting to \(access.title) (\(access.server.server))")
+            var live = self
+            live.run.request.title = access.clusterTitle
+            live.run.request.explainNamespace = self.run.request.explainNamespace ?? access.namespace
+            return try await live.respond(from: try access.client(), configurationFile: configurationFile)
+        } catch {
+            return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
+        }
+    }
+
+    func respond(
+        from client: KubernetesClient, configurationFile: String? = nil
+    ) async throws(KubernetesError) -> CommandResponse {
+        var file: InputFile?
+        do throws(InputError) {
+            if let configurationFile { file = try InputFile(readingFrom: configurationFile) }
+        } catch {
+            return .failed(.badInput, ["error: \(error)"])
+        }
+        var findings: [Finding] = []
+        guard let written = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
+        let readsClaims = file != nil && (written.findsPools || !written.pools.isEmpty)
+        var read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
+        if written.findsPools { read.objects += await PoolSources(client).objects() }
+        let (settings, problems) = await Self.completing(written, from: client)
+        let warnings = problems.map { "warning: \($0)" }
+        if self.run.request.isStrict, !warnings.isEmpty { return .failed(.badInput, warnings) }
+        var response = self.run.respond(
+            to: read.objects, findings + read.findings, settings,
+            doubts: [InputDoubt.unusedSettings(findings)].compactMap(\.self), listed: read.listed)
+        response.standardError = warnings.map { $0 + "\n" }.joined() + response.standardError
+        return response
+    }
+
+    /// Prints each new plan until the output is closed.
+    package func watch(
+        configurationFile: String?, clearsScreen: Bool, print: @escaping @Sendable (String) -> Bool
+    ) async -> CommandResponse {
+        do {
+            let access = try ClusterAccess.find(kubeconfig: self.kubeconfig, context: self.context)
+            self.run.progress("connecting to \(access.title) (\(access.server.server))")
+            let client = try access.client()
+            var findings: [Finding] = []
+            let file = try configurationFile.map { try InputFile(readingFrom: $0) }
+            guard let settings = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
+            Terminal.writeError(PlanRun.text(of: findings))
+            let watch = PlanWatch(run: self.run, clearsScreen: clearsScreen)
+            try await watch.follow(client, settings: settings, print: print)
+            return CommandResponse(status: .success)
+        } catch let error as InputError {
+            return .failed(.badInput, ["error: \(error)"])
+        } catch {
+            return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
+        }
+    }
+
+    /// Adds to the pools what their Cluster API node groups report about their machines, as the controller does. Cloud
+    /// providers are not queried, because that needs credentials.
+    private static func completing(
+        _ configuration: BerthConfiguration, from client: KubernetesClient
+    ) async -> (configuration: BerthConfiguration, problems: [String]) {
+        var asked = configuration
+        asked.aws = nil
+        asked.pools.removeAll { if case .clusterAPI = $0.provider { false } else { true } }
+        let providers = await NodePoolProviders(asked, in: ProviderEnvironment(kubernetes: client))
+        return await providers.completing(configuration)
+    }
+}

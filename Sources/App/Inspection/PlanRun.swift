@@ -1,0 +1,332 @@
+import CapacityPlanner
+import ClusterImport
+package import CommandIO
+import ControlLoop
+import Controller
+import KubernetesAPI
+import PlacementVerifier
+import PlanPage
+package import PlanReport
+import SchedulingCycle
+import SchedulingModel
+
+/// Runs `berth plan`: reads the input and returns the text to print.
+package struct PlanRun: Sendable {
+    package struct Request: Sendable {
+        var output = PlanFormat.table
+        /// The name of a pod or group to explain, in a form that `PlanReport.subjects(called:in:)` accepts.
+        var explain: String?
+        /// The namespace in which to look for `explain` if that name has no namespace; nil for all namespaces.
+        var explainNamespace: String?
+        /// The name of the cluster.
+        var title: String?
+        var demandNamespace: String?
+        var isStrict = false
+        var style = TableStyle()
+        /// The time for which to plan, in seconds since 1970. Deadlines and schedules depend on it.
+        var atSeconds: Int64 = 0
+
+        package init(
+            output: PlanFormat = .table, explain: String? = nil, explainNamespace: String? = nil, title: String? = nil,
+            demandNamespace: String? = nil, isStrict: Bool = false, style: TableStyle = TableStyle(),
+            atSeconds: Int64 = 0
+        ) {
+            self.output = output
+            self.explain = explain
+            self.explainNamespace = explainNamespace
+            self.title = title
+            self.demandNamespace = demandNamespace
+            self.isStrict = isStrict
+            self.style = style
+            self.atSeconds = atSeconds
+        }
+    }
+
+    var request: Request
+    /// Called with a description at the start of each step.
+    var progress: @Sendable (String) -> Void = { _ in }
+
+    package init(request: Request, progress: @escaping @Sendable (String) -> Void = { _ in }) {
+        self.request = request
+        self.progress = progress
+    }
+
+    // MARK: Reading
+
+    /// Plans from files. An unreadable path ends the run with exit code 65, because a plan without one of the requested
+    /// files would be misleading.
+    package func respond(toFilesAt paths: [String], configurationFile: String?) -> CommandResponse {
+        var files: [InputFile] = []
+        var configuration: InputFile?
+        do throws(InputError) {
+            if let configurationFile { configuration = try InputFile(readingFrom: configurationFile) }
+            for path in paths {
+                for file in try InputFile.paths(at: path) {
+                    self.progress("reading \(file)")
+                    files.append(try InputFile(readingFrom: file))
+                }
+            }
+        } catch {
+            return .failed(.badInput, ["error: \(error)"])
+        }
+        return self.respond(to: files, configuration: configuration)
+    }
+
+    func respond(to files: [InputFile], configuration: InputFile? = nil) -> CommandResponse {
+        var findings: [Finding] = []
+        guard let settings = Self.settings(configuration, findings: &findings) else { return Self.refused(findings) }
+        var doubts = [InputDoubt.unusedSettings(findings)]
+        var lost: [Finding] = []
+        var objects: [ManifestObject] = []
+        for file in files {
+            self.progress("reading the objects of \(file.name)")
+            let contents = ManifestReader.read(file.bytes, file: file.name)
+            objects += contents.objects
+            findings += contents.findings
+            // A failed export often leaves an empty file.
+            let isEmpty = file.bytes.allSatisfy { $0 <= 0x20 }
+            lost += contents.findings.filter { isEmpty || $0.severity == .error }
+            if contents.objects.isEmpty, contents.findings.isEmpty {
+                let origin = ManifestOrigin(file: file.name)
+                findings.append(
+                    Finding(.warning, origin: origin, found: "no object", expected: "nodes, pods, workloads"))
+            }
+        }
+        doubts.append(InputDoubt.unreadable(lost))
+        doubts += ExportReview.doubts(objects, canBuyNodes: !settings.pools.isEmpty)
+        return self.respond(to: objects, findings, settings, doubts: doubts.compactMap(\.self))
+    }
+
+    /// Plans a cluster that was already read.
+    ///
+    /// - Parameters:
+    ///   - doubts: Warnings about the input as a whole.
+    ///   - listed: The collections that were listed from a running cluster; nil for files.
+    func respond(
+        to objects: [ManifestObject], _ read: [Finding], _ settings: BerthConfiguration, doubts: [InputDoubt] = [],
+        listed: Set<String>? = nil
+    ) -> CommandResponse {
+        var findings = read
+        if objects.isEmpty { return Self.refused(findings) }
+        self.progress("importing \(objects.count) objects")
+        let claims = objects.compactMap(LaunchClaimObject.claim)
+        var others = claims.isEmpty ? objects : objects.filter { LaunchClaimObject.claim($0) == nil }
+        let found = settings.findsPools ? FoundPool.all(in: objects) : []
+        var settings = settings
+        if !found.isEmpty {
+            settings.pools = found.map(\.settings)
+            others.removeAll(where: FoundPool.isSource)
+        }
+        var cluster = ClusterImporter(configuration: settings).importCluster(others, listed: listed)
+        cluster.doubts = doubts + cluster.doubts + [self.doubtOfNamespace(cluster, objects)].compactMap(\.self)
+        findings += cluster.findings
+        if self.request.isStrict, !findings.isEmpty { return Self.refused(findings) }
+        if self.request.isStrict, cluster.doubts.contains(where: \.isLoss) {
+            return .failed(.badInput, cluster.doubts.filter(\.isLoss).map { "error: \($0.message)" })
+        }
+        var response = self.plan(
+            cluster, claims, settings, found, stranded: Self.strandedPods(others, cluster.snapshot))
+        response.standardError = Self.text(of: findings) + response.standardError
+        return response
+    }
+
+    /// A warning if the input has nothing in the requested namespace, whose name is then probably misspelled.
+    private func doubtOfNamespace(_ cluster: ImportedCluster, _ objects: [ManifestObject]) -> InputDoubt? {
+        guard let name = self.request.demandNamespace,
+            !cluster.snapshot.pods.contains(where: { $0.key.namespace == name }),
+            !objects.contains(where: { $0.kind == "Namespace" && $0.key.name == name })
+        else { return nil }
+        let others = Set(cluster.snapshot.pods.filter { $0.node == nil }.map(\.key.namespace)).sorted()
+        let advice =
+            others.isEmpty ? "no namespace has pending pods" : "pending pods are in \(others.joined(separator: ", "))"
+        return InputDoubt(
+            .emptyNamespace, "the input has nothing in the namespace \(name); \(advice)")
+    }
+
+    /// - Returns: Nil if the file is not a configuration. Unusable fields get their defaults.
+    static func settings(_ file: InputFile?, findings: inout [Finding]) -> BerthConfiguration? {
+        guard let file else {
+            var configuration = BerthConfiguration()
+            configuration.findsPools = true
+            return configuration
+        }
+        let read = BerthConfiguration.read(file.bytes, file: file.name)
+        findings += read.findings
+        let isUsable = !read.findings.contains { $0.severity == .error && $0.field == nil }
+        return isUsable ? read.configuration : nil
+    }
+
+    static func refused(_ findings: [Finding]) -> CommandResponse {
+        CommandResponse(standardError: Self.text(of: findings), status: .badInput)
+    }
+
+    /// One line for each finding, in the order of the input.
+    static func text(of findings: [Finding]) -> String {
+        findings.sorted { ($0.origin, $0.description) < ($1.origin, $1.description) }
+            .map { "\($0.severity.rawValue): \($0)\n" }.joined()
+    }
+
+    // MARK: Planning
+
+    private func plan(
+        _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
+        stranded: [PodKey: ManifestObject]
+    ) -> CommandResponse {
+        let snapshot = self.restricted(cluster.snapshot)
+        let (pools, findings) = NodePoolBuilder(
+            configuration: settings, topology: snapshot.topology, surroundings: cluster.surroundings
+        ).pools()
+        if self.request.isStrict, !findings.isEmpty { return Self.refused(findings) }
+        let waiting = snapshot.pods.count { $0.schedulingPhase == .pending }
+        self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
+        do throws(RefusedPlan) {
+            let published = try self.oneTick(snapshot, pools, claims, settings, stranded: stranded)
+            var report = PlanReport(
+                published, settings: ReportSettings(settings, pools: pools), ignoredObjects: cluster.ignoredKinds)
+            if !found.isEmpty { report.purchases = report.purchases?.forFoundPools }
+            let bought = Set(published.purchases?.purchases.map(\.pool) ?? [])
+            let full = Set(published.purchases?.unserved.flatMap(\.fullPools).map(\.name) ?? [])
+            let settings = [
+                InputDoubt.unusedSettings(findings, includesWarnings: true), FoundPool.doubt(found, bought),
+                FoundPool.closureDoubt(found, full),
+            ].compactMap(\.self)
+            let doubts = (cluster.doubts + settings).filter { $0.concerns(published.plan) }
+            report.warnings = doubts.map {
+                PlanWarning(code: $0.code.rawValue, message: $0.message, objects: $0.objects)
+            }
+            self.progress("writing the plan")
+            var response = self.report(report)
+            if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }
+            response.standardError = Self.text(of: findings) + response.standardError
+            return response
+        } catch {
+            return Self.response(to: error)
+        }
+    }
+
+    /// Pods that Berth pinned to a node that no longer exists. Berth wrote their node affinity, so the plan reports the
+    /// lost node, as the controller does, and not an affinity mismatch.
+    private static func strandedPods(
+        _ objects: [ManifestObject], _ snapshot: ClusterSnapshot
+    ) -> [PodKey: ManifestObject] {
+        let pods = objects.filter { object in
+            guard object.kind == "Pod",
+                let pin = object.value["metadata"]?["annotations"]?[ObservedPodReader.pinAnnotation]?.string
+            else { return false }
+            return snapshot.nodeIndex(of: NodeName(pin)) == nil
+        }
+        return Dictionary(pods.map { (PodKey(namespace: $0.key.namespace, name: $0.key.name), $0) }) { $1 }
+    }
+
+    /// Runs one cycle of the controller's loop as a leader, without performing its actions.
+    private func oneTick(
+        _ snapshot: ClusterSnapshot, _ pools: [NodePool], _ claims: [LaunchClaim], _ settings: BerthConfiguration,
+        stranded: [PodKey: ManifestObject]
+    ) throws(RefusedPlan) -> PublishedPlan {
+        var configuration = ControlLoopConfiguration(settings)
+        configuration.epochMillis = self.request.atSeconds * 1000
+        configuration.debounceMillis = 0
+        configuration.purchaseDelayMillis = 0
+        configuration.trustsClaims = true
+        // The workload to explain may be the last of a long backlog.
+        if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
+        var loop = ControlLoop(configuration: configuration)
+        let reader = ObservedPodReader(configuration: settings)
+        let pods = snapshot.pods.map { state in
+            stranded[state.key].map { reader.observed($0, state) }
+                ?? ObservedPod(state: state, uid: "", version: 0, mechanism: .scheduler)
+        }
+        let cluster = ObservedCluster(
+            nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
+            budgets: snapshot.budgets, pools: pools, claims: claims)
+        _ = loop.apply(.leadershipGained, atMillis: 0)
+        _ = loop.apply(.observed(cluster), atMillis: 0)
+        guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
+        if case .refused(let violations) = published.verdict {
+            throw RefusedPlan(plan: published.plan, violations: violations)
+        }
+        guard published.purchaseViolations.isEmpty else {
+            throw RefusedPlan(plan: published.plan, violations: published.purchaseViolations)
+        }
+        return published
+    }
+
+    /// Removes the pending pods of other namespaces if only one namespace was requested.
+    private func restricted(_ snapshot: ClusterSnapshot) -> ClusterSnapshot {
+        guard let namespace = self.request.demandNamespace else { return snapshot }
+        return ClusterSnapshot(
+            nodes: snapshot.nodes, pods: snapshot.pods.filter { $0.node != nil || $0.key.namespace == namespace },
+            groups: snapshot.groups, topology: snapshot.topology, budgets: snapshot.budgets)
+    }
+
+    private func report(_ report: PlanReport) -> CommandResponse {
+        let status = report.plan.pending.isEmpty ? ExitStatus.success : .somethingPending
+        if let name = self.request.explain {
+            let subjects = report.subjects(called: name, in: self.request.explainNamespace)
+            guard subjects.count == 1 else {
+                return .failed(.badInput, [self.unclear(name, subjects, in: report)])
+            }
+            return CommandResponse(
+                standardOutput: report.explanation(of: subjects[0], style: self.request.style), status: status)
+        }
+        return CommandResponse(standardOutput: self.text(of: report), status: status)
+    }
+
+    /// - Parameter subjects: What the name may refer to; empty if nothing has this name.
+    private func unclear(_ name: String, _ subjects: [PlanReport.Subject], in report: PlanReport) -> String {
+        func list(_ subjects: [PlanReport.Subject]) -> String {
+            subjects.prefix(4).map(\.name).joined(separator: ", ") + (subjects.count > 4 ? ", …" : "")
+        }
+        if !subjects.isEmpty { return "error: \(name) could mean \(list(subjects)); name its namespace with -n" }
+        guard let namespace = self.request.explainNamespace, !name.contains("/") else {
+            return "error: found no pod or group \(name), expected the namespace/name of one that has not ended"
+        }
+        let others = report.subjects(called: name, in: nil)
+        return "error: found no pod or group \(name) in namespace \(namespace)"
+            + (others.isEmpty ? ", expected one that has not ended" : "; there is \(list(others))")
+    }
+
+    /// The report in the requested format.
+    func text(of report: PlanReport) -> String {
+        switch self.request.output {
+        case .table: report.table(style: self.request.style)
+        case .wide: report.rows(style: self.request.style)
+        case .json: report.json()
+        case .yaml: report.yaml()
+        case .name: report.names()
+        case .html:
+            PlanPage.html(
+                document: report.pageDocument(title: self.request.title, atSeconds: self.request.atSeconds).text)
+        }
+    }
+
+    static func response(to refusal: RefusedPlan) -> CommandResponse {
+        let head = "internal error: the verifier refused the plan, so it is not printed; please report this:"
+        return .failed(.internalError, [head] + refusal.violations.map { "  \($0)" })
+    }
+}
+
+extension InputDoubt {
+    /// Whether the warning matters: missing pods are irrelevant if there is nothing to place.
+    fileprivate func concerns(_ plan: Plan) -> Bool {
+        self.code != .missingPods || !plan.assignments.isEmpty || !plan.pending.isEmpty
+    }
+}
+
+extension PurchaseReport {
+    /// The report for pools that the user did not configure; nil if it is empty. It lists a pod that gets no node only
+    /// if a pool is at its limit, or if the pool's machines are unsuitable for a reason other than their size.
+    fileprivate var forFoundPools: PurchaseReport? {
+        var plan = self.plan
+        plan.unserved.removeAll { $0.fullPools.isEmpty && $0.lacksAmountsOnly }
+        if plan.purchases.isEmpty, plan.unserved.isEmpty { return nil }
+        return PurchaseReport(plan: plan, hoursPerWeek: self.hoursPerWeek)
+    }
+}
+
+extension UnservedPod {
+    /// Whether the pool's machines have no problem other than their size. The pod's pending reason already says that.
+    fileprivate var lacksAmountsOnly: Bool {
+        self.shortfall?.reasons.allSatisfy { if case .insufficient = $0 { true } else { false } } ?? true
+    }
+}

@@ -1,0 +1,57 @@
+package import CommandIO
+import FoundationEssentials
+import PlanReport
+package import TraceReplay
+
+/// Runs `berth simulate spot`: reads the trace files and returns the text to print.
+package struct SpotRun: Sendable {
+    package enum Policy: String, CaseIterable, Sendable {
+        case berth, greedy
+        case perGroupBackoff = "per-group-backoff"
+        case offeringCache = "offering-cache"
+    }
+
+    let folder: String
+    let policy: Policy
+    let seed: UInt64
+    let terms: SpotTerms
+    let output: OutputFormat
+
+    package init(folder: String, policy: Policy, seed: UInt64, terms: SpotTerms, output: OutputFormat) {
+        self.folder = folder
+        self.policy = policy
+        self.seed = seed
+        self.terms = terms
+        self.output = output
+    }
+
+    package func respond() -> CommandResponse {
+        do {
+            let markets = try SpotTraceFolder(path: self.folder).markets()
+            let figures = markets.map { ($0.name, self.figures(of: $0)) }
+            let report = SpotReport(policy: self.policy.rawValue, seed: self.seed, figures: figures)
+            return CommandResponse(
+                standardOutput: self.output == .json ? report.json : report.table, status: .success)
+        } catch {
+            return .failed(.badInput, ["error: \(error)"])
+        }
+    }
+
+    private func figures(of market: SpotMarket) -> SpotFigures {
+        let jobs = SpotJob.drawn(for: market, seed: self.seed)
+        let zones = market.zones.count
+        switch self.policy {
+        case .berth: return Self.run(market, jobs, self.terms, BerthSpotPolicy(zoneCount: zones))
+        case .greedy: return Self.run(market, jobs, self.terms, GreedySpotPolicy(zoneCount: zones))
+        case .perGroupBackoff: return Self.run(market, jobs, self.terms, GroupBackoffSpotPolicy(zoneCount: zones))
+        case .offeringCache: return Self.run(market, jobs, self.terms, OfferingCacheSpotPolicy(zoneCount: zones))
+        }
+    }
+
+    private static func run(
+        _ market: SpotMarket, _ jobs: [SpotJob], _ terms: SpotTerms, _ policy: some SpotPolicy
+    ) -> SpotFigures {
+        var replay = SpotReplay(market: market, jobs: jobs, terms: terms, policy: policy)
+        return replay.run()
+    }
+}

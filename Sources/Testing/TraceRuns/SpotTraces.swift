@@ -1,0 +1,74 @@
+import CommandIO
+import KubernetesAPI
+import TraceReplay
+
+/// Reads a folder of spot traces: `{"metadata": {"gap_seconds": S}, "data": [n0, n1, …]}`, with one file for each zone.
+///
+/// Files whose names differ only after `node-` are zones of one market and are replayed together.
+struct SpotTraceFolder: Sendable {
+    let path: String
+
+    private struct File {
+        var gapSeconds: Int64
+        var capacity: [Int]
+    }
+
+    /// Sorted by name.
+    func markets() throws(InputError) -> [SpotMarket] {
+        var families: [String: [(zone: SpotMarket.Zone, gap: Int64, file: String)]] = [:]
+        for file in try InputFile.paths(at: self.path) where file.hasSuffix(".json") {
+            let trace = try Self.read(file)
+            let name = String((file.split(separator: "/").last ?? "").dropLast(".json".count))
+            let parts = name.split(separator: "-", omittingEmptySubsequences: false)
+            let cut = (parts.firstIndex { $0.hasSuffix("node") } ?? parts.count - 1) + 1
+            let (family, zone) = (parts[..<cut].joined(separator: "-"), parts[cut...].joined(separator: "-"))
+            families[family, default: []].append(
+                (.init(name: zone.isEmpty ? name : zone, capacity: trace.capacity), trace.gapSeconds, file))
+        }
+        guard !families.isEmpty else { throw InputError(path: self.path, found: "no .json file", expected: "traces") }
+        var markets: [SpotMarket] = []
+        for (name, zones) in families.sorted(by: { $0.key < $1.key }) {
+            if let other = zones.first(where: { $0.gap != zones[0].gap }) {
+                throw InputError(
+                    path: other.file, found: "a tick of \(other.gap) s",
+                    expected: "\(zones[0].gap) s, as \(zones[0].file)")
+            }
+            markets.append(SpotMarket(name: name, zones: zones.map(\.zone), secondsPerTick: zones[0].gap))
+        }
+        return markets
+    }
+
+    /// Reads one zone's trace: `{"metadata": {"gap_seconds": S}, "data": [n0, n1, …]}`.
+    private static func read(_ path: String) throws(InputError) -> File {
+        let bytes = try InputFile.bytes(readingFrom: path)
+        let root: JSONValue
+        do throws(JSONSyntaxError) {
+            root = try JSONDocument.parse(String(decoding: bytes, as: UTF8.self)).root
+        } catch {
+            let place = error.offset.map { "at byte \($0) " } ?? ""
+            throw InputError(path: path, found: place + error.found, expected: error.expected)
+        }
+        let gap = root["metadata"]?["gap_seconds"]
+        guard let seconds = gap?.integer, (1...86_400).contains(seconds) else {
+            throw InputError(
+                path: path, found: "metadata.gap_seconds \(Self.text(gap))", expected: "a whole number from 1 to 86400")
+        }
+        var capacity: [Int] = []
+        for value in root["data"].map({ Array($0.elements) }) ?? [] {
+            guard let count = value.integer, (0...100_000).contains(count) else {
+                throw InputError(
+                    path: path, found: "data[\(capacity.count)] \(Self.text(value))",
+                    expected: "a whole number of nodes up to 100000")
+            }
+            capacity.append(Int(count))
+        }
+        guard !capacity.isEmpty else {
+            throw InputError(path: path, found: "no data", expected: "the number of nodes at each tick")
+        }
+        return File(gapSeconds: seconds, capacity: capacity)
+    }
+
+    private static func text(_ value: JSONValue?) -> String {
+        value.map { String(decoding: $0.text.prefix(80), as: UTF8.self) } ?? "missing"
+    }
+}
