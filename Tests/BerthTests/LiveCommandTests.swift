@@ -87,4 +87,26 @@ struct LiveCommandTests {
         let names = ClusterNames.workloads(among: pods)
         #expect(Set(names).isSuperset(of: ["llm-13b", "resnet-xl", "resnet-xl-worker-0"]), "\(names)")
     }
+
+    @Test("completion offers no gang whose name a shell would interpret")
+    func plainNames() async throws {
+        let cluster = try LiveCluster()
+        try await cluster.waitUntilItServes()
+        let client = try cluster.client()
+        try await client.create(["metadata": ["name": "odd"]], in: ResourcePath(apiVersion: "v1", plural: "namespaces"))
+        let gangs = ["run_1.a-b", "a`echo EXPANDED`b", "run-$HOME", "a*", "a;b", "a b", "a\nb", "~", "{a,b}", "-f"]
+        for (index, gang) in gangs.enumerated() {
+            try await client.create(
+                [
+                    "metadata": ["name": .string("p\(index)"), "annotations": ["berth.dev/pod-group": .string(gang)]],
+                    "spec": ["containers": [["name": "c", "image": "i"]]],
+                ], in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: "odd"))
+        }
+        // The completion scripts of bash, zsh, fish and kubectl all get their names from this function.
+        let names = await ClusterNames(
+            words: ["--kubeconfig", cluster.kubeconfig, "-n", "odd"], patience: .seconds(1_200)
+        )
+        .names(of: .workloads, prefix: "")
+        #expect(names == gangs.indices.map { "p\($0)" } + ["run_1.a-b"])
+    }
 }

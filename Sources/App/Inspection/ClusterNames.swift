@@ -25,7 +25,7 @@ package struct ClusterNames {
     }
 
     /// Returns nothing if the cluster does not respond, because an error message would appear in the middle of the
-    /// command line.
+    /// command line. Names with characters that a shell could interpret are left out.
     package func names(of kind: Kind, prefix: String) async -> [String] {
         await withTaskGroup(of: [String].self) { group in
             group.addTask { (try? await self.find(kind, prefix: prefix)) ?? [] }
@@ -34,8 +34,17 @@ package struct ClusterNames {
                 return []
             }
             defer { group.cancelAll() }
-            return await group.next() ?? []
+            return (await group.next() ?? []).filter { Self.isPlain($0, kind) }
         }
+    }
+
+    /// Whether the name means only itself to a shell. Any user who can create a pod can choose a gang's name, and bash
+    /// expands the offered names, including commands in them.
+    private static func isPlain(_ name: String, _ kind: Kind) -> Bool {
+        // Contexts are often named `user@cluster`, or by an ARN.
+        let marks = kind == .contexts ? "-._/:@+" : "-._/"
+        return !name.hasPrefix("-")
+            && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || marks.contains($0)) }
     }
 
     private func find(_ kind: Kind, prefix: String) async throws -> [String] {
