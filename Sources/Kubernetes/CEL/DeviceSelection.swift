@@ -16,7 +16,13 @@ extension CELExpression {
 
     /// - Parameter device: A value created by `CELValue(device:driver:)`.
     public func verdict(on device: CELValue) -> DeviceVerdict {
-        switch self.evaluate(["device": device]) {
+        var cost = 0
+        return self.verdict(on: device, addingTo: &cost)
+    }
+
+    /// Like `verdict(on:)`, and adds the cost of the evaluation in CEL's units.
+    package func verdict(on device: CELValue, addingTo cost: inout Int) -> DeviceVerdict {
+        switch self.evaluate(["device": device], addingTo: &cost) {
         case .value(.boolean(let isMatch)): isMatch ? .matches : .differs
         case .value: .failure("must evaluate to bool")
         case .failure(let message): .failure(message)

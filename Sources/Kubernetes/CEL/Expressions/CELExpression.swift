@@ -18,7 +18,15 @@ public struct CELExpression: Sendable {
 
     /// - Parameter costLimit: In CEL's units: about one for each step and a tenth for each character that is read.
     public func evaluate(_ variables: [String: CELValue], costLimit: Int = Self.costLimit) -> CELOutcome {
+        var cost = 0
+        return self.evaluate(variables, costLimit: costLimit, addingTo: &cost)
+    }
+
+    func evaluate(
+        _ variables: [String: CELValue], costLimit: Int = Self.costLimit, addingTo cost: inout Int
+    ) -> CELOutcome {
         var evaluation = CELEvaluation(variables, costLimit: costLimit)
+        defer { cost += costLimit - evaluation.costLeft }
         do throws(CELFault) {
             return .value(try evaluation.value(of: self.root))
         } catch {

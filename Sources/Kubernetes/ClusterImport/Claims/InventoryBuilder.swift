@@ -6,14 +6,19 @@ import SchedulingModel
 /// attributes that no claim uses.
 struct InventoryBuilder {
     private let interest: ClaimInterest
-    private let judge: SelectorJudge
+    /// Sorted, because the judge's budget makes its results depend on the order.
+    private let selections: [DeviceSelection]
+    private var judge: SelectorJudge
     private let taintRules: DeviceTaintRules
     private var known: [Draft: DeviceInventory] = [:]
+    /// Each different inventory once. Different drafts give equal inventories if selectors read serial numbers.
+    private var inventories: Set<DeviceInventory> = []
     /// What each attribute is used for, by driver and attribute name.
     private var roles: [String: [String: AttributeRole]] = [:]
 
     init(_ interest: ClaimInterest, _ judge: SelectorJudge, _ taintRules: DeviceTaintRules) {
         self.interest = interest
+        self.selections = interest.selections.sorted()
         self.judge = judge
         self.taintRules = taintRules
     }
@@ -61,14 +66,12 @@ struct InventoryBuilder {
         if draft.devices.isEmpty, draft.incompleteDrivers.isEmpty { return nil }
         draft.incompleteDrivers = Set(draft.incompleteDrivers).sorted()
         if let known = self.known[draft] { return known }
-        var selections: [DeviceSelection: SelectedDevices] = [:]
         let visible = draft.contents.map { CELValue(device: $0.device, driver: $0.driver) }
-        for selection in self.interest.selections {
-            selections[selection] = self.judge.select(selection, among: visible)
-        }
-        let inventory = DeviceInventory(
-            devices: draft.devices, counters: draft.counters, selections: selections,
+        let new = DeviceInventory(
+            devices: draft.devices, counters: draft.counters,
+            selections: self.judge.select(self.selections, among: visible),
             incompleteDrivers: draft.incompleteDrivers)
+        let inventory = self.inventories.insert(new).memberAfterInsert
         self.known[draft] = inventory
         return inventory
     }

@@ -24,6 +24,14 @@ struct SelectorJudge {
     private let expressions: [String: CELExpression]
     /// Whether some expression may use all attributes without naming them.
     private let looksAtAll: Bool
+    /// For each expression, the cost of its evaluations beyond `ordinaryCost`.
+    private var excessCosts: [String: Int] = [:]
+
+    /// The cost that a selector may have on any number of devices, in CEL's units. A comparison costs about ten.
+    private static let ordinaryCost = 300
+    /// A selector is no longer evaluated after it has used this much beyond its ordinary cost. Kubernetes limits only
+    /// the cost for one device, so one selector could otherwise delay all workloads of a large cluster.
+    private static let excessCostLimit = 2 * CELExpression.costLimit
 
     init(_ classes: [DeviceClass], _ interest: ClaimInterest) {
         self.conditionsByClass = Dictionary(
@@ -57,28 +65,53 @@ struct SelectorJudge {
         self.looksAtAll || self.expressions.keys.contains { $0.contains(attribute) }
     }
 
-    /// The devices that match both the selectors of the DeviceClass and the selection's own conditions.
-    func select(_ selection: DeviceSelection, among devices: [CELValue]) -> SelectedDevices {
-        var selected = SelectedDevices(matching: [])
-        guard let conditions = self.conditionsByClass[selection.deviceClass] else { return selected }
-        for (position, device) in devices.enumerated() {
-            switch self.verdict(on: device, conditions + selection.conditions) {
-            case .matches: selected.matching.append(position)
-            case .differs: break
-            case .failure(let error): selected.addFailing(position, error, isUndecided: false)
-            case .unknown(let part): selected.addFailing(position, part, isUndecided: true)
+    /// For each selection, the devices that match both the selectors of its DeviceClass and its own conditions.
+    mutating func select(
+        _ selections: some Sequence<DeviceSelection>, among devices: [CELValue]
+    ) -> [DeviceSelection: SelectedDevices] {
+        var verdictsByClass: [String: [DeviceVerdict]] = [:]
+        var result: [DeviceSelection: SelectedDevices] = [:]
+        for selection in selections {
+            var selected = SelectedDevices(matching: [])
+            defer { result[selection] = selected }
+            guard let conditions = self.conditionsByClass[selection.deviceClass] else { continue }
+            let ofClass =
+                verdictsByClass[selection.deviceClass]
+                ?? self.verdicts(on: devices, conditions, after: devices.map { _ in .matches })
+            verdictsByClass[selection.deviceClass] = ofClass
+            for (position, verdict) in self.verdicts(on: devices, selection.conditions, after: ofClass).enumerated() {
+                switch verdict {
+                case .matches: selected.matching.append(position)
+                case .differs: break
+                case .failure(let error): selected.addFailing(position, error, isUndecided: false)
+                case .unknown(let part): selected.addFailing(position, part, isUndecided: true)
+                }
             }
         }
-        return selected
+        return result
     }
 
-    /// The first result other than "matches"; "matches" if all conditions hold.
-    private func verdict(on device: CELValue, _ conditions: [String]) -> DeviceVerdict {
+    /// For each device the first result other than "matches", beginning with `earlier`; "matches" if all conditions hold.
+    private mutating func verdicts(
+        on devices: [CELValue], _ conditions: [String], after earlier: [DeviceVerdict]
+    ) -> [DeviceVerdict] {
+        var verdicts = earlier
         for condition in conditions {
-            guard let verdict = self.expressions[condition]?.verdict(on: device) else { return .unknown(condition) }
-            if verdict != .matches { return verdict }
+            let expression = self.expressions[condition]
+            var excess = self.excessCosts[condition] ?? 0
+            for position in devices.indices where verdicts[position] == .matches {
+                guard let expression, excess <= Self.excessCostLimit else {
+                    verdicts[position] = .unknown(
+                        expression == nil ? condition : "a selector that is too costly for this many devices")
+                    continue
+                }
+                var cost = 0
+                verdicts[position] = expression.verdict(on: devices[position], addingTo: &cost)
+                excess += max(0, cost - Self.ordinaryCost)
+            }
+            if excess > 0 { self.excessCosts[condition] = excess }
         }
-        return .matches
+        return verdicts
     }
 }
 
