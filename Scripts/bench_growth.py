@@ -189,10 +189,10 @@ def preempting_gang(size: int) -> list[Object]:
     return backlog(1000, 0) + [join(member, "large", size) for member in members]
 
 
-def replicas(rule: Callable[[str], Object], count: int) -> list[Object]:
-    """Pods of one application on 1,000 nodes, each with a label of its own, as in a StatefulSet."""
-    items = [node(index) for index in range(1000)]
-    for index in range(count):
+def replicas(rule: Callable[[str], Object], nodes: int) -> list[Object]:
+    """Five pods of one application for each node, each with a label of its own, as in a StatefulSet."""
+    items = [node(index) for index in range(nodes)]
+    for index in range(5 * nodes):
         items.append(pod(f"store-{index}", "team-0", 1, **rule("store")))
         items[-1]["metadata"]["labels"] = {"app": "store", "statefulset.kubernetes.io/pod-name": f"store-{index}"}
     return items
@@ -231,8 +231,8 @@ SHAPES = {
     "empty-anti-affinity": Shape(partial(backlog, full=False, apart=True)),
     "node-selectors": Shape(node_selectors),
     "preempting-gang": Shape(preempting_gang),
-    "replicas-apart": Shape(partial(replicas, anti_affinity), 500),
-    "replicas-spread": Shape(partial(replicas, spread), 500),
+    "replicas-apart": Shape(partial(replicas, anti_affinity)),
+    "replicas-spread": Shape(partial(replicas, spread)),
     "device-selectors": Shape(partial(device_selectors, [f"{UUID} != 'GPU-{index}'" for index in range(100)])),
     "costly-selector": Shape(partial(device_selectors, [f"{TEN}.all(a, {TEN}.all(b, {TEN}.all(c, {UUID} != '')))"])),
 }
