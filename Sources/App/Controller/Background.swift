@@ -1,17 +1,41 @@
 import Dispatch
+import Synchronization
+
+#if canImport(Glibc)
+import Glibc
+#elseif canImport(Musl)
+import Musl
+#elseif canImport(Darwin)
+import Darwin
+#endif
 
 /// A thread for long calculations. On the threads of Swift's tasks they would hold up placements and probes, because a
 /// small container has only one or two of those.
-package struct Background: Sendable {
+package final class Background: Sendable {
     private let queue: DispatchQueue
+    private let spent = Mutex(Duration.zero)
 
     package init(_ name: String) { self.queue = DispatchQueue(label: "berth.\(name)") }
+
+    /// The CPU time of all finished calculations.
+    var cpuTime: Duration { self.spent.withLock { $0 } }
 
     /// Runs one calculation after the other. Cancellation does not end a calculation.
     package func run<Result: Sendable>(_ calculate: @escaping @Sendable () -> Result) async -> Result {
         await withCheckedContinuation { continuation in
-            self.queue.async { continuation.resume(returning: calculate()) }
+            self.queue.async {
+                let start = Self.threadTime
+                let result = calculate()
+                self.spent.withLock { $0 += Self.threadTime - start }
+                continuation.resume(returning: result)
+            }
         }
+    }
+
+    private static var threadTime: Duration {
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
     }
 
     /// Frees a large value on this thread, if the caller keeps no other reference.

@@ -11,6 +11,9 @@ struct BackgroundJob {
     var pace = WorkPace.background
     /// Whether a piece of work runs, or waits for the end of a pause.
     var isStarted = false
+    var pause: Task<Void, Never>?
+    /// Until when the work does not pause.
+    var urgentUntil = ContinuousClock.now
 }
 
 /// Runs the slow work that the loop asks for, and passes the results back. Placements go on meanwhile.
@@ -20,20 +23,29 @@ extension Controller {
         if self.loop.wantsFillPlan { self.start(.fillPlan) }
     }
 
+    /// Lets the analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.
+    func hurryAnalyses() {
+        self.jobs[.analysis, default: BackgroundJob()].urgentUntil = .now + .seconds(15)
+        self.jobs[.analysis]?.pause?.cancel()
+    }
+
     private func start(_ kind: BackgroundJob.Kind) {
         var job = self.jobs[kind] ?? BackgroundJob()
         guard !job.isStarted, !self.isStopping else { return }
         job.isStarted = true
+        job.pause = job.urgentUntil > .now ? nil : Task { [pace = job.pace] in await pace.wait() }
         self.jobs[kind] = job
-        Task { [pace = job.pace] in
-            await pace.wait()
+        Task { [pause = job.pause] in
+            await pause?.value
             guard !self.isStopping else { return }
-            let time = await ContinuousClock().measure {
-                switch kind {
-                case .analysis: await self.analyze()
-                case .fillPlan: await self.planFill()
-                }
+            let thread = kind == .analysis ? self.analysisThread : self.fillThread
+            let before = thread.cpuTime
+            switch kind {
+            case .analysis: await self.analyze()
+            case .fillPlan: await self.planFill()
             }
+            // CPU time, because waiting for a busy machine should not earn a pause too.
+            let time = thread.cpuTime - before
             self.metrics.observe(.backgroundWork, [kind.rawValue], time.inSeconds)
             self.jobs[kind]?.pace.took(time, until: .now)
             self.jobs[kind]?.isStarted = false

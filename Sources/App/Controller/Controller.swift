@@ -364,6 +364,7 @@ public actor Controller {
         self.settleSpending()
         self.count(output.machineEvents)
         self.report(output.leftOverNodes)
+        if !output.noticeRecords.isEmpty { self.hurryAnalyses() }
         self.startBackgroundWork()
         self.sleepUntilDeadline()
     }
