@@ -19,21 +19,21 @@ struct WorkPaceTests {
         }
         #expect((.seconds(9.5)...(.seconds(10))).contains(now - self.start))
         pace.took(.seconds(9), until: now + .seconds(9))
-        #expect(pace.nextStart == now + .milliseconds(9350))
+        #expect(pace.nextStart == now + .milliseconds(10_850))
     }
 
-    @Test("work that does not wait for its pauses delays the next import by less than half a second")
+    @Test("work that does not wait for its pauses delays the next import by less than two seconds")
     func debt() {
         var pace = WorkPace.placing
         for count in 1...150 { pace.took(.milliseconds(20), until: self.start + .milliseconds(20 * count)) }
-        #expect(pace.nextStart == self.start + .milliseconds(3350))
+        #expect(pace.nextStart == self.start + .milliseconds(4850))
     }
 
     @Test(
-        "background work pauses thirty times as long as it took, up to a second, and at least five times as long",
+        "an analysis pauses thirty times as long as it took, up to a second, and at least five times as long",
         arguments: [(1, 30), (100, 1000), (3000, 15_000)])
     func background(workMillis: Int, pauseMillis: Int) {
-        var pace = WorkPace.background
+        var pace = WorkPace.analysis
         pace.took(.milliseconds(workMillis), until: self.start)
         #expect(pace.nextStart == self.start + .milliseconds(pauseMillis))
     }

@@ -8,12 +8,14 @@ struct BackgroundJob {
         case fillPlan = "fill_plan"
     }
 
-    var pace = WorkPace.background
+    var pace: WorkPace
     /// Whether a piece of work runs, or waits for the end of a pause.
     var isStarted = false
     var pause: Task<Void, Never>?
     /// Until when the work does not pause.
     var urgentUntil = ContinuousClock.now
+
+    init(_ kind: Kind) { self.pace = kind == .analysis ? .analysis : .fillPlan }
 }
 
 /// Runs the slow work that the loop asks for, and passes the results back. Placements go on meanwhile.
@@ -25,12 +27,12 @@ extension Controller {
 
     /// Lets the analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.
     func hurryAnalyses() {
-        self.jobs[.analysis, default: BackgroundJob()].urgentUntil = .now + .seconds(15)
+        self.jobs[.analysis, default: BackgroundJob(.analysis)].urgentUntil = .now + .seconds(15)
         self.jobs[.analysis]?.pause?.cancel()
     }
 
     private func start(_ kind: BackgroundJob.Kind) {
-        var job = self.jobs[kind] ?? BackgroundJob()
+        var job = self.jobs[kind] ?? BackgroundJob(kind)
         guard !job.isStarted, !self.isStopping else { return }
         job.isStarted = true
         job.pause = job.urgentUntil > .now ? nil : Task { [pace = job.pace] in await pace.wait() }

@@ -11,9 +11,11 @@ package struct WorkPace: Sendable {
     private var pausedUntil: ContinuousClock.Instant?
 
     /// Imports and placements take about a fifth of the time at most. A pod waits only after 30 ms of work in a row.
-    static let placing = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .milliseconds(500))
-    /// Quick analyses and fill plans take a thirtieth of the time, and slow ones a sixth.
-    static let background = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 5)
+    static let placing = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .seconds(2))
+    /// Quick analyses take a thirtieth of the time, and slow ones a sixth.
+    static let analysis = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 5)
+    /// An old fill plan does little harm, so slow ones pause longer.
+    static let fillPlan = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 20)
     /// Preparing a plan for the extender takes about a fifth of the time at most.
     package static let extender = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .seconds(1))
 
