@@ -34,6 +34,16 @@ public struct GroupHierarchy: Sendable {
     /// The top-level group above this pod; nil for a pod without a group.
     public func gang(of pod: PodState) -> PodGroupKey? { pod.group.map(self.gang(of:)) }
 
+    /// The fewest pods with which the group at this position and enough of its subgroups reach their minimums.
+    package func podMinimum(of group: Int) -> Int {
+        let (declared, children) = (self.groups[group], self.childrenByGroup[group])
+        guard !children.isEmpty else { return declared.minMember }
+        let least = children.map(self.podMinimum).sorted().prefix(max(0, declared.minMember))
+        // A subgroup that does not exist yet needs at least one pod.
+        let missing = max(0, declared.minMember - children.count)
+        return max(declared.minPods, Int(least.reduce(Int64(missing)) { $0.addingSaturated(Int64($1)) }))
+    }
+
     private static func parents(of groups: [PodGroup]) -> [Int] {
         guard groups.contains(where: { $0.parent != nil }) else { return Array(repeating: -1, count: groups.count) }
         let positions = Dictionary(groups.enumerated().map { ($1.key, $0) }) { $1 }

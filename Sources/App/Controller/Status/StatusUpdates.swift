@@ -34,7 +34,7 @@ struct StatusUpdates {
         let waiting = Dictionary(
             report.plan.pending.compactMap { pod in pod.group.map { ($0, pod) } },
             uniquingKeysWith: { first, next in next.reason == .pinnedNodeUnavailable ? next : first })
-        let placements = Dictionary(report.plan.groups.map { ($0.group, $0) }, uniquingKeysWith: { first, _ in first })
+        let placements = Self.placements(in: report)
         self.pace.reportsLeft = Self.roundLimit
         for group in report.snapshot.groups where group.parent == nil {
             guard let subject = StatusSubject(group, cache, paths) else { continue }
@@ -58,6 +58,25 @@ struct StatusUpdates {
         self.released = stillSaying
         self.pace.end()
         return updates
+    }
+
+    /// The plan's gangs, and those whose members all had nodes before the plan. A cycle usually places a gang before an
+    /// analysis sees it.
+    private static func placements(in report: PlanReport) -> [PodGroupKey: GroupPlacement] {
+        let hierarchy = GroupHierarchy(report.snapshot.groups)
+        var counts: [PodGroupKey: Int] = [:]
+        for pod in report.snapshot.pods where pod.node != nil {
+            if let gang = hierarchy.gang(of: pod) { counts[gang, default: 0] += 1 }
+        }
+        var placements: [PodGroupKey: GroupPlacement] = [:]
+        for (position, group) in hierarchy.groups.enumerated() {
+            guard let count = counts[group.key] else { continue }
+            placements[group.key] = GroupPlacement(
+                group: group.key, memberCount: count, minMember: group.minMember, placedCount: count)
+            placements[group.key]?.minPods = hierarchy.podMinimum(of: position)
+        }
+        for placement in report.plan.groups { placements[placement.group] = placement }
+        return placements
     }
 
     /// The most pods, and the most gangs, whose reasons one call returns.

@@ -17,6 +17,7 @@ public struct GroupTree: Sendable {
     let hasExclusiveGroups: Bool
     /// Whether any group with subgroups has its own minimum for the total number of pods.
     public let hasPodMinimums: Bool
+    private let hierarchy: GroupHierarchy
 
     init(_ snapshot: ClusterSnapshot) {
         let numbers = Dictionary(uniqueKeysWithValues: snapshot.groups.enumerated().map { ($1.key, $0) })
@@ -25,6 +26,7 @@ public struct GroupTree: Sendable {
         let leaves = Self.leaves(snapshot, numbers)
         var members: [[Int]] = Array(repeating: [], count: parents.count)
         for (pod, leaf) in leaves.enumerated() where leaf >= 0 { members[leaf].append(pod) }
+        self.hierarchy = hierarchy
         self.groups = snapshot.groups
         self.hasExclusiveGroups = snapshot.groups.contains { $0.exclusiveAxis != nil }
         self.hasPodMinimums = snapshot.groups.contains { $0.minPods > 0 }
@@ -67,14 +69,7 @@ public struct GroupTree: Sendable {
     }
 
     /// The fewest pods with which the group and enough of its subgroups reach their minimums.
-    public func podMinimum(of group: Int) -> Int {
-        let (declared, children) = (self.groups[group], self.childrenByGroup[group])
-        guard !children.isEmpty else { return declared.minMember }
-        let least = children.map(self.podMinimum).sorted().prefix(max(0, declared.minMember))
-        // A subgroup that does not exist yet needs at least one pod.
-        let missing = max(0, declared.minMember - children.count)
-        return max(declared.minPods, Int(least.reduce(Int64(missing)) { $0.addingSaturated(Int64($1)) }))
-    }
+    public func podMinimum(of group: Int) -> Int { self.hierarchy.podMinimum(of: group) }
 
     /// The group and all groups below it, parents before their children.
     package func subtree(of group: Int) -> [Int] {
