@@ -56,7 +56,7 @@ format: ## format all Swift files in place
 bench: setup ## run the benchmarks (an own package), one JSON line each
 	cd Benchmarks && $(SWIFT) run -c release BerthBenchmarks
 
-bench-latency: build ## time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (25 minutes)
+bench-latency: build ## time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (half an hour)
 	@Scripts/bench_latency.py .build/release/berth $(TRACES)
 
 bench-openb-small: build ## replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
