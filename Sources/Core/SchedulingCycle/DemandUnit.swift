@@ -31,7 +31,7 @@ struct DemandUnit {
         var deviceMemoryMiB: Int64 = 0
         var cpuMillis: Int64 = 0
         var memoryBytes: Int64 = 0
-        /// Of the oldest pod.
+        /// The age of the oldest pod.
         var ageSeconds = Int64.min
         /// The lowest pod index, which sorts like the name because pods are sorted by key.
         var pod = Int.max

@@ -26,8 +26,8 @@ extension PodState {
         var boxedOrigins: DemandOriginsBox?
     }
 
-    /// `Sendable` because `fields` is written only through `ownStorage`, while no other reference exists. For the same
-    /// reason no two accesses overlap, so the run-time check for that is left out.
+    /// `@unchecked Sendable` is safe because `fields` is written only through `ownStorage`, while no other reference
+    /// exists. For the same reason no two accesses overlap, so the run-time check for that is left out.
     final class Storage: Hashable, @unchecked Sendable {
         @exclusivity(unchecked) var fields: Fields
 

@@ -61,7 +61,7 @@ extension ClusterView {
             }
             self.addMembers(of: Set(groups), to: &grounds)
             grounds.rules = [self.budgetsAllow(keys)] + self.areReplaced(keys)
-        // These proposals harm nobody if they are stale, or check the present state themselves.
+        // Each of these proposals is either harmless when stale, or checked again when it is applied.
         case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices,
             .cleanUp:
             break

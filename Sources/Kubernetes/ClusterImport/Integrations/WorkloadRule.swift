@@ -1,7 +1,7 @@
 /// How objects of one kind create pods.
 struct WorkloadRule: Sendable {
-    /// Workloads are expanded in ascending order. It only decides which workload gets a contested pod name or the rest
-    /// of a quota, so new kinds can keep the default.
+    /// Workloads are expanded in ascending order. The order matters only when two workloads compete for a pod name or
+    /// for quota. New kinds can keep the default.
     var order = Int.max
     /// The field of `spec` that scales the workload. A plan warns if it is 0.
     var scaleField: String?
