@@ -1,5 +1,4 @@
 package import CommandIO
-import FoundationEssentials
 import PlanReport
 import TraceReplay
 
@@ -47,15 +46,15 @@ package struct OpenbRun: Sendable {
     package func respond() -> CommandResponse {
         do {
             let trace = OpenbTrace(
-                nodes: try OpenbTrace.nodes(file: self.nodes, text: try Self.text(self.nodes)),
-                pods: try OpenbTrace.pods(file: self.pods, text: try Self.text(self.pods)))
+                nodes: try OpenbTrace.nodes(file: self.nodes, text: try TraceFile.text(at: self.nodes)),
+                pods: try OpenbTrace.pods(file: self.pods, text: try TraceFile.text(at: self.pods)))
             let sequence = try self.sequence(for: trace)
             var lines: [UInt8] = []
             let keepsPlacements = self.placements != nil
             let figures = try self.replay(trace, sequence) { arrival, pod, placement in
                 if keepsPlacements { lines += Self.line(arrival, pod, placement).utf8 }
             }
-            if let placements { try Self.write(lines, to: placements) }
+            if let placements { try TraceFile.write(lines, to: placements) }
             var report = OpenbReport(policy: self.policy.rawValue, seed: self.seed, figures: figures)
             if self.provesBound {
                 var bound = ArrivalBound(trace, sequence)
@@ -63,48 +62,23 @@ package struct OpenbRun: Sendable {
             }
             let text = self.output == .json ? report.json : report.table
             return CommandResponse(standardOutput: text, status: .success)
-        } catch let error as InputError {
-            return .failed(.badInput, ["error: \(error)"])
-        } catch let error as TraceError {
-            return .failed(.badInput, ["error: \(error)"])
         } catch {
-            return .failed(.internalError, ["internal error, please report it: \(error)"])
+            return TraceFile.response(to: error)
         }
     }
 
     // MARK: Input and output
-
-    /// The largest unpacked size of a gzipped trace, in bytes. Traces are small, so a larger file is not a trace.
-    private static let largestTrace = 256 << 20
-
-    private static func text(_ path: String) throws(InputError) -> String {
-        let bytes = try InputFile.bytes(readingFrom: path)
-        let plain =
-            GzipReader.isGzip(bytes) ? try GzipReader.unpack(bytes, file: path, limit: Self.largestTrace) : bytes
-        guard let text = String(validating: plain, as: UTF8.self) else {
-            throw InputError(path: path, found: "bytes that are not UTF-8", expected: "text")
-        }
-        return text
-    }
-
-    private static func write(_ bytes: [UInt8], to path: String) throws(InputError) {
-        do {
-            try Data(bytes).write(to: URL(filePath: path))
-        } catch {
-            throw InputError(path: path, found: "\(error)", expected: "a file that can be written")
-        }
-    }
 
     private func sequence(for trace: OpenbTrace) throws -> ArrivalSequence {
         var pods: [Int]?
         var ranks: [Int]?
         if let arrivals {
             pods = try ArrivalSequence.numbers(
-                file: arrivals, text: try Self.text(arrivals), seed: self.seed, below: trace.pods.count)
+                file: arrivals, text: try TraceFile.text(at: arrivals), seed: self.seed, below: trace.pods.count)
         }
         if let nodeRanks {
             let read = try ArrivalSequence.numbers(
-                file: nodeRanks, text: try Self.text(nodeRanks), seed: self.seed, below: trace.nodes.count)
+                file: nodeRanks, text: try TraceFile.text(at: nodeRanks), seed: self.seed, below: trace.nodes.count)
             try ArrivalSequence.checkRanks(read, nodeCount: trace.nodes.count, file: nodeRanks)
             ranks = read
         }

@@ -1,0 +1,35 @@
+import CommandIO
+import FoundationEssentials
+import KubernetesAPI
+import TraceReplay
+
+/// Reads and writes the files of a replay.
+enum TraceFile {
+    /// The largest unpacked size of a gzipped trace, in bytes. Traces are small, so a larger file is not a trace.
+    private static let largestSize = 256 << 20
+
+    /// The text of a plain or gzipped file, in any common encoding.
+    static func text(at path: String) throws(InputError) -> String {
+        let bytes = try InputFile.bytes(readingFrom: path)
+        let plain = GzipReader.isGzip(bytes) ? try GzipReader.unpack(bytes, file: path, limit: Self.largestSize) : bytes
+        guard let text = String(validating: TextEncoding.utf8(plain), as: UTF8.self) else {
+            throw InputError(path: path, found: "bytes that are not UTF-8", expected: "text")
+        }
+        return text
+    }
+
+    static func write(_ bytes: some Sequence<UInt8>, to path: String) throws(InputError) {
+        do {
+            try Data(bytes).write(to: URL(filePath: path))
+        } catch {
+            throw InputError(path: path, found: "\(error)", expected: "a file that can be written")
+        }
+    }
+
+    /// Tells bad input from faults of Berth.
+    static func response(to error: any Error) -> CommandResponse {
+        error is InputError || error is TraceError
+            ? .failed(.badInput, ["error: \(error)"])
+            : .failed(.internalError, ["internal error, please report it: \(error)"])
+    }
+}
