@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-latency bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-latency bench-jobs bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -58,6 +58,9 @@ bench: setup ## run the benchmarks (an own package), one JSON line each
 
 bench-latency: build ## time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (half an hour)
 	@Scripts/bench_latency.py .build/release/berth $(TRACES)
+
+bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
+	@Scripts/bench_jobs.py .build/release/berth $(LISTS) $(ARGS)
 
 bench-openb-small: build ## replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
 	@Scripts/bench_openb_small.py .build/release/berth $(TRACES)

@@ -138,7 +138,7 @@ let package = Package(
             ]),
         module(
             "CommandIO", on: .app,
-            imports: ["BerthSettings", "CZlib", "HTTPTransport", "PlanReport", "PrometheusClient"]),
+            imports: ["BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "PlanReport", "PrometheusClient"]),
         module(
             "Inspection", on: .app,
             imports: [
@@ -177,8 +177,13 @@ let package = Package(
             ]),
         module(
             "TraceReplay", on: .testing,
-            imports: ["ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel"]),
-        module("TraceRuns", on: .testing, imports: ["CommandIO", "KubernetesAPI", "PlanReport", "TraceReplay"]),
+            imports: ["CapacityPlanner", "ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel"]),
+        module(
+            "TraceRuns", on: .testing,
+            imports: [
+                "BerthSettings", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI", "PlanReport",
+                "TraceReplay",
+            ]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
@@ -263,7 +268,7 @@ let package = Package(
         tests(
             "SimulationTests",
             imports: ["CapacityPlanner", "ControlLoop", "SchedulingModel", "Simulation", "TestSupport"]),
-        tests("TraceReplayTests", imports: ["SchedulingModel", "TestSupport", "TraceReplay"]),
+        tests("TraceReplayTests", imports: ["ControlLoop", "SchedulingModel", "TestSupport", "TraceReplay"]),
     ],
     cxxLanguageStandard: .cxx17
 )

@@ -11,6 +11,10 @@ package struct PodRun: Hashable, Sendable {
     package var zone: String?
     /// The indexes of the pod's GPUs on the node. Empty if unknown.
     package var devices: [Int64] = []
+    /// The number of accelerators that the pod requests. Nil if the log does not say.
+    package var gpus: Int64?
+    /// When the pod was created, in seconds since 1970. Nil if the log does not say.
+    package var creationSeconds: Int64?
     /// When the pod started on the node. Nil if the log does not contain the start.
     package var start: String?
     package var end: String?
@@ -56,6 +60,8 @@ package struct PodRun: Hashable, Sendable {
         self.zone = line["zone"]?.string ?? self.zone
         self.gang = line["gang"]?.string ?? self.gang
         self.chosenFor = line["chosenFor"]?.string ?? self.chosenFor
+        self.gpus = line["gpus"]?.integer ?? self.gpus
+        self.creationSeconds = line["created"]?.string.flatMap(RFC3339.seconds) ?? self.creationSeconds
         let devices = line["devices"]?.elements.compactMap(\.integer) ?? []
         if !devices.isEmpty { self.devices = devices }
         switch line["action"]?.string {

@@ -14,6 +14,7 @@ struct AuditCommand: ParsableCommand {
               kubectl logs -n berth-system -l app.kubernetes.io/name=berth --tail=-1 --prefix | berth audit -f -
               berth audit ml -f berth.log
               berth audit ml/trainer -f logs/ -o json
+              berth audit -f logs/ -o jobs > jobs.csv
 
             Exit codes: 0 the log is complete, 4 lines are missing or were changed, 64 usage, 65 bad input.
             """)
@@ -27,8 +28,8 @@ struct AuditCommand: ParsableCommand {
         completion: .file())
     var files: [String]
 
-    @Option(name: .shortAndLong, help: "What to print.")
-    var output: OutputFormat = .table
+    @Option(name: .shortAndLong, help: "What to print. jobs is a list for berth simulate jobs.")
+    var output: AuditFormat = .table
 
     func run() throws {
         let progress = ProgressLine(afterSeconds: 1)
@@ -38,3 +39,5 @@ struct AuditCommand: ParsableCommand {
         throw Terminal.write(response)
     }
 }
+
+extension AuditFormat: ExpressibleByArgument {}

@@ -5,5 +5,7 @@ struct SimulateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "simulate",
         abstract: "Runs the planner on recorded workloads, or the control loop in simulated clusters.",
-        subcommands: [SimulateOpenbCommand.self, SimulateSpotCommand.self, SimulateChaosCommand.self])
+        subcommands: [
+            SimulateJobsCommand.self, SimulateOpenbCommand.self, SimulateSpotCommand.self, SimulateChaosCommand.self,
+        ])
 }

@@ -3,6 +3,7 @@ import ControlLoop
 import FoundationEssentials
 import KubernetesAPI
 import KubernetesClient
+import Primitives
 import SchedulingModel
 import Synchronization
 
@@ -149,7 +150,11 @@ extension Journal {
             "namespace": .string(record.pod.state.key.namespace), "pod": .string(record.pod.state.key.name),
             "uid": .string(record.pod.uid), "node": .string(record.node.rawValue),
             "devices": .array(record.pod.state.knownDevices.map { .integer(Int64($0.index)) }),
+            "gpus": .integer(Int64(record.pod.state.deviceCount)),
         ]
+        if record.pod.state.creationSeconds > 0 {
+            line["created"] = .string(UTCCalendar.text(secondsSince1970: record.pod.state.creationSeconds))
+        }
         if !record.hasEnded, record.pod.mechanism == .binding || record.pod.isPinnedByUs {
             line["chosenFor"] = .string(record.rules)
         }

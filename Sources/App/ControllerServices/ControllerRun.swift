@@ -52,7 +52,7 @@ package struct ControllerRun {
     package init(_ request: Request) { self.request = request }
 
     package func run() async throws {
-        var settings = try self.settings()
+        var settings = try BerthConfiguration.read(at: self.request.configurationFile, report: Terminal.writeError)
         let access = try ClusterAccess.find(kubeconfig: self.request.kubeconfig, context: self.request.context)
         let journal = Journal { Terminal.writeError($0 + "\n") }
         let client = try access.client()
@@ -108,20 +108,6 @@ package struct ControllerRun {
                 ))
         }
         try await ServiceGroup(services).runUntilSignal()
-    }
-
-    private func settings() throws -> BerthConfiguration {
-        guard let path = self.request.configurationFile else { return BerthConfiguration() }
-        let file = try InputFile(readingFrom: path)
-        let read = BerthConfiguration.read(file.bytes, file: file.name)
-        for finding in read.findings { Terminal.writeError("\(finding.severity.rawValue): \(finding)\n") }
-        // Errors are fatal, because a default in place of the intended setting might evict pods or buy nodes.
-        let errors = read.findings.filter { $0.severity == .error }
-        if let first = errors.first {
-            let place = first.field.map { "\($0): " } ?? ""
-            throw InputError(path: path, found: place + first.found, expected: first.expected)
-        }
-        return read.configuration
     }
 
     private func options(_ access: ClusterAccess, _ buying: ConfiguredBuying?) -> ControllerOptions {

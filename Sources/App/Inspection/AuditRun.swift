@@ -7,11 +7,11 @@ import PlanReport
 package struct AuditRun {
     /// A namespace, or `namespace/name`.
     var subject: String?
-    var output = OutputFormat.table
+    var output = AuditFormat.table
     /// Called with a description at the start of each step.
     var progress: (String) -> Void = { _ in }
 
-    package init(subject: String? = nil, output: OutputFormat = .table, progress: @escaping (String) -> Void = { _ in })
+    package init(subject: String? = nil, output: AuditFormat = .table, progress: @escaping (String) -> Void = { _ in })
     {
         self.subject = subject
         self.output = output
@@ -44,12 +44,17 @@ package struct AuditRun {
         }
         let trail = AuditTrail(lines)
         let runs = PodRun.all(in: trail).filter(self.isAskedFor)
-        let text =
-            switch self.output {
-            case .table: self.table(runs, trail)
-            case .json: Self.json(runs, trail)
-            }
-        return CommandResponse(standardOutput: text, status: trail.isWhole ? .success : .incompleteInput)
+        var response = CommandResponse(status: trail.isWhole ? .success : .incompleteInput)
+        switch self.output {
+        case .table: response.standardOutput = self.table(runs, trail)
+        case .json: response.standardOutput = Self.json(runs, trail)
+        case .jobs:
+            let history = JobHistory(runs, in: trail)
+            response.standardOutput = history.csv
+            response.standardError = history.warnings
+            if !trail.isWhole { response.standardError += "warning: lines of the log are missing or were changed\n" }
+        }
+        return response
     }
 
     /// Whether the run matches `subject`. A prefix match finds the pods of a Job or Deployment.

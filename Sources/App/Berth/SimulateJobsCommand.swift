@@ -1,0 +1,68 @@
+import ArgumentParser
+import CommandIO
+import TraceReplay
+import TraceRuns
+
+/// `berth simulate jobs`: parses the arguments. `JobsRun` does the work.
+struct SimulateJobsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "jobs",
+        abstract: "Replays a list of jobs through the controller's loop, and reports who waits how long.",
+        discussion: """
+            The nodes are equal, and eight make a rack. A job that is larger than a node is a gang of whole nodes. \
+            Each user, or else each team, has a namespace of its own.
+
+              berth audit -f berth.log -o jobs > jobs.csv
+              berth simulate jobs --jobs jobs.csv --nodes 40
+              berth simulate jobs --jobs jobs.csv --nodes 48 --config berth.yaml --schedule starts.csv
+
+            Exit codes: 0 done, 64 usage, 65 bad input, 70 internal.
+            """)
+
+    @Option(
+        help: "The jobs: a table with submit_s, duration_s and gpus, and optionally job, user and team. Plain or gzip.",
+        completion: .file())
+    var jobs: String
+
+    @Option(help: "The number of nodes, up to 20000.")
+    var nodes: Int
+
+    @Option(help: "The number of GPUs in each node, up to 64.")
+    var gpusPerNode = 8
+
+    @Option(help: "The controller's settings (berth.yaml).", completion: .file())
+    var config: String?
+
+    @Flag(help: "Let each job declare its true run time. Without this, the loop does not know when a job will end.")
+    var declaredRunTimes = false
+
+    @Option(help: "Write each job's start in seconds and its nodes to this CSV file.", completion: .file())
+    var schedule: String?
+
+    @Option(name: .shortAndLong, help: "What to print.")
+    var output: OutputFormat = .table
+
+    func validate() throws {
+        guard (1...20_000).contains(self.nodes) else { throw ValidationError("--nodes must be from 1 to 20000.") }
+        guard (1...64).contains(self.gpusPerNode) else {
+            throw ValidationError("--gpus-per-node must be from 1 to 64.")
+        }
+        if let schedule, [self.jobs, self.config].contains(schedule) {
+            throw ValidationError("--schedule would overwrite the input \(schedule).")
+        }
+    }
+
+    func run() throws {
+        let progress = ProgressLine(afterSeconds: 1)
+        var run = JobsRun(
+            jobsFile: self.jobs, cluster: JobCluster(nodeCount: self.nodes, gpusPerNode: self.gpusPerNode))
+        run.configurationFile = self.config
+        run.scheduleFile = self.schedule
+        run.declaresRunTimes = self.declaredRunTimes
+        run.output = self.output
+        run.progress = { progress.show($0) }
+        let response = run.respond()
+        progress.finish()
+        throw Terminal.write(response)
+    }
+}

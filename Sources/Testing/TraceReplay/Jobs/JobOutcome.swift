@@ -1,0 +1,35 @@
+/// What became of one job in a replay.
+package struct JobOutcome: Hashable, Sendable {
+    /// One run of all the job's pods.
+    package struct Run: Hashable, Sendable {
+        package var startSeconds: Int64
+        package var endSeconds: Int64
+        /// The nodes' numbers, in the order of the ranks.
+        package var nodes: [Int]
+    }
+
+    package let job: Job
+    /// More than one if the job was interrupted or moved.
+    package internal(set) var runs: [Run] = []
+    /// How many runs a fault of a node has ended.
+    package internal(set) var interruptions = 0
+
+    init(_ job: Job) { self.job = job }
+
+    private var runningSeconds: Int64 { self.runs.reduce(0) { $0 + $1.endSeconds - $1.startSeconds } }
+
+    /// All waits together, before the first run and between runs.
+    package var waitSeconds: Int64 {
+        self.runs.last.map { $0.endSeconds - self.job.submitSeconds - self.runningSeconds } ?? 0
+    }
+
+    /// The time spent on restarts, and on work that had been done before.
+    package var lostSeconds: Int64 { self.runningSeconds - self.job.durationSeconds }
+
+    /// The time from submission to the end, as a multiple of the duration. Jobs count as at least a minute long, so that
+    /// the shortest do not decide the mean.
+    package var slowdown: Double {
+        let duration = self.job.durationSeconds
+        return max(1, Double(self.waitSeconds + self.runningSeconds) / Double(max(duration, 60)))
+    }
+}

@@ -1,0 +1,223 @@
+import CapacityPlanner
+package import ControlLoop
+import SchedulingCycle
+import SchedulingModel
+
+/// Replays jobs through the controller's loop. This type plays the API server, the kubelets and the jobs' controllers.
+///
+/// Time passes in whole seconds. Calls succeed at once, and pods start when they are bound. A job that loses a pod
+/// starts again as a whole, from its last checkpoint.
+package struct JobReplay {
+    /// The controller analyses the cluster within seconds of each change, which would take a replay hours. The loop
+    /// allows analyses to be late, and places pods without them.
+    package static let secondsBetweenAnalyses: Int64 = 900
+    /// The time since 1970 at which the replay's second 0 lies. The loop takes a time of 0 as unknown.
+    private static let epochSeconds: Int64 = 86_400
+    /// If nothing runs or arrives for this long, the jobs that wait will never start.
+    private static let patienceSeconds: Int64 = 30 * 86_400
+
+    /// The present pods of a job.
+    private struct Attempt {
+        let group: PodGroupKey?
+        var pods: [ObservedPod]
+        /// The length of the run, if nothing interrupts it.
+        let seconds: Int64
+    }
+
+    private let cluster: JobCluster
+    private let declaresRunTimes: Bool
+    private var loop: ControlLoop
+    private var outcomes: [JobOutcome]
+    private var attempts: [Int: Attempt] = [:]
+    private var jobByPod: [PodKey: Int] = [:]
+    private var nodeByName: [NodeName: Int] = [:]
+    private var freeGPUs: [Int]
+    /// The running jobs. The next to end is last.
+    private var endings: [(seconds: Int64, job: Int)] = []
+    private var arrivedCount = 0
+    private var now: Int64
+    private var nextAnalysisSeconds = Int64.min
+    /// Events that the loop has not seen yet.
+    private var events: [Event] = []
+    private var version: UInt64 = 0
+
+    /// - Parameters:
+    ///   - jobs: In the order of submission. The cluster can run each of them.
+    ///   - declaresRunTimes: Whether the pods tell the loop how long they will run.
+    package init(
+        _ jobs: [Job], on cluster: JobCluster, configuration: ControlLoopConfiguration, declaresRunTimes: Bool = false
+    ) {
+        var configuration = configuration
+        configuration.worksInBackground = true
+        configuration.epochMillis = Self.epochSeconds * 1000
+        // Fixes and bounds are only shown, and change no decision.
+        (configuration.planner.searchesFixes, configuration.planner.provesBound) = (false, false)
+        self.cluster = cluster
+        self.declaresRunTimes = declaresRunTimes
+        self.loop = ControlLoop(configuration: configuration)
+        self.outcomes = jobs.map(JobOutcome.init)
+        self.freeGPUs = Array(repeating: cluster.gpusPerNode, count: cluster.nodeCount)
+        self.now = jobs.first?.submitSeconds ?? 0
+        let nodes = (0..<cluster.nodeCount).map(cluster.node)
+        for (index, node) in nodes.enumerated() { self.nodeByName[node.name] = index }
+        self.events = [.leadershipGained, .observed(ObservedCluster(nodes: nodes, topology: cluster.topology))]
+    }
+
+    /// - Parameter onProgress: Called again and again with the number of jobs that have ended.
+    /// - Returns: One outcome per job, in their order.
+    package mutating func run(onProgress: (Int) -> Void = { _ in }) throws(JobReplayFault) -> [JobOutcome] {
+        var lastChange = self.now
+        while true {
+            self.endJobs()
+            self.submitJobs()
+            try self.settle()
+            onProgress(self.arrivedCount - self.attempts.count)
+            guard self.arrivedCount < self.outcomes.count || !self.attempts.isEmpty else { return self.outcomes }
+            lastChange = self.nextChangeSeconds ?? lastChange
+            let next = [self.nextChangeSeconds, self.nextLoopSeconds].compactMap(\.self).min()
+            guard let next, next <= lastChange + Self.patienceSeconds else {
+                throw .neverStarts(job: self.outcomes[self.attempts.keys.min() ?? 0].job.name)
+            }
+            self.now = max(self.now, next)
+        }
+    }
+
+    private var nextChangeSeconds: Int64? {
+        let arrival = self.outcomes.dropFirst(self.arrivedCount).first?.job.submitSeconds
+        return [arrival, self.endings.last?.seconds].compactMap(\.self).min()
+    }
+
+    private var nextLoopSeconds: Int64? {
+        let deadline = self.loop.nextDeadlineMillis.map { ($0 - 1) / 1000 + 1 }
+        let next = [deadline, self.needsAnalysis ? self.nextAnalysisSeconds : nil].compactMap(\.self).min()
+        return next.map { max($0, self.now + 1) }
+    }
+
+    private var needsAnalysis: Bool { self.loop.wantsAnalysis && self.attempts.count > self.endings.count }
+
+    // MARK: The loop
+
+    /// Runs the loop until it has nothing more to do at this time.
+    private mutating func settle() throws(JobReplayFault) {
+        let millis = self.now * 1000
+        repeat {
+            if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
+            let output = self.loop.step(exchange(&self.events, with: []), atMillis: millis)
+            for action in output.actions { try self.perform(action) }
+            guard self.events.isEmpty, self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { continue }
+            self.nextAnalysisSeconds = self.now + Self.secondsBetweenAnalyses
+            if let request = self.loop.takeAnalysisRequest(atMillis: millis) { self.loop.receive(request.run()) }
+            self.events.append(.tick)
+        } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= millis
+    }
+
+    private mutating func perform(_ action: Action) throws(JobReplayFault) {
+        guard let job = self.jobByPod[action.target.key], let attempt = self.attempts[job],
+            let rank = attempt.pods.firstIndex(where: { $0.state.key == action.target.key })
+        else { return self.events.append(.finished(action.id, .notFound)) }
+        var pod = attempt.pods[rank]
+        switch action.kind {
+        case .read: self.events.append(.finished(action.id, .found(pod)))
+        case .evict:
+            self.events.append(.finished(action.id, .succeeded))
+            self.restart(job)
+        case .nominate(_, let node):
+            pod.state.nominatedNode = node
+            self.update(job, rank: rank, to: pod, by: action)
+        case .bind(_, let assignment), .release(_, let assignment):
+            let gpus = self.cluster.gpusPerPod(of: self.outcomes[job].job)
+            guard pod.state.node == nil, let node = self.nodeByName[assignment.node], self.freeGPUs[node] >= gpus else {
+                throw .overcommitted(node: assignment.node.rawValue, job: self.outcomes[job].job.name)
+            }
+            self.freeGPUs[node] -= gpus
+            pod.state.schedulingPhase = .bound(assignment.node)
+            pod.state.nominatedNode = nil
+            pod.state.holdDevices(of: assignment)
+            self.update(job, rank: rank, to: pod, by: action)
+            self.startIfBound(job)
+        }
+    }
+
+    private mutating func update(_ job: Int, rank: Int, to pod: ObservedPod, by action: Action) {
+        var pod = pod
+        self.version += 1
+        pod.version = self.version
+        self.attempts[job]?.pods[rank] = pod
+        self.events += [.finished(action.id, .succeeded), .podChanged(pod)]
+    }
+
+    // MARK: The life of a job
+
+    private mutating func submitJobs() {
+        while let job = self.outcomes.dropFirst(self.arrivedCount).first?.job, job.submitSeconds <= self.now {
+            self.createPods(of: self.arrivedCount, runningFor: job.durationSeconds)
+            self.arrivedCount += 1
+        }
+    }
+
+    private mutating func createPods(of job: Int, runningFor seconds: Int64) {
+        self.version += 1
+        let (group, states) = self.cluster.workload(
+            of: self.outcomes[job].job, named: "job-\(JobCluster.padded(job))-\(self.version)",
+            createdAt: Self.epochSeconds + self.now)
+        let pods = states.map { ObservedPod(state: $0, uid: $0.key.name, version: self.version, mechanism: .binding) }
+        self.attempts[job] = Attempt(group: group?.key, pods: pods, seconds: seconds)
+        for pod in pods { self.jobByPod[pod.state.key] = job }
+        if let group { self.events.append(.groupChanged(group)) }
+        self.events += pods.map(Event.podChanged)
+    }
+
+    private mutating func startIfBound(_ job: Int) {
+        guard let attempt = self.attempts[job], attempt.pods.allSatisfy({ $0.state.node != nil }) else { return }
+        let end = self.now + attempt.seconds
+        let nodes = attempt.pods.compactMap { $0.state.node.flatMap { self.nodeByName[$0] } }
+        self.outcomes[job].runs.append(JobOutcome.Run(startSeconds: self.now, endSeconds: end, nodes: nodes))
+        self.endings.insert((end, job), at: self.endings.firstIndex { $0.seconds <= end } ?? self.endings.count)
+    }
+
+    private mutating func endJobs() {
+        while let (seconds, job) = self.endings.last, seconds <= self.now {
+            self.endings.removeLast()
+            self.deletePods(of: job)
+        }
+    }
+
+    /// Ends the job's pods, and creates new ones for the rest of its work.
+    private mutating func restart(_ job: Int) {
+        guard var seconds = self.attempts[job]?.seconds else { return }
+        if let position = self.endings.firstIndex(where: { $0.job == job }) {
+            let left = self.endings.remove(at: position).seconds - self.now
+            let costs = self.loop.configuration.interruptions
+            let lost = Int64((costs.lostWorkHours + costs.restartHours) * 3600)
+            seconds = min(left + lost, self.outcomes[job].job.durationSeconds + Int64(costs.restartHours * 3600))
+            self.outcomes[job].runs[self.outcomes[job].runs.count - 1].endSeconds = self.now
+        }
+        self.deletePods(of: job)
+        self.createPods(of: job, runningFor: seconds)
+    }
+
+    private mutating func deletePods(of job: Int) {
+        guard let attempt = self.attempts.removeValue(forKey: job) else { return }
+        for pod in attempt.pods {
+            if let node = pod.state.node.flatMap({ self.nodeByName[$0] }) {
+                self.freeGPUs[node] += self.cluster.gpusPerPod(of: self.outcomes[job].job)
+            }
+            self.jobByPod[pod.state.key] = nil
+            self.events.append(.podRemoved(pod.state.key, uid: pod.uid))
+        }
+        if let group = attempt.group { self.events.append(.groupRemoved(group)) }
+    }
+}
+
+/// The loop broke a rule of the replay. This is a bug in Berth.
+package enum JobReplayFault: Error, Hashable, CustomStringConvertible {
+    case overcommitted(node: String, job: String)
+    case neverStarts(job: String)
+
+    package var description: String {
+        switch self {
+        case .overcommitted(let node, let job): "job \(job) was placed on \(node), which has no room for it"
+        case .neverStarts(let job): "job \(job) does not start, although the cluster is empty"
+        }
+    }
+}

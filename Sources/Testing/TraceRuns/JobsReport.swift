@@ -1,0 +1,84 @@
+import CommandIO
+import PlanReport
+import TraceReplay
+
+/// The output of a replay of jobs: the waits of all jobs, by size and by owner.
+struct JobsReport {
+    private typealias Row = (name: String, figures: JobFigures)
+
+    /// The table shows this many owners. The JSON has all.
+    private static let shownOwners = 10
+
+    private let cluster: JobCluster
+    private let total: JobFigures?
+    private let use: ClusterUse
+    private let sizes: [Row]
+    private let owners: [Row]
+
+    init(_ outcomes: [JobOutcome], on cluster: JobCluster) {
+        self.cluster = cluster
+        self.total = JobFigures(outcomes)
+        self.use = ClusterUse(outcomes, gpuCount: cluster.gpuCount)
+        self.sizes = JobFigures.bySize(outcomes)
+        self.owners = JobFigures.byOwner(outcomes)
+    }
+
+    // MARK: Text
+
+    var table: String {
+        var lines = self.total.map { [self.verdict($0)] } ?? []
+        if let overall = self.use.overall {
+            let waiting = self.use.whileJobsWait.map { ", and \(NumberText.percent($0)) while jobs waited" } ?? ""
+            lines.append("GPUs in use until the last submission: \(NumberText.percent(overall))\(waiting).")
+        }
+        lines += ["", "Waits by size, in hours"] + Self.lines("GPUS", self.sizes)
+        lines += ["", "Waits by owner, in hours"] + Self.lines("OWNER", self.owners.prefix(Self.shownOwners))
+        if self.owners.count > Self.shownOwners {
+            lines.append("  and \(self.owners.count - Self.shownOwners) more with shorter waits; -o json has all")
+        }
+        return lines.joined(separator: "\n") + "\n"
+    }
+
+    private func verdict(_ total: JobFigures) -> String {
+        let jobs = total.jobCount == 1 ? "1 job" : "\(NumberText.number(Double(total.jobCount), 0)) jobs"
+        return "\(jobs) on \(self.cluster.nodeCount) × \(self.cluster.gpusPerNode) GPUs: "
+            + "mean wait \(NumberText.number(total.meanWaitHours, 2)) h, "
+            + "longest wait \(NumberText.number(total.longestWaitHours, 2)) h, "
+            + "mean slowdown \(NumberText.number(total.meanSlowdown, 2))."
+    }
+
+    private static func lines(_ title: String, _ rows: some Sequence<Row>) -> [String] {
+        let cells = rows.map { name, figures in
+            let numbers = [figures.meanWaitHours, figures.p95WaitHours, figures.longestWaitHours, figures.meanSlowdown]
+            return [name, NumberText.number(Double(figures.jobCount), 0)] + numbers.map { NumberText.number($0, 2) }
+        }
+        return TextTable.lines([title, "JOBS", "MEAN", "P95", "LONGEST", "SLOWDOWN"], cells)
+    }
+
+    // MARK: JSON
+
+    var json: String {
+        let value = ReportValue.object([
+            .init("nodes", .integer(self.cluster.nodeCount)), .init("gpusPerNode", .integer(self.cluster.gpusPerNode)),
+            .init("total", self.total.map(Self.value) ?? .null),
+            .init("gpusInUsePercent", Self.percent(self.use.overall)),
+            .init("gpusInUseWhileJobsWaitPercent", Self.percent(self.use.whileJobsWait)),
+            .init("sizes", .object(self.sizes.map { .init($0.name, Self.value(of: $0.figures)) })),
+            .init("owners", .object(self.owners.map { .init($0.name, Self.value(of: $0.figures)) })),
+        ])
+        return value.text(lineDepth: 2) + "\n"
+    }
+
+    private static func value(of figures: JobFigures) -> ReportValue {
+        .object([
+            .init("jobs", .integer(figures.jobCount)), .init("meanWaitHours", Self.rounded(figures.meanWaitHours)),
+            .init("p95WaitHours", Self.rounded(figures.p95WaitHours)),
+            .init("longestWaitHours", Self.rounded(figures.longestWaitHours)),
+            .init("meanSlowdown", Self.rounded(figures.meanSlowdown)),
+        ])
+    }
+
+    private static func percent(_ share: Double?) -> ReportValue { share.map { Self.rounded($0 * 100) } ?? .null }
+
+    private static func rounded(_ value: Double) -> ReportValue { .number((value * 10_000).rounded() / 10_000) }
+}

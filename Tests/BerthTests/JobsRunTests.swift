@@ -1,0 +1,84 @@
+import AuditLog
+import CommandIO
+import Foundation
+import KubernetesAPI
+import Testing
+import TraceReplay
+import TraceRuns
+
+@testable import Inspection
+
+@Suite("berth simulate jobs")
+struct JobsRunTests {
+    private static func respond(_ list: [UInt8], nodes: Int) throws -> (response: CommandResponse, schedule: String?) {
+        let path = FileManager.default.temporaryDirectory.appending(path: "jobs-\(UUID())").path
+        defer { for name in [path, path + ".out"] { try? FileManager.default.removeItem(atPath: name) } }
+        try Data(list).write(to: URL(filePath: path))
+        var run = JobsRun(jobsFile: path, cluster: JobCluster(nodeCount: nodes))
+        run.scheduleFile = path + ".out"
+        return (run.respond(), try? String(contentsOfFile: path + ".out", encoding: .utf8))
+    }
+
+    @Test("a list in UTF-16 gives the waits, a warning for what is left out, and a schedule without formulas")
+    func report() throws {
+        let list = "job,user,submit_s,duration_s,gpus\n=A1,ann,0,3600,8\n\"b,2\",bo,1800,1800,1\nc,bo,0,5,64\n"
+        let (response, schedule) = try Self.respond(list.utf8.flatMap { [$0, 0] }, nodes: 1)
+        #expect(
+            response.standardOutput == """
+                2 jobs on 1 × 8 GPUs: mean wait 0.25 h, longest wait 0.50 h, mean slowdown 1.50.
+                GPUs in use until the last submission: 100.00 %.
+
+                Waits by size, in hours
+                  GPUS  JOBS  MEAN   P95  LONGEST  SLOWDOWN
+                  1        1  0.50  0.50     0.50      2.00
+                  2-8      1  0.00  0.00     0.00      1.00
+
+                Waits by owner, in hours
+                  OWNER  JOBS  MEAN   P95  LONGEST  SLOWDOWN
+                  bo        1  0.50  0.50     0.50      2.00
+                  ann       1  0.00  0.00     0.00      1.00
+
+                """)
+        #expect(response.standardError == "warning: jobs that are larger than the cluster are left out: 1\n")
+        #expect(schedule == "job,start,nodes\n'=A1,0,0\n\"b,2\",3600,0\n")
+    }
+
+    @Test("a list of which nothing can run is bad input")
+    func nothingRuns() throws {
+        let (response, schedule) = try Self.respond(Array("submit_s,duration_s,gpus\n0,1,0\n".utf8), nodes: 1)
+        #expect(response.status == .badInput && response.standardError.contains("1 to 8 GPUs") && schedule == nil)
+    }
+
+    @Test("berth audit writes a log as a list that can be replayed")
+    func history() throws {
+        func line(_ minute: Int, _ action: String, _ pod: String, _ more: JSONTree) -> JSONTree {
+            var line: JSONTree = [
+                "time": .string("2026-12-01T08:\(minute):00.000000Z"), "level": "audit", "action": .string(action),
+                "namespace": "ml", "pod": .string(pod), "uid": .string(pod), "node": "n1",
+            ]
+            for member in more.members { line[member.key] = member.value }
+            return line
+        }
+        let member: JSONTree = ["gang": "ml/train", "gpus": 8, "created": "2026-12-01T08:11:00Z"]
+        let chain = AuditChain(name: "c1")
+        let log = [
+            line(10, "pod_present", "notebook", ["gpus": 1, "created": "2026-11-01T00:00:00Z"]),
+            line(12, "pod_started", "web", ["gpus": 0]), line(13, "pod_started", "old", [:]),
+            line(15, "pod_started", "t0", member), line(15, "pod_started", "t1", member),
+            line(20, "pod_ended", "t1", member), line(21, "pod_started", "t2", member),
+            line(30, "pod_ended", "t0", member), line(30, "pod_ended", "t2", member),
+            line(40, "pod_started", "again", ["gang": "ml/train", "gpus": 4]), line(50, "pod_ended", "again", [:]),
+        ].map(chain.sealed)
+        let response = AuditRun(output: .jobs).respond(to: log, from: [])
+        #expect(
+            response.standardOutput == """
+                job,team,user,submit_s,duration_s,gpus,status
+                ml/notebook,,ml,0,2400,1,running
+                ml/train,,ml,60,900,16,
+                ml/train,,ml,1800,600,4,
+
+                """)
+        #expect(response.standardError.split(separator: "\n").map { $0.suffix(3) } == [": 1", ": 1"])
+        #expect(try Self.respond(Array(response.standardOutput.utf8), nodes: 3).response.status == .success)
+    }
+}

@@ -1,0 +1,59 @@
+import ControlLoop
+import SchedulingModel
+import Testing
+import TraceReplay
+
+@Suite("Replay of jobs")
+struct JobReplayTests {
+    private static func job(_ name: String, at submit: Int64, for duration: Int64, gpus: Int) -> Job {
+        Job(name: name, user: name, submitSeconds: submit, durationSeconds: duration, gpus: gpus)
+    }
+
+    private static func replay(_ jobs: [Job], nodes: Int) throws -> [JobOutcome] {
+        var replay = JobReplay(jobs, on: JobCluster(nodeCount: nodes), configuration: ControlLoopConfiguration())
+        return try replay.run()
+    }
+
+    @Test("a gang starts in the second in which its last node becomes free")
+    func gang() throws {
+        let outcomes = try Self.replay(
+            [Self.job("small", at: 0, for: 3600, gpus: 1), Self.job("gang", at: 1800, for: 1800, gpus: 12)], nodes: 2)
+        #expect(outcomes.map(\.waitSeconds) == [0, 1800])
+        #expect(outcomes[1].runs.map { $0.nodes.sorted() } == [[0, 1]])
+        let figures = try #require(JobFigures(outcomes))
+        #expect((figures.meanWaitHours, figures.longestWaitHours, figures.meanSlowdown) == (0.25, 0.5, 1.5))
+        #expect(JobFigures.bySize(outcomes).map(\.name) == ["1", "9-32"])
+        #expect(JobFigures.byOwner(outcomes).map(\.name) == ["gang", "small"])
+    }
+
+    @Test("the use of GPUs is counted until the last submission")
+    func use() throws {
+        let jobs = [
+            Self.job("a", at: 0, for: 100, gpus: 6), Self.job("b", at: 50, for: 100, gpus: 4),
+            Self.job("c", at: 200, for: 9000, gpus: 1),
+        ]
+        let use = ClusterUse(try Self.replay(jobs, nodes: 1), gpuCount: 8)
+        #expect(use.overall == 0.625 && use.whileJobsWait == 0.75)
+    }
+
+    @Test("every job of a random list runs once, for its duration, and no node is overfilled", arguments: 1...3)
+    func random(seed: UInt64) throws {
+        var generator = SeededGenerator(seed: seed)
+        let jobs = (0..<40).map { index in
+            Self.job(
+                "u\(index % 3)", at: Int64(index * 600), for: Int64(generator.int(in: 0...9000)),
+                gpus: generator.pick([1, 1, 2, 4, 8, 16, 32]))
+        }
+        let outcomes = try Self.replay(jobs, nodes: 4)
+        #expect(outcomes.allSatisfy { $0.runs.count == 1 && $0.lostSeconds == 0 && $0.waitSeconds >= 0 })
+        for run in outcomes.flatMap(\.runs) {
+            let running = outcomes.filter {
+                ($0.runs[0].startSeconds..<$0.runs[0].endSeconds).contains(run.startSeconds)
+            }
+            for node in run.nodes {
+                #expect(running.reduce(0) { $0 + ($1.runs[0].nodes.contains(node) ? min(8, $1.job.gpus) : 0) } <= 8)
+            }
+        }
+        #expect(try Self.replay(jobs, nodes: 4) == outcomes)
+    }
+}
