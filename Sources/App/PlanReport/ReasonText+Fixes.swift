@@ -123,6 +123,7 @@ extension ReasonText {
         case .podAffinityUnsatisfied: "relax the pod affinity"
         case .podAntiAffinityViolated: "relax the pod anti-affinity"
         case .domainOccupied: "remove the exclusive topology"
+        case .nodesReserved: "state a run time that ends before the reservation does"
         case .insufficientGPUs, .insufficientGPUMemory, .unsuitableGPUs, .insufficientCPU, .insufficientMemory,
             .insufficientResource, .tooManyPods, .tooManyVolumes, .volumeInUse, .topologyDomainTooSmall, .tooFewMembers,
             .groupInvalid, .siblingsUnplaced, .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached,

@@ -113,6 +113,7 @@ struct ReasonText: Sendable {
         case .groupInvalid, .invalidRequest, .pinnedNodeUnavailable:
             return evidence.detail ?? "its declaration is not valid"
         case .siblingsUnplaced: return self.siblings(evidence, gang)
+        case .nodesReserved: return evidence.detail ?? "the free capacity is reserved for another workload"
         case .noNodes: return evidence.detail ?? "the input has no nodes"
         case .searchLimitReached:
             return evidence.detail ?? "the search reached its limit before it found a node; there may be one"
@@ -315,6 +316,7 @@ struct ReasonText: Sendable {
         case .siblingsUnplaced: "siblings unplaced"
         case .invalidRequest: "invalid request"
         case .pinnedNodeUnavailable: "pinned node unavailable"
+        case .nodesReserved: "nodes reserved"
         case .noNodes: "no nodes"
         case .searchLimitReached: "search limit reached"
         case .placementRefused: "placement refused"
@@ -336,7 +338,7 @@ extension ReasonCode {
             .tooManyDevices, .claimMissing, .claimBeingDeleted, .deviceClassMissing, .claimAllocatedElsewhere,
             .deviceSelectorUndecided:
             true
-        case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced,
+        case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced, .nodesReserved,
             .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused:
             false
         }

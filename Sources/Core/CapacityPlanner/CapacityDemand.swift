@@ -98,6 +98,7 @@ struct CapacityDemand {
             .incompleteDevicePool, .deviceSelectorFailed, .tooManyDevices, .claimMissing, .claimBeingDeleted,
             .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .placementRefused:
             false
+        case .nodesReserved: true
         case .nodeUnschedulable, .nodeNotReady, .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict,
             .insufficientGPUs, .insufficientGPUMemory, .unsuitableGPUs, .insufficientCPU, .insufficientMemory,
             .insufficientResource, .tooManyPods, .tooManyVolumes, .missingNodeFeature, .volumeNodeAffinityMismatch,

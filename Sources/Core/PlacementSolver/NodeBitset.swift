@@ -54,6 +54,10 @@ public struct NodeBitset: Hashable, Sendable {
         }
     }
 
+    package func isSubset(of other: NodeBitset) -> Bool { zip(self.words, other.words).allSatisfy { $0 & ~$1 == 0 } }
+
+    package func isDisjoint(with other: NodeBitset) -> Bool { zip(self.words, other.words).allSatisfy { $0 & $1 == 0 } }
+
     public mutating func formUnion(_ other: NodeBitset) {
         for word in self.words.indices { self.words[word] |= other.words[word] }
         for word in self.summary.indices { self.summary[word] |= other.summary[word] }

@@ -20,6 +20,8 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var provesBound = true
     /// Whether pods may preempt pods of lower priority, with the freed capacity reserved for them.
     public var preempts = false
+    /// The order of waiting workloads, and when they reserve nodes.
+    package var queue = QueuePolicy()
     /// The step limit of all searches for victims in one plan. A step is one trial placement; a gang counts as twenty.
     /// One search may use at most an eighth of the remaining steps. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000

@@ -11,6 +11,13 @@ public struct Plan: Hashable, Sendable {
     /// Evictions that free capacity for pending pods, and the capacity reserved for these pods, in the order of the
     /// decisions.
     public var preemptions: [Preemption]
+    /// Capacity that is kept for workloads that have waited too long or may not preempt, in the order of the decisions.
+    package var reservations: [Reservation] = []
+    /// The waiting workloads in the order in which they would start. Empty if the plan does not know the time.
+    package var queue: [QueueEntry] = []
+    /// The next time at which the same cluster may get another plan: a workload has then waited too long, or a pod may
+    /// be preempted. Seconds since 1970.
+    package var reviewSeconds: Int64?
     /// Nodes with accelerators that are cordoned or not ready, sorted by name.
     public var closedNodes: [ClosedNode] = []
     /// Workloads that stay pending because the verifier refused the decisions about them, in the order of their first

@@ -22,6 +22,8 @@ extension PodState {
         var refusesDisruption: Bool = false
         var deadline: WorkDeadline?
         var jobRetries: JobRetries?
+        var runTime = RunTime()
+        var queueStanding = QueueStanding.waiting
         var isTerminationOverdue: Bool = false
         var boxedOrigins: DemandOriginsBox?
     }

@@ -83,7 +83,9 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public var jobWaitSeconds = 0
     /// The number of devices that all victims request together.
     public var accelerators = 0
-    /// The negated creation time of the oldest victim, so that younger victims are preferred.
+    /// The work that is lost: each victim's devices times the seconds that it has run.
+    package var lostDeviceSeconds: Int64 = 0
+    /// The negated start time of the victim that has run longest, so that younger victims are preferred.
     public var age = Int64.min
 
     public init() {}
@@ -95,6 +97,7 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
         self.shrunkPods += other.shrunkPods
         self.jobWaitSeconds = max(self.jobWaitSeconds, other.jobWaitSeconds)
         self.accelerators += other.accelerators
+        self.lostDeviceSeconds = self.lostDeviceSeconds.addingSaturated(other.lostDeviceSeconds)
         self.age = max(self.age, other.age)
     }
 
@@ -102,7 +105,8 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
         // Swift cannot compare tuples of more than six elements.
         (lhs.highestPriority, lhs.endedJobs, lhs.evictedPods, lhs.shrunkPods)
             == (rhs.highestPriority, rhs.endedJobs, rhs.evictedPods, rhs.shrunkPods)
-            ? (lhs.jobWaitSeconds, lhs.accelerators, lhs.age) < (rhs.jobWaitSeconds, rhs.accelerators, rhs.age)
+            ? (lhs.jobWaitSeconds, lhs.accelerators, lhs.lostDeviceSeconds, lhs.age)
+                < (rhs.jobWaitSeconds, rhs.accelerators, rhs.lostDeviceSeconds, rhs.age)
             : (lhs.highestPriority, lhs.endedJobs, lhs.evictedPods, lhs.shrunkPods)
                 < (rhs.highestPriority, rhs.endedJobs, rhs.evictedPods, rhs.shrunkPods)
     }

@@ -52,6 +52,8 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case invalidRequest = "InvalidRequest"
     /// The pod was pinned to a node and ungated, but that node no longer exists or has no capacity for the pod.
     case pinnedNodeUnavailable = "PinnedNodeUnavailable"
+    /// The workload would fit, but the capacity is reserved for a workload that is ahead of it.
+    case nodesReserved = "NodesReserved"
     case noNodes = "NoNodes"
     case searchLimitReached = "SearchLimitReached"
     /// The verifier refused what the planner had decided for the pod or its gang. That is a bug in Berth.

@@ -49,7 +49,7 @@ extension BerthConfiguration: ObjectReadable {
         fields.refuseFields(besides: [
             "apiVersion", "kind", "metadata", "schedulerNames", "extendedSchedulerNames", "placementGate", "topology",
             "allReduce", "sharedDevicesAllocationPolicy", "gpuSharing", "deviceMemoryMiB", "gpushareMemoryUnit",
-            "limits", "pools", "capacity", "preemption", "nominations", "aws",
+            "limits", "pools", "capacity", "preemption", "nominations", "queue", "aws",
             "ownedDeviceDrivers", "prometheus",
         ])
         if fields.has("schedulerNames") { self.schedulerNames = fields.strings("schedulerNames") }
@@ -67,6 +67,7 @@ extension BerthConfiguration: ObjectReadable {
         self.gpushareMemoryUnit = fields.choice("gpushareMemoryUnit", as: GPUShareMemoryUnit.self) ?? .gibibytes
         self.preemption = fields.choice("preemption", as: Preemption.self) ?? .enabled
         self.nominations = fields.choice("nominations", as: Nominations.self) ?? .released
+        if let queue = fields.object("queue") { self.queue = QueuePolicy(reading: queue) }
         if let memory = fields.object("deviceMemoryMiB") {
             for (product, _) in memory.value.members {
                 guard let amount = memory.positiveInteger(product) else { continue }

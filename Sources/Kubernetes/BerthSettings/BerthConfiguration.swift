@@ -27,6 +27,7 @@ public struct BerthConfiguration: Hashable, Sendable {
     public var limits = Limits()
     public var preemption = Preemption.enabled
     public var nominations = Nominations.released
+    package var queue = QueuePolicy.standard
     /// The node pools to buy from for pending pods.
     public var pools: [PoolSettings] = []
     /// Whether the pools are derived from the cluster's own objects (`pools: auto`).

@@ -63,6 +63,20 @@ extension SolverState {
         return NodeBitset(capacity: self.nodeCount) { capacity[$0] > 0 }
     }
 
+    /// The nodes that allow the pod and are large enough for it, whatever runs there now.
+    package mutating func suitableNodes(of pod: Int) -> NodeBitset {
+        let shape = self.shape(of: pod)
+        let (allowed, requests) = (self.classes.shapes[shape].allowedNodes, self.classes.rules[shape].requests)
+        return NodeBitset(capacity: self.nodeCount) { node in
+            allowed.contains(node)
+                && requests.allSatisfy { position in
+                    let row = Int(self.classes.requestRows[Int(position)])
+                    return self.cluster.allocatable[node * self.cluster.rowCount + row]
+                        >= self.classes.requestAmounts[Int(position)]
+                }
+        }
+    }
+
     /// Pods that currently have no node, ascending. Includes pods that this planner does not place.
     public func podsWithoutNode() -> [Int] {
         self.occupancy.places.nodeByPod.indices.filter { self.occupancy.places.nodeByPod[$0] < 0 }

@@ -9,6 +9,7 @@ extension ControlLoopConfiguration {
         self.planner.allReduce = settings.allReduce
         if let steps = settings.limits.searchSteps { self.planner.gangStepLimit = steps }
         self.planner.preempts = settings.preemption == .enabled
+        self.planner.queue = settings.queue
         self.nominatesReleases = settings.nominations != .preemptors
         self.nominatesPlannedPods = settings.nominations == .planned
         self.joinMillis = max(self.joinMillis, settings.joinSeconds * 1000)

@@ -45,6 +45,7 @@ final class ObjectDirectory {
     private var knownSelectors: [String: DeviceClaim.Problem?] = [:]
     private var podCountByNamespace: [String: Int] = [:]
     private var jobs = JobEvictionIndex()
+    private var runTimes = RunTimeIndex()
     private var computeDomains = ComputeDomainIndex()
 
     // MARK: Look-ups
@@ -90,6 +91,8 @@ final class ObjectDirectory {
         self.note(JobEvictionIndex.dependency(key))
         return self.jobs.rules(of: key, self)?.retries(of: pod)
     }
+
+    func runTime(ofControllersOf pod: Pod) -> RunTime { self.runTimes.runTime(ofControllersOf: pod, note: self.note) }
 
     /// The ComputeDomain for which NVIDIA's driver creates this ResourceClaimTemplate.
     func computeDomain(ofTemplate name: String, in namespace: String) -> ComputeDomain? {
@@ -215,7 +218,7 @@ final class ObjectDirectory {
         if key.kind == .storageCapacity { self.knownCapacities = nil }
         if key.kind == .deviceClass { self.knownExtendedResources = nil }
         return [Dependency(key), Dependency(key.kind)] + (wasEmpty == isEmpty ? [] : [Self.presence(of: key.kind)])
-            + self.jobs.update(key, self) + self.updateComputeDomains(key)
+            + self.jobs.update(key, self) + self.runTimes.put(object, key) + self.updateComputeDomains(key)
     }
 
     private func updateComputeDomains(_ key: ObjectKey) -> [Dependency] {

@@ -28,6 +28,10 @@ struct Integration: Sendable {
     var kinds: [ObjectKind] = []
     var gangs: [GangRule] = []
     var members: MemberRule?
+    /// Where the objects of each kind state limits or estimates of their pods' run time.
+    var runTimes: [ObjectKind: RunTimeRule] = [:]
+    /// The kinds whose pods run until somebody stops them.
+    var serviceKinds: [ObjectKind] = []
     /// The values of `managedBy` that name the project's own controllers.
     var controllerNames: [String] = []
     /// The node label keys of each topology that the project's objects declare, widest level first.

@@ -15,6 +15,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         var phase = Phase.pending
         var nominatedNodeName: String?
         var allocations: [ContainerAllocation] = []
+        var startSeconds: Int64?
         var claimStatus: PodClaimStatus?
         /// Whether the pod has a non-empty `status` but no UID. The status may then be the only sign that the pod was
         /// exported from a cluster.
@@ -74,6 +75,9 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         set { self.fields.nominatedNodeName = newValue }
     }
 
+    /// When the kubelet started the pod, in seconds since 1970.
+    package var startSeconds: Int64? { self.storage.fields.startSeconds }
+
     /// The resources that the pod's running containers hold.
     public var allocations: [ContainerAllocation] { self.storage.fields.allocations }
 
@@ -110,6 +114,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         var pod = Fields(metadata: metadata, spec: spec, hasErrors: false)
         pod.phase = status?.choice("phase", as: Phase.self) ?? .pending
         pod.nominatedNodeName = status?.string("nominatedNodeName").flatMap { $0.isEmpty ? nil : $0 }
+        pod.startSeconds = status?.value["startTime"]?.string.flatMap(RFC3339.seconds)
         pod.allocations = status?.objects("containerStatuses", as: ContainerAllocation.self) ?? []
         let conditions = status?.value["conditions"]?.elements
         let isInfeasible = conditions?.contains {

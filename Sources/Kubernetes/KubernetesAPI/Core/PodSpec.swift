@@ -27,6 +27,8 @@ public struct PodSpec: Hashable, Sendable, ObjectReadable {
     public var usesHostNetwork: Bool
     /// Whether `activeDeadlineSeconds` is set. Quotas can be restricted to such pods.
     public var hasActiveDeadline = false
+    /// How long after its start the kubelet stops the pod.
+    package var activeDeadlineSeconds: Int64?
     public var resourceClaims: [PodResourceClaim]
     /// `spec.schedulingGroup.podGroupName` of Kubernetes' gang scheduling API, since 1.36.
     public var schedulingGroupName: String?
@@ -77,6 +79,7 @@ public struct PodSpec: Hashable, Sendable, ObjectReadable {
         self.volumes = fields.objects("volumes", as: Volume.self)
         self.usesHostNetwork = fields.boolean("hostNetwork") ?? false
         self.hasActiveDeadline = fields.has("activeDeadlineSeconds")
+        self.activeDeadlineSeconds = fields.field("activeDeadlineSeconds")?.integer.flatMap { $0 > 0 ? $0 : nil }
         self.resourceClaims = fields.objects("resourceClaims", as: PodResourceClaim.self)
     }
 

@@ -115,7 +115,7 @@ extension KeptMembers {
             "conditions": .picked(
                 by: "type", [ManifestObject.placedCondition, "PodResizePending"],
                 .whole("type", "status", "reason", "lastTransitionTime")),
-            "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything,
+            "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,
         ]),
     ])
 }

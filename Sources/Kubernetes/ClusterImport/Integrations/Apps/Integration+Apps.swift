@@ -4,7 +4,8 @@ extension Integration {
     /// Kubernetes' workloads that keep a number of replicas running. They imply no gangs.
     static let apps = Integration(
         kinds: [.autoscaler, .replicationController, .deployment, .replicaSet, .statefulSet, .daemonSet],
-        members: MemberRule(.ordinal, indexLabel: AppsKeys.podIndex))
+        members: MemberRule(.ordinal, indexLabel: AppsKeys.podIndex),
+        serviceKinds: [.replicationController, .deployment, .replicaSet, .statefulSet])
 }
 
 extension ObjectKind {

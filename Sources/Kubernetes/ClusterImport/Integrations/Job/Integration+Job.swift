@@ -12,6 +12,7 @@ extension Integration {
                 claim: { $0.jobClaim($1) }, declaration: { $0.job($1) })
         ],
         members: MemberRule(.completionIndex, rank: { pod in pod.completionIndex.map { RankHint(index: $0) } }),
+        runTimes: [.job: { RunTime(activeDeadline: $0["spec"], since: $0["status"]) }],
         controllerNames: ["kubernetes.io/job-controller"])
 }
 

@@ -20,6 +20,9 @@ extension Integration {
                 return RankHint(role: TrainingJob.rankOrder(ofRole: role.lowercased()), index: index)
             },
             podSet: { $1.metadata.labels[TrainingJobKeys.replicaType]?.nonEmpty }),
+        runTimes: ObjectKind.trainingJobs.reduce(into: [:]) { rules, kind in
+            rules[kind] = { RunTime(activeDeadline: $0["spec"]?["runPolicy"], since: $0["status"]) }
+        },
         controllerNames: ["kubeflow.org/training-operator", "kubeflow.org/mpi-operator"])
 }
 

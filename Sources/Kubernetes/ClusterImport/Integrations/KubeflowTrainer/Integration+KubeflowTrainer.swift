@@ -1,9 +1,11 @@
 import KubernetesAPI
+import SchedulingModel
 
 extension Integration {
     /// Kubeflow Trainer, which creates a JobSet for each TrainJob.
     static let kubeflowTrainer = Integration(
-        kinds: [.trainJob], controllerNames: ["trainer.kubeflow.org/trainjob-controller"])
+        kinds: [.trainJob], runTimes: [.trainJob: { RunTime(activeDeadline: $0["spec"], since: $0["status"]) }],
+        controllerNames: ["trainer.kubeflow.org/trainjob-controller"])
 }
 
 extension ObjectKind {

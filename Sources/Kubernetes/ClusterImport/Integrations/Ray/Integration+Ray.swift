@@ -10,7 +10,9 @@ extension Integration {
                 .ray, isInferred: true, markers: [.label(RayKeys.cluster)], claim: { $0.rayClaim($1) },
                 declaration: { $0.ray($1) })
         ],
-        members: MemberRule(.groupIndex, indexLabel: RayKeys.hostIndex), controllerNames: ["ray.io/kuberay-operator"])
+        members: MemberRule(.groupIndex, indexLabel: RayKeys.hostIndex),
+        runTimes: [.rayJob: { RunTime(activeDeadline: $0["spec"], since: $0["status"]) }], serviceKinds: [.rayService],
+        controllerNames: ["ray.io/kuberay-operator"])
 }
 
 extension ObjectKind {

@@ -22,7 +22,12 @@ extension Integration {
                 guard let index = pod.index(inLabel: VolcanoKeys.taskIndex) else { return nil }
                 let task = pod.metadata.labels[VolcanoKeys.task]?.lowercased() ?? ""
                 return RankHint(role: TrainingJob.rankOrder(ofRole: task), index: index)
-            }))
+            }),
+        runTimes: [
+            .volcanoJob: {
+                RunTime(estimateSeconds: $0["spec"]?["runningEstimate"]?.string.flatMap(DeadlineAnnotations.seconds))
+            }
+        ])
 }
 
 extension ObjectKind {

@@ -1,0 +1,59 @@
+/// The rules for waiting workloads: their order within a priority, and when they reserve nodes.
+///
+/// The rules apply only to a plan that knows the time. `init()` turns them all off; `berth.yaml` starts from `standard`.
+package struct QueuePolicy: Hashable, Sendable {
+    package enum Order: String, Hashable, Sendable, CaseIterable {
+        /// The owner that holds the fewest devices first. Each owner's least work first, then its oldest workload.
+        case fair
+        /// The oldest workload first.
+        case age
+        /// The largest workload first, which packs best.
+        case size
+    }
+
+    package var order = Order.size
+    /// The pod label whose value is the owner. Pods without the label belong to their namespace.
+    package var ownerLabel: String?
+    /// An owner of weight 2 is level with an owner of weight 1 if it holds twice as many devices. The default is 1.
+    package var weights: [String: Double] = [:]
+    /// How long a workload waits before it goes ahead of the order and reserves nodes. Nil: no workload reserves.
+    package var reserveAfterSeconds: Int64?
+    /// How long a pod runs before it may be preempted.
+    package var minRunSeconds: Int64 = 0
+    /// Whether Berth moves running pods so that a waiting gang can start.
+    package var movesPods = false
+
+    package init() {}
+
+    package static let standard: QueuePolicy = {
+        var policy = QueuePolicy()
+        policy.order = .fair
+        policy.reserveAfterSeconds = 18 * 3600
+        return policy
+    }()
+
+    package func owner(of pod: PodState) -> String { self.ownerLabel.flatMap { pod.labels[$0] } ?? pod.key.namespace }
+}
+
+/// What decides whether a pending pod reserves nodes, besides its age and priority.
+package enum QueueStanding: Hashable, Sendable {
+    case waiting
+    /// The pod's controller has yet to create it, so it has not waited, whatever its creation time says.
+    case notCreated
+    /// A node is being bought or is starting for the pod, so it reserves none.
+    case awaitsNewNode
+    /// The pod reserves at once, because other pods are being moved for it.
+    case awaitsMoves
+}
+
+extension PodState {
+    package var queueStanding: QueueStanding {
+        get { self.storage.fields.queueStanding }
+        set { self.ownStorage().fields.queueStanding = newValue }
+    }
+
+    /// Since when a pending pod has waited, in seconds since 1970. Nil if that is unknown.
+    package var waitingSinceSeconds: Int64? {
+        self.creationSeconds > 0 && self.queueStanding != .notCreated ? self.creationSeconds : nil
+    }
+}

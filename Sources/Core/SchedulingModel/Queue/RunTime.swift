@@ -1,0 +1,70 @@
+/// What is known about how long a pod runs. Points in time are seconds since 1970.
+///
+/// A limit is a fact, because Kubernetes or the pod's operator enforces it. An estimate is only declared.
+package struct RunTime: Hashable, Sendable {
+    /// When the pod started on its node. Nil if it has not started, or if the time was not recorded.
+    package var startSeconds: Int64?
+    /// The pod is stopped at most this long after its start.
+    package var limitSeconds: Int64?
+    /// The pod is stopped by this time, whenever it starts: the deadline of a job that has begun.
+    package var stopSeconds: Int64?
+    /// How long the pod's owner expects it to run.
+    package var estimateSeconds: Int64?
+    /// Whether the pod belongs to a service or a notebook, which runs until somebody stops it.
+    package var isService = false
+
+    package init(
+        startSeconds: Int64? = nil, limitSeconds: Int64? = nil, stopSeconds: Int64? = nil,
+        estimateSeconds: Int64? = nil, isService: Bool = false
+    ) {
+        self.startSeconds = startSeconds
+        self.limitSeconds = limitSeconds
+        self.stopSeconds = stopSeconds
+        self.estimateSeconds = estimateSeconds
+        self.isService = isService
+    }
+
+    /// Whether a limit or an estimate is stated.
+    package var isStated: Bool { self.limitSeconds != nil || self.stopSeconds != nil || self.estimateSeconds != nil }
+
+    /// The time by which the limits stop the pod; nil without a limit. A pod that has not started counts from `now`.
+    package func latestEnd(atSeconds now: Int64) -> Int64? {
+        let own = self.limitSeconds.map((self.startSeconds ?? now).addingSaturated)
+        return Self.earlier(own, self.stopSeconds).map { max($0, now) }
+    }
+
+    /// The earlier of `latestEnd` and the estimated end. An estimate that has already passed does not count.
+    package func expectedEnd(atSeconds now: Int64) -> Int64? {
+        let estimated = self.estimateSeconds.map((self.startSeconds ?? now).addingSaturated)
+        return Self.earlier(self.latestEnd(atSeconds: now), estimated.flatMap { $0 >= now ? $0 : nil })
+    }
+
+    /// Adds the statements of another source, such as the pod's job. The stricter limit and the first estimate count.
+    package mutating func add(_ other: RunTime) {
+        self.limitSeconds = Self.earlier(self.limitSeconds, other.limitSeconds)
+        self.stopSeconds = Self.earlier(self.stopSeconds, other.stopSeconds)
+        self.estimateSeconds = self.estimateSeconds ?? other.estimateSeconds
+        self.isService = self.isService || other.isService
+    }
+
+    private static func earlier(_ first: Int64?, _ second: Int64?) -> Int64? {
+        guard let first, let second else { return first ?? second }
+        return min(first, second)
+    }
+}
+
+extension PodState {
+    package var runTime: RunTime {
+        get { self.storage.fields.runTime }
+        set { self.ownStorage().fields.runTime = newValue }
+    }
+
+    /// When a pod with a node began to run. If that was not recorded, its creation time.
+    package var runningSinceSeconds: Int64 { self.runTime.startSeconds ?? self.creationSeconds }
+
+    /// Whether the pod is expected to keep its capacity unless it is evicted.
+    package var runsForGood: Bool {
+        if self.isTerminating { return self.isTerminationOverdue }
+        return self.isDaemonOrStaticPod || self.runTime.isService && !self.runTime.isStated
+    }
+}

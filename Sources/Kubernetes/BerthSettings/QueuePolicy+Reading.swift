@@ -1,0 +1,32 @@
+import KubernetesAPI
+import SchedulingModel
+
+extension QueuePolicy {
+    private enum Switch: String, CaseIterable { case enabled, never }
+
+    /// Ten years.
+    private static let longestSeconds: Int64 = 315_360_000
+
+    /// Reads the `queue` settings.
+    init(reading fields: ObjectReader) {
+        self = .standard
+        fields.refuseFields(besides: [
+            "order", "ownerLabel", "weights", "reservations", "reserveAfterSeconds", "minRunSeconds", "moves",
+        ])
+        self.order = fields.choice("order", as: Order.self) ?? self.order
+        if fields.has("ownerLabel") { self.ownerLabel = fields.requiredString("ownerLabel") }
+        if let weights = fields.object("weights") {
+            for (owner, _) in weights.value.members { self.weights[owner] = weights.positiveNumber(owner) }
+        }
+        self.reserveAfterSeconds =
+            fields.integer("reserveAfterSeconds", in: 0...Self.longestSeconds) ?? self.reserveAfterSeconds
+        self.minRunSeconds = fields.integer("minRunSeconds", in: 0...Self.longestSeconds) ?? 0
+        self.movesPods = fields.choice("moves", as: Switch.self) == .enabled
+        guard fields.choice("reservations", as: Switch.self) == .never else { return }
+        self.reserveAfterSeconds = nil
+        if self.movesPods {
+            fields.report("moves", expected: "never, because the freed nodes must be reserved for the gang")
+            self.movesPods = false
+        }
+    }
+}
