@@ -28,27 +28,36 @@ extension PodCounters {
     func spreadRejection(
         _ pod: Int, in pods: [PodState], _ shape: Int, of shapes: [PodShape], on node: Int
     ) -> RejectionReason? {
-        for (position, index) in shapes[shape].spreadCounters.enumerated() {
-            let constraint = shapes[shape].constraints.topologySpread[position]
-            guard constraint.isRequired else { continue }
-            let counter = self.counters[index]
-            let domain = self.domain(counter, node)
-            guard domain >= 0 else { return .topologySpreadViolated(topologyKey: constraint.topologyKey) }
-            let isOwn = constraint.selector?.matches(pods[pod].labels) ?? false
-            let isCounted = counter.eligibleNodes?.contains(node) ?? true
-            let inDomain =
-                isCounted || counter.eligibleDomains.contains(Int(domain))
-                ? Int(counter.countByDomain[Int(domain)]) : 0
-            // The number of pods that every domain must have at least.
-            let needed = inDomain + (isOwn ? 1 : 0) - constraint.maxSkew
-            guard needed > 0 else { continue }
-            if counter.eligibleDomains.count < max(1, constraint.minDomains ?? 1)
-                || counter.eligibleDomains.contains(where: { counter.countByDomain[$0] < needed })
-            {
-                return .topologySpreadViolated(topologyKey: constraint.topologyKey)
-            }
+        // Counters and constraints are accessed by index, because copying them would take most of the time.
+        for (position, index) in shapes[shape].spreadCounters.enumerated()
+        where shapes[shape].constraints.topologySpread[position].isRequired {
+            if self.allowsSpread(pod, in: pods, position, of: shapes, shape, counter: index, on: node) { continue }
+            return .topologySpreadViolated(topologyKey: shapes[shape].constraints.topologySpread[position].topologyKey)
         }
         return nil
+    }
+
+    /// - Parameter position: The constraint's position among those of the shape.
+    private func allowsSpread(
+        _ pod: Int, in pods: [PodState], _ position: Int, of shapes: [PodShape], _ shape: Int, counter: Int,
+        on node: Int
+    ) -> Bool {
+        let domain = self.domain(counter, node)
+        guard domain >= 0 else { return false }
+        let (counts, eligible) = (self.counters[counter].countByDomain, self.counters[counter].eligibleDomains)
+        let isCounted = self.counters[counter].eligibleNodes?.contains(node) ?? true
+        let inDomain = isCounted || eligible.contains(Int(domain)) ? Int(counts[Int(domain)]) : 0
+        let maxSkew = shapes[shape].constraints.topologySpread[position].maxSkew
+        if inDomain < maxSkew { return true }
+        let hasEnoughDomains =
+            eligible.count >= max(1, shapes[shape].constraints.topologySpread[position].minDomains ?? 1)
+        let isOwn = shapes[shape].constraints.topologySpread[position].selector?.matches(pods[pod].labels) ?? false
+        // The number of pods that every domain must have at least.
+        let needed = inDomain + (isOwn ? 1 : 0) - maxSkew
+        if needed <= 0 { return true }
+        // The total tells without a search that some domain has too few, which is the usual cause of a rejection.
+        return hasEnoughDomains && self.counters[counter].total / eligible.count >= needed
+            && eligible.allSatisfy { counts[$0] >= needed }
     }
 
     /// Checks in kube-scheduler's order, so that both report the same reason.
@@ -62,20 +71,18 @@ extension PodCounters {
 
     /// The pods in the node's domain that a counter counts. Nil if the node lacks the label.
     func count(_ counter: Int, around node: Int) -> Int? {
-        let domain = self.domain(self.counters[counter], node)
+        let domain = self.domain(counter, node)
         return domain < 0 ? nil : Int(self.counters[counter].countByDomain[Int(domain)])
     }
 
-    private func domain(_ counter: PodCounter, _ node: Int) -> Int32 {
-        self.labelDomains[counter.labelRow].domainByNode[node]
+    private func domain(_ counter: Int, _ node: Int) -> Int32 {
+        self.labelDomains[self.counters[counter].labelRow].domainByNode[node]
     }
 
     private func heldTermRejection(_ pod: Int, in pods: [PodState], on node: Int) -> RejectionReason? {
         if self.heldTerms.isEmpty { return nil }
         for index in self.heldTerms.candidates(for: pods[pod].labels) where self.counters[index].total > 0 {
-            let counter = self.counters[index]
-            let domain = self.domain(counter, node)
-            guard domain >= 0, counter.countByDomain[Int(domain)] > 0, case .holding(let term) = counter.subject,
+            guard self.count(index, around: node) ?? 0 > 0, case .holding(let term) = self.counters[index].subject,
                 term.matches(namespace: pods[pod].key.namespace, labels: pods[pod].labels)
             else { continue }
             return .podAntiAffinityViolated(topologyKey: term.topologyKey, byExisting: true)
@@ -84,13 +91,9 @@ extension PodCounters {
     }
 
     private func ownAntiAffinityRejection(_ shape: Int, of shapes: [PodShape], on node: Int) -> RejectionReason? {
-        for index in shapes[shape].antiAffinityCounters {
-            let counter = self.counters[index]
-            let domain = self.domain(counter, node)
-            if domain >= 0, counter.countByDomain[Int(domain)] > 0 {
-                let key = self.labelDomains[counter.labelRow].key
-                return .podAntiAffinityViolated(topologyKey: key, byExisting: false)
-            }
+        for index in shapes[shape].antiAffinityCounters where self.count(index, around: node) ?? 0 > 0 {
+            let key = self.labelDomains[self.counters[index].labelRow].key
+            return .podAntiAffinityViolated(topologyKey: key, byExisting: false)
         }
         return nil
     }
@@ -102,11 +105,9 @@ extension PodCounters {
         guard !counters.isEmpty else { return nil }
         var unsatisfiedKey: String?
         for index in counters {
-            let counter = self.counters[index]
-            let domain = self.domain(counter, node)
-            let key = self.labelDomains[counter.labelRow].key
-            if domain < 0 { return .podAffinityUnsatisfied(topologyKey: key) }
-            if counter.countByDomain[Int(domain)] == 0 { unsatisfiedKey = unsatisfiedKey ?? key }
+            let key = self.labelDomains[self.counters[index].labelRow].key
+            guard let count = self.count(index, around: node) else { return .podAffinityUnsatisfied(topologyKey: key) }
+            if count == 0 { unsatisfiedKey = unsatisfiedKey ?? key }
         }
         guard let unsatisfiedKey else { return nil }
         // The first pod of a workload with affinity to itself may start anywhere: no other pod matches yet, but the pod
