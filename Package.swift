@@ -83,6 +83,7 @@ let package = Package(
             imports: ["CapacityPlanner", "PlacementSolver", "PlacementVerifier", "SchedulingCycle", "SchedulingModel"]),
         module("ExtenderDecisions", on: .core, imports: ["ControlLoop", "PlacementSolver", "SchedulingModel"]),
         module("NodeOrders", on: .core),
+        module("KueueAdmission", on: .core, imports: ["SchedulingModel"]),
         module(
             "ServingAdvisor", on: .core,
             imports: ["CapacityPlanner", "Primitives", "SchedulingCycle", "SchedulingModel"]),
@@ -244,6 +245,7 @@ let package = Package(
         tests(
             "KubernetesClientTests",
             imports: ["FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI", "KubernetesClient"]),
+        tests("KueueAdmissionTests", imports: ["KueueAdmission", "SchedulingModel"]),
         tests(
             "PlacementSolverTests", imports: ["PlacementSolver", "SchedulingModel", "TestSupport"],
             resources: [.copy("GangInstances.txt")]),
