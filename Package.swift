@@ -83,6 +83,7 @@ let package = Package(
             imports: ["CapacityPlanner", "PlacementSolver", "PlacementVerifier", "SchedulingCycle", "SchedulingModel"]),
         module("ExtenderDecisions", on: .core, imports: ["ControlLoop", "PlacementSolver", "SchedulingModel"]),
         module("NodeOrders", on: .core),
+        module("CapacityRequests", on: .core, imports: ["ControlLoop", "SchedulingModel"]),
         module("KueueAdmission", on: .core, imports: ["SchedulingModel"]),
         module(
             "ServingAdvisor", on: .core,
@@ -209,6 +210,7 @@ let package = Package(
         tests(
             "CapacityPlannerTests", imports: ["CapacityPlanner", "SchedulingCycle", "SchedulingModel", "TestSupport"],
             resources: [.copy("Instances")]),
+        tests("CapacityRequestsTests", imports: ["CapacityRequests", "ControlLoop", "SchedulingModel", "TestSupport"]),
         tests(
             "CloudProvidersTests",
             imports: [

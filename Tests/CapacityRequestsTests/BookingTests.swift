@@ -1,0 +1,160 @@
+import CapacityRequests
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Requests for capacity")
+struct BookingTests {
+    private static func provisioned(racks: [String] = ["r1", "r1"]) -> BookingWorld {
+        var world = BookingWorld(racks: racks)
+        world.request("train", pods: 2)
+        world.pass()
+        return world
+    }
+
+    @Test("a request that fits is provisioned, with the domain only if all its nodes share it")
+    func fitting() {
+        let status = Self.provisioned().status("train")
+        #expect(status?.phase == .provisioned)
+        #expect(status?.nodes.map(\.rawValue).sorted() == ["n0", "n1"])
+        #expect(status?.details == ["domain": "r1"])
+        #expect(Self.provisioned(racks: ["r1", "r2"]).status("train")?.details == [:])
+    }
+
+    @Test("a waiting pod of higher priority never gets the nodes while the members arrive", arguments: [false, true])
+    func handover(restarts: Bool) {
+        var world = Self.provisioned()
+        world.add(.gpu("rival", count: 8, priority: 100))
+        world.addGroup("job", minMember: 2)
+        for name in ["a", "b"] {
+            if restarts { world.restart() }
+            world.pass(seconds: 2)
+            world.add(.gpu(name, count: 8, created: 9, group: "job"), using: "train")
+        }
+        world.pass()
+        #expect(Set(["a", "b", "rival"].map(world.node)) == ["n0", "n1", nil])
+        #expect(world.node(of: "rival") == nil)
+        #expect(world.status("train")?.phase == .used)
+        #expect(world.standIns.isEmpty)
+        #expect(world.loop.pod(PodKey(namespace: "ml", name: "a"))?.state.priority == 0)
+    }
+
+    @Test("a pod that starts before the others takes one place, and the rest stays reserved")
+    func oneByOne() {
+        var world = Self.provisioned()
+        world.add(.gpu("rival", count: 8))
+        world.addGroup("first", minMember: 1)
+        world.add(.gpu("a", count: 8, created: 9, group: "first"), using: "train")
+        world.pass(seconds: 120)
+        #expect(world.node(of: "a") != nil)
+        #expect(world.node(of: "rival") == nil)
+        world.pass(seconds: 600)
+        #expect(world.node(of: "rival") != nil)
+        #expect(world.status("train")?.phase == .used)
+    }
+
+    @Test("the nodes are given up when the request is deleted, or when no pod comes", arguments: [false, true])
+    func ending(isDeleted: Bool) {
+        var world = Self.provisioned()
+        world.add(.gpu("rival", count: 8))
+        if isDeleted { world.deleteRequest("train") }
+        world.pass(seconds: isDeleted ? 1 : 601)
+        #expect(world.node(of: "rival") != nil)
+        #expect(world.status("train")?.phase == (isDeleted ? nil : .expired))
+    }
+
+    @Test("a request without a way says why, and fails after a while", arguments: [nil, "no template"])
+    func failing(problem: String?) {
+        var world = BookingWorld(racks: ["r1"])
+        world.request("train", pods: problem == nil ? 2 : 0, problem: problem)
+        world.pass(seconds: 10)
+        #expect(world.status("train")?.phase == .waiting)
+        world.pass(seconds: 10)
+        #expect(world.status("train")?.phase == .failed)
+        #expect(world.status("train")?.message == problem ?? "InsufficientGPUs")
+        #expect(world.standIns.isEmpty)
+    }
+
+    @Test("a request waits for the terminating pods of Kueue's victims, and preempts nothing itself")
+    func victims() {
+        var world = BookingWorld(racks: ["r1", "r1"])
+        var victim = PodState.gpu("victim", count: 8, on: "n0")
+        victim.isTerminating = true
+        world.add(victim, using: "train")
+        world.add(.gpu("low", count: 8, on: "n1"))
+        world.request("train", pods: 1, priority: 100)
+        world.pass(seconds: 60)
+        #expect(world.status("train")?.phase == .waiting)
+        #expect(world.pods["low"]?.state.isTerminating == false)
+        world.deletePod("victim")
+        world.pass()
+        #expect(world.status("train")?.nodes == [NodeName("n0")])
+    }
+
+    @Test("a name that is used again is a new request")
+    func sameName() {
+        var world = Self.provisioned()
+        world.request("train", pods: 1)
+        world.pass()
+        #expect(world.status("train")?.nodes.count == 1)
+        #expect(world.standIns.count == 1)
+    }
+
+    @Test("a lost node is replaced within the reported domain, or the request fails", arguments: ["r1", "r2"])
+    func lostNode(rack: String) {
+        var world = Self.provisioned()
+        world.change(NodeName("spare"), to: .gpu("spare", count: 8, labels: ["rack": rack]))
+        world.change(NodeName("n0"), to: nil)
+        world.pass(seconds: 20)
+        #expect(world.status("train")?.phase == (rack == "r1" ? .provisioned : .failed))
+        #expect(world.status("train")?.nodes.map(\.rawValue).sorted() == (rack == "r1" ? ["n1", "spare"] : []))
+    }
+
+    @Test("the host that Kueue chooses stands, also if another request has reserved it")
+    func kueuesHosts() throws {
+        var world = BookingWorld(racks: ["r1", "r1"])
+        for name in ["one", "two"] { world.request(name, pods: 1) }
+        world.pass()
+        let (own, other) = (world.status("one")?.nodes, try #require(world.status("two")?.nodes.first))
+        var pod = PodState.gpu("a", count: 8)
+        pod.constraints.nodeSelector["kubernetes.io/hostname"] = other.rawValue
+        world.add(pod, using: "one")
+        world.pass(seconds: 5)
+        #expect(world.node(of: "a") == other.rawValue)
+        #expect(world.status("two")?.nodes == own)
+    }
+
+    @Test("with restarts, lost writes and repeated names, every node has one holder", arguments: 0..<40)
+    func chaos(seed: UInt64) {
+        var random = SeededGenerator(seed: seed)
+        var world = BookingWorld(racks: ["r1", "r1", "r2", "r2"])
+        for _ in 0..<40 {
+            let name = random.pick(["x", "y", "z"])
+            switch random.int(in: 0...6) {
+            case 0, 1:
+                for pod in world.pods.keys.sorted() where pod.hasPrefix(name) { world.deletePod(pod) }
+                world.request(name, pods: random.int(in: 1...3))
+            case 2: world.deleteRequest(name)
+            case 3: world.restart()
+            case 4: world.lostWriteCount = random.int(in: 1...3)
+            default:
+                guard let request = world.requests[name], request.status.phase == .provisioned else { break }
+                let pods = request.standIns.indices.map { "\(name)-\($0)" }
+                guard world.pods[pods[0]] == nil else { break }
+                world.addGroup("\(name)-job", minMember: pods.count)
+                for pod in pods { world.add(.gpu(pod, count: 8, group: "\(name)-job"), using: name) }
+                world.pass()
+                #expect(!pods.map(world.node).contains(nil), "a provisioned gang starts at once")
+            }
+            world.pass(seconds: Int64(random.int(in: 1...8)))
+            let held = (world.standIns + world.pods.values).compactMap(\.state.node)
+            #expect(Set(held).count == held.count)
+            let uids = world.requests.values.map { "\($0.uid)/" }
+            #expect(world.standIns.allSatisfy { pod in uids.contains(where: pod.uid.hasPrefix) })
+        }
+        world.pass(seconds: 1000)
+        #expect(world.standIns.isEmpty)
+        #expect(world.requests.values.allSatisfy { $0.status.phase.isFinal })
+    }
+}

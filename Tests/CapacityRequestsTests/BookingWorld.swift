@@ -1,0 +1,153 @@
+import CapacityRequests
+import ControlLoop
+import SchedulingModel
+import TestSupport
+
+/// `Bookings` in front of a control loop, with an API server that stores requests and binds pods.
+struct BookingWorld {
+    private(set) var loop = ControlLoop()
+    private var bookings = Bookings()
+    private(set) var requests: [String: CapacityRequest] = [:]
+    private(set) var pods: [String: ObservedPod] = [:]
+    private(set) var nodes: [NodeName: NodeState] = [:]
+    private var groups: [PodGroupKey: PodGroup] = [:]
+    private var consumers: [PodKey: RequestChanges.Consumer] = [:]
+    private var now: Int64 = 0
+    private var version: UInt64 = 0
+    /// The number of the next writes that do not arrive.
+    var lostWriteCount = 0
+
+    /// - Parameter racks: The rack of each node. The nodes have 8 GPUs, and are named `n0`, `n1` and so on.
+    init(racks: [String]) {
+        for (number, rack) in racks.enumerated() {
+            self.nodes[NodeName("n\(number)")] = .gpu("n\(number)", count: 8, labels: ["rack": rack])
+        }
+        self.restart()
+    }
+
+    mutating func restart() {
+        (self.loop, self.bookings) = (ControlLoop(), Bookings())
+        var changes = RequestChanges()
+        (changes.changed, changes.consumers) = (Array(self.requests.values), self.consumers)
+        self.bookings.take(changes, atMillis: self.now)
+        let cluster = ObservedCluster(
+            nodes: Array(self.nodes.values), pods: Array(self.pods.values), groups: Array(self.groups.values))
+        self.apply([.observed(cluster), .leadershipGained])
+    }
+
+    // MARK: What Kueue and others do
+
+    /// Creates a request for pods of 8 GPUs, or replaces the one with this name.
+    mutating func request(_ name: String, pods count: Int, priority: Int32 = 0, problem: String? = nil) {
+        self.version += 1
+        var request = CapacityRequest(key: .init(namespace: "ml", name: name), uid: "uid-\(self.version)")
+        request.problem = problem
+        request.labelsByDetail = ["domain": "rack"]
+        request.standIns = (0..<count).map { number in
+            let key = CapacityRequest.standIn(number, of: request.key)
+            return .init(.gpu(key.name, count: 8, priority: priority, group: name, rank: number), podSet: "main")
+        }
+        self.store(request)
+        self.addGroup(name, minMember: count)
+    }
+
+    mutating func deleteRequest(_ name: String) {
+        var changes = RequestChanges()
+        changes.removed = self.requests.removeValue(forKey: name).map { [$0.key] } ?? []
+        self.bookings.take(changes, atMillis: self.now)
+        self.apply([])
+    }
+
+    mutating func addGroup(_ name: String, minMember: Int) {
+        let group = PodGroup(key: .init(namespace: "ml", name: name), minMember: minMember, desiredMembers: minMember)
+        self.groups[group.key] = group
+        self.apply([.groupChanged(group)])
+    }
+
+    mutating func add(_ state: PodState, using request: String? = nil) {
+        self.version += 1
+        let pod = ObservedPod(state: state, uid: "uid-\(self.version)", version: self.version, mechanism: .binding)
+        var changes = RequestChanges()
+        changes.consumers[state.key] = request.map {
+            .init(uid: pod.uid, request: .init(namespace: "ml", name: $0), podSet: "main")
+        }
+        self.consumers[state.key] = changes.consumers[state.key]
+        self.bookings.take(changes, atMillis: self.now)
+        self.pods[state.key.name] = pod
+        self.apply([.podChanged(pod)])
+    }
+
+    mutating func deletePod(_ name: String) {
+        guard let pod = self.pods.removeValue(forKey: name) else { return }
+        self.consumers[pod.state.key] = nil
+        self.apply([.podRemoved(pod.state.key, uid: pod.uid)])
+    }
+
+    mutating func change(_ name: NodeName, to node: NodeState?) {
+        self.nodes[name] = node
+        self.apply([node.map(Event.nodeChanged) ?? .nodeRemoved(name)])
+    }
+
+    // MARK: Observations
+
+    func status(_ name: String) -> RequestStatus? { self.requests[name]?.status }
+
+    func node(of pod: String) -> String? { self.pods[pod]?.state.node?.rawValue }
+
+    /// The stand-ins that the loop has.
+    var standIns: [ObservedPod] {
+        self.loop.podUIDs.keys.filter { CapacityRequest.owner(of: $0) != nil }.sorted().compactMap(self.loop.pod)
+    }
+
+    // MARK: Running
+
+    mutating func pass(seconds: Int64 = 1) {
+        let end = self.now + seconds * 1000
+        while let due = [self.loop.nextDeadlineMillis, self.bookings.nextMillis].compactMap(\.self).min(), due <= end {
+            self.now = max(self.now + 1, due)
+            self.apply([.tick])
+        }
+        self.now = max(self.now, end)
+    }
+
+    private mutating func store(_ request: CapacityRequest) {
+        self.requests[request.key.name] = request
+        var changes = RequestChanges()
+        changes.changed = [request]
+        self.bookings.take(changes, atMillis: self.now)
+    }
+
+    private mutating func apply(_ events: [Event]) {
+        let cycle = self.loop.published?.cycle
+        let translated = self.bookings.translate(events, for: self.loop, atMillis: self.now)
+        let actions = self.bookings.divert(self.loop.apply(translated, atMillis: self.now), of: self.loop)
+        if let published = self.loop.published, published.cycle != cycle {
+            self.bookings.note(published, buysNodes: false, atMillis: self.now) { $0.reason.rawValue }
+        }
+        for write in self.bookings.takeWrites(atMillis: self.now) {
+            self.bookings.finish(write, atMillis: self.now)
+            self.lostWriteCount = max(-1, self.lostWriteCount - 1)
+            guard self.lostWriteCount < 0, var request = self.requests[write.key.name], request.uid == write.uid,
+                request.status == write.replaced
+            else { continue }
+            request.status = write.status
+            self.store(request)
+        }
+        let results = actions.flatMap { self.perform($0) }
+        if !results.isEmpty { self.apply(results) }
+    }
+
+    private mutating func perform(_ action: Action) -> [Event] {
+        guard var pod = self.pods[action.target.key.name] else { return [.finished(action.id, .notFound)] }
+        switch action.kind {
+        case .bind(_, let assignment), .release(_, let assignment): pod.state.schedulingPhase = .bound(assignment.node)
+        case .nominate(_, let node): pod.state.nominatedNode = node
+        case .evict: pod.state.isTerminating = true
+        case .read: return [.finished(action.id, .found(pod))]
+        }
+        self.version += 1
+        pod.version = self.version
+        self.pods[pod.state.key.name] = pod
+        return [.finished(action.id, .succeeded), .podChanged(pod)]
+    }
+}
