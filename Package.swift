@@ -102,8 +102,8 @@ let package = Package(
         module(
             "ClusterImport", on: .kubernetes,
             imports: [
-                "BerthSettings", "CEL", "CapacityPlanner", "ControlLoop", "KubernetesAPI", "SchedulingCycle",
-                "SchedulingModel",
+                "BerthSettings", "CEL", "CapacityPlanner", "CapacityRequests", "ControlLoop", "KubernetesAPI",
+                "KueueAdmission", "SchedulingCycle", "SchedulingModel",
             ]),
         module("ClusterReading", on: .kubernetes, imports: ["ClusterImport", "KubernetesAPI", "KubernetesClient"]),
 
@@ -115,7 +115,7 @@ let package = Package(
                 "Primitives", "SchedulingModel",
             ]),
 
-        module("PlanReport", on: .app, imports: ["Primitives", "SchedulingModel"]),
+        module("PlanReport", on: .app, imports: ["KueueAdmission", "Primitives", "SchedulingModel"]),
         module(
             "PlanPage", on: .app,
             // The page's files are part of the executable, which is installed as one file.
@@ -134,9 +134,9 @@ let package = Package(
         module(
             "Controller", on: .app,
             imports: [
-                "AuditLog", "CMalloc", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
-                "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport", "Primitives",
-                "SchedulingCycle", "SchedulingModel",
+                "AuditLog", "CMalloc", "CapacityPlanner", "CapacityRequests", "CloudProviders", "ClusterImport",
+                "ClusterReading", "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "KueueAdmission",
+                "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel",
             ]),
         module(
             "CommandIO", on: .app,
@@ -146,7 +146,7 @@ let package = Package(
             imports: [
                 "AuditLog", "BerthSettings", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
                 "CommandIO", "ControlLoop", "Controller", "GPUUsage", "HTTPTransport", "KubernetesAPI",
-                "KubernetesClient", "PlacementVerifier", "PlanPage", "PlanReport", "PrometheusClient",
+                "KubernetesClient", "KueueAdmission", "PlacementVerifier", "PlanPage", "PlanReport", "PrometheusClient",
                 "SchedulingCycle", "SchedulingModel",
             ]),
         module(
@@ -248,6 +248,13 @@ let package = Package(
             "KubernetesClientTests",
             imports: ["FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI", "KubernetesClient"]),
         tests("KueueAdmissionTests", imports: ["KueueAdmission", "SchedulingModel"]),
+        tests(
+            "KueueTests",
+            imports: [
+                "CapacityRequests", "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
+                "FakeKubernetesAPI", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "PlanReport",
+                "SchedulingModel",
+            ]),
         tests(
             "PlacementSolverTests", imports: ["PlacementSolver", "SchedulingModel", "TestSupport"],
             resources: [.copy("GangInstances.txt")]),

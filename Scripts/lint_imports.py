@@ -21,7 +21,7 @@ FLOORS = {
 MODULES = {
     "PlacementSolver": {"SchedulingModel"},
     "PlacementVerifier": {"SchedulingModel"},
-    "PlanReport": {"Primitives", "SchedulingModel"},
+    "PlanReport": {"KueueAdmission", "Primitives", "SchedulingModel"},
     "CEL": {"KubernetesAPI"},
     "GPUUsage": {"SchedulingModel", "PrometheusClient"},
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",

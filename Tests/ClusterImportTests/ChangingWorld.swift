@@ -52,9 +52,10 @@ struct ChangingWorld {
         )
     }
 
-    /// All kinds. Those that change most often are listed several times.
+    /// All kinds on which nodes, pods or gangs depend. Those that change most often are listed several times.
     private static let kinds =
-        ObjectKind.allCases + Array(repeating: .pod, count: 14) + Array(repeating: .node, count: 4)
+        ObjectKind.allCases.filter { $0.subject != .queues } + Array(repeating: .pod, count: 14)
+        + Array(repeating: .node, count: 4)
 
     private mutating func number(_ range: ClosedRange<Int>) -> Int { self.generator.int(in: range) }
     private mutating func pick<Choice>(_ choices: [Choice]) -> Choice { choices[self.number(0...(choices.count - 1))] }

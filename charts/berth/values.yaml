@@ -43,6 +43,10 @@ nodeClaims: false
 # Rights to create and delete ProvisioningRequests, for pools with `provider: {provisioningRequests: …}`.
 provisioningRequests: false
 
+# The AdmissionCheck `berth`, with which Kueue starts a workload only when it fits or its nodes are bought, and the rights to answer it. Needs Kueue,
+# see docs/guides/use-with-kueue.md.
+kueue: false
+
 # A ServiceMonitor for the Prometheus operator, see docs/guides/monitor.md.
 serviceMonitor: false
 # Labels of the ServiceMonitor and the PrometheusRule. Prometheus takes only the objects that its selectors match, for kube-prometheus-stack those

@@ -42,6 +42,10 @@ rules:
   - apiGroups: [kueue.x-k8s.io, kai.scheduler]
     resources: [topologies]
     verbs: [list, watch]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [clusterqueues, localqueues, cohorts, resourceflavors, workloadpriorityclasses, admissionchecks,
+                provisioningrequestconfigs, workloads]
+    verbs: [list, watch]
   - apiGroups: [jobset.x-k8s.io]
     resources: [jobsets]
     verbs: [list, watch]

@@ -1,3 +1,4 @@
+import CapacityRequests
 import ClusterImport
 import ControlLoop
 import KubernetesAPI
@@ -13,6 +14,8 @@ final class ClusterObserver {
     private let isDryRun: Bool
     private let importer: IncrementalImporter
     private let podReader: ObservedPodReader
+    private var requests = RequestImporter()
+    private var requestChanges = RequestChanges()
     /// Nil before the first import.
     private var topology: Topology?
     private var surroundings = NodeSurroundings()
@@ -42,8 +45,9 @@ final class ClusterObserver {
     func observe(_ changes: ClusterCache.Changes) -> [Event] {
         let isClaim: (ManifestObject) -> Bool = { self.buysNodes && $0.kind == "ConfigMap" }
         self.importer.setListed(changes.listed)
-        let imported = self.importer.take(
+        var imported = self.importer.take(
             changes.objects.filter { !isClaim($0) }, removed: changes.removed.filter { !isClaim($0) })
+        self.requestChanges = self.requests.take(changes.objects, removed: changes.removed, self.importer, &imported)
         let claims = changes.objects.filter(isClaim).compactMap(LaunchClaimObject.claim)
         for pod in imported.removedPods { self.reportedAsPending.remove(pod.key) }
         let pods = imported.pods.compactMap { pod in pod.object.map { self.observed($0, pod.state) } }
@@ -73,6 +77,12 @@ final class ClusterObserver {
         events += changes.removed.filter(isClaim).map { .claimRemoved(token: $0.key.name) }
         return events + claims.map(Event.claimChanged)
     }
+
+    /// Whether Kueue is configured to send requests to Berth.
+    var answersRequests: Bool { self.requests.isConfigured }
+
+    /// What the last call of `observe` found about ProvisioningRequests.
+    func takeRequestChanges() -> RequestChanges { exchange(&self.requestChanges, with: RequestChanges()) }
 
     private func observed(_ object: ManifestObject, _ state: PodState) -> ObservedPod {
         if StatusWriter.isReportedAsPending(object.value) {

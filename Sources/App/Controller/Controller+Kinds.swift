@@ -13,14 +13,29 @@ extension Controller {
         }
     }
 
+    /// Waits until the next search for kinds is due.
+    ///
+    /// - Returns: False if the task is cancelled.
+    func pauseDiscovery() async -> Bool {
+        let pause = Task { [interval = self.options.discoveryInterval] in _ = try? await Task.sleep(for: interval) }
+        self.discoveryPause = pause
+        await withTaskCancellationHandler {
+            await pause.value
+        } onCancel: {
+            pause.cancel()
+        }
+        return !Task.isCancelled
+    }
+
     /// Finds kinds that have been installed since the last call, for example with an operator, and adds them to the
     /// cache. If the watched version of a kind is no longer served, the cache keeps its objects until the new version
     /// is listed.
     func installedKinds() async -> [ResourcePath] {
         guard let served = try? await PlanningResources(servedBy: self.client) else { return [] }
+        let wanted = await served.paths + self.requestPaths(among: served)
         // If another version of a kind is already watched, it has the same objects.
         let known = Dictionary(self.paths.map { ($0.groupResource, $0) }) { first, _ in first }
-        let new = served.paths.filter { path in
+        let new = wanted.filter { path in
             guard let old = known[path.groupResource] else { return true }
             return old != path && (self.unserved.contains(old) || !served.versions.contains(old.apiVersion))
         }

@@ -1,3 +1,4 @@
+import CapacityRequests
 import ClusterImport
 import ControlLoop
 import PlanReport
@@ -10,13 +11,20 @@ extension Controller {
         self.noteVerdict(of: published)
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
+        let (cache, paths) = (self.cache, self.paths)
         let report = await self.analysisThread.run {
             metrics.show(published.plan)
-            return PlanReport(published, settings: settings)
+            var report = PlanReport(published, settings: settings)
+            report.queued = cache.queuedWorkloads(in: paths)
+            return report
         }
         guard published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
         self.noteShortfalls(published, report)
+        self.bookings.note(
+            published, buysNodes: self.buysNodes && self.loop.hasPools, atMillis: self.nowMillis,
+            explanation: report.sentence)
+        if self.bookings.nextMillis != nil { self.sleepUntilDeadline() }
         self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))
     }
 

@@ -1,5 +1,6 @@
 import AuditLog
 import CapacityPlanner
+import CapacityRequests
 public import ClusterImport
 public import ControlLoop
 import KubernetesAPI
@@ -22,6 +23,7 @@ public actor Controller {
     let onPlan: (@Sendable (PublishedPlan, [PodKey: String]) -> Void)?
 
     var loop: ControlLoop
+    var bookings: Bookings
     private(set) var cache = ClusterCache(paths: [])
     let observer: ClusterObserver
     private let began = ContinuousClock.now
@@ -36,6 +38,8 @@ public actor Controller {
     private var queue: ArraySlice<Action> = []
     /// The running watches.
     var watchTasks: [ResourcePath: Task<Void, Never>] = [:]
+    /// The pause between two searches for newly installed kinds.
+    var discoveryPause: Task<Void, Never>?
     /// Collections for which the API server returned 404, for example because their API version was removed.
     var unserved: Set<ResourcePath> = []
     /// The results of finished actions that have not been passed to the loop yet.
@@ -86,6 +90,7 @@ public actor Controller {
         loop.worksInBackground = onPlan == nil
         loop.isDryRun = options.isDryRun
         self.loop = ControlLoop(configuration: loop)
+        self.bookings = Bookings(times: options.bookingTimes)
     }
 
     // MARK: Status
@@ -119,7 +124,8 @@ public actor Controller {
     /// Runs until the task is cancelled. Then it finishes the actions in progress, as far as the lease's renew deadline
     /// allows, and releases the lease.
     public func run() async throws(KubernetesError) {
-        var paths = try await PlanningResources(servedBy: self.client).paths
+        let served = try await PlanningResources(servedBy: self.client)
+        var paths = await served.paths + self.requestPaths(among: served)
         if self.buysNodes { paths.append(LaunchClaimObject.collection(self.options.leaseNamespace)) }
         self.paths = paths
         self.cache = ClusterCache(paths: paths)
@@ -136,7 +142,7 @@ public actor Controller {
                     await self.election.run({ await self.take($0) }, finish: { await self.stop() })
                 }
             }
-            while (try? await Task.sleep(for: self.options.discoveryInterval)) != nil {
+            while await self.pauseDiscovery() {
                 for path in await self.installedKinds() { group.addTask { await self.follow(path) } }
             }
         }
@@ -231,6 +237,7 @@ public actor Controller {
         let start = ContinuousClock.now
         let events = self.observer.observe(changes)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
+        self.noteKueue(changes)
         self.noteWork(since: start, .imports)
         self.apply(events)
         // This replica may become the leader before its first import. If so, audit the running pods now.
@@ -340,10 +347,11 @@ public actor Controller {
 
     func apply(_ event: Event) { self.apply([event]) }
 
-    func apply(_ events: [Event]) {
+    func apply(_ observed: [Event]) {
         let cycle = self.loop.placements?.cycle
-        if self.loop.isLeader { for record in PodRecord.all(in: events, self.loop) { self.journal.audit(record) } }
+        if self.loop.isLeader { for record in PodRecord.all(in: observed, self.loop) { self.journal.audit(record) } }
         let start = ContinuousClock.now
+        let events = self.bookings.translate(observed, for: self.loop, atMillis: self.nowMillis)
         let output = self.loop.step(events, atMillis: self.nowMillis)
         if let placements = self.loop.placements, placements.cycle != cycle {
             if self.loop.configuration.worksInBackground {
@@ -356,9 +364,10 @@ public actor Controller {
         }
         for record in output.decisionRecords { self.journal.audit(record) }
         self.auditNotices(output)
-        self.enqueue(output.actions)
+        self.enqueue(self.bookings.divert(output.actions, of: self.loop))
         self.performQueued()
         self.reportStatus()
+        self.writeRequestStatuses()
         self.perform(output.poolActions)
         self.perform(output.cleanups)
         self.settleSpending()
@@ -371,7 +380,8 @@ public actor Controller {
 
     func sleepUntilDeadline() {
         self.wake?.cancel()
-        let deadlines = [self.loop.nextDeadlineMillis, self.reporting.nextMillis].compactMap(\.self)
+        let deadlines = [self.loop.nextDeadlineMillis, self.reporting.nextMillis, self.bookings.nextMillis].compactMap(
+            \.self)
         guard let deadline = deadlines.min(), !self.isStopping else { return }
         let wait = max(0, deadline - self.nowMillis)
         self.wake = Task {

@@ -1,3 +1,5 @@
+package import CapacityRequests
+
 /// The settings of a controller that are not in `berth.yaml`.
 public struct ControllerOptions: Sendable {
     /// Whether the controller only plans and reports. It then writes nothing, not even a lease.
@@ -16,6 +18,7 @@ public struct ControllerOptions: Sendable {
     public var parallelActions = 32
     /// Nil if no nodes are bought or scaled down.
     public var capacity: CapacityOptions?
+    package var bookingTimes = BookingTimes()
 
     public init() {}
 }

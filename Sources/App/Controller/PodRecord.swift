@@ -1,3 +1,4 @@
+import CapacityRequests
 import ControlLoop
 import SchedulingModel
 
@@ -65,7 +66,7 @@ struct PodRecord {
     }
 
     private static func isRecorded(_ pod: ObservedPod) -> Bool {
-        !pod.state.isDaemonOrStaticPod
+        !pod.state.isDaemonOrStaticPod && CapacityRequest.owner(of: pod.state.key) == nil
             && (!pod.state.deviceRequests.isEmpty || pod.state.claimsDevices || pod.mechanism != .scheduler
                 || pod.isPinnedByUs)
     }

@@ -18,17 +18,18 @@ struct ReleasePatch {
     init?(_ pod: ManifestObject, gate: String, assignment: Assignment, provisioned: ProvisionedNode? = nil) {
         guard var operations = Self.removal(of: gate, from: pod) else { return nil }
         operations += Self.pin(pod.value, assignment.node)
-        operations += Self.annotations(
-            pod.value,
-            [
-                (ObservedPodReader.pinAnnotation, assignment.node.rawValue),
-                (DeviceAnnotation.key, DeviceAnnotation(assignment.devices)?.text),
-                ("autoscaling.x-k8s.io/consume-provisioning-request", provisioned?.request),
-                (
-                    "autoscaling.x-k8s.io/provisioning-class-name",
-                    provisioned?.request == nil ? nil : provisioned?.provisioningClass.rawValue
-                ),
-            ])
+        var annotations = [
+            (ObservedPodReader.pinAnnotation, Optional(assignment.node.rawValue)),
+            (DeviceAnnotation.key, DeviceAnnotation(assignment.devices)?.text),
+        ]
+        // Kueue's annotations stay, unless cluster-autoscaler needs the name of its own request.
+        if provisioned?.request != nil || !ProvisioningClass.isUsed(by: pod.value) {
+            let name = provisioned?.request == nil ? nil : provisioned?.provisioningClass.rawValue
+            annotations += [
+                (ProvisioningClass.requestAnnotation, provisioned?.request), (ProvisioningClass.classAnnotation, name),
+            ]
+        }
+        operations += Self.annotations(pod.value, annotations)
         if provisioned?.provisioningClass == .queued { operations += Self.admission(pod.value, provisioned) }
         self.operations = .array(operations)
     }

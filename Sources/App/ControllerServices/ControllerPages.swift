@@ -106,7 +106,7 @@ struct ControllerPages: Sendable {
 
     // MARK: Explanations
 
-    /// A response header with the number of pending pods in the plan.
+    /// A response header with the number of pending pods in the plan, and of the workloads that Kueue holds.
     static let pendingHeader = "Berth-Pending-Pods"
 
     /// - Parameter name: The name of a node, or of a pod or group in a form that `PlanReport.subjects(called:in:)`
@@ -115,6 +115,13 @@ struct ControllerPages: Sendable {
         guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
         if !name.contains("/"), let text = report.explanation(ofNode: NodeName(name)) { return .text(text) }
         let subjects = report.subjects(called: name, in: namespace)
+        let queued = report.explanation(ofQueued: name, in: namespace)
+        let pending = (Self.pendingHeader, String(report.plan.pending.count + report.heldByKueueCount))
+        if let queued, subjects.isEmpty {
+            var answer = ServedAnswer.text(queued)
+            answer.headers.append(pending)
+            return answer
+        }
         guard let subject = subjects.first else {
             let kinds = name.contains("/") ? "pod or group" : "node, pod or group"
             return .text("no \(kinds) \(name) in the newest plan\n", status: 404)
@@ -123,8 +130,8 @@ struct ControllerPages: Sendable {
             let names = subjects.prefix(4).map(\.name).joined(separator: ", ")
             return .text("\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")\n", status: 404)
         }
-        var answer = ServedAnswer.text(report.explanation(of: subject))
-        answer.headers.append((Self.pendingHeader, String(report.plan.pending.count)))
+        var answer = ServedAnswer.text((queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
+        answer.headers.append(pending)
         return answer
     }
 

@@ -4,6 +4,7 @@ package import CommandIO
 import ControlLoop
 import Controller
 import KubernetesAPI
+import KueueAdmission
 import PlacementVerifier
 import PlanPage
 package import PlanReport
@@ -183,6 +184,9 @@ package struct PlanRun: Sendable {
             let published = try self.oneTick(snapshot, pools, claims, settings, stranded: stranded)
             var report = PlanReport(
                 published, settings: ReportSettings(settings, pools: pools), ignoredObjects: cluster.ignoredKinds)
+            report.queued = cluster.queued.filter {
+                self.request.demandNamespace ?? $0.name.namespace == $0.name.namespace
+            }
             if !found.isEmpty { report.purchases = report.purchases?.forFoundPools }
             let bought = Set(published.purchases?.purchases.map(\.pool) ?? [])
             let full = Set(published.purchases?.unserved.flatMap(\.fullPools).map(\.name) ?? [])
@@ -260,14 +264,18 @@ package struct PlanRun: Sendable {
     }
 
     private func report(_ report: PlanReport) -> CommandResponse {
-        let status = report.plan.pending.isEmpty ? ExitStatus.success : .somethingPending
+        let status =
+            report.plan.pending.isEmpty && report.heldByKueueCount == 0 ? ExitStatus.success : .somethingPending
         if let name = self.request.explain {
             let subjects = report.subjects(called: name, in: self.request.explainNamespace)
+            let queued = report.explanation(
+                ofQueued: name, in: self.request.explainNamespace, style: self.request.style)
+            if let queued, subjects.isEmpty { return CommandResponse(standardOutput: queued, status: status) }
             guard subjects.count == 1 else {
                 return .failed(.badInput, [self.unclear(name, subjects, in: report)])
             }
-            return CommandResponse(
-                standardOutput: report.explanation(of: subjects[0], style: self.request.style), status: status)
+            let text = report.explanation(of: subjects[0], style: self.request.style)
+            return CommandResponse(standardOutput: (queued.map { $0 + "\n" } ?? "") + text, status: status)
         }
         return CommandResponse(standardOutput: self.text(of: report), status: status)
     }

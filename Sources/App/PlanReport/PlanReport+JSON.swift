@@ -20,6 +20,7 @@ extension PlanReport {
             .init("pending", .array(self.pendingValues())),
             .init("summary", self.summaryValue()),
         ]
+        members += self.queuedMembers
         let openings = self.openings()
         if !openings.isEmpty { members.append(.init("openings", .array(openings))) }
         if !self.plan.closedNodes.isEmpty {

@@ -16,7 +16,7 @@ extension PlanReport {
                 pending.pod.namespace, pending.pod.name, pending.group?.name ?? "-", "-", "-",
                 "\(pending.reason.rawValue): \(self.messageWithShortfall(pending))")
         }
-        let sections = [self.warningSection(style), columns.lines(indentation: 0)]
+        let sections = [self.warningSection(style), self.queuedSection(style), columns.lines(indentation: 0)]
         return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
     }
 

@@ -4,7 +4,8 @@ extension PlanReport {
     /// The plan as text for the terminal: placed gangs and pods, pending pods with reasons, and a summary.
     public func table(style: TableStyle = TableStyle()) -> String {
         let sections = [
-            self.warningSection(style), self.gangSection(style), self.singlesSection(style), self.pendingSection(style),
+            self.warningSection(style), self.queuedSection(style), self.gangSection(style), self.singlesSection(style),
+            self.pendingSection(style),
             self.preemptionSection(style), self.purchases?.section(style) ?? [], self.summarySection(style),
         ]
         return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"

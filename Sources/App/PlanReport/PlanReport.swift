@@ -1,3 +1,4 @@
+package import KueueAdmission
 public import SchedulingModel
 
 /// A plan with its snapshot, which can be printed as text, JSON or HTML.
@@ -11,6 +12,8 @@ public struct PlanReport: Sendable {
     public let ignoredObjects: [String: Int]
     /// Reasons why the plan may be wrong, most important first. Every output format shows them first.
     public var warnings: [PlanWarning] = []
+    /// What Kueue does with the workloads that have not started.
+    package var queued: [AdmissionAnswer] = []
     /// Nil if no pool is configured.
     public var purchases: PurchaseReport?
     /// Nodes that are bought or about to be bought, by the pod that they are for.

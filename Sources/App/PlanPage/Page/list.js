@@ -158,7 +158,7 @@ class ListView {
         ),
       );
     }
-    sections.push(this.#waiting(page), this.#starting(page));
+    sections.push(this.#waiting(page), this.#queued(page), this.#starting(page));
     this.container.replaceChildren(...sections.filter(Boolean));
     if (focused) [...this.container.querySelectorAll('[data-key]')].find(button => button.dataset.key === focused)?.focus();
   }
@@ -183,6 +183,34 @@ class ListView {
       aside ? element('small', {}, aside) : null,
     );
     return [button, isOpen ? element('div', { class: 'detail' }, detail()) : null];
+  }
+
+  // MARK: Kueue
+
+  /** Workloads in Kueue's queues, with its decision and its own reason. */
+  #queued({ cluster }) {
+    const entries = cluster.plan.queued ?? [];
+    if (!entries.length) return null;
+    return element(
+      'section',
+      {},
+      element('h2', {}, 'In Kueue ', element('span', {}, count(entries.length, 'workload'))),
+      element(
+        'ul',
+        { class: 'changes' },
+        entries.slice(0, 200).map(entry =>
+          element(
+            'li',
+            {},
+            element('b', {}, `${entry.namespace}/${entry.name}`),
+            ` in ${entry.localQueue}. ${inWords(entry.verdict)}: ${entry.message}.`,
+            entry.kueueMessage ? ` Kueue says: ${entry.kueueMessage}.` : null,
+            entry.uncertain.map(text => ` Uncertain: ${text}.`),
+          ),
+        ),
+        entries.length > 200 ? element('li', {}, `and ${number(entries.length - 200)} more`) : null,
+      ),
+    );
   }
 
   // MARK: Waiting

@@ -9,6 +9,11 @@ extension ControlLoop {
 
     package var wantsFillPlan: Bool { self.placer.wantsFillPlan }
 
+    /// Asks for an analysis because something that only its report shows has changed.
+    package mutating func requestAnalysis() {
+        if self.hasSynced, self.configuration.worksInBackground { self.analyses.want() }
+    }
+
     /// Nil unless `wantsAnalysis`.
     package mutating func takeAnalysisRequest(atMillis time: Int64) -> AnalysisRequest? {
         guard self.wantsAnalysis else { return nil }

@@ -26,10 +26,14 @@ public struct ClusterImporter: Sendable {
         let update = RollingUpdate(inventory.objects, changed: inventory.declaredWorkloads)
         var (objects, standInDoubts) = (update.objects, [InputDoubt]())
         for integration in Integration.all { standInDoubts += integration.removeStandIns(&objects) }
+        var jobs = QueuedJobs(inventory)
+        jobs.prepare(&objects)
         importer.load(objects)
+        let queued = jobs.admit(in: importer)
         var cluster = importer.cluster
+        cluster.queued = queued
         cluster.snapshot = NamedNodeReview.reviewed(cluster.snapshot, inventory.objects)
-        var further = inventory.findings + inventory.lost
+        var further = inventory.findings + inventory.lost + (jobs.kueue?.findings ?? [])
         var nameless: [Finding] = []
         for object in inventory.nameless {
             let found = ObjectDirectory.findings(about: object)
@@ -47,14 +51,14 @@ public struct ClusterImporter: Sendable {
         cluster.ignoredKinds = inventory.ignoredKinds
         cluster.doubts =
             update.doubts + standInDoubts
-            + self.doubts(inventory, importer, lost: nameless + importer.lostObjects(cluster.findings))
+            + self.doubts(inventory, importer, jobs, lost: nameless + importer.lostObjects(cluster.findings))
         return cluster
     }
 
     private func doubts(
-        _ inventory: ObjectInventory, _ importer: IncrementalImporter, lost: [Finding]
+        _ inventory: ObjectInventory, _ importer: IncrementalImporter, _ jobs: QueuedJobs, lost: [Finding]
     ) -> [InputDoubt] {
-        var doubts: [InputDoubt] = []
+        var doubts = jobs.doubts
         if let lost = InputDoubt.unreadable(inventory.lost + lost) { doubts.append(lost) }
         if !inventory.namesakes.isEmpty {
             let names = Set(inventory.namesakes).sorted()
@@ -74,7 +78,10 @@ public struct ClusterImporter: Sendable {
                         + "or remove the others", objects: names, isLoss: true))
         }
         doubts +=
-            UnplannedWorkloads(known: inventory.objects, others: inventory.others, hooks: inventory.laterHooks).doubts
+            UnplannedWorkloads(
+                known: jobs.explained(inventory.objects), others: jobs.explained(inventory.others),
+                hooks: inventory.laterHooks
+            ).doubts
         return doubts + importer.unplannedPods()
     }
 }

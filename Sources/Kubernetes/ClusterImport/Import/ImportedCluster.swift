@@ -1,4 +1,5 @@
 public import KubernetesAPI
+package import KueueAdmission
 public import SchedulingModel
 
 /// The result of an import: the snapshot to plan from, and findings about unusable input.
@@ -12,6 +13,8 @@ public struct ImportedCluster: Sendable {
     public var surroundings = NodeSurroundings()
     /// Facts about the input that can make the plan wrong.
     public var doubts: [InputDoubt] = []
+    /// What Kueue does with the workloads that have not started. The snapshot already shows the result.
+    package var queued: [AdmissionAnswer] = []
 
     init(snapshot: ClusterSnapshot, findings: [Finding]) {
         self.snapshot = snapshot

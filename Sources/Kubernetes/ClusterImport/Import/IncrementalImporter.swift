@@ -140,6 +140,7 @@ public final class IncrementalImporter {
 
     private func put(_ object: ManifestObject?, _ key: ObjectKey, _ changes: inout ClusterChanges) {
         if key.kind == .pod { return self.putPod(object, key) }
+        if key.kind.subject == .queues { return }
         if key.kind.subject == .topology { self.mustReadDeclaredTopology = true }
         let dependencies = self.objects.put(object, key)
         self.setFindings(self.objects.findings(about: key), about: key)

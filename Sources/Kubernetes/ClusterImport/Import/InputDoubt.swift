@@ -19,6 +19,8 @@ public struct InputDoubt: Hashable, Sendable {
         case emptyNamespace = "EmptyNamespace"
         /// Manifests for namespaces that the cluster does not have.
         case missingNamespaces = "MissingNamespaces"
+        /// Manifests name a queue of Kueue, but the input has no queues.
+        case missingQueues = "MissingQueues"
         /// There are pods, but no nodes.
         case missingNodes = "MissingNodes"
         /// Workloads whose pods are not planned: they are suspended, scheduled for later, or of an unknown kind.

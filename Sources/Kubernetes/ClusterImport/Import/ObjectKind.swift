@@ -9,6 +9,8 @@ final class ObjectKind: Hashable, Sendable {
         case devices
         /// The topology of the nodes.
         case topology
+        /// Kueue's quota. `KueueCluster` reads these objects; no node, pod or gang depends on them.
+        case queues
     }
 
     /// Without the API group, as in owner references.

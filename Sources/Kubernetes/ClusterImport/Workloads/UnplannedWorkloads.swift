@@ -63,9 +63,7 @@ struct UnplannedWorkloads {
 
     private static func isSuspended(_ object: ManifestObject) -> Bool {
         guard self.isWorkload(object), !object.isBeingDeleted, object.foreignManager == nil else { return false }
-        let spec = object.value["spec"]
-        let isSuspended = spec?["suspend"]?.boolean ?? spec?["runPolicy"]?["suspend"]?.boolean ?? false
-        return isSuspended && !self.isFinished(object)
+        return object.isSuspended && !self.isFinished(object)
     }
 
     /// Whether the workload is scaled to 0.
@@ -83,10 +81,8 @@ struct UnplannedWorkloads {
 
     /// Whether the object is only a template, a copy or a limit, so that it creates no pods itself.
     private static func isDeclaration(_ object: ManifestObject) -> Bool {
-        // These kinds look like declarations but lead to pods: an OpenShift Template contains objects to apply, and a
-        // Kueue Workload that is not admitted yet represents a waiting job.
+        // An OpenShift Template looks like a declaration, but contains objects to apply.
         if object.group == "template.openshift.io" { return false }
-        if object.group == "kueue.x-k8s.io", object.kind == "Workload" { return self.isAdmitted(object) }
         let endings = [
             "Template", "TrainingRuntime", "ServingRuntime", "Revision", "Class", "Quota", "Policy", "Queue", "Flavor",
             "Definition",
@@ -95,13 +91,6 @@ struct UnplannedWorkloads {
         return endings.contains(where: object.kind.hasSuffix)
             || ["ConfigMap", "Secret", "Event", "LimitRange", "NodePool", "NodeClaim", "MachineSet"].contains(
                 object.kind)
-    }
-
-    /// Whether the Kueue Workload is admitted or finished.
-    private static func isAdmitted(_ workload: ManifestObject) -> Bool {
-        workload.value["status"]?["conditions"]?.elements.contains { condition in
-            ["Admitted", "Finished"].contains(condition["type"]?.string) && condition["status"]?.string == "True"
-        } ?? false
     }
 
     /// Whether the object needs accelerators. KAITO objects always do, but name a machine type instead of a GPU

@@ -51,6 +51,11 @@ struct WorkloadExpander {
         let first = self.pods.count
         workload.rule.expand(&self, workload)
         guard first < self.pods.count else { return }
+        if let mark = workload.object.queueMark {
+            for index in first..<self.pods.count {
+                self.pods[index].setAnnotations([QueuedJobs.mark: "\(mark) \(index)"])
+            }
+        }
         let refusal =
             workload.object.refusal ?? self.security?.refusal(of: workload.object) ?? workload.object.replicaFailure
             ?? self.quota.admit(workload)

@@ -82,7 +82,7 @@ extension GangNode {
 
 extension GangConventions {
     /// The name of the pod's pod set: which of its workload's templates it was created from.
-    fileprivate func podSet(of pod: Pod) -> String {
+    func podSet(of pod: Pod) -> String {
         let (labels, annotations) = (pod.metadata.labels, pod.metadata.annotations)
         if let name = labels[KueueKeys.podSet]?.nonEmpty ?? annotations[KueueKeys.role]?.nonEmpty {
             return name

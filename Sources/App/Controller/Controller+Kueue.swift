@@ -1,0 +1,89 @@
+import CapacityRequests
+import ClusterImport
+import ClusterReading
+import ControlLoop
+import KubernetesAPI
+import KubernetesClient
+import KueueAdmission
+import SchedulingModel
+
+/// Watches and answers the ProvisioningRequests of Berth's class. `Bookings` decides what the answers are.
+extension Controller {
+    private static let requestPlural = "provisioningrequests"
+
+    var requestPath: ResourcePath? { self.paths.first { $0.plural == Self.requestPlural } }
+
+    /// The requests and their templates, if one of Kueue's ProvisioningRequestConfigs names Berth's class.
+    func requestPaths(among served: PlanningResources) async -> [ResourcePath] {
+        let versions = ["v1", "v1beta1"].map { "autoscaling.x-k8s.io/\($0)" }
+        guard !self.options.isDryRun, let version = versions.first(where: served.versions.contains),
+            let configs = served.paths.first(where: { $0.plural == "provisioningrequestconfigs" }),
+            (try? await self.client.list(configs))?.objects.contains(where: ProvisioningClass.isNamed) == true
+        else { return [] }
+        return [
+            ResourcePath(apiVersion: "v1", plural: "podtemplates"),
+            ResourcePath(apiVersion: version, plural: Self.requestPlural),
+        ]
+    }
+
+    /// Passes on what the last import found about Kueue.
+    func noteKueue(_ changes: ClusterCache.Changes) {
+        self.bookings.take(self.observer.takeRequestChanges(), atMillis: self.nowMillis)
+        guard [changes.objects, changes.removed].joined().contains(where: \.isOfKueue) else { return }
+        // The report of an analysis lists the workloads that wait in Kueue.
+        self.loop.requestAnalysis()
+        let isConfigured = changes.objects.contains { $0.kind == "ProvisioningRequestConfig" }
+        if isConfigured, self.observer.answersRequests, self.requestPath == nil { self.discoveryPause?.cancel() }
+    }
+
+    func writeRequestStatuses() {
+        guard !self.isStopping, let requests = self.requestPath else { return }
+        for write in self.bookings.takeWrites(atMillis: self.nowMillis) {
+            Task {
+                await self.perform(write, in: requests)
+                self.bookings.finish(write, atMillis: self.nowMillis)
+                self.sleepUntilDeadline()
+            }
+        }
+    }
+
+    private func perform(_ write: StatusWrite, in requests: ResourcePath) async {
+        let key = ManifestObject.Key(namespace: write.key.namespace, name: write.key.name)
+        guard let object = self.cache.object(requests, key), object.uid == write.uid,
+            ProvisioningClass.status(of: object) == write.replaced
+        else { return }
+        var path = requests
+        (path.namespace, path.name, path.subresource) = (key.namespace, key.name, "status")
+        let patch = ProvisioningClass.patch(write.status, of: object, at: Timestamp.wholeSeconds(Timestamp.now()))
+        let request = ("request", "\(write.key)")
+        do throws(KubernetesError) {
+            try await self.client.fenced(by: self.election.fence).patch(path, .merge, patch)
+        } catch {
+            self.metrics.add(.actions, ["provision", ActionPerformer.result(of: error).title])
+            if ![404, 409].contains(error.status?.code) {
+                self.journal.log(.warning, "provisioning request not answered", [request, ("error", "\(error)")])
+            }
+            return
+        }
+        self.metrics.add(.actions, ["provision", ActionResult.succeeded.title])
+        if write.status.reason != write.replaced.reason || write.status.phase != write.replaced.phase {
+            self.journal.log(
+                .info, "provisioning request answered",
+                [request, ("phase", "\(write.status.phase)"), ("reason", write.status.reason)])
+        }
+    }
+}
+
+extension ClusterCache {
+    /// The workloads that wait in Kueue's queues. Slow for a long backlog.
+    func queuedWorkloads(in paths: [ResourcePath]) -> [AdmissionAnswer] {
+        let own = paths.filter { $0.apiVersion.hasPrefix(KueueCluster.group + "/") }.flatMap(self.objects)
+        guard !own.isEmpty else { return [] }
+        return KueueCluster.waitingWorkloads(
+            among: own + self.objects(ResourcePath(apiVersion: "v1", plural: "namespaces")))
+    }
+}
+
+extension ManifestObject {
+    fileprivate var isOfKueue: Bool { self.apiVersion != "v1" && self.apiVersion.hasPrefix(KueueCluster.group) }
+}

@@ -1,0 +1,154 @@
+import CapacityRequests
+import CloudProviders
+import ClusterImport
+import ControlLoop
+import Foundation
+import KubernetesAPI
+import KubernetesClient
+import PlanReport
+import SchedulingModel
+import Testing
+
+@testable import Controller
+
+@Suite("The controller answers the provisioning class berth.dev")
+struct ProvisioningClassTests {
+    private static let containers = """
+        containers: [{name: c, image: i, resources: {requests: {nvidia.com/gpu: "8"}, limits: {nvidia.com/gpu: "8"}}}]
+        """
+
+    private func configure(_ world: KueueWorld) async throws {
+        for object in try KueueWorld.manifest("components/kueue/admission-check") { try await world.create(object) }
+    }
+
+    /// Asks for two pods of 8 GPUs.
+    private func ask(_ world: KueueWorld, _ name: String, of provisioningClass: String = "berth.dev") async throws {
+        try await world.create(
+            KueueWorld.object(
+                """
+                {apiVersion: v1, kind: PodTemplate, metadata: {name: ppt-\(name)-main, namespace: vision},
+                 template: {spec: {\(Self.containers)}}}
+                """))
+        try await world.create(
+            KueueWorld.object(
+                """
+                {apiVersion: autoscaling.x-k8s.io/v1, kind: ProvisioningRequest, metadata: {name: \(name), namespace: vision},
+                 spec: {provisioningClassName: \(provisioningClass), podSets: [{count: 2, podTemplateRef: {name: ppt-\(name)-main}}]}}
+                """))
+    }
+
+    private func addPod(_ world: KueueWorld, _ name: String, annotations: String = "") async throws {
+        try await world.create(
+            KueueWorld.object(
+                """
+                {apiVersion: v1, kind: Pod, metadata: {name: \(name), namespace: vision, annotations: {\(annotations)}},
+                 spec: {schedulingGates: [{name: berth.dev/placement}], \(Self.containers)}}
+                """))
+    }
+
+    private func annotation(_ key: String, of pod: String, _ world: KueueWorld) async throws -> String? {
+        try await world.client.get(.pod("vision", pod)).root["metadata"]?["annotations"]?[key]?.string
+    }
+
+    private func joinMachines(_ world: KueueWorld) async throws {
+        try await eventually("the request waits for new nodes") {
+            try await world.status("train").reason == "WaitsForNewNodes"
+        }
+        try await eventually("two machines are bought") { try await world.cloud.machines(of: "gpus").count == 2 }
+        for machine in try await world.cloud.machines(of: "gpus") {
+            try await world.addNode(
+                machine.id.rawValue, labels: "berth.dev/pool: gpus, topology.kubernetes.io/zone: z, ",
+                providerID: machine.providerID ?? "")
+        }
+        try await world.wait(for: .provisioned, of: "train")
+    }
+
+    @Test("nodes are bought once, stay reserved across a restart, and go to the request's pods")
+    func story() async throws {
+        let world = try KueueWorld(machines: 2)
+        try await self.configure(world)
+        try await world.run(buys: true) { _ in
+            try await self.ask(world, "train")
+            try await self.joinMachines(world)
+        }
+        let machines = try await world.cloud.machines(of: "gpus").map(\.id.rawValue)
+        try await self.addPod(world, "rival")
+        try await world.run(buys: true) { controller in
+            try await eventually("the rival waits") { await controller.report?.plan.pending.count == 1 }
+            let annotations = """
+                \(ProvisioningClass.requestAnnotation): train, \(ProvisioningClass.classAnnotation): berth.dev,
+                berth.dev/pod-group: job, berth.dev/min-member: "2"
+                """
+            for pod in ["a", "b"] { try await self.addPod(world, pod, annotations: annotations) }
+            try await world.wait(for: .used, of: "train")
+        }
+        var pins: [String?] = []
+        for pod in ["a", "b", "rival"] {
+            pins.append(try await self.annotation("berth.dev/pinned-node", of: pod, world))
+        }
+        #expect(pins.prefix(2).compactMap(\.self).sorted() == machines)
+        #expect(pins[2] == nil)
+        #expect(try await self.annotation(ProvisioningClass.requestAnnotation, of: "a", world) == "train")
+        #expect(try await world.cloud.machines(of: "gpus").map(\.id.rawValue) == machines)
+    }
+
+    @Test("the nodes of a deleted request are given up")
+    func deleted() async throws {
+        let world = try KueueWorld(machines: 2)
+        try await self.configure(world)
+        try await world.run(buys: true) { _ in
+            try await self.ask(world, "train")
+            try await self.joinMachines(world)
+            try await world.client.delete(KueueWorld.request("train"))
+            try await eventually("no machine is left") { try await world.cloud.machines(of: "gpus").isEmpty }
+        }
+    }
+
+    @Test(
+        "a request fails if nothing fits or can be bought, and other classes get no answer", arguments: [false, true])
+    func failing(buys: Bool) async throws {
+        let world = try KueueWorld(machines: 1)
+        try await world.run(buys: buys, patienceMillis: 200) { _ in
+            // The class is configured while the controller runs.
+            try await self.configure(world)
+            try await self.ask(world, "foreign", of: "best-effort-atomic-scale-up.autoscaling.x-k8s.io")
+            try await self.ask(world, "train")
+            try await world.wait(for: .failed, of: "train")
+        }
+        #expect(try await world.status("foreign").phase == .new)
+        #expect(try await world.cloud.machines(of: "gpus").isEmpty)
+    }
+
+    @Test("the chart creates the same objects as the component")
+    func chart() throws {
+        func text(_ path: String) throws -> String {
+            try String(contentsOf: KueueWorld.root.appending(path: path), encoding: .utf8)
+        }
+        let files = try ["rbac", "admission-check"].map { try text("manifests/components/kueue/\($0).yaml") }
+        let chart = try text("charts/berth/templates/kueue.yaml").replacing(
+            "{{ .Release.Namespace }}", with: "berth-system")
+        #expect(chart == "{{- if .Values.kueue }}\n\(files.joined(separator: "---\n")){{- end }}\n")
+    }
+
+    @Test("a Workload that waits in Kueue is in the controller's report until it is gone")
+    func queued() async throws {
+        let world = try KueueWorld()
+        let workload = try KueueWorld.object(
+            """
+            {apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload,
+             metadata: {name: w, namespace: vision},
+             spec: {queueName: typo, podSets: [{name: main, count: 1, template: {spec: {\(Self.containers)}}}]},
+             status: {conditions: [{type: QuotaReserved, status: "False", reason: Inadmissible, message: no queue}]}}
+            """)
+        try await world.run { controller in
+            try await eventually("there is a report") { await controller.report != nil }
+            try await world.create(workload)
+            try await eventually("the Workload is explained") {
+                await controller.report?.explanation(ofQueued: "vision/w", in: nil)?.contains("Inadmissible: no queue")
+                    == true
+            }
+            try await world.client.delete(KueueWorld.path(workload))
+            try await eventually("it is no longer listed") { await controller.report?.heldByKueueCount == 0 }
+        }
+    }
+}

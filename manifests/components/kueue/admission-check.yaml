@@ -1,0 +1,16 @@
+apiVersion: kueue.x-k8s.io/v1beta2
+kind: AdmissionCheck
+metadata:
+  name: berth
+spec:
+  controllerName: kueue.x-k8s.io/provisioning-request
+  parameters: {apiGroup: kueue.x-k8s.io, kind: ProvisioningRequestConfig, name: berth}
+---
+apiVersion: kueue.x-k8s.io/v1beta2
+kind: ProvisioningRequestConfig
+metadata:
+  name: berth
+spec:
+  provisioningClassName: berth.dev
+  # A workload keeps its quota during Kueue's back-off. So that is short, and Berth sets the pace of retries.
+  retryStrategy: {backoffLimitCount: 1000000, backoffBaseSeconds: 1, backoffMaxSeconds: 1}
