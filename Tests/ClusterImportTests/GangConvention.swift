@@ -29,7 +29,7 @@ extension GangConvention {
                 + .pod("b", annotations: "{berth.dev/pod-group: g/y, berth.dev/topology-preferred: nvlink}")
                 + .pod("c", annotations: "{berth.dev/pod-group: g/y, berth.dev/topology-preferred: nvlink}"),
             "ml/g: berth min 2 of 2", "ml/g/x: berth min 1, nvlink preferred; pods a=0",
-            "ml/g/y: berth min 2, nvlink preferred; pods b=0 c=1"),
+            "ml/g/y: berth min 2, nvlink preferred; pods b=1 c=2"),
         GangConvention(
             "own annotation stands above the label of a PodGroup",
             .pod("a", labels: "{scheduling.x-k8s.io/pod-group: other}", annotations: "{berth.dev/pod-group: g}"),
@@ -79,7 +79,7 @@ extension GangConvention {
             """ + .pod("a", spec: "schedulingGroup: {podGroupName: x}")
                 + .pod("b", spec: "schedulingGroup: {podGroupName: z}"),
             "ml/all: kubernetes min 1 of 2", "ml/all/x: kubernetes min 1; pods a=0",
-            "ml/all/z: kubernetes min 1; pods b=0"),
+            "ml/all/z: kubernetes min 1; pods b=1"),
         GangConvention(
             "Kubernetes basic policy; no gang",
             """
@@ -127,7 +127,7 @@ extension GangConvention {
             """ + .pod("a", labels: "{volcano.sh/task-spec: ps}", annotations: "{scheduling.k8s.io/group-name: g}")
                 + .pod("b", labels: "{volcano.sh/task-spec: worker}", annotations: "{scheduling.k8s.io/group-name: g}"),
             "ml/g: volcano min 2 of 2, rack preferred", "ml/g/ps: volcano min 1; pods a=0",
-            "ml/g/worker: volcano min 2; pods b=0"),
+            "ml/g/worker: volcano min 2; pods b=1"),
         GangConvention(
             "Volcano subgroups by label",
             """
@@ -142,7 +142,7 @@ extension GangConvention {
                 + .pod("b", labels: "{part: p0}", annotations: "{scheduling.k8s.io/group-name: g}")
                 + .pod("c", labels: "{part: p1}", annotations: "{scheduling.k8s.io/group-name: g}"),
             "ml/g: volcano min 1 of 2 with 4 pods", "ml/g/p0: volcano min 2, rack required; pods a=0 b=1",
-            "ml/g/p1: volcano min 2, rack required; pods c=0"),
+            "ml/g/p1: volcano min 2, rack required; pods c=2"),
         GangConvention(
             "Volcano subgroups without a size or a number; five pods of any of them",
             """
@@ -155,7 +155,7 @@ extension GangConvention {
                 + .pod("b", labels: "{part: p1}", annotations: "{scheduling.k8s.io/group-name: g}")
                 + .pod("c", annotations: "{scheduling.k8s.io/group-name: g}"),
             "ml/g: volcano min 2 of 2 with 5 pods", "ml/g/others: volcano min 0; pods c=0",
-            "ml/g/tp: volcano min 0 of 2", "ml/g/tp/p0: volcano min 1; pods a=0", "ml/g/tp/p1: volcano min 1; pods b=0"),
+            "ml/g/tp: volcano min 0 of 2", "ml/g/tp/p0: volcano min 1; pods a=1", "ml/g/tp/p1: volcano min 1; pods b=2"),
         GangConvention(
             "Volcano tasks whose minimums leave some pods open",
             """
@@ -167,7 +167,7 @@ extension GangConvention {
             """ + .pod("a", labels: "{volcano.sh/task-spec: ps}", annotations: "{scheduling.k8s.io/group-name: g}")
                 + .pod("b", labels: "{volcano.sh/task-spec: worker}", annotations: "{scheduling.k8s.io/group-name: g}"),
             "ml/g: volcano min 2 of 2 with 3 pods", "ml/g/ps: volcano min 1; pods a=0",
-            "ml/g/worker: volcano min 1; pods b=0"),
+            "ml/g/worker: volcano min 1; pods b=1"),
         GangConvention(
             "Kubernetes topology key outside the levels",
             """
@@ -188,7 +188,7 @@ extension GangConvention {
 
             """ + .pod("a", labels: "{kai.scheduler/subgroup-name: x}", annotations: "{pod-group-name: g}")
                 + .pod("b", labels: "{kai.scheduler/subgroup-name: z}", annotations: "{pod-group-name: g}"),
-            "ml/g: kai min 1 of 2", "ml/g/x: kai min 1; pods a=0", "ml/g/z: kai min 1; pods b=0"),
+            "ml/g: kai min 1 of 2", "ml/g/x: kai min 1; pods a=0", "ml/g/z: kai min 1; pods b=1"),
         GangConvention(
             "Volcano's own annotation, and Kubeflow Trainer's label of the same name",
             """
@@ -237,7 +237,7 @@ extension GangConvention {
                         "{gang.scheduling.koordinator.sh/name: z, gang.scheduling.koordinator.sh/min-available: '2', gang.scheduling.koordinator.sh/groups: '[\"ml/x\",\"ml/z\"]'}"
                 ),
             "ml/x+z: koordinator min 2 of 2", "ml/x+z/x: koordinator min 1; pods a=0",
-            "ml/x+z/z: koordinator min 2; pods b=0"),
+            "ml/x+z/z: koordinator min 2; pods b=1"),
         GangConvention(
             "KAI PodGroup with subgroups",
             """
@@ -252,7 +252,7 @@ extension GangConvention {
             """ + .pod("a", labels: "{kai.scheduler/subgroup-name: prefill}", annotations: "{pod-group-name: g}")
                 + .pod("b", labels: "{kai.scheduler/subgroup-name: decode}", annotations: "{pod-group-name: g}"),
             "ml/g: kai min 2 of 2, zone required", "ml/g/decode: kai min 2, rack preferred; pods b=0",
-            "ml/g/prefill: kai min 1; pods a=0"),
+            "ml/g/prefill: kai min 1; pods a=1"),
         GangConvention(
             "YuniKorn task groups",
             .pod(
@@ -359,7 +359,7 @@ extension GangConvention {
                 template: {spec: {parallelism: 2, completions: 2, template: {metadata: {annotations: {kueue.x-k8s.io/podset-required-topology: topology.kubernetes.io/zone, kueue.x-k8s.io/podset-group-name: all}}, spec: {containers: [{name: c}]}}}}
             """,
             "ml/r-all: jobSet min 2 of 2, zone required", "ml/r-all/r-driver-0: jobSet min 1 of 1; pods r-driver-0-0=0",
-            "ml/r-all/r-worker-0: jobSet min 2 of 2; pods r-worker-0-0=0 r-worker-0-1=1"),
+            "ml/r-all/r-worker-0: jobSet min 2 of 2; pods r-worker-0-0=1 r-worker-0-1=2"),
         GangConvention(
             "JobSet whose Jobs are one pod set to Kueue, with a required topology",
             """
@@ -373,7 +373,7 @@ extension GangConvention {
                 template: {spec: {parallelism: 2, completions: 2, template: {metadata: {annotations: {kueue.x-k8s.io/podset-required-topology: topology.kubernetes.io/zone}}, spec: {containers: [{name: c}]}}}}
             """,
             "ml/r-w: jobSet min 2 of 2, zone required", "ml/r-w/r-w-0: jobSet min 2 of 2; pods r-w-0-0=0 r-w-0-1=1",
-            "ml/r-w/r-w-1: jobSet min 2 of 2; pods r-w-1-0=0 r-w-1-1=1"),
+            "ml/r-w/r-w-1: jobSet min 2 of 2; pods r-w-1-0=2 r-w-1-1=3"),
         GangConvention(
             "JobSet with slices for Kueue that have no size: one for each Job",
             """

@@ -44,9 +44,9 @@ struct WorkloadExpansionTests {
                 "ray/batch: ray min 3 of 3",
                 "ray/batch/headgroup: ray min 1; pods batch-head=0",
                 "ray/batch/pair: ray min 0 of 2",
-                "ray/batch/pair/0: ray min 2 of 2; pods batch-pair-worker-0-0=0 batch-pair-worker-0-1=1",
-                "ray/batch/pair/1: ray min 2 of 2; pods batch-pair-worker-1-0=0 batch-pair-worker-1-1=1",
-                "ray/batch/single: ray min 1 of 3; pods batch-single-worker-0=0 batch-single-worker-1=1 batch-single-worker-2=2",
+                "ray/batch/pair/0: ray min 2 of 2; pods batch-pair-worker-0-0=1 batch-pair-worker-0-1=2",
+                "ray/batch/pair/1: ray min 2 of 2; pods batch-pair-worker-1-0=3 batch-pair-worker-1-1=4",
+                "ray/batch/single: ray min 1 of 3; pods batch-single-worker-0=5 batch-single-worker-1=6 batch-single-worker-2=7",
                 "serve/llama-405b-0: leaderWorkerSet min 4 of 4; pods llama-405b-0=0 llama-405b-0-1=1 llama-405b-0-2=2 llama-405b-0-3=3",
                 "serve/llama-405b-1: leaderWorkerSet min 4 of 4; pods llama-405b-1=0 llama-405b-1-1=1 llama-405b-1-2=2 llama-405b-1-3=3",
             ])

@@ -35,7 +35,7 @@ struct WorkloadKindsTests {
         #expect(
             world.lines == [
                 "ml/tune: ray min 2 of 2", "ml/tune/headgroup: ray min 1; pods tune-head=0",
-                "ml/tune/w: ray min 1 of 2; pods tune-w-worker-0=0 tune-w-worker-1=1",
+                "ml/tune/w: ray min 1 of 2; pods tune-w-worker-0=1 tune-w-worker-1=2",
             ])
     }
 

@@ -95,7 +95,7 @@ struct PlanReportTests {
     func empty() throws {
         let report = PlanReport(plan: Plan(), snapshot: ClusterSnapshot(nodes: [], pods: []))
         #expect(try Golden.matches(report.json(), "empty.json"))
-        #expect(report.table().hasPrefix("Summary\n"))
+        #expect(report.table().hasPrefix("Nothing to place: no pod is pending.\n"))
     }
 
     @Test("the output does not depend on the order in which pods were planned")

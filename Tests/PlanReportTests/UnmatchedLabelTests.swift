@@ -30,7 +30,7 @@ struct UnmatchedLabelTests {
                 == "none of 2 nodes matches nodeSelector gpu=T4; nodes have gpu=t4, a100")
         #expect(
             self.message { $0.nodeSelector = ["GPU": "t4"] }
-                == "none of 2 nodes matches nodeSelector GPU=t4; no node has the label GPU (did you mean gpu?)")
+                == "none of 2 nodes matches nodeSelector GPU=t4; no node has this label (did you mean gpu?)")
     }
 
     @Test("node affinity is named with its labels")

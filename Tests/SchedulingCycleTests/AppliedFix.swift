@@ -82,6 +82,7 @@ struct AppliedFix {
             for index in self.groups.indices where isAffectedGroup(self.groups[index].key) {
                 self.groups[index].minMember = minimum
             }
+        case .waitForRollout, .changeRollout: return false
         case .correctObject, .createAgain, .raiseBackoffLimit: return false
         case .relaxConstraint(.nodeUnschedulable, _): self.openNodes { $0 == .unschedulable }
         case .relaxConstraint(.nodeNotReady, _): self.openNodes { $0.key == Taint.notReady.key }

@@ -26,6 +26,9 @@ struct SnapshotChangesTests {
         "deadline": { $0.deadline = WorkDeadline(finishBySeconds: 2, runSeconds: 1) },
         "isTerminationOverdue": { $0.isTerminationOverdue.toggle() },
         "jobRetries": { $0.jobRetries = JobRetries(job: "j", evictionsLeft: 1) },
+        "boxedRollout": {
+            $0.rollout = Rollout(workload: "w", replicas: 1, maxSurge: 1, maxUnavailable: 0, strategyField: nil)
+        },
         "claimedDevices": { $0.claimedDevices = [ClaimedDevice(claim: 0, request: 0, device: 1)] },
         "boxedOrigins": { $0.origins.shares = [.init(container: "c", resource: .nvidiaGPU, count: 1)] },
     ]

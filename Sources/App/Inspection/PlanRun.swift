@@ -195,9 +195,7 @@ package struct PlanRun: Sendable {
                 FoundPool.closureDoubt(found, full),
             ].compactMap(\.self)
             let doubts = (cluster.doubts + settings).filter { $0.concerns(published.plan) }
-            report.warnings = doubts.map {
-                PlanWarning(code: $0.code.rawValue, message: $0.message, objects: $0.objects)
-            }
+            report.warnings = doubts.map(PlanWarning.init)
             self.progress("writing the plan")
             var response = self.report(report)
             if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }
@@ -311,6 +309,14 @@ package struct PlanRun: Sendable {
     static func response(to refusal: RefusedPlan) -> CommandResponse {
         let head = "internal error: the verifier refused the plan, so it is not printed; please report this:"
         return .failed(.internalError, [head] + refusal.violations.map { "  \($0)" })
+    }
+}
+
+extension PlanWarning {
+    fileprivate init(_ doubt: InputDoubt) {
+        self.init(code: doubt.code.rawValue, message: doubt.message, objects: doubt.objects)
+        self.isLoss = doubt.isLoss
+        self.leavesOutWork = doubt.code == .unplannedWorkloads || doubt.code == .unplannedPods
     }
 }
 

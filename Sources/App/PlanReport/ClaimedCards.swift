@@ -6,6 +6,8 @@ struct ClaimedCards {
     /// The driver of the first device, used as the pool's name.
     let driver: String
     let count: Int
+    private let product: String?
+    private let memoryMiB: Int64?
     /// For each device of the node's DRA inventory, the index of its physical accelerator; nil for other devices.
     private let places: [Int?]
 
@@ -15,6 +17,11 @@ struct ClaimedCards {
             let first = inventory.devices.first(where: \.isAccelerator)
         else { return nil }
         self.driver = first.driver
+        self.product = first.product
+        // The largest amount is that of a whole card, if the driver also publishes partitions.
+        let capacities = inventory.devices.filter(\.isAccelerator).flatMap(\.capacities)
+        self.memoryMiB = capacities.filter { $0.name == "memory" || $0.name.hasSuffix("/memory") }.map(\.amount).max()
+            .map { ($0 / 1000) >> 20 }
         var numbers: [Int: Int] = [:]
         self.places = zip(inventory.devices, inventory.cards).map { device, card in
             guard device.isAccelerator else { return nil }
@@ -27,7 +34,8 @@ struct ClaimedCards {
 
     var value: ReportValue {
         .object([
-            .init("resource", .string(self.driver)), .init("product", .null), .init("memoryMiB", .null),
+            .init("resource", .string(self.driver)), .init("product", .optional(self.product)),
+            .init("memoryMiB", .optional(self.memoryMiB)),
             .init("mig", .null), .init("devices", .integer(self.count)), .init("slots", .integer(1)),
         ])
     }

@@ -17,6 +17,9 @@ enum NameFolding {
         return folded
     }
 
+    /// Whether the names are in the order of `fold`.
+    static func isOrdered(_ first: String, _ second: String) -> Bool { Numbered(first) < Numbered(second) }
+
     /// The names as one text, followed by their number if there are several.
     static func text(_ names: [String], limit: Int = 4) -> String {
         let folded = Self.fold(names)

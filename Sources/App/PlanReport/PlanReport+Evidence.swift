@@ -136,6 +136,12 @@ extension PlanReport {
                 .init("pods", .strings(pods.map(\.description))),
                 .init("nodes", .strings(nodes.map(\.rawValue))),
             ]
+        case .waitForRollout(let workload): [.init("workload", .string(workload))]
+        case .changeRollout(let workload, let field, let count):
+            [
+                .init("workload", .string(workload)), .init("field", .optional(field)),
+                .init("maxUnavailable", .integer(count)),
+            ]
         case .movePods(let pods, let targets):
             [
                 .init("pods", .strings(pods.map(\.description))),
@@ -172,6 +178,8 @@ extension Fix {
     var kindName: String {
         switch self {
         case .waitForTermination: "WaitForTermination"
+        case .waitForRollout: "WaitForRollout"
+        case .changeRollout: "ChangeRollout"
         case .movePods: "MovePods"
         case .preempt: "Preempt"
         case .freePods: "FreePods"

@@ -8,23 +8,75 @@ extension PlanReport {
         let members = Dictionary(grouping: self.placementsInOrder().filter { $0.group != nil }) { $0.group }
         let placed = self.plan.groups.filter { members[$0.group] != nil }
         guard !placed.isEmpty else { return [] }
+        let gangs = placed.map { PlacedGang(group: $0, members: members[$0.group]?.map(\.assignment) ?? []) }
         var lines = [style.heading("Placed gangs")]
-        for group in placed {
-            lines.append("  " + self.headline(of: group, style))
-            lines += self.memberLines(members[group.group]?.map(\.assignment) ?? [])
-            lines += group.notes.map { "    " + style.quiet("note: ") + $0 }
+        for equals in gangs.grouped(by: self.likeness) {
+            let first = equals[0]
+            if equals.count == 1 {
+                lines.append("  " + self.headline(of: first.group, style))
+                lines += self.memberLines(first.members)
+            } else {
+                lines += self.lines(ofEqual: equals, style)
+            }
+            lines += first.group.notes.map { "    " + style.quiet("note: ") + $0 }
         }
         return lines
     }
 
+    private struct PlacedGang {
+        let group: GroupPlacement
+        let members: [Assignment]
+    }
+
+    /// Gangs with the same likeness differ only in their names and nodes.
+    private struct Likeness: Hashable {
+        let namespace: String
+        let counts: [Int]
+        let devices: [String]
+        let notes: [String]
+        let allReduce: AllReducePrediction?
+    }
+
+    private func likeness(of gang: PlacedGang) -> Likeness {
+        let group = gang.group
+        return Likeness(
+            namespace: group.group.namespace,
+            counts: [group.memberCount, group.placedCount, group.minPods, group.crossDomainHops],
+            devices: gang.members.map(self.deviceSummary), notes: group.notes, allReduce: group.allReduce)
+    }
+
+    /// For example `8 gangs ml/serve-{0..7}`. The gangs are in one namespace.
+    static func names(ofGangs gangs: [PodGroupKey]) -> String {
+        let names = AmountText.list(NameFolding.fold(gangs.map(\.name)))
+        return "\(gangs.count) gangs \(gangs.first?.namespace ?? "")/\(names)"
+    }
+
+    /// One headline, and one row for each gang.
+    private func lines(ofEqual gangs: [PlacedGang], _ style: TableStyle) -> [String] {
+        let first = gangs[0]
+        var columns = AlignedColumns()
+        columns.add("GANG", "NODES", "PLACE", "DEVICES EACH")
+        let devices = AmountText.list(first.members.map(self.deviceSummary).grouped { $0 }.map { $0[0] })
+        for gang in gangs.sorted(by: { NameFolding.isOrdered($0.group.group.name, $1.group.group.name) }) {
+            let nodes = NameFolding.fold(Set(gang.members.map(\.node.rawValue)).sorted())
+            columns.add(gang.group.group.name, AmountText.list(nodes), self.place(of: gang.group) ?? "", devices)
+        }
+        let names = style.heading(Self.names(ofGangs: gangs.map(\.group.group)))
+        return ["  \(names): each " + self.facts(of: first.group, place: nil, style)] + columns.lines(indentation: 4)
+    }
+
     private func headline(of group: GroupPlacement, _ style: TableStyle) -> String {
+        style.heading(group.group.description) + ": " + self.facts(of: group, place: self.place(of: group), style)
+    }
+
+    private func facts(of group: GroupPlacement, place: String?, _ style: TableStyle) -> String {
         var parts = [
             style.good("\(group.placedCount) of \(group.memberCount) placed") + " (min \(group.minPods))"
         ]
-        if let place = self.place(of: group) { parts.append(place) }
-        if group.placedCount > 1 { parts.append(AmountText.count(group.crossDomainHops, "cross-domain hop")) }
+        if let place { parts.append(place) }
+        if group.crossDomainHops > 0 { parts.append(AmountText.count(group.crossDomainHops, "cross-domain hop")) }
         if let allReduce = group.allReduce { parts.append(Self.text(of: allReduce)) }
-        return style.heading(group.group.description) + ": " + parts.joined(separator: "; ")
+        return parts.joined(separator: "; ")
     }
 
     /// For example `in rack r7`, or `over 3 domains of block: b1, b2 and b3`.
@@ -34,6 +86,7 @@ extension PlanReport {
             return (axis == .host ? "on node " : "in \(level) ") + ReasonText.text(of: domain)
         }
         guard let first = group.domains.first else { return nil }
+        if first.axis == .host { return "on \(AmountText.count(group.domains.count, "node"))" }
         let level = self.snapshot.topology.name(of: first.axis)
         return "over \(AmountText.count(group.domains.count, "domain")) of \(level): "
             + AmountText.list(group.domains.map(ReasonText.text(of:)))

@@ -140,7 +140,7 @@ public struct PurchaseReport: Sendable {
     }
 
     /// Dollars with two decimals.
-    private static func text(_ microUSD: Int64) -> String {
+    static func text(_ microUSD: Int64) -> String {
         let cents = (microUSD + 5_000) / 10_000
         let rest = cents % 100
         return "\(cents / 100).\(rest < 10 ? "0" : "")\(rest)"

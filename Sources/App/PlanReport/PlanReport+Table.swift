@@ -1,11 +1,11 @@
 import SchedulingModel
 
 extension PlanReport {
-    /// The plan as text for the terminal: placed gangs and pods, pending pods with reasons, and a summary.
+    /// The plan as text for the terminal: the verdict, placed gangs and pods, pending pods with reasons, and a summary.
     public func table(style: TableStyle = TableStyle()) -> String {
         let sections = [
-            self.warningSection(style), self.queuedSection(style), self.gangSection(style), self.singlesSection(style),
-            self.pendingSection(style),
+            [self.verdict(style)], self.warningSection(style), self.queuedSection(style), self.gangSection(style),
+            self.singlesSection(style), self.pendingSection(style),
             self.preemptionSection(style), self.purchases?.section(style) ?? [], self.summarySection(style),
         ]
         return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
@@ -37,42 +37,6 @@ extension PlanReport {
         var devices: String
     }
 
-    // MARK: Pending
-
-    private func pendingSection(_ style: TableStyle) -> [String] {
-        guard !self.plan.pending.isEmpty else { return [] }
-        var order: [PendingKey] = []
-        var alike: [PendingKey: [String]] = [:]
-        for pending in self.plan.pending {
-            let key = PendingKey(
-                owner: pending.group?.description ?? pending.pod.namespace, isGang: pending.group != nil,
-                reason: pending.reason, message: self.messageWithShortfall(pending),
-                fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false)
-            if alike[key] == nil { order.append(key) }
-            alike[key, default: []].append(pending.pod.name)
-        }
-        var lines = [style.heading("Pending")]
-        for key in order {
-            let pods = NameFolding.text(alike[key] ?? [])
-            let who = key.isGang ? "gang \(key.owner): \(pods)" : "\(key.owner)/\(pods)"
-            lines.append("  \(who)  \(style.warning(key.reason.rawValue)): \(key.message)")
-            guard let fix = key.fix else { continue }
-            let isForOne = key.makesRoomForOne && !key.isGang && (alike[key]?.count ?? 0) > 1
-            lines.append("      " + style.quiet(isForOne ? "fix for one of them: " : "fix: ") + fix)
-        }
-        return lines
-    }
-
-    /// Pending pods with the same key share one entry of the table.
-    private struct PendingKey: Hashable {
-        var owner: String
-        var isGang: Bool
-        var reason: ReasonCode
-        var message: String
-        var fix: String?
-        var makesRoomForOne: Bool
-    }
-
     // MARK: Summary
 
     private func summarySection(_ style: TableStyle) -> [String] {
@@ -83,11 +47,12 @@ extension PlanReport {
             "GPUs",
             "\(summary.acceleratorsAllocatable) allocatable, \(summary.acceleratorsAllocatedBefore) allocated before, "
                 + "\(summary.acceleratorsAllocatedAfter) after")
-        columns.add(
-            "fragmented",
-            "\(AmountText.oneDecimal(summary.fragmentedAccelerators)) free GPUs that pods like these cannot use")
-        if summary.pendingPods > 0 { columns.add("served", Self.served(summary.demand)) }
-        columns.add("pods", "\(summary.placedPods) placed, \(summary.pendingPods) pending")
+        if summary.fragmentedAccelerators > 0 {
+            columns.add(
+                "fragmented",
+                "\(AmountText.oneDecimal(summary.fragmentedAccelerators)) free GPUs that pods like these cannot use")
+        }
+        if summary.pendingPods > 0, summary.demand.asked > 0 { columns.add("served", Self.served(summary.demand)) }
         let leftOut = self.leftOut()
         if !leftOut.isEmpty { columns.add("not planned", leftOut.joined(separator: ", ")) }
         if summary.searchLimitReached {
@@ -119,17 +84,5 @@ extension PlanReport {
             parts.append("objects of other kinds: " + kinds.map { "\($0.value) \($0.key)" }.joined(separator: ", "))
         }
         return parts
-    }
-}
-
-extension Fix {
-    /// Whether the fix frees or adds capacity. Such a fix helps only one pod, even if several have the same request.
-    fileprivate var makesRoom: Bool {
-        switch self {
-        case .waitForTermination, .movePods, .preempt, .freePods, .addNodes: true
-        case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory,
-            .shareDevices, .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
-            false
-        }
     }
 }

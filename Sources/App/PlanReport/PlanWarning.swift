@@ -6,6 +6,10 @@ public struct PlanWarning: Hashable, Sendable {
     public var message: String
     /// The affected objects, for example `Pod ml/trainer-0`.
     public var objects: [String]
+    /// Whether the plan lacks a part of the input.
+    package var isLoss = false
+    /// Whether the input has pods or workloads that the plan leaves out, even if that may be intended.
+    package var leavesOutWork = false
 
     public init(code: String, message: String, objects: [String] = []) {
         self.code = code

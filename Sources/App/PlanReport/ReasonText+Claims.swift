@@ -18,9 +18,25 @@ extension ReasonText {
         if case .claimUnavailable = reason { return self.sentence(for: reason) }
         // No node has such a device, so naming a best node would be misleading.
         if case .devicesUnavailable(let shortage) = reason, shortage.cause == .noMatch, shortage.matching == 0 {
-            return self.sentence(for: reason)
+            return (self.unmatchedAlternatives(shortage, of: pending) ?? self.sentence(for: reason))
+                + self.products(besides: shortage.selection)
         }
         return self.sentence(for: reason) + (evidence.bestNode.map { " (best node \($0))" } ?? "")
+    }
+
+    /// The sentence for a prioritized list (`firstAvailable`); nil for a request with one alternative.
+    private func unmatchedAlternatives(_ shortage: DeviceShortage, of pending: PendingPod) -> String? {
+        let claims = self.snapshot.podIndex(of: pending.pod).map { self.snapshot.pods[$0].constraints.deviceClaims }
+        let request = claims?.first { $0.name == shortage.claim }?.requests.first { $0.name == shortage.request }
+        guard let alternatives = request?.alternatives, alternatives.count > 1 else { return nil }
+        return "claim \(shortage.claim): no node has the devices for any of the alternatives "
+            + AmountText.list(alternatives.map(\.name))
+    }
+
+    /// A suffix with the models that nodes have, for a selection whose conditions no device meets.
+    private func products(besides selection: DeviceSelection) -> String {
+        guard !selection.conditions.isEmpty, !self.claimableProducts.isEmpty else { return "" }
+        return "; nodes have " + AmountText.list(self.claimableProducts.sorted(), limit: 3)
     }
 
     static func sentence(for problem: DeviceClaim.Problem, of claim: String) -> String {

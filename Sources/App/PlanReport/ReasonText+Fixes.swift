@@ -9,7 +9,8 @@ extension ReasonText {
             return known.message
         }
         return pending.fix.map { fix in
-            (self.shareAdvice(fix, pending) ?? self.message(for: self.written(fix, pending)))
+            (self.shareAdvice(fix, pending) ?? self.correction(fix, pending)
+                ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
                 + self.objection(to: fix)
@@ -47,6 +48,11 @@ extension ReasonText {
         switch fix {
         case .waitForTermination(let pods, let nodes):
             return "wait for \(Self.list(pods)) to terminate on \(Self.list(nodes)); then it fits"
+        case .waitForRollout: return "wait: the rollout stops more old pods as new ones become ready; then it fits"
+        case .changeRollout(_, let field?, let count):
+            return "set \(field) to \(count), so that old pods stop before the new ones are ready"
+        case .changeRollout(let workload, nil, _):
+            return "delete \(workload) and create it again, because it stops no old pod before the new ones are ready"
         case .movePods(let pods, let targets): return "move " + Self.moves(pods, targets)
         case .preempt(let pods, let nodes):
             return "evict \(Self.list(pods)) of lower priority from \(Self.list(nodes))"

@@ -45,17 +45,20 @@ struct UnmatchedLabels: Hashable, Sendable {
         var keys: Set<String> = []
         return requirements.filter { keys.insert($0.key).inserted }
             .filter { requirement in !nodes.contains { requirement.matches($0.labels) } }
-            .map { "; " + Self.present($0, among: values) }.joined()
+            .map { "; " + Self.present($0, isOnly: requirements.count == 1, among: values) }.joined()
     }
 
     /// The largest number of values to list for one label.
     private static let shownValues = 4
 
-    private static func present(_ requirement: LabelRequirement, among labelValues: [String: [String]]) -> String {
+    private static func present(
+        _ requirement: LabelRequirement, isOnly: Bool, among labelValues: [String: [String]]
+    ) -> String {
         let key = requirement.key
         guard let values = labelValues[key] else {
             let alike = labelValues.keys.filter { $0.lowercased() == key.lowercased() }.min()
-            return "no node has the label \(key)" + (alike.map { " (did you mean \($0)?)" } ?? "")
+            return "no node has \(isOnly ? "this label" : "the label \(key)")"
+                + (alike.map { " (did you mean \($0)?)" } ?? "")
         }
         var wanted: [String] = []
         if case .isIn(let names) = requirement.condition { wanted = names.map { $0.lowercased() } }

@@ -13,6 +13,8 @@ struct ReasonText: Sendable {
     let silentNodes: [NodeState]
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
+    /// The models of the accelerators that drivers publish.
+    private(set) var claimableProducts: Set<String> = []
     /// The values that nodes have for each label, sorted. Empty unless a pod's node selector matches no node.
     private(set) var labelValues: [String: [String]] = [:]
     /// The nodes with each value of a label. Only for the topology keys of required anti-affinity.
@@ -48,6 +50,10 @@ struct ReasonText: Sendable {
                 self.nodeByDriver[device.driver] = node.name
             }
         }
+        if pending.contains(where: { $0.reason == .noMatchingDevices }) {
+            let devices = snapshot.nodes.lazy.flatMap { $0.claimableDevices?.devices ?? [] }
+            self.claimableProducts = Set(devices.compactMap(\.product))
+        }
         if pending.contains(where: { $0.reason == .nodeAffinityMismatch }) {
             self.labelValues = Self.labelValues(of: snapshot.nodes)
         }
@@ -67,10 +73,19 @@ struct ReasonText: Sendable {
     ///
     /// - Parameter gang: The result for the pod's top-level group; nil if it is in none.
     func message(for pending: PendingPod, in gang: GroupPlacement?) -> String {
-        self.gangShortage(pending) + self.reasonAlone(pending, in: gang)
+        Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.gangShortage(pending)
     }
 
-    /// A prefix for the pod's reason that says how many members of its gang fit. Empty unless the gang is short of
+    /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
+    private static func rolloutCause(_ pending: PendingPod) -> String {
+        switch pending.fix {
+        case .waitForRollout(let workload)?: "the rollout of \(workload) is in progress: "
+        case .changeRollout(let workload, _, _)?: "the rollout of \(workload) blocks itself: "
+        default: ""
+        }
+    }
+
+    /// A suffix for the pod's reason that says how many members of its gang fit. Empty unless the gang is short of
     /// members because one pod fits on no node.
     private func gangShortage(_ pending: PendingPod) -> String {
         guard pending.group != nil, pending.reason.concernsOnePod, let best = pending.evidence.domains.first,
@@ -79,9 +94,8 @@ struct ReasonText: Sendable {
         let level = self.levelName(of: best.domain)
         let place = level == Self.wholeCluster ? "the cluster" : "\(level) \(Self.text(of: best.domain))"
         let members = pending.evidence.subgroup.map { "waiting members of subgroup \($0)" }
-        return "\(place) fits \(best.fittingMembers) of "
+        return "; \(place) fits \(best.fittingMembers) of "
             + (members.map { "\(best.neededMembers) \($0)" } ?? AmountText.count(best.neededMembers, "waiting member"))
-            + "; the next one: "
     }
 
     private func reasonAlone(_ pending: PendingPod, in gang: GroupPlacement?) -> String {
@@ -229,6 +243,12 @@ struct ReasonText: Sendable {
         }
         let level = self.levelName(of: best.domain)
         let fit = "\(best.fittingMembers) of \(AmountText.count(best.neededMembers, "member"))"
+        if let member = evidence.excludedMember {
+            let cause = self.sentence(
+                for: member.reason, against: PendingPod(pod: member.pod, reason: member.reason.code))
+            return "member \(member.pod.name) cannot run in \(level) \(Self.text(of: best.domain)): \(cause); "
+                + "no other \(level) fits the gang"
+        }
         let hasCards = best.freeAccelerators >= best.neededAccelerators
         let other = evidence.shortfalls.first.map { "; for the next one, \(Self.sentence(for: $0))" }
         let cards =
@@ -251,7 +271,7 @@ struct ReasonText: Sendable {
     private func siblings(_ evidence: Evidence, _ gang: GroupPlacement?) -> String {
         if let detail = evidence.detail { return detail }
         guard let gang else { return "other members of its gang do not fit" }
-        return "other members of gang \(gang.group) do not fit, and at least \(gang.minPods) have to start together"
+        return "other members do not fit, and at least \(gang.minPods) have to start together"
     }
 
     // MARK: Parts

@@ -9,8 +9,23 @@ struct AllReducePredictor {
     struct Place {
         let pod: PodState
         let node: Int
+        /// The devices that the pod gets through its claims.
+        let claimed: [ClaimableDevice]
 
-        var gpuCount: Int { self.pod.deviceRequests.reduce(0) { $0 + $1.count } }
+        /// A claim may stand in for a request by resource name, so the two are not added.
+        var gpuCount: Int {
+            max(self.pod.deviceRequests.reduce(0) { $0 + $1.count }, self.claimed.count(where: \.isAccelerator))
+        }
+
+        /// The pod's requests, with each claimed network interface as an RDMA resource.
+        var networkRequests: ResourceAmounts {
+            let interfaces = self.claimed.count { device in
+                ["net", "rdma", "efa"].contains { device.driver.contains($0) }
+            }
+            var requests = self.pod.requests
+            if interfaces > 0 { requests[ResourceName("rdma/claimed")] = Int64(interfaces) }
+            return requests
+        }
     }
 
     private let model: AllReduceModel
@@ -26,11 +41,14 @@ struct AllReducePredictor {
         self.nodes = snapshot.nodes
         var devicesByClique: [String: Int] = [:]
         var linkByProduct: [String?: Double] = [:]
-        for node in snapshot.nodes where !node.devicePools.isEmpty {
-            let devices = node.devicePools.reduce(0) { $0 + $1.deviceCount * $1.slotsPerDevice }
+        for node in snapshot.nodes {
+            let devices = max(
+                node.devicePools.reduce(0) { $0 + $1.deviceCount * $1.slotsPerDevice },
+                node.claimableDevices?.devices.count(where: \.isAccelerator) ?? 0)
+            guard devices > 0 else { continue }
             self.largestNode = max(self.largestNode, devices)
             if let clique = node.nvlinkDomain { devicesByClique[clique, default: 0] += devices }
-            let product = node.devicePools.first?.product
+            let product = Self.product(of: node)
             let link = linkByProduct[product] ?? model.nvlink(product: product)
             linkByProduct[product] = link
             self.bestLinkBytesPerSecond = max(self.bestLinkBytesPerSecond, link)
@@ -38,11 +56,19 @@ struct AllReducePredictor {
         self.largestDomain = max(self.largestNode, devicesByClique.values.max() ?? 0)
     }
 
+    /// The node's GPU model, spelled as in the label of GPU feature discovery.
+    private static func product(of node: NodeState) -> String? {
+        node.devicePools.first?.product
+            ?? node.claimableDevices?.devices.lazy.compactMap(\.product).first.map { product in
+                String(product.map { $0 == " " ? "-" : $0 })
+            }
+    }
+
     /// The time of the ring, limited by its slowest link. Nil for fewer than two GPUs.
     func prediction(for ring: [Place]) -> AllReducePrediction? {
         let gpus = ring.reduce(0) { $0 + $1.gpuCount }
         guard gpus > 1 else { return nil }
-        let links = ring.map { self.model.nvlink(product: self.nodes[$0.node].devicePools.first?.product) }
+        let links = ring.map { self.model.nvlink(product: Self.product(of: self.nodes[$0.node])) }
         let slowestLink = links.min() ?? self.model.pcieBytesPerSecond
         let rate = self.isOneNVLinkDomain(ring) ? slowestLink : min(slowestLink, self.networkRate(ring))
         let seconds = self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: rate)
@@ -62,7 +88,7 @@ struct AllReducePredictor {
     private func networkRate(_ ring: [Place]) -> Double {
         var rateByNode: [Int: Double] = [:]
         for place in ring {
-            rateByNode[place.node, default: 0] += self.model.network(requests: place.pod.requests) ?? 0
+            rateByNode[place.node, default: 0] += self.model.network(requests: place.networkRequests) ?? 0
         }
         return rateByNode.values.map { $0 > 0 ? $0 : self.model.tcpBytesPerSecondPerNode }.min() ?? 0
     }
@@ -73,7 +99,7 @@ struct AllReducePredictor {
         if self.largestDomain >= gpus {
             return self.model.ringSeconds(gpuCount: gpus, bytesPerSecond: self.bestLinkBytesPerSecond)
         }
-        let perMember = ring.map { self.model.network(requests: $0.pod.requests) ?? 0 }.max() ?? 0
+        let perMember = ring.map { self.model.network(requests: $0.networkRequests) ?? 0 }.max() ?? 0
         let fewestGPUs = max(1, ring.map(\.gpuCount).min() ?? 1)
         let membersPerNode = Double(max(1, self.largestNode / fewestGPUs))
         let network = max(perMember * membersPerNode, self.model.tcpBytesPerSecondPerNode)
@@ -82,9 +108,9 @@ struct AllReducePredictor {
 
     /// Warns if members on several nodes request no RDMA network, because the all-reduce then falls back to TCP.
     func notes(on ring: [Place]) -> [String] {
-        let members = ring.filter { !$0.pod.deviceRequests.isEmpty }
+        let members = ring.filter { $0.gpuCount > 0 }
         guard Set(members.map(\.node)).count > 1, !self.isOneNVLinkDomain(members) else { return [] }
-        let lacksNetwork = members.contains { self.model.network(requests: $0.pod.requests) == nil }
+        let lacksNetwork = members.contains { self.model.network(requests: $0.networkRequests) == nil }
         return lacksNetwork
             ? ["members do not request an RDMA network; all-reduce between nodes falls back to TCP"] : []
     }

@@ -217,6 +217,9 @@ struct Diagnosis {
         self.search.state.rollback(to: start)
         if let best = explanation.evidence.domains.first {
             explanation.evidence.shortfalls = self.shortfalls(of: pods, in: best.domain)
+            if explanation.evidence.subgroup == nil, self.ownRequiredAxis(top) != nil {
+                explanation.evidence.excludedMember = self.excludedMember(of: pods, from: best.domain)
+            }
             if explanation.evidence.subgroup == nil, self.ownRequiredAxis(top) == nil,
                 let all = self.search.state.domainFits(of: top, on: nil).first
             {
@@ -245,6 +248,30 @@ struct Diagnosis {
             "its members request \(needed) \(first.resource) in one \(self.snapshot.topology.name(of: axis)), and none has more "
             + "than \(most)"
     }
+
+    /// The first member that every node of the domain rejects for a reason that no free capacity would remove.
+    private mutating func excludedMember(of pods: [Int], from domain: TopologyDomain) -> Evidence.ExcludedMember? {
+        guard let nodes = self.search.state.nodes(in: domain) else { return nil }
+        var shapes: Set<Int> = []
+        for pod in pods where shapes.insert(self.search.state.shapeIdentity(of: pod)).inserted {
+            guard shapes.count <= Self.memberShapeLimit else { return nil }
+            let rejections = self.search.state.rejectionsByNode(pod)
+            var obstacles: [RejectionReason?] = []
+            nodes.forEach { node in
+                let reasons = rejections.answers[Int(rejections.answerByNode[node])]
+                obstacles.append(reasons.first { Self.constraintCodes.contains($0.code) })
+            }
+            if !obstacles.contains(nil), let reason = obstacles.first ?? nil {
+                return Evidence.ExcludedMember(pod: self.snapshot.pods[pod].key, reason: reason)
+            }
+        }
+        return nil
+    }
+
+    private static let memberShapeLimit = 8
+    private static let constraintCodes: Set<ReasonCode> = [
+        .nodeAffinityMismatch, .untoleratedTaint, .volumeNodeAffinityMismatch, .missingNodeFeature,
+    ]
 
     /// Places the pods in the domain one by one, and returns the shortfalls of the first pod that does not fit.
     private mutating func shortfalls(of pods: [Int], in domain: TopologyDomain) -> [Evidence.Shortfall] {

@@ -219,6 +219,7 @@ extension PodState {
         case .shareDevices: self.acceptSharing()
         case .relaxConstraint(let code, _): self.constraints.relax(code)
         case .honorNodeTaints: self.constraints.honorNodeTaints()
+        case .waitForRollout, .changeRollout: break
         case .waitForTermination, .movePods, .preempt, .freePods, .addNodes, .widenTopology, .lowerMinMember,
             .correctObject, .createAgain, .raiseBackoffLimit:
             break

@@ -50,6 +50,7 @@ extension FixSearch {
         case .movePods(let pods, let nodes): (leaving, targets) = (pods, nodes)
         // A new node takes no capacity from other pods.
         case .addNodes: return true
+        case .waitForRollout, .changeRollout: return false
         case .addTolerations, .widenTopology, .lowerMinMember, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory,
             .shareDevices, .relaxConstraint, .honorNodeTaints, .correctObject, .createAgain, .raiseBackoffLimit:
             return false

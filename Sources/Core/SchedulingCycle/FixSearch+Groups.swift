@@ -9,8 +9,8 @@ extension FixSearch {
     private static let newNodeLimit = 256
 
     /// Tries, in this order, for a gang that does not fit: removing the one constraint that excludes the nodes, waiting
-    /// for terminating pods, a wider topology level, moving pods, evicting pods of lower priority, more nodes, fewer
-    /// members, smaller requests.
+    /// for terminating pods, a wider topology level, moving pods, evicting pods of lower priority, nodes that the
+    /// gang may not use yet, more nodes, fewer members, smaller requests.
     mutating func fix(forGroup top: Int, _ explanation: Diagnosis.Explanation) -> Fix? {
         self.stepsLeft -= self.state.nodeCount
         switch explanation.reason {
@@ -21,16 +21,24 @@ extension FixSearch {
             if let fix = self.groupRelaxed(top, explanation.reason) { return fix }
         default: break
         }
-        if let fix = self.roomForGroup(top, explanation.evidence) { return fix }
-        return self.groupSharing(top) ?? self.groupToleration(top)
-            ?? self.groupRelaxed(top, .nodeUnschedulable) ?? self.groupRelaxed(top, .nodeNotReady)
-            ?? self.fewerMembers(top) ?? self.groupSmallerRequest(top, explanation) ?? self.groupFewerDevices(top)
+        if let fix = self.roomForGroup(top) { return fix }
+        let usesDevices = self.pending(top).contains { self.deviceCount($0) > 0 }
+        let nodes =
+            usesDevices
+            ? self.moreUsableNodes(forGroup: top) ?? self.moreNodes(top, explanation.evidence)
+            : self.moreNodes(top, explanation.evidence) ?? self.moreUsableNodes(forGroup: top)
+        return nodes ?? self.fewerMembers(top) ?? self.groupSmallerRequest(top, explanation)
+            ?? self.groupFewerDevices(top)
     }
 
     /// Fixes that leave the gang unchanged, except that its topology constraint may be widened.
-    private mutating func roomForGroup(_ top: Int, _ evidence: Evidence) -> Fix? {
+    private mutating func roomForGroup(_ top: Int) -> Fix? {
         self.groupTermination(top) ?? self.widerTopology(top) ?? self.groupMove(top) ?? self.groupPreemption(top)
-            ?? self.moreNodes(top, evidence)
+    }
+
+    private mutating func moreUsableNodes(forGroup top: Int) -> Fix? {
+        self.groupSharing(top) ?? self.groupToleration(top) ?? self.groupRelaxed(top, .nodeUnschedulable)
+            ?? self.groupRelaxed(top, .nodeNotReady)
     }
 
     func pending(_ top: Int) -> [Int] {
@@ -269,15 +277,19 @@ extension FixSearch {
         }
     }
 
-    /// The largest `minMember` with which a gang without subgroups could start.
+    /// The largest `minMember` with which a gang without subgroups could start. Nil if the smaller gang could do no
+    /// work: its size is fixed, or it would lack its first member, to which the others connect.
     mutating func fewerMembers(_ top: Int) -> Fix? {
-        guard self.state.groups.childrenByGroup[top].isEmpty else { return nil }
+        let groups = self.state.groups
+        guard groups.childrenByGroup[top].isEmpty, !groups.groups[top].hasFixedSize else { return nil }
         var query = GangQuery()
         query.minMember = 1
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
         let running = self.state.groups.pods(below: top).count { self.state.node(of: $0) != nil }
-        guard let placed = self.places(top, query) else { return nil }
+        guard let placed = self.places(top, query), let first = groups.membersByGroup[top].first else { return nil }
+        // Of equal members, any can be the one that gets a node.
+        guard self.state.node(of: first) != nil || self.state.areInterchangeable([first, placed[0]]) else { return nil }
         return .lowerMinMember(to: running + placed.count)
     }
 }

@@ -69,7 +69,7 @@ struct FixSearch {
         case .insufficientGPUs, .insufficientCPU, .insufficientMemory, .insufficientResource, .insufficientGPUMemory,
             .tooManyPods, .unsuitableGPUs, .tooManyVolumes, .volumeInUse, .insufficientDevices,
             .insufficientDeviceCounters, .insufficientDeviceCapacity:
-            return self.moreCapacity(pod) ?? self.moreUsableNodes(pod) ?? self.lowerDemand(pod, explanation)
+            return self.moreCapacity(pod) ?? self.lowerDemand(pod, explanation)
         case .noMatchingDevices: return self.fewerDevices(pod)
         case .volumeUnavailable, .invalidRequest, .groupInvalid, .claimMissing, .deviceClassMissing,
             .deviceSelectorFailed:
@@ -84,10 +84,14 @@ struct FixSearch {
         }
     }
 
+    /// Idle devices in the cluster come before a new node. For a pod without devices they come after it: the nodes that
+    /// it does not tolerate are mostly those with GPUs, or the control plane.
     private mutating func moreCapacity(_ pod: Int) -> Fix? {
         let nodes = self.nodesShortOfRoom(pod)
-        return self.termination(pod, nodes) ?? self.move(pod, nodes) ?? self.preemption(pod, nodes)
-            ?? self.newNodes(pod)
+        if let fix = self.termination(pod, nodes) ?? self.move(pod, nodes) ?? self.preemption(pod, nodes) { return fix }
+        return self.deviceCount(pod) > 0
+            ? self.moreUsableNodes(pod) ?? self.newNodes(pod)
+            : self.relaxed(pod, .nodeUnschedulable) ?? self.newNodes(pod) ?? self.moreUsableNodes(pod)
     }
 
     /// A fix that lets the pod use more nodes: sharing devices, a toleration, or making cordoned or not-ready nodes

@@ -39,9 +39,14 @@ extension PlanningCycle {
         let narrowest = self.snapshot.topology.levels.indices.last
         result.crossDomainHops = narrowest.map { self.state.crossDomainHops(ring: ring, on: .level($0)) } ?? 0
         let places = ring.compactMap { pod in
-            self.state.node(of: pod).map { AllReducePredictor.Place(pod: self.snapshot.pods[pod], node: $0) }
+            self.state.node(of: pod).map { node in
+                let devices = self.snapshot.nodes[node].claimableDevices?.devices ?? []
+                let claimed = self.state.claimedDevices(of: pod).filter { devices.indices.contains($0.device) }
+                return AllReducePredictor.Place(
+                    pod: self.snapshot.pods[pod], node: node, claimed: claimed.map { devices[$0.device] })
+            }
         }
-        result.allReduce = predictor.prediction(for: places)
+        if !group.serves { result.allReduce = predictor.prediction(for: places) }
         result.notes = predictor.notes(on: places)
         return result
     }

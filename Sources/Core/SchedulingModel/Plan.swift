@@ -224,6 +224,16 @@ public struct Evidence: Hashable, Sendable {
         }
     }
 
+    package struct ExcludedMember: Hashable, Sendable {
+        package var pod: PodKey
+        package var reason: RejectionReason
+
+        package init(pod: PodKey, reason: RejectionReason) {
+            self.pod = pod
+            self.reason = reason
+        }
+    }
+
     /// The number of rejected nodes for each reason. A node counts only for the first check that it fails.
     public var nodesByReason: [ReasonCode: Int]
     /// The node that is closest to a fit. `bestNodeReasons` lists all reasons why this node rejects the pod.
@@ -234,6 +244,8 @@ public struct Evidence: Hashable, Sendable {
     public var domains: [DomainFit]
     /// The subgroup that fits in none of `domains`. Nil if `domains` are about the whole gang.
     public var subgroup: PodGroupKey?
+    /// The member that no node of the best domain suits, whatever is free there, and why.
+    package var excludedMember: ExcludedMember?
     /// Set if topology spread counts a domain where the pod cannot run.
     public var unreachableDomain: UnreachableDomain?
     /// What is wrong with an invalid declaration or request, as a sentence.
@@ -257,6 +269,11 @@ public struct Evidence: Hashable, Sendable {
 public enum Fix: Hashable, Sendable {
     /// These pods are terminating. The workload fits when they are gone.
     case waitForTermination(pods: [PodKey], nodes: [NodeName])
+    /// The pod fits when the rollout of this workload (`Kind namespace/name`) has stopped more of its old pods.
+    case waitForRollout(workload: String)
+    /// The rollout of this workload blocks itself: its old pods hold the capacity that the new ones need, and stop only
+    /// when those are ready. It completes with this `maxUnavailable`. `field` is nil if the workload has no such setting.
+    case changeRollout(workload: String, field: String?, maxUnavailable: Int)
     /// The workload fits after each pod in `pods` moves to the node at the same position in `to`.
     case movePods(pods: [PodKey], to: [NodeName])
     /// The workload fits on these nodes after these lower-priority pods are evicted.
@@ -298,7 +315,7 @@ public enum Fix: Hashable, Sendable {
         case .addTolerations, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory, .shareDevices, .relaxConstraint,
             .honorNodeTaints, .widenTopology, .lowerMinMember, .correctObject, .createAgain, .raiseBackoffLimit:
             true
-        case .waitForTermination, .movePods, .preempt, .freePods, .addNodes: false
+        case .waitForTermination, .waitForRollout, .changeRollout, .movePods, .preempt, .freePods, .addNodes: false
         }
     }
 }

@@ -7,7 +7,7 @@ public struct PodGroup: Hashable, Sendable {
     /// How the membership was declared. Only for messages; decisions never depend on it.
     public enum Source: String, Hashable, Sendable {
         case berth, schedulerPlugins, volcano, kubernetes, kueue, koordinator, kai, leaderWorkerSet, jobSet, kubeflow
-        case ray, job, yunikorn, workload
+        case ray, job, yunikorn, workload, grove, disaggregatedSet, inferenceService
     }
 
     public var key: PodGroupKey
@@ -21,6 +21,12 @@ public struct PodGroup: Hashable, Sendable {
     /// Whether the minimum was declared. If not, `minMember` is the number of members seen so far, and more members may
     /// follow.
     public var isMinimumDeclared = true
+    /// Whether the members serve a model and do not train one. No all-reduce time is predicted for them.
+    package var serves = false
+    /// Whether the members wait for each other, so that the workload cannot run with a lower minimum.
+    package var hasFixedSize = false
+    /// Whether preemption must evict all members or none, even those above the minimum.
+    package var isEvictedWhole = false
     /// The number of members that the owner wants; nil if not declared.
     public var desiredMembers: Int?
     /// Required constraints must all hold. Preferred ones are tried in order.

@@ -168,6 +168,11 @@ public struct PodState: Hashable, Sendable {
         get { self.storage.fields.jobRetries }
         set { self.ownStorage().fields.jobRetries = newValue }
     }
+    /// The rollout that has created this pending pod to replace others; nil for all other pods.
+    package var rollout: Rollout? {
+        get { self.storage.fields.boxedRollout?.value }
+        set { self.ownStorage().fields.boxedRollout = newValue.map(RolloutBox.init) }
+    }
     /// The pod has been terminating for so long that its capacity is no longer expected to become free soon.
     public var isTerminationOverdue: Bool {
         get { self.storage.fields.isTerminationOverdue }

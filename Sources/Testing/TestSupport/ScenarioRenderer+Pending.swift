@@ -129,6 +129,8 @@ extension ScenarioRenderer {
         func list<Item>(_ items: [Item]) -> String { items.map { "\($0)" }.joined(separator: ", ") }
         switch fix {
         case .waitForTermination(let pods, let nodes): return "wait until \(list(pods)) left \(list(nodes))"
+        case .waitForRollout(let workload): return "wait for the rollout of \(workload)"
+        case .changeRollout(let workload, _, let count): return "let \(count) replicas of \(workload) be unavailable"
         case .movePods(let pods, let nodes):
             return zip(pods, nodes).map { "move \($0) to \($1)" }.joined(separator: ", ")
         case .preempt(let pods, let nodes): return "preempt \(list(pods)) on \(list(nodes))"

@@ -71,6 +71,8 @@ public struct ClaimableDevice: Hashable, Sendable {
     /// The name of the device's resource pool; nil if it equals the node's name.
     public var pool: String?
     public var name: String
+    /// The model of an accelerator as its driver publishes it, such as `NVIDIA H100 80GB HBM3`.
+    package var product: String?
     /// Whether other nodes can use the same device. If so, `driver`, `pool` and `name` identify the device across
     /// nodes.
     public var isReachedByOthers = false

@@ -88,6 +88,11 @@ struct InventoryBuilder {
         let published = device.published
         var claimable = ClaimableDevice(
             driver: pool.id.driver, pool: pool.id.name == node.rawValue ? nil : pool.id.name, name: published.name)
+        if claimable.isAccelerator,
+            case .string(let product)? = published.attributes["productName"] ?? published.attributes["model"]
+        {
+            claimable.product = product
+        }
         claimable.isReachedByOthers = !device.reach.isOneNode
         claimable.capacities = published.capacity.map { name, capacity in
             ClaimableDevice.Capacity(

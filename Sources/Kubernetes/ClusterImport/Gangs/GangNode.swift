@@ -14,6 +14,10 @@ struct GangNode {
     var countsFinished = true
     /// If false, `minMember` is the number of members in the input.
     var isMinimumDeclared = true
+    /// As in `PodGroup`.
+    var serves = false
+    var hasFixedSize = false
+    var isEvictedWhole = false
     var children: [GangNode] = []
     /// Sorted by key.
     var members: [Member] = []
@@ -97,6 +101,29 @@ struct GangNode {
         self.members = []
         self.minMember = chunks.minCount ?? (self.minMember + chunks.size - 1) / chunks.size
         self.desiredMembers = self.children.count
+    }
+
+    /// Renumbers the members if subgroups count their ranks separately, so that the gang has each rank once. The order
+    /// within each subgroup stays.
+    mutating func makeRanksUnique() {
+        guard !self.children.isEmpty, case let members = self.allMembers, Set(members.map(\.rank)).count < members.count
+        else { return }
+        let hints = members.map { RankHint.of($0.pod) }
+        var ranks = RankHint.ranks(hints)[...]
+        let areDistinct = !hints.contains(nil) && Set(hints).count == hints.count
+        var offset = 0
+        self.forEachLeaf { leaf in
+            for index in leaf.members.indices {
+                let next = leaf.members[index].rank.addingSaturated(offset)
+                leaf.members[index].rank = areDistinct ? ranks.popFirst() ?? next : next
+            }
+            offset = leaf.members.map(\.rank).max()?.addingSaturated(1) ?? offset
+        }
+    }
+
+    private mutating func forEachLeaf(_ body: (inout GangNode) -> Void) {
+        if self.children.isEmpty { body(&self) }
+        for index in self.children.indices { self.children[index].forEachLeaf(body) }
     }
 
     /// The smallest number of running pods with which every group reaches its minimum.

@@ -34,6 +34,12 @@ struct GangTreeBuilder {
         root.leaveOutFinished()
         if root.isFinished { return nil }
         root.collapse()
+        root.makeRanksUnique()
+        // The workload decides, also if another convention declares the gang.
+        let member = entries[0].pod
+        let rule = (self.conventions.workloadClaim(of: member)?.identity ?? self.identity).source.rule
+        root.serves = rule?.serves(member) ?? false || member.metadata.controller?.kind == "ReplicaSet"
+        root.hasFixedSize = rule?.hasFixedSize ?? false
         let isAlone = root.children.isEmpty && root.members.count == 1 && root.minMember <= 1
         guard !(isAlone && self.identity.source.isInferred) || root.isBoundToDomain else { return nil }
         return root

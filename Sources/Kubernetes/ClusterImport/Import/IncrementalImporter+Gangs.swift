@@ -174,6 +174,9 @@ private struct GangResolution {
             problem: parent == nil ? node.anyProblem : node.problem)
         group.isMinimumDeclared = node.isMinimumDeclared
         group.minPods = node.minPods
+        group.serves = node.serves
+        group.hasFixedSize = node.hasFixedSize
+        group.isEvictedWhole = node.isEvictedWhole
         self.groups.append(group)
         for member in node.members { self.memberships[member.pod.key] = (key, member.rank) }
         var names = UniqueNames()

@@ -13,6 +13,10 @@ struct GangRule: Sendable {
     let source: PodGroup.Source
     /// Whether a workload only implies the gang. A single pod is then not a gang.
     let isInferred: Bool
+    /// Whether the workload's pods wait for each other, so that a lower minimum would start pods that can do nothing.
+    let hasFixedSize: Bool
+    /// Whether a pod of such a workload serves a model.
+    let serves: @Sendable (Pod) -> Bool
     /// The admission policy `hold-gangs` gates pods that have any of these.
     let markers: [Marker]
     /// The kinds, all of one API group, whose object with the gang's name gets the gang's status and events.
@@ -23,12 +27,15 @@ struct GangRule: Sendable {
     let declaration: @Sendable (GangConventions, GangGroup) -> GangDeclaration
 
     init(
-        _ source: PodGroup.Source, isInferred: Bool = false, markers: [Marker], reportsOn: [ObjectKind] = [],
+        _ source: PodGroup.Source, isInferred: Bool = false, hasFixedSize: Bool = false,
+        serves: @escaping @Sendable (Pod) -> Bool = { _ in false }, markers: [Marker], reportsOn: [ObjectKind] = [],
         claim: @escaping @Sendable (GangConventions, Pod) -> GangClaim?,
         declaration: @escaping @Sendable (GangConventions, GangGroup) -> GangDeclaration
     ) {
         self.source = source
         self.isInferred = isInferred
+        self.hasFixedSize = hasFixedSize
+        self.serves = serves
         self.markers = markers
         self.reportsOn = reportsOn
         self.claim = claim

@@ -7,7 +7,8 @@ extension Integration {
         kinds: [.jobSet],
         gangs: [
             GangRule(
-                .jobSet, isInferred: true, markers: [.label(JobSetKeys.jobSetName)], claim: { $0.jobSetClaim($1) },
+                .jobSet, isInferred: true, hasFixedSize: true, markers: [.label(JobSetKeys.jobSetName)],
+                claim: { $0.jobSetClaim($1) },
                 declaration: { $0.jobSet($1) })
         ],
         members: MemberRule(

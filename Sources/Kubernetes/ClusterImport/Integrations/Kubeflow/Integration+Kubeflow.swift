@@ -7,7 +7,7 @@ extension Integration {
         kinds: ObjectKind.trainingJobs,
         gangs: [
             GangRule(
-                .kubeflow, isInferred: true, markers: [.label(TrainingJobKeys.jobName)],
+                .kubeflow, isInferred: true, hasFixedSize: true, markers: [.label(TrainingJobKeys.jobName)],
                 claim: { $0.trainingJobClaim($1) },
                 declaration: { $0.trainingJob($1) })
         ],

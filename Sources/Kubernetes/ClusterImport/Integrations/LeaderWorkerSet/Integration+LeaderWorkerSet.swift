@@ -7,7 +7,8 @@ extension Integration {
         kinds: [.leaderWorkerSet],
         gangs: [
             GangRule(
-                .leaderWorkerSet, isInferred: true, markers: [.label(LeaderWorkerSetKeys.name)],
+                .leaderWorkerSet, isInferred: true, hasFixedSize: true, serves: { _ in true },
+                markers: [.label(LeaderWorkerSetKeys.name)],
                 claim: { $0.leaderWorkerSetClaim($1) }, declaration: { $0.leaderWorkerSet($1) })
         ],
         members: MemberRule(

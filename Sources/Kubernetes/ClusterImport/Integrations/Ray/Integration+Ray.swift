@@ -7,7 +7,8 @@ extension Integration {
         kinds: [.rayCluster, .rayJob, .rayService],
         gangs: [
             GangRule(
-                .ray, isInferred: true, markers: [.label(RayKeys.cluster)], claim: { $0.rayClaim($1) },
+                .ray, isInferred: true, serves: { $0.metadata.labels[RayKeys.serve] != nil },
+                markers: [.label(RayKeys.cluster)], claim: { $0.rayClaim($1) },
                 declaration: { $0.ray($1) })
         ],
         members: MemberRule(.groupIndex, indexLabel: RayKeys.hostIndex),
@@ -32,5 +33,7 @@ enum RayKeys {
     static let isRayNode = "ray.io/is-ray-node"
     static let replicaIndex = "ray.io/worker-group-replica-index"
     static let hostIndex = "ray.io/replica-host-index"
+    /// On the pods of a RayService.
+    static let serve = "ray.io/serve"
     static let headGroup = "headgroup"
 }

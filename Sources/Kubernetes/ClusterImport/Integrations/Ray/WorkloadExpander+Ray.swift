@@ -13,7 +13,14 @@ extension WorkloadExpander {
         guard clusters.isEmpty, let owner = workload.object.read(RayClusterOwner.self, into: &self.findings),
             !owner.isSuspended, !owner.isFinished, let cluster = owner.cluster
         else { return }
-        self.expand(cluster, of: workload)
+        var served = cluster
+        if workload.kind == .rayService {
+            served.headTemplate.metadata.labels[RayKeys.serve] = "true"
+            for index in served.workerGroups.indices {
+                served.workerGroups[index].template.metadata.labels[RayKeys.serve] = "true"
+            }
+        }
+        self.expand(served, of: workload)
     }
 
     private mutating func expand(_ cluster: RayCluster, of workload: WorkloadObject) {

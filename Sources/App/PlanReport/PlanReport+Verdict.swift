@@ -1,0 +1,68 @@
+import SchedulingModel
+
+extension PlanReport {
+    /// The first line of the table: whether the work fits, and what it takes.
+    func verdict(_ style: TableStyle) -> String {
+        let (placed, pending) = (self.plan.assignments.count, self.plan.pending.count)
+        let isIncomplete = self.warnings.contains(where: \.isLoss)
+        let leavesOutWork =
+            self.warnings.contains(where: \.leavesOutWork)
+            || self.plan.summary.gatedElsewhere + self.plan.summary.foreignScheduler > 0
+        let held = self.heldByKueueCount
+        let kueue = "Kueue does not admit \(AmountText.count(held, "workload"))"
+        guard placed + pending > 0 else {
+            if held > 0, !isIncomplete { return style.warning("Nothing starts now: \(kueue).") }
+            if isIncomplete { return style.warning("Nothing is planned: the input has a problem, see the warnings.") }
+            return leavesOutWork
+                ? style.warning("Nothing is planned: the only work in the input is left out, see below.")
+                : "Nothing to place: no pod is pending."
+        }
+        var sentence = ([Self.fit(placed, of: placed + pending)] + self.outcomes()).joined(separator: "; ") + "."
+        if held > 0 { sentence += " \(kueue)." }
+        if isIncomplete {
+            sentence = "Incomplete plan, see the warnings. " + sentence
+        } else if leavesOutWork {
+            sentence += " Other work is left out, see below."
+        }
+        return pending + held == 0 && !isIncomplete ? style.good(sentence) : style.warning(sentence)
+    }
+
+    private static func fit(_ placed: Int, of all: Int) -> String {
+        if all == 1 { return placed == 1 ? "The pod fits" : "The pod does not fit now" }
+        if placed == all { return "All \(all) pods fit" }
+        if placed == 0 { return "None of \(all) pods fits now" }
+        return "\(placed) of \(all) pods \(placed == 1 ? "fits" : "fit")"
+    }
+
+    /// What happens to the pods that do not fit. Empty if all of them only stay pending and none is placed.
+    private func outcomes() -> [String] {
+        let purchases = self.purchases?.plan.purchases.filter { !$0.pods.isEmpty } ?? []
+        let bought = Set(purchases.flatMap(\.pods))
+        let reserved = Set(self.plan.preemptions.flatMap(\.reservations).map(\.pod))
+        var (onNewNodes, afterEvictions, soon, staying) = (0, 0, 0, 0)
+        for pending in self.plan.pending {
+            if bought.contains(pending.pod) {
+                onNewNodes += 1
+            } else if reserved.contains(pending.pod) {
+                afterEvictions += 1
+            } else if self.startingNodes[pending.pod] != nil || self.newNodes[pending.pod] != nil {
+                soon += 1
+            } else if case .waitForRollout? = pending.fix {
+                soon += 1
+            } else {
+                staying += 1
+            }
+        }
+        if staying == self.plan.pending.count, self.plan.assignments.isEmpty { return [] }
+        let nodes = AmountText.count(purchases.reduce(0) { $0 + $1.nodeCount }, "new node")
+        let price = PurchaseReport.text(purchases.reduce(0) { $0.addingSaturated($1.pricePerHourMicroUSD) })
+        let isAlone = self.plan.assignments.isEmpty && self.plan.pending.count == 1
+        return [
+            (onNewNodes, "start", "on \(nodes) for \(price) USD per hour"),
+            (afterEvictions, "start", "after evictions"), (soon, "wait", "for capacity that is on its way"),
+            (staying, "stay", "pending"),
+        ].filter { $0.0 > 0 }.map { count, verb, rest in
+            "\(isAlone ? "it" : String(count)) \(verb)\(count == 1 ? "s" : "") \(rest)"
+        }
+    }
+}
