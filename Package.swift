@@ -103,7 +103,7 @@ let package = Package(
             "ClusterImport", on: .kubernetes,
             imports: [
                 "BerthSettings", "CEL", "CapacityPlanner", "CapacityRequests", "ControlLoop", "KubernetesAPI",
-                "KueueAdmission", "SchedulingCycle", "SchedulingModel",
+                "KueueAdmission", "Primitives", "SchedulingCycle", "SchedulingModel",
             ]),
         module("ClusterReading", on: .kubernetes, imports: ["ClusterImport", "KubernetesAPI", "KubernetesClient"]),
 
@@ -228,7 +228,8 @@ let package = Package(
             "ControllerTests",
             imports: [
                 "AuditLog", "CloudProviders", "ClusterImport", "ControlLoop", "Controller", "FakeKubernetesAPI",
-                "HTTPTransport", "KubernetesAPI", "KubernetesClient", "SchedulingCycle", "SchedulingModel",
+                "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport", "SchedulingCycle",
+                "SchedulingModel",
             ]),
         tests(
             "FakeKubernetesAPITests", imports: ["CEL", "FakeKubernetesAPI", "HTTPTransport", "KubernetesAPI"],

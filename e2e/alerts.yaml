@@ -156,6 +156,37 @@ tests:
               summary: More than a fifth of the GPUs is free, and pods have waited for an hour
               description: The page of the controller shows what each of them waits for.
 
+  - name: a node dies under a gang, and an agent reports faults everywhere
+    interval: 1m
+    input_series:
+      - {series: 'berth_impaired_gang_gpus{gang="ml/a",reason="GangStalled",faulty_node="n1"}', values: '24x20'}
+      - {series: 'berth_impaired_gang_gpus{gang="ml/b",reason="GangOnFaultyNode",faulty_node="n2"}', values: '8x20'}
+      - {series: 'berth_doubted_fault_nodes{signal="KernelReady"}', values: '40x20'}
+    alert_rule_test:
+      - alertname: GangStalled
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, gang: ml/a, faulty_node: n1}
+            exp_annotations:
+              summary: Gang ml/a has lost a member on node n1
+              description: >-
+                Its other members hold 24 GPUs. If the machine is off, give the node the taint
+                node.kubernetes.io/out-of-service. berth explain ml/a has the details.
+      - alertname: GangOnFaultyNode
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: info, gang: ml/b, faulty_node: n2}
+            exp_annotations:
+              summary: Gang ml/b has a member on the broken node n2
+              description: berth explain node/n2 shows the fault and the remedy.
+      - alertname: NodeHealthAgentDoubted
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, signal: KernelReady}
+            exp_annotations:
+              summary: 40 nodes report KernelReady
+              description: Their agent may be broken, so Berth still uses these nodes as the last choice. Check the agent.
+
   - name: a workload holds GPUs and does nothing
     interval: 1m
     input_series:

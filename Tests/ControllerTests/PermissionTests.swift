@@ -128,8 +128,8 @@ struct PermissionTests {
         #expect(chart == (try manifest("base")) + optional.joined())
     }
 
-    /// Makes the controller release and bind pods, write events about waiting pods, and read a pod again after a
-    /// conflict.
+    /// Makes the controller release and bind pods, write events about waiting pods, store a fault, and read a pod
+    /// again after a conflict.
     private static func work(
         _ client: KubernetesClient, _ faulty: FaultyTransport, _ controller: Controller
     ) async throws {
@@ -143,6 +143,8 @@ struct PermissionTests {
         try await client.create(
             ["metadata": ["name": "gang"], "spec": ["schedulingPolicy": ["gang": ["minCount": 2]]]],
             in: ResourcePath(apiVersion: "scheduling.k8s.io/v1alpha2", plural: "podgroups", namespace: "default"))
+        let broken: JSONTree = ["allocatable": amounts, "conditions": [["type": "GPUMissing", "status": "True"]]]
+        try await client.create(["metadata": ["name": "broken"], "status": broken], in: .nodes)
         faulty.add(.answer(409), to: "POST", "/binding")
         let pods = ResourcePath(apiVersion: "v1", plural: "pods", namespace: "default")
         for name in ["gated", "bound", "waits", "member"] {
@@ -164,7 +166,8 @@ struct PermissionTests {
             isDone =
                 requests.contains { $0.hasPrefix("PATCH") && $0.contains("/pods/") && $0.contains("/status") }
                 && requests.contains { $0.hasPrefix("PATCH") && $0.contains("/podgroups/gang/status") }
-                && requests.contains { $0.hasPrefix("PATCH") && !$0.contains("/status") }
+                && requests.contains { $0.hasPrefix("PATCH") && $0.contains("/pods/") && !$0.contains("/status") }
+                && requests.contains { $0.hasPrefix("PATCH") && $0.contains("/configmaps/") }
                 && requests.contains { $0.hasPrefix("POST") && $0.contains("/events") }
                 && requests.contains { $0.hasPrefix("GET /api/v1/namespaces/default/pods/") }
                 && requests.contains { $0.hasPrefix("PUT") && $0.contains("/leases/") }

@@ -86,6 +86,8 @@ struct AppliedFix {
         case .correctObject, .createAgain, .raiseBackoffLimit: return false
         case .relaxConstraint(.nodeUnschedulable, _): self.openNodes { $0 == .unschedulable }
         case .relaxConstraint(.nodeNotReady, _): self.openNodes { $0.key == Taint.notReady.key }
+        case .relaxConstraint(.nodeUnhealthy, _):
+            for index in self.nodes.indices { self.nodes[index].healthFacts.reports = [] }
         case .addTolerations, .lowerRequest, .lowerDeviceCount, .lowerDeviceMemory, .shareDevices, .relaxConstraint,
             .honorNodeTaints:
             for index in self.pods.indices where self.pods[index].node == nil && isAffected(self.pods[index]) {

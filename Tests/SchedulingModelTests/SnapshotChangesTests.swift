@@ -44,6 +44,7 @@ struct SnapshotChangesTests {
         "refusesDisruption": { $0.refusesDisruption.toggle() },
         "creationSeconds": { $0.creationSeconds += 1 },
         "notReadySinceSeconds": { $0.notReadySinceSeconds += 1 },
+        "healthFacts": { $0.healthFacts.rememberedRisk = .repairedToday },
         "reservedPorts": { $0.reservedPorts = [HostPort(port: 9400)] },
         "volumeLimits": { $0.volumeLimits["ebs.csi.aws.com"] = 26 },
         "declaredFeatures": { $0.declaredFeatures.insert("RestartAllContainersOnContainerExits") },

@@ -8,21 +8,22 @@ import Inspection
 struct ExplainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "explain",
-        abstract: "Explains why a pod or gang is pending, or why it is placed on its nodes.",
+        abstract: "Explains why a pod or gang is pending, or why it is placed on its nodes. Shows a node's health.",
         discussion: """
             Asks a running controller about its newest plan, or makes its own plan, as berth plan --explain does.
 
               berth explain trainer -n ml
               berth explain pod/trainer-3
+              berth explain node/gpu-7
               berth explain ml/trainer --controller http://127.0.0.1:8080
               berth explain ml/trainer-3 -f cluster.json
 
-            Exit codes: 0 explained, 3 explained and some pods of the plan are pending, 65 no such pod or gang, \
+            Exit codes: 0 explained, 3 explained and some pods of the plan are pending, 65 no such pod, gang or node, \
             69 no controller or cluster reachable.
             """)
 
     @Argument(
-        help: "A pod or a gang: its name, namespace/name, pod/name or podgroup/name.",
+        help: "A pod or a gang: its name, namespace/name, pod/name or podgroup/name. A node: node/name.",
         completion: ClusterNames.completion(of: .workloads))
     var subject: String
 

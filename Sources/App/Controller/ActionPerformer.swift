@@ -17,6 +17,8 @@ struct ActionPerformer: Sendable {
     let timestamp: @Sendable () -> String
     /// The name of this process in events.
     let instance: String
+    /// For an eviction that a fault causes, the node's report.
+    var fault: String?
 
     /// - Parameters:
     ///   - known: The pod as last imported.
@@ -161,7 +163,7 @@ struct ActionPerformer: Sendable {
     ) async throws(KubernetesError) -> ActionResult {
         try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid)
         // The eviction counts as successful even if the event cannot be written.
-        try? await ClusterEvent(evicted: target, reason, loss).create(
+        try? await ClusterEvent(evicted: target, reason, loss, fault: self.fault).create(
             with: self.client, at: self.timestamp(), by: self.instance)
         return .succeeded
     }

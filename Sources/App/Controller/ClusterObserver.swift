@@ -24,6 +24,8 @@ final class ClusterObserver {
     private var declaredPools: [NodePool] = []
     /// Pods whose condition says that they are pending, whether or not that is still true.
     private(set) var reportedAsPending: Set<PodKey> = []
+    /// Pods whose condition says that a broken node affects their gang.
+    private(set) var reportedAsImpaired: Set<PodKey> = []
 
     init(configuration: BerthConfiguration, buysNodes: Bool = false, isDryRun: Bool = false) {
         self.configuration = configuration
@@ -50,6 +52,7 @@ final class ClusterObserver {
         self.requestChanges = self.requests.take(changes.objects, removed: changes.removed, self.importer, &imported)
         let claims = changes.objects.filter(isClaim).compactMap(LaunchClaimObject.claim)
         for pod in imported.removedPods { self.reportedAsPending.remove(pod.key) }
+        self.reportedAsImpaired.subtract(imported.removedPods.map(\.key))
         let pods = imported.pods.compactMap { pod in pod.object.map { self.observed($0, pod.state) } }
         self.surroundings = imported.surroundings ?? self.surroundings
         let isFirst = self.topology == nil
@@ -89,6 +92,14 @@ final class ClusterObserver {
             self.reportedAsPending.insert(state.key)
         } else {
             self.reportedAsPending.remove(state.key)
+        }
+        let isImpaired = object.value["status"]?["conditions"]?.elements.contains {
+            $0["type"]?.string == ManifestObject.gangHealthyCondition && $0["status"]?.string == "False"
+        }
+        if isImpaired == true {
+            self.reportedAsImpaired.insert(state.key)
+        } else {
+            self.reportedAsImpaired.remove(state.key)
         }
         return self.podReader.observed(object, state)
     }

@@ -26,6 +26,7 @@ extension Controller {
             explanation: report.sentence)
         if self.bookings.nextMillis != nil { self.sleepUntilDeadline() }
         self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))
+        self.reportHealth(report)
     }
 
     /// Publishes the plan of a cycle that has planned the whole cluster.

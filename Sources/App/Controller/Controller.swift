@@ -51,6 +51,7 @@ public actor Controller {
     private var takeover: Task<Void, Never>?
     var paths: [ResourcePath] = []
     var reporting = StatusReporting()
+    var health = HealthReporting()
     var keptNodePace = KeptNodePace()
     var turns = PodTurns()
     var cleanupsInQueue: ArraySlice<Cleanup> = []
@@ -159,7 +160,7 @@ public actor Controller {
         self.takeover?.cancel()
         let running =
             Array(self.running.values) + Array(self.runningPoolActions.values)
-            + [self.reporting.round, self.cleaning].compactMap(\.self)
+            + [self.reporting.round, self.cleaning, self.health.round, self.health.storeCall].compactMap(\.self)
         let deadline = Task { [fence = self.election.fence] in
             await fence.waitUntilClosed()
             for task in running { task.cancel() }
@@ -370,6 +371,7 @@ public actor Controller {
         self.writeRequestStatuses()
         self.perform(output.poolActions)
         self.perform(output.cleanups)
+        self.perform(output.faultStoreCall)
         self.settleSpending()
         self.count(output.machineEvents)
         self.report(output.leftOverNodes)
@@ -405,11 +407,12 @@ public actor Controller {
             let known = self.loop.pod(action.target.key)?.state
             let loss =
                 if case .evict = action.kind { self.loop.jobLoss(of: action.target.key) } else { JobLosses.Loss?.none }
-            let performer = ActionPerformer(
+            var performer = ActionPerformer(
                 client: self.client.fenced(by: self.election.fence), cache: self.cache,
                 configuration: self.configuration, claims: self.deviceClaims,
                 timestamp: { Timestamp.now() }, instance: self.options.identity)
-            self.running[action.id] = Task {
+            if case .evict(_, let reason) = action.kind { performer.fault = self.loop.fault(behind: reason) }
+            self.running[action.id] = Task { [performer] in
                 await self.beginTurn(action.target.key)
                 let start = ContinuousClock.now
                 let result = await performer.perform(action, known: known, loss: loss)

@@ -113,6 +113,10 @@ struct ControllerPages: Sendable {
     ///   accepts.
     private func explain(_ name: String, in namespace: String?) async -> ServedAnswer {
         guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+        if let node = report.nodeName(in: name) {
+            return report.explanation(ofNode: node).map { .text($0) }
+                ?? .text("no node \(node) in the newest plan\n", status: 404)
+        }
         if !name.contains("/"), let text = report.explanation(ofNode: NodeName(name)) { return .text(text) }
         let subjects = report.subjects(called: name, in: namespace)
         let queued = report.explanation(ofQueued: name, in: namespace)

@@ -45,6 +45,7 @@ package struct LivePlan {
         guard let written = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
         let readsClaims = file != nil && (written.findsPools || !written.pools.isEmpty)
         var read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
+        if written.health.policy.remembersFaults { read.objects += await ClusterReader(client).faultMemories() }
         if written.findsPools { read.objects += await PoolSources(client).objects() }
         let (settings, problems) = await Self.completing(written, from: client)
         let warnings = problems.map { "warning: \($0)" }

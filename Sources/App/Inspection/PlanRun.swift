@@ -112,6 +112,8 @@ package struct PlanRun: Sendable {
         self.progress("importing \(objects.count) objects")
         let claims = objects.compactMap(LaunchClaimObject.claim)
         var others = claims.isEmpty ? objects : objects.filter { LaunchClaimObject.claim($0) == nil }
+        let faults = objects.first(where: FaultMemoryObject.isMemory).map { FaultMemoryObject.memory($0.value) }
+        if faults != nil { others.removeAll(where: FaultMemoryObject.isMemory) }
         let found = settings.findsPools ? FoundPool.all(in: objects) : []
         var settings = settings
         if !found.isEmpty {
@@ -126,7 +128,7 @@ package struct PlanRun: Sendable {
             return .failed(.badInput, cluster.doubts.filter(\.isLoss).map { "error: \($0.message)" })
         }
         var response = self.plan(
-            cluster, claims, settings, found, stranded: Self.strandedPods(others, cluster.snapshot))
+            cluster, claims, settings, found, faults: faults, stranded: Self.strandedPods(others, cluster.snapshot))
         response.standardError = Self.text(of: findings) + response.standardError
         return response
     }
@@ -171,7 +173,7 @@ package struct PlanRun: Sendable {
 
     private func plan(
         _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
-        stranded: [PodKey: ManifestObject]
+        faults: FaultMemory?, stranded: [PodKey: ManifestObject]
     ) -> CommandResponse {
         let snapshot = self.restricted(cluster.snapshot)
         let (pools, findings) = NodePoolBuilder(
@@ -181,7 +183,7 @@ package struct PlanRun: Sendable {
         let waiting = snapshot.pods.count { $0.schedulingPhase == .pending }
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
-            let published = try self.oneTick(snapshot, pools, claims, settings, stranded: stranded)
+            let published = try self.oneTick(snapshot, pools, claims, settings, faults: faults, stranded: stranded)
             var report = PlanReport(
                 published, settings: ReportSettings(settings, pools: pools), ignoredObjects: cluster.ignoredKinds)
             report.queued = cluster.queued.filter {
@@ -195,7 +197,7 @@ package struct PlanRun: Sendable {
                 FoundPool.closureDoubt(found, full),
             ].compactMap(\.self)
             let doubts = (cluster.doubts + settings).filter { $0.concerns(published.plan) }
-            report.warnings = doubts.map(PlanWarning.init)
+            report.warnings += doubts.map(PlanWarning.init)
             self.progress("writing the plan")
             var response = self.report(report)
             if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }
@@ -223,7 +225,7 @@ package struct PlanRun: Sendable {
     /// Runs one cycle of the controller's loop as a leader, without performing its actions.
     private func oneTick(
         _ snapshot: ClusterSnapshot, _ pools: [NodePool], _ claims: [LaunchClaim], _ settings: BerthConfiguration,
-        stranded: [PodKey: ManifestObject]
+        faults: FaultMemory?, stranded: [PodKey: ManifestObject]
     ) throws(RefusedPlan) -> PublishedPlan {
         var configuration = ControlLoopConfiguration(settings)
         configuration.epochMillis = self.request.atSeconds * 1000
@@ -242,6 +244,7 @@ package struct PlanRun: Sendable {
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.apply(.leadershipGained, atMillis: 0)
+        if let faults { loop.receive(.read(faults), atMillis: 0) }
         _ = loop.apply(.observed(cluster), atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
         if case .refused(let violations) = published.verdict {
@@ -264,6 +267,10 @@ package struct PlanRun: Sendable {
     private func report(_ report: PlanReport) -> CommandResponse {
         let status =
             report.plan.pending.isEmpty && report.heldByKueueCount == 0 ? ExitStatus.success : .somethingPending
+        if let node = self.request.explain.flatMap(report.nodeName) {
+            return report.explanation(ofNode: node).map { CommandResponse(standardOutput: $0, status: status) }
+                ?? .failed(.badInput, ["error: found no node \(node)"])
+        }
         if let name = self.request.explain {
             let subjects = report.subjects(called: name, in: self.request.explainNamespace)
             let queued = report.explanation(

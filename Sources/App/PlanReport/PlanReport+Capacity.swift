@@ -24,7 +24,7 @@ extension KeptNode {
 }
 
 extension KeptNode.Reason {
-    fileprivate var text: String {
+    var text: String {
         let subject = self.pod.map { "pod \($0)" } ?? "the node"
         return switch self.rule {
         case .annotation: "\(subject) has an annotation that forbids disruption"
@@ -54,19 +54,5 @@ extension PlanReport {
             .init("node", .string(kept.node.rawValue)), .init("pool", .string(kept.pool)),
             .init("reasons", .array(reasons)),
         ])
-    }
-
-    /// Describes what runs on a node and why it is kept although it is unused; nil if the plan does not have the node.
-    public func explanation(ofNode name: NodeName) -> String? {
-        guard self.node(name) != nil else { return nil }
-        let pods = self.snapshot.pods.filter { $0.node == name && !$0.isDaemonOrStaticPod }.map(\.key)
-        var lines = ["Node \(name)", "  \(AmountText.count(pods.count, "pod")) besides those of DaemonSets"]
-        if let kept = self.keptNodes.first(where: { $0.node == name }) {
-            lines += ["", "Unused, but not scaled down:"]
-            lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text)" }
-        } else {
-            lines += ["", "No rule keeps this node from being scaled down"]
-        }
-        return lines.map { $0 + "\n" }.joined()
     }
 }

@@ -100,6 +100,7 @@ extension PlanReport {
                 .init("free", .integer(free)),
                 .init("limit", .integer(limit)),
             ]
+        case .nodeUnhealthy(let report): [.init("report", .string(report))]
         case .missingNodeFeature(let feature): [.init("feature", .string(feature))]
         case .volumeUnavailable(let claim, let why):
             [.init("claim", .string(claim)), .init("why", .string(why))]

@@ -5,8 +5,8 @@ extension PlanReport {
     public func explanation(of subject: Subject, style: TableStyle = TableStyle()) -> String {
         let lines =
             switch subject {
-            case .pod(let key): self.explainPod(key, style)
-            case .group(let key): self.explainGroup(key, style)
+            case .pod(let key): self.explainPod(key, style) + self.impairment(of: self.gang(ofMember: key), style)
+            case .group(let key): self.explainGroup(key, style) + self.impairment(of: key, style)
             }
         let warnings = self.warnings.isEmpty ? [] : self.warningSection(style) + [""]
         return (warnings + lines).joined(separator: "\n") + "\n"

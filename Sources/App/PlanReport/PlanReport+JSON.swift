@@ -26,6 +26,7 @@ extension PlanReport {
         if !self.plan.closedNodes.isEmpty {
             members.append(.init("closedNodes", .array(self.plan.closedNodes.map(Self.value(of:)))))
         }
+        members += self.healthMembers()
         if !self.plan.preemptions.isEmpty {
             members.append(.init("preemptions", .array(self.plan.preemptions.map(Self.value(of:)))))
         }

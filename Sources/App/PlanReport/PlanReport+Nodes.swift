@@ -35,9 +35,10 @@ extension PlanReport {
     }
 
     static func value(of node: ClosedNode) -> ReportValue {
-        .object([
+        let reason: ReasonCode = !node.isReady ? .nodeNotReady : node.isUnhealthy ? .nodeUnhealthy : .nodeUnschedulable
+        return .object([
             .init("node", .string(node.node.rawValue)),
-            .init("reason", .string((node.isReady ? ReasonCode.nodeUnschedulable : .nodeNotReady).rawValue)),
+            .init("reason", .string(reason.rawValue)),
             .init("gpus", .integer(node.acceleratorCount)),
             .init("freeGPUs", .integer(node.freeAccelerators)),
         ])

@@ -6,7 +6,8 @@ extension PlanReport {
         let sections = [
             [self.verdict(style)], self.warningSection(style), self.queuedSection(style), self.gangSection(style),
             self.singlesSection(style), self.pendingSection(style),
-            self.preemptionSection(style), self.purchases?.section(style) ?? [], self.summarySection(style),
+            self.preemptionSection(style), self.purchases?.section(style) ?? [], self.healthSection(style),
+            self.summarySection(style),
         ]
         return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
     }

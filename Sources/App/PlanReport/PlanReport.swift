@@ -24,6 +24,8 @@ public struct PlanReport: Sendable {
     public var startingNodes: [PodKey: NodeName] = [:]
     /// Pods that Berth released to a node and that their scheduler has not bound yet.
     public var unbound: Set<PodKey> = []
+    /// Started gangs that broken nodes affect.
+    package var impairedGangs: [ImpairedGang] = []
 
     let reasons: ReasonText
     private let hierarchy: GroupHierarchy

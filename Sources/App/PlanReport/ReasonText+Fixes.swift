@@ -120,6 +120,7 @@ extension ReasonText {
         switch reason {
         case .nodeUnschedulable: "uncordon nodes"
         case .nodeNotReady: "bring nodes back to Ready"
+        case .nodeUnhealthy: "repair nodes"
         case .nodeAffinityMismatch: "relax the nodeSelector or node affinity"
         case .untoleratedTaint: "tolerate the taint"
         case .hostPortConflict: "use another host port"

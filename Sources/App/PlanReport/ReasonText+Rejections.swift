@@ -10,6 +10,7 @@ extension ReasonText {
             case .nodeNotReady: return "the node is not ready (\(Self.text(of: taint)))"
             default: return "taint \(Self.text(of: taint)) is not tolerated"
             }
+        case .nodeUnhealthy(let report): return "the node reports \(report)"
         case .nodeAffinityMismatch: return "the node does not match the pod's nodeSelector or node affinity"
         case .hostPortConflict(let port):
             return "host port \(port.port)/\(port.transport) is taken"

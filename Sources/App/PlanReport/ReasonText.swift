@@ -11,6 +11,8 @@ struct ReasonText: Sendable {
     let podsByNode: [NodeName: [Int]]
     /// Nodes whose device plugin does not report their devices.
     let silentNodes: [NodeState]
+    /// Nodes with accelerators that are not healthy.
+    let unhealthyNodes: [NodeState]
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
     /// The models of the accelerators that drivers publish.
@@ -36,6 +38,7 @@ struct ReasonText: Sendable {
         }
         self.largestAllocatable = largest
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
+        self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
         let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
         let topologyKeys = Set(terms.map(\.topologyKey))
         for node in snapshot.nodes {
@@ -74,6 +77,7 @@ struct ReasonText: Sendable {
     /// - Parameter gang: The result for the pod's top-level group; nil if it is in none.
     func message(for pending: PendingPod, in gang: GroupPlacement?) -> String {
         Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.gangShortage(pending)
+            + self.brokenHardware(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
@@ -114,6 +118,7 @@ struct ReasonText: Sendable {
             return self.closed("cordoned", pending)
         case .nodeNotReady:
             return self.closed("not ready", pending)
+        case .nodeUnhealthy: return self.closed("unhealthy", pending)
         case .untoleratedTaint: return self.taint(pending)
         case .nodeAffinityMismatch: return self.selector(pending)
         case .volumeNodeAffinityMismatch:
@@ -297,6 +302,7 @@ struct ReasonText: Sendable {
         switch reason {
         case .nodeUnschedulable: "node cordoned"
         case .nodeNotReady: "node not ready"
+        case .nodeUnhealthy: "node unhealthy"
         case .untoleratedTaint: "untolerated taint"
         case .nodeAffinityMismatch: "node affinity mismatch"
         case .hostPortConflict: "host port taken"
@@ -356,7 +362,7 @@ extension ReasonCode {
             .insufficientDeviceCounters,
             .insufficientDeviceCapacity, .untoleratedDeviceTaint, .incompleteDevicePool, .deviceSelectorFailed,
             .tooManyDevices, .claimMissing, .claimBeingDeleted, .deviceClassMissing, .claimAllocatedElsewhere,
-            .deviceSelectorUndecided:
+            .deviceSelectorUndecided, .nodeUnhealthy:
             true
         case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced, .nodesReserved,
             .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused:

@@ -105,7 +105,7 @@ struct CapacityDemand {
             .topologySpreadViolated, .podAffinityUnsatisfied, .podAntiAffinityViolated, .topologyDomainTooSmall,
             .domainOccupied, .insufficientDevices, .noMatchingDevices, .deviceConstraintUnsatisfied,
             .insufficientDeviceCounters, .insufficientDeviceCapacity, .untoleratedDeviceTaint, .siblingsUnplaced,
-            .noNodes, .searchLimitReached:
+            .nodeUnhealthy, .noNodes, .searchLimitReached:
             true
         }
     }

@@ -23,6 +23,8 @@ public struct ControlLoop: Sendable {
     // The facts, and the calls in progress. Only a value's own methods change its state.
     var cluster = ObservedState()
     var templates = PoolTemplates()
+    var health: HealthTracker
+    var impairedGangs = ImpairedGangs()
     var outbox: Outbox
     var decisions: PodDecisions
     var gathering: GatheringGroups
@@ -53,6 +55,7 @@ public struct ControlLoop: Sendable {
     public init(configuration: ControlLoopConfiguration = ControlLoopConfiguration()) {
         self.configuration = configuration
         self.outbox = Outbox(configuration)
+        self.health = HealthTracker(configuration)
         self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
         self.launches = NodeLaunches(configuration)
@@ -77,6 +80,9 @@ public struct ControlLoop: Sendable {
         var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
             deadlines += self.decisions.deadlines + self.capacityDeadlines + self.preemptions.writeDeadlines
+        }
+        if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
+            deadlines.append(max(due, self.now))
         }
         return deadlines.min()?.millis
     }
@@ -107,6 +113,7 @@ public struct ControlLoop: Sendable {
         self.advanceClock(toMillis: time)
         let now = self.lastMillis
         for event in events { self.note(event, now) }
+        self.reviewHealth(now)
         self.passTime(now)
         self.publishReceivedAnalysis(now)
         self.releaseNominated(now)
@@ -135,17 +142,14 @@ public struct ControlLoop: Sendable {
 
     private mutating func note(_ event: Event, _ now: Instant) {
         switch event {
-        case .observed(let cluster): guard self.replaceAll(by: cluster, now) else { return }
+        case .observed(let cluster): guard self.replaceAll(by: self.judging(cluster, now), now) else { return }
         case .topologyChanged(let topology): self.cluster.take(topology)
         case .poolsChanged(let pools):
             guard self.templates.declared != pools else { return }
             self.templates.declare(pools)
-        case .nodeChanged(let node):
-            let isNews = self.cluster.take(node)
-            self.noteNode(node, now)
-            guard isNews else { return }
-            self.kept.noteChange(of: node.name)
+        case .nodeChanged(let node): guard self.see(node, now) else { return }
         case .nodeRemoved(let name):
+            if let node = self.nodes[name] { self.health.remove(node, now) }
             self.cluster.remove(name)
             self.kept.noteChange(of: name)
             self.noteNodeGone(name, now)
@@ -218,6 +222,7 @@ public struct ControlLoop: Sendable {
         guard !self.isLeader else { return }
         self.isLeader = true
         self.analyses.forgetRequest()
+        self.health.takeOver()
         self.takeOverCapacity(now)
         self.decisions.takeOver(now)
     }

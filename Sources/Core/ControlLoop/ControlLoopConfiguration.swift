@@ -1,5 +1,6 @@
 public import CapacityPlanner
 public import SchedulingCycle
+package import SchedulingModel
 
 /// The settings of a control loop.
 public struct ControlLoopConfiguration: Hashable, Sendable {
@@ -82,6 +83,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     public var trustsClaims = false
     /// Whether Berth may taint nodes. If not, only Berth's own plans avoid an interrupted node.
     public var taintsNodes = true
+    package var health = HealthPolicy()
 
     /// Whether a cycle only places and preempts, and leaves the slow work to the caller's other threads
     /// (`ControlLoop+Background.swift`). If not, each cycle does all the work before `apply` returns.

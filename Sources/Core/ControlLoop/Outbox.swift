@@ -39,6 +39,8 @@ struct Outbox: Sendable {
         return id
     }
 
+    mutating func ask(_ call: FaultStoreCall) { self.output.faultStoreCall = call }
+
     private mutating func nextActionID() -> ActionID {
         self.lastActionID += 1
         return ActionID(rawValue: self.lastActionID)

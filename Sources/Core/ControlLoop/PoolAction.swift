@@ -41,6 +41,8 @@ public struct CheckpointMark: Hashable, Sendable {
     /// Whether the stop is temporary (a reboot or maintenance). The node's pods are then not evicted; they end when the
     /// machine stops.
     public var comesBack: Bool
+    /// The node's report, if the cause is a fault and not the cloud.
+    package var fault: String?
 
     public init(node: NodeName, byMillis: Int64?, comesBack: Bool = false) {
         self.node = node

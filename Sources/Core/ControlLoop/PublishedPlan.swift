@@ -26,6 +26,8 @@ public struct PublishedPlan: Sendable {
     public var keptNodes: [KeptNode] = []
     /// For each pod that waits for a node that has joined but is still starting, that node.
     public var startingNodes: [PodKey: NodeName] = [:]
+    /// Started gangs that broken nodes affect, sorted by key.
+    package var impairedGangs: [ImpairedGang] = []
     /// Pods with a node in the snapshot that are not bound yet.
     public var unbound: Set<PodKey> = []
     /// Why the verifier rejected a trial plan of the capacity planner. A violation is a bug in Berth; nothing is then

@@ -12,14 +12,21 @@ extension PlanReplay {
 
     /// Taints, selectors, host ports and volumes.
     func nodeViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
-        // A pod without constraints can only be refused by a taint.
-        if self.constraints(of: pod) === ConstraintsBox.empty, self.snapshot.nodes[node].taints.isEmpty { return [] }
+        // A pod without constraints can only be refused by a taint or by the node's health.
+        if self.constraints(of: pod) === ConstraintsBox.empty, self.snapshot.nodes[node].taints.isEmpty,
+            self.snapshot.nodes[node].healthFacts.reports.isEmpty
+        {
+            return []
+        }
         let (constraints, state) = (self.constraints(of: pod).value, self.snapshot.nodes[node])
         var kinds: [Violation.Kind] = []
         for taint in state.taints where taint.effect != .preferNoSchedule {
             if !constraints.tolerations.contains(where: { $0.tolerates(taint) }) {
                 kinds.append(.untoleratedTaint(taint))
             }
+        }
+        if let report = self.snapshot.pods[pod].excludingReport(of: state) {
+            kinds.append(.nodeUnhealthy(report: report.text))
         }
         if !Self.allows(constraints, state) { kinds.append(.nodeAffinityMismatch) }
         kinds += Set(constraints.nodeFeatures).subtracting(state.declaredFeatures).sorted().map {

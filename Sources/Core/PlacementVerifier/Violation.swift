@@ -13,6 +13,7 @@ public struct Violation: Hashable, Sendable {
         /// `total`: the requests of all pods on the node, including this one.
         case insufficient(ResourceName, total: Int64, allocatable: Int64)
         case untoleratedTaint(Taint)
+        case nodeUnhealthy(report: String)
         case nodeAffinityMismatch
         case hostPortConflict(HostPort, holder: PodKey)
         /// A DaemonSet pod will use the port on this node.

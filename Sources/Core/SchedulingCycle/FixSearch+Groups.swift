@@ -17,7 +17,8 @@ extension FixSearch {
         case .untoleratedTaint:
             if let fix = self.groupToleration(top) { return fix }
         case .nodeAffinityMismatch, .hostPortConflict, .volumeNodeAffinityMismatch, .topologySpreadViolated,
-            .podAffinityUnsatisfied, .podAntiAffinityViolated, .nodeUnschedulable, .nodeNotReady, .missingNodeFeature:
+            .podAffinityUnsatisfied, .podAntiAffinityViolated, .nodeUnschedulable, .nodeNotReady, .missingNodeFeature,
+            .nodeUnhealthy:
             if let fix = self.groupRelaxed(top, explanation.reason) { return fix }
         default: break
         }
@@ -39,6 +40,7 @@ extension FixSearch {
     private mutating func moreUsableNodes(forGroup top: Int) -> Fix? {
         self.groupSharing(top) ?? self.groupToleration(top) ?? self.groupRelaxed(top, .nodeUnschedulable)
             ?? self.groupRelaxed(top, .nodeNotReady)
+            ?? self.groupRelaxed(top, .nodeUnhealthy)
     }
 
     func pending(_ top: Int) -> [Int] {

@@ -64,7 +64,7 @@ struct FixSearch {
         case .podAffinityUnsatisfied, .podAntiAffinityViolated:
             return self.relaxed(pod, explanation.reason).flatMap { _ in self.withoutAffinity(pod, explanation.reason) }
         case .nodeAffinityMismatch, .hostPortConflict, .volumeNodeAffinityMismatch, .topologySpreadViolated,
-            .nodeUnschedulable, .nodeNotReady, .missingNodeFeature:
+            .nodeUnschedulable, .nodeNotReady, .nodeUnhealthy, .missingNodeFeature:
             return self.relaxed(pod, explanation.reason)
         case .insufficientGPUs, .insufficientCPU, .insufficientMemory, .insufficientResource, .insufficientGPUMemory,
             .tooManyPods, .unsuitableGPUs, .tooManyVolumes, .volumeInUse, .insufficientDevices,
@@ -98,7 +98,7 @@ struct FixSearch {
     /// available.
     private mutating func moreUsableNodes(_ pod: Int) -> Fix? {
         self.sharing(pod) ?? self.toleration(pod) ?? self.relaxed(pod, .nodeUnschedulable)
-            ?? self.relaxed(pod, .nodeNotReady)
+            ?? self.relaxed(pod, .nodeNotReady) ?? self.relaxed(pod, .nodeUnhealthy)
     }
 
     private mutating func lowerDemand(_ pod: Int, _ explanation: Diagnosis.Explanation) -> Fix? {

@@ -7,15 +7,15 @@ extension PlanningCycle {
     private static let examinedPods = 256
 
     /// Adds to the plan the nodes on which members of pending gangs would fit. Also counts the free devices that cannot
-    /// be used, because their node is cordoned or not ready, or because no pending pod fits there.
+    /// be used, because their node is closed, or because no pending pod fits there.
     mutating func addFreeCapacity(to plan: inout Plan) {
         for (index, node) in self.snapshot.nodes.enumerated() {
             let (idle, all) = self.state.deviceCounts(on: index)
             guard all > 0, node.isClosed else { continue }
-            plan.closedNodes.append(
-                ClosedNode(
-                    node: node.name, isReady: !node.taints.contains(.notReady), acceleratorCount: all,
-                    freeAccelerators: idle))
+            var closed = ClosedNode(
+                node: node.name, isReady: !node.isDown, acceleratorCount: all, freeAccelerators: idle)
+            closed.isUnhealthy = node.closingReport != nil
+            plan.closedNodes.append(closed)
             plan.summary.closedAccelerators += idle
         }
         let pods = self.snapshot.podIndexes(of: plan.pending.map(\.pod))

@@ -48,7 +48,8 @@ struct ReasonFunnel {
     private static func fails(_ reason: RejectionReason, _ stage: Stage) -> Bool {
         switch (reason, stage) {
         case (.volumeUnavailable, .volumeClaim), (.nodeAffinityMismatch, .selection), (.untoleratedTaint, .taints),
-            (.missingNodeFeature, .selection), (.hostPortConflict, .ports), (.volumeNodeAffinityMismatch, .volumes),
+            (.nodeUnhealthy, .taints), (.missingNodeFeature, .selection), (.hostPortConflict, .ports),
+            (.volumeNodeAffinityMismatch, .volumes),
             (.volumeInUse, .volumes), (.noFreeVolume, .volumes), (.tooManyVolumes, .volumes),
             (.topologySpreadViolated, .spread), (.podAffinityUnsatisfied, .podAffinity),
             (.podAntiAffinityViolated, .podAffinity), (.claimUnavailable, .volumeClaim):
@@ -165,7 +166,7 @@ extension RejectionReason {
         case .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict, .volumeUnavailable,
             .volumeNodeAffinityMismatch, .volumeInUse, .noFreeVolume, .tooManyVolumes, .missingNodeFeature,
             .topologySpreadViolated, .podAffinityUnsatisfied, .podAntiAffinityViolated, .claimUnavailable,
-            .claimAllocatedElsewhere, .devicesUnavailable:
+            .claimAllocatedElsewhere, .devicesUnavailable, .nodeUnhealthy:
             false
         }
     }

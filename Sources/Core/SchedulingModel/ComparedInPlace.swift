@@ -40,6 +40,7 @@ extension NodeState: ComparedInPlace {
                 || lhs.pointee.claimableDevices == rhs.pointee.claimableDevices)
             && lhs.pointee.heldClaims == rhs.pointee.heldClaims
             && lhs.pointee.notReadySinceSeconds == rhs.pointee.notReadySinceSeconds
+            && lhs.pointee.healthFacts == rhs.pointee.healthFacts
             && lhs.pointee.reservedPorts == rhs.pointee.reservedPorts
     }
 }

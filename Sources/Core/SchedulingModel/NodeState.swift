@@ -33,6 +33,8 @@ public struct NodeState: Hashable, Sendable {
     /// The resource name of accelerators that the machine has but the node does not report as allocatable. Nil if there
     /// are no such accelerators.
     public var unreportedDevices: ResourceName?
+    /// Read it through `health`.
+    package var healthFacts = HealthFacts()
 
     public init(
         name: NodeName, labels: [String: String] = [:], taints: [Taint] = [],
@@ -52,8 +54,8 @@ public struct NodeState: Hashable, Sendable {
     /// The machine that the provider ID names: `aws:///us-east-1a/i-0123` is `i-0123`.
     public var machine: MachineID? { self.providerID.flatMap(MachineID.init(providerID:)) }
 
-    /// Whether the node is cordoned or not ready, so that it accepts no new pods.
-    public var isClosed: Bool { self.taints.contains(.notReady) || self.taints.contains(.unschedulable) }
+    /// Whether the node is cordoned, down or unhealthy, so that it accepts no new accelerator pods.
+    public var isClosed: Bool { self.isDown || self.taints.contains(.unschedulable) || self.closingReport != nil }
 
     /// Whether the node has the label that names its domain on the axis. A node without the label cannot meet a
     /// topology requirement on that axis. Other schedulers also treat such a node as outside every domain.

@@ -18,7 +18,7 @@ public struct Plan: Hashable, Sendable {
     /// The next time at which the same cluster may get another plan: a workload has then waited too long, or a pod may
     /// be preempted. Seconds since 1970.
     package var reviewSeconds: Int64?
-    /// Nodes with accelerators that are cordoned or not ready, sorted by name.
+    /// Nodes with accelerators that are cordoned, not ready or unhealthy, sorted by name.
     public var closedNodes: [ClosedNode] = []
     /// Workloads that stay pending because the verifier refused the decisions about them, in the order of their first
     /// pods. Empty unless Berth has a bug.
@@ -63,11 +63,13 @@ public struct Assignment: Hashable, Sendable {
     }
 }
 
-/// A node that is cordoned or not ready, with its number of accelerators.
+/// A node that is cordoned, not ready or unhealthy, with its number of accelerators.
 public struct ClosedNode: Hashable, Sendable {
     public var node: NodeName
-    /// Whether the node is ready. If so, it is closed because it is cordoned.
+    /// Whether the node is ready. If so, it is closed because it is cordoned or unhealthy.
     public var isReady: Bool
+    /// Whether the node reports a fault or maintenance.
+    public var isUnhealthy = false
     public var acceleratorCount: Int
     /// The number of accelerators that are free after the plan is applied.
     public var freeAccelerators: Int

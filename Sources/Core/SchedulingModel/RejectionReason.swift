@@ -3,6 +3,7 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     // Why one node rejects one pod.
     case nodeUnschedulable = "NodeUnschedulable"
     case nodeNotReady = "NodeNotReady"
+    case nodeUnhealthy = "NodeUnhealthy"
     case untoleratedTaint = "UntoleratedTaint"
     case nodeAffinityMismatch = "NodeAffinityMismatch"
     case hostPortConflict = "HostPortConflict"
@@ -63,6 +64,8 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
 /// Why one node currently rejects one pod.
 public enum RejectionReason: Hashable, Sendable {
     case untoleratedTaint(Taint)
+    /// The node reports a fault or maintenance. `report` is the condition or label with its value.
+    case nodeUnhealthy(report: String)
     case nodeAffinityMismatch
     case hostPortConflict(HostPort)
     /// Amounts in the resource's unit: millicores, bytes, devices.
@@ -95,11 +98,9 @@ public enum RejectionReason: Hashable, Sendable {
     public var code: ReasonCode {
         switch self {
         case .untoleratedTaint(let taint):
-            switch taint.key {
-            case Taint.unschedulable.key: .nodeUnschedulable
-            case Taint.notReady.key, Taint.unreachableKey: .nodeNotReady
-            default: .untoleratedTaint
-            }
+            taint.key == Taint.unschedulable.key
+                ? .nodeUnschedulable : taint.marksNodeDown ? .nodeNotReady : .untoleratedTaint
+        case .nodeUnhealthy: .nodeUnhealthy
         case .nodeAffinityMismatch: .nodeAffinityMismatch
         case .hostPortConflict: .hostPortConflict
         case .insufficient(.cpu, _, _, _): .insufficientCPU
@@ -132,7 +133,7 @@ public enum RejectionReason: Hashable, Sendable {
         case .hostPortConflict, .volumeInUse, .topologySpreadViolated, .podAntiAffinityViolated: true
         case .devicesUnavailable(let shortage): shortage.cause.isUpToOthers
         case .untoleratedTaint, .nodeAffinityMismatch, .volumeUnavailable, .volumeNodeAffinityMismatch, .noFreeVolume,
-            .missingNodeFeature, .podAffinityUnsatisfied, .claimUnavailable, .claimAllocatedElsewhere:
+            .missingNodeFeature, .podAffinityUnsatisfied, .claimUnavailable, .claimAllocatedElsewhere, .nodeUnhealthy:
             false
         }
     }

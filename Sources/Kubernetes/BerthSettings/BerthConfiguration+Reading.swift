@@ -49,7 +49,7 @@ extension BerthConfiguration: ObjectReadable {
         fields.refuseFields(besides: [
             "apiVersion", "kind", "metadata", "schedulerNames", "extendedSchedulerNames", "placementGate", "topology",
             "allReduce", "sharedDevicesAllocationPolicy", "gpuSharing", "deviceMemoryMiB", "gpushareMemoryUnit",
-            "limits", "pools", "capacity", "preemption", "nominations", "queue", "aws",
+            "limits", "pools", "capacity", "preemption", "nominations", "queue", "aws", "health",
             "ownedDeviceDrivers", "prometheus",
         ])
         if fields.has("schedulerNames") { self.schedulerNames = fields.strings("schedulerNames") }
@@ -60,6 +60,7 @@ extension BerthConfiguration: ObjectReadable {
             self.placementGate = gate
         }
         if let topology = fields.object("topology") { self.topology = TopologySettings(reading: topology) }
+        if let health = fields.object("health") { self.health = HealthSettings(reading: health) }
         if let allReduce = fields.object("allReduce") { self.allReduce = AllReduceModel(reading: allReduce) }
         self.sharedDevicesAllocationPolicy =
             fields.choice("sharedDevicesAllocationPolicy", as: SharedDevicesAllocationPolicy.self) ?? .distributed

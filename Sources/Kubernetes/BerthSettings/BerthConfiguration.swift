@@ -24,6 +24,7 @@ public struct BerthConfiguration: Hashable, Sendable {
     /// DRA drivers whose devices only Berth allocates (`resource.k8s.io`). The controller binds a pod with claims only
     /// if all drivers of its devices are listed here.
     public var ownedDeviceDrivers: Set<String> = []
+    package var health = HealthSettings()
     public var limits = Limits()
     public var preemption = Preemption.enabled
     public var nominations = Nominations.released

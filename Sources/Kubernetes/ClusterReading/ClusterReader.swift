@@ -29,6 +29,13 @@ public struct ClusterReader: Sendable {
         return (contents.objects, contents.findings)
     }
 
+    /// The objects in which a controller stores its memory of faults. Empty if the user may not list them.
+    package func faultMemories() async -> [ManifestObject] {
+        let selection = ListSelection(labelSelector: "\(FaultMemoryObject.label)=true")
+        return (try? await self.client.list(ResourcePath(apiVersion: "v1", plural: "configmaps"), selection))?.objects
+            ?? []
+    }
+
     /// The same as `read`, but the result also has the names of the collections that were listed.
     public func contents(
         readsClaims: Bool = false, progress: @Sendable (String) -> Void

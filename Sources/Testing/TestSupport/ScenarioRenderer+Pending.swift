@@ -107,6 +107,7 @@ extension ScenarioRenderer {
         case .noFreeVolume(let storageClass): return "no free volume of \(storageClass)"
         case .tooManyVolumes(let driver, let requested, let free, let limit):
             return "volumes of \(driver) \(requested) > \(free) of \(limit)"
+        case .nodeUnhealthy(let report): return "reports \(report)"
         case .missingNodeFeature(let feature): return "lacks \(feature)"
         case .topologySpreadViolated(let key): return "spread over \(key)"
         case .podAffinityUnsatisfied(let key): return "no pod to be near in its \(key)"

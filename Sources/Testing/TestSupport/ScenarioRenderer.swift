@@ -125,7 +125,7 @@ public struct ScenarioRenderer: Sendable {
             .map { "members of \($0.group) fit on \($0.fittingNodeCount): \(names($0.fittingNodes))" }
         let opened = plan.pending.filter { !$0.fixNodes.isEmpty }.map { "fix of \($0.pod) opens \(names($0.fixNodes))" }
         let closed = plan.closedNodes.map { node in
-            "\(node.node) is \(node.isReady ? "cordoned" : "not ready"): "
+            "\(node.node) is \(!node.isReady ? "not ready" : node.isUnhealthy ? "unhealthy" : "cordoned"): "
                 + "\(node.freeAccelerators) of \(node.acceleratorCount) free"
         }
         let summary = plan.summary

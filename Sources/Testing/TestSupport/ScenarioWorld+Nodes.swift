@@ -33,6 +33,16 @@ extension ScenarioWorld {
         node.taints = try line.allParsed("taint", ScenarioExpression.taint)
         if line.flag("cordoned") { node.taints.append(.unschedulable) }
         if line.flag("notReady") { node.taints.append(.notReady) }
+        if let signal = try line.value("fault") {
+            node.healthFacts.reports.append(HealthReport(.fault, signal: signal, text: signal))
+        }
+        if line.flag("degraded") { node.healthFacts.reports.append(HealthReport(.warning, signal: "W", text: "W")) }
+        for (flag, risk) in [
+            ("repairedToday", FaultRisk.repairedToday), ("repairedThisWeek", .repairedThisWeek),
+            ("repairedThisMonth", .repairedThisMonth),
+        ] where line.flag(flag) {
+            node.healthFacts.rememberedRisk = risk
+        }
         if let clique = try line.value("nvlink"), let key = self.topology.nvlinkLabelKeys.first {
             node.labels[key] = clique
         }

@@ -58,6 +58,29 @@ groups:
         annotations:
           summary: More than a fifth of the GPUs is free, and pods have waited for an hour
           description: The page of the controller shows what each of them waits for.
+      - alert: GangStalled
+        expr: max by (gang, faulty_node) (berth_impaired_gang_gpus{reason="GangStalled"})
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Gang {{ $labels.gang }} has lost a member on node {{ $labels.faulty_node }}
+          description: >-
+            Its other members hold {{ $value | humanize }} GPUs. If the machine is off, give the node the taint
+            node.kubernetes.io/out-of-service. berth explain {{ $labels.gang }} has the details.
+      - alert: GangOnFaultyNode
+        expr: max by (gang, faulty_node) (berth_impaired_gang_gpus{reason!="GangStalled"})
+        for: 10m
+        labels: {severity: info}
+        annotations:
+          summary: Gang {{ $labels.gang }} has a member on the broken node {{ $labels.faulty_node }}
+          description: berth explain node/{{ $labels.faulty_node }} shows the fault and the remedy.
+      - alert: NodeHealthAgentDoubted
+        expr: max by (signal) (berth_doubted_fault_nodes)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanize }} nodes report {{ $labels.signal }}'
+          description: Their agent may be broken, so Berth still uses these nodes as the last choice. Check the agent.
       - alert: GPUsHeldIdle
         expr: max by (workload) (berth_workload_gpus_idle) > 0
         for: 6h

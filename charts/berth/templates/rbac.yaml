@@ -111,6 +111,11 @@ rules:
     resources: [leases]
     resourceNames: [berth-controller]
     verbs: [get, update]
+  # The memory of faults. Server-side apply creates the object, so that create can be limited to its name.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [berth-controller-faults]
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -127,9 +127,10 @@ struct PoolActionPerformer: Sendable {
 
     private func mark(_ target: PodTarget, _ mark: CheckpointMark) async throws(KubernetesError) -> PoolResult {
         let time = mark.byMillis.map(Timestamp.text) ?? "unknown"
-        let what =
+        let byCloud =
             mark.comesBack
             ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
+        let what = mark.fault.map { "reports \($0)" } ?? byCloud
         // Write the event first, because a pod that is being evicted may be gone before the annotation is written. A
         // failure to write the event is ignored.
         let event = ClusterEvent(

@@ -27,6 +27,8 @@ extension PlanReport {
             self.purchases = PurchaseReport(
                 plan: obstacles.explaining(published.purchases ?? PurchasePlan()), hoursPerWeek: settings.hoursPerWeek)
         }
+        self.impairedGangs = published.impairedGangs
+        self.warnings = self.healthWarnings
         self.newNodes = published.newNodes
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes

@@ -4,12 +4,14 @@ import SchedulingModel
 extension ClusterEvent {
     /// The event that explains why Berth evicted a pod.
     ///
-    /// - Parameter loss: What the eviction means for the pod's Job.
-    init(evicted target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss? = nil) {
+    /// - Parameters:
+    ///   - loss: What the eviction means for the pod's Job.
+    ///   - fault: The report of the interrupted node, if the cause is a fault and not the cloud.
+    init(evicted target: PodTarget, _ reason: EvictionReason, _ loss: JobLosses.Loss? = nil, fault: String? = nil) {
         let isPreempted = if case .preempted = reason { true } else { false }
         self.init(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
-            reason: isPreempted ? "Preempted" : "Evicted", note: reason.sentence + (loss?.sentence ?? ""),
+            reason: isPreempted ? "Preempted" : "Evicted", note: reason.sentence(fault: fault) + (loss?.sentence ?? ""),
             isWarning: true, action: "Evicting")
     }
 }
@@ -25,8 +27,11 @@ extension JobLosses.Loss {
 }
 
 extension EvictionReason {
-    fileprivate var sentence: String {
-        switch self {
+    fileprivate func sentence(fault: String?) -> String {
+        func cause(_ node: NodeName) -> String {
+            fault.map { "node \(node) reports \($0)" } ?? "the cloud reclaims node \(node)"
+        }
+        return switch self {
         case .pinnedToLostNode(let node): "the pod was released to node \(node), which is gone"
         case .pinnedWithoutRoom(let node): "the pod was released to node \(node), which no longer has capacity for it"
         case .gangIncomplete(let gang):
@@ -35,10 +40,10 @@ extension EvictionReason {
             "gang \(gang) cannot be completed: one of its pods cannot be bound to its node and will not be replaced. "
                 + "Other pods get its capacity; create the gang again"
         case .preempted(let preemptor): "evicted for pod \(preemptor), which has a higher priority"
-        case .interrupted(let node): "the cloud reclaims node \(node)"
+        case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
         case .gangMoves(let gang, let node):
-            "the cloud reclaims node \(node); gang \(gang) has pods there and starts again as a whole"
+            "\(cause(node)); gang \(gang) has pods there and starts again as a whole"
         }
     }
 }

@@ -12,6 +12,12 @@ class Cluster {
       const closed = this.nodesByName.get(node);
       if (closed) closed.closed = reason === 'NodeNotReady' ? 'not ready' : 'cordoned';
     }
+    for (const { node, state, cause } of plan.unhealthyNodes ?? []) {
+      const unhealthy = this.nodesByName.get(node);
+      if (!unhealthy) continue;
+      unhealthy.health = `${inWords(state).toLowerCase()}: ${cause}`;
+      if (state !== 'Degraded') unhealthy.closed = inWords(state).toLowerCase();
+    }
     this.groupsByName = new Map(plan.groups.map(group => [group.name, group]));
     // For each pending pod, the nodes on which its fix would let it run.
     this.openedNodes = new Map((plan.openings ?? []).flatMap(({ pods, nodes }) => pods.map(pod => [pod, nodes])));

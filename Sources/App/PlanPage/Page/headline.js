@@ -114,3 +114,46 @@ function drawWarnings({ warnings = [] }, list) {
     ...warnings.map(({ code, message }) => element('li', {}, element('b', {}, inWords(code)), `: ${message}`)),
   );
 }
+
+/** The most nodes with one cause, and the most gangs, that the list of broken things names. */
+const BROKEN_NAMED = 8;
+
+/** Lists the gangs that broken nodes affect, then the unhealthy nodes by cause. A node's name selects it on the map. */
+function drawBroken(cluster, list, select) {
+  const { impairedGangs = [], unhealthyNodes = [] } = cluster.plan;
+  // Drawing the same list again would take the focus from its buttons.
+  if (list.drawnPlan === cluster.plan) return;
+  list.drawnPlan = cluster.plan;
+  const link = node =>
+    cluster.nodesByName.has(node)
+      ? element('button', { type: 'button', onclick: () => select({ kind: 'cell', node, cell: 0 }) }, node)
+      : node;
+  const more = items => (items.length > BROKEN_NAMED ? ` and ${number(items.length - BROKEN_NAMED)} more` : null);
+  const gangs = impairedGangs
+    .slice()
+    .sort((a, b) => (b.reason === 'GangStalled') - (a.reason === 'GangStalled') || b.heldGPUs - a.heldGPUs)
+    .map(({ reason, message, fix }) => element('li', {}, element('b', {}, inWords(reason)), `: ${message}. Fix: ${fix}`));
+  const alike = new Map();
+  for (const entry of unhealthyNodes) {
+    const key = `${entry.state} ${entry.cause}`;
+    if (!alike.has(key)) alike.set(key, []);
+    alike.get(key).push(entry);
+  }
+  const order = ['Unreachable', 'Faulty', 'NotReady', 'Maintenance', 'Degraded'];
+  const nodes = [...alike.values()]
+    .sort(([a], [b]) => order.indexOf(a.state) - order.indexOf(b.state))
+    .map(entries =>
+      element(
+        'li',
+        {},
+        element('b', {}, inWords(entries[0].state)),
+        ': ',
+        entries.slice(0, BROKEN_NAMED).map(({ node }, index) => [index ? ', ' : null, link(node)]),
+        more(entries),
+        ` (${entries[0].cause})`,
+      ),
+    );
+  const otherGangs = more(gangs) ? [element('li', {}, `…${more(gangs)} gangs`)] : [];
+  list.hidden = !gangs.length && !nodes.length;
+  list.replaceChildren(...gangs.slice(0, BROKEN_NAMED), ...otherGangs, ...nodes);
+}

@@ -17,6 +17,7 @@ const REASONS = {
   HostPortConflict: 'Host port is in use',
   NodeUnschedulable: 'Nodes are cordoned',
   NodeNotReady: 'Nodes are not ready',
+  NodeUnhealthy: 'Nodes are unhealthy',
   TopologyDomainTooSmall: 'No domain is large enough',
   DomainOccupied: 'The domain is used exclusively',
   TooFewMembers: 'Members are missing',
@@ -33,6 +34,7 @@ const NODES_BY_REASON = {
   InsufficientResource: 'short of another resource',
   NodeUnschedulable: 'cordoned',
   NodeNotReady: 'not ready',
+  NodeUnhealthy: 'unhealthy',
   UnsuitableGPUs: 'without suitable GPUs',
 };
 /** Turns `TooManyPods` into "Too many pods". */

@@ -39,7 +39,7 @@ class NodePainter {
       }
     }
     if (marks.fitting.has(node)) this.#freeCapacity(node, x, y, rowWidth);
-    if (node.closed) {
+    if (node.closed && !node.health) {
       const { context } = pen;
       context.strokeStyle = marks.fades ? colours.faded(colours.ink, 0.35) : colours.ink;
       context.lineWidth = 1;
@@ -47,6 +47,10 @@ class NodePainter {
       context.moveTo(x - 1, y + cellHeight / 2);
       context.lineTo(x + rowWidth + 1, y + cellHeight / 2);
       context.stroke();
+    }
+    if (node.health) {
+      if (node.closed) pen.hatch(x, y, rowWidth, cellHeight, colours.need);
+      pen.box(x - 1, y - 1, rowWidth + 2, cellHeight + 2, { line: colours.need });
     }
     if (marks.nodes.has(node)) pen.box(x - 2, y - 2, rowWidth + 4, cellHeight + 4, { line: colours.ink });
   }
@@ -174,6 +178,7 @@ function cellText(node, cell) {
     );
   }
   if (holders.length > 6) lines.push(element('div', {}, `and ${holders.length - 6} more`));
+  if (node.health) lines.push(element('div', {}, `The node is ${node.health.replace(/^maintenance/, 'in maintenance')}`));
   const device = cell.pool.mig ? `MIG slice ${cell.pool.mig}` : `GPU ${cell.device}`;
   const memory = cell.pool.memoryMiB ? `, ${number(cell.pool.memoryMiB / 1024)} GiB` : '';
   lines.push(

@@ -60,6 +60,7 @@ class Page {
     this.colours = new Palette();
     this.marks = marksFor(this.selection, this.cluster, this.waiting);
     drawWarnings(this.cluster.plan, byID('warnings'));
+    drawBroken(this.cluster, byID('broken'), selection => this.select(selection));
     drawHeadline(this.cluster, byID('headline'), byID('strip'));
     // The positions of captions depend on the width of the visible map.
     if (byID('map').offsetParent) {

@@ -16,6 +16,7 @@ package struct Analysis: Sendable {
     let survey: CapacitySurvey?
     /// Pods with a node in the snapshot that are not bound yet.
     let unbound: Set<PodKey>
+    var impairedGangs: [ImpairedGang] = []
 }
 
 /// The computation of an `Analysis`. It holds its own copy of the loop, so it can run on any thread.
@@ -58,7 +59,10 @@ extension ControlLoop {
         if case .accepted = outcome.verdict {
             survey = self.surveyCapacity(outcome.plan, snapshot, isNews: isNews, now)
         }
-        return Analysis(time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
+        var analysis = Analysis(
+            time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
+        analysis.impairedGangs = self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view)
+        return analysis
     }
 
     /// Carries out what still holds of the analysis, and publishes it.
@@ -70,5 +74,7 @@ extension ControlLoop {
             purchases: capacity.purchases, newNodes: capacity.newNodes, keptNodes: capacity.keptNodes,
             startingNodes: capacity.startingNodes, unbound: analysis.unbound, purchaseViolations: capacity.violations,
             decisions: [])
+        self.published?.impairedGangs = analysis.impairedGangs
+        self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }
 }

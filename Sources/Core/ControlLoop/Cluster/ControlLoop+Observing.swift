@@ -75,7 +75,10 @@ extension ControlLoop {
     /// - Returns: Whether the pod was known.
     @discardableResult
     mutating func forget(_ key: PodKey, uid: String) -> Bool {
-        guard self.pods[key]?.uid == uid else { return false }
+        guard let pod = self.pods[key], pod.uid == uid else { return false }
+        if pod.state.group != nil, let node = pod.state.node {
+            self.impairedGangs.podRemoved(pod.state, from: self.nodes[node], self.now)
+        }
         self.cluster.remove(key)
         self.kept.noteChange(of: key)
         self.decisions.podRemoved(key)

@@ -87,6 +87,8 @@ struct SnapshotDigest {
         for port in node.reservedPorts { self.mix("\(port)") }
         for feature in node.declaredFeatures.sorted() { self.mix(feature) }
         for taint in node.taints { self.mix("\(taint.key)=\(taint.value):\(taint.effect.rawValue)") }
+        for report in node.healthFacts.reports { self.mix("\(report.text):\(report.closesNode)") }
+        if node.healthFacts.rememberedRisk != .usual { self.mix(UInt64(node.healthFacts.rememberedRisk.rawValue)) }
         for pool in node.devicePools {
             self.mix(pool.resource.rawValue)
             self.mix("\(pool.kind)")

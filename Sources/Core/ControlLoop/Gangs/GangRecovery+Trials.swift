@@ -47,6 +47,9 @@ extension GangRecovery {
 
     /// Incomplete gangs that a restart could complete: enough member pods exist, and Berth placed all members that have
     /// a node. Gangs that are incomplete only because their minimum was raised are left out.
+    ///
+    /// A gang with too few pods also counts if a member cannot finish terminating because its node is down. Its Job may
+    /// create no successor until then, so the other members hold their capacity in vain.
     func gangsToMend(_ status: GangStatus, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> [PodGroupKey] {
         let all = GangStatus(snapshot.groups, members: snapshot.pods) { !$0.isTerminating }
         let before = snapshot.groups.map { group in
@@ -55,7 +58,9 @@ extension GangRecovery {
             return group
         }
         let lost = Set(status.incompleteTopGroups(of: before))
-        let others = self.gangsPlacedByOthers(snapshot, view).union(all.incompleteTopGroups)
+        let stuck = view.cluster.terminatingSince.keys.compactMap { view.pods[$0]?.state }
+            .filter { $0.node.flatMap { view.nodes[$0]?.isDown } ?? false }.compactMap(status.hierarchy.gang(of:))
+        let others = self.gangsPlacedByOthers(snapshot, view).union(Set(all.incompleteTopGroups).subtracting(stuck))
         return status.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }
     }
 

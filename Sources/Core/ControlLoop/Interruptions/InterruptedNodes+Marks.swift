@@ -1,6 +1,12 @@
 import SchedulingModel
 
 extension InterruptedNodes {
+    /// The report because of which the node's pods are moved; nil if the node has a notice for another reason, or none.
+    func fault(on name: NodeName, _ cluster: ObservedState) -> String? {
+        guard self.notices[name]?.sources.contains(NodeSignal.faultSource) == true else { return nil }
+        return cluster.nodes[name]?.closingReport?.text
+    }
+
     /// A checkpoint mark for every pod on a node that will or may be interrupted, and for the other members of those
     /// pods' gangs, on any node.
     func marks(_ view: ClusterView) -> [Command] {
@@ -29,10 +35,12 @@ extension InterruptedNodes {
             if let name = pod.state.node, names.contains(name) { nodes[name] = .max }
             let marks = nodes.keys.map { name in
                 let evictMillis = self.notices[name]?.evictMillis
-                return CheckpointMark(
+                var mark = CheckpointMark(
                     node: name,
                     byMillis: (evictMillis ?? pausing[name]).map { view.configuration.wallTime(at: $0).millis },
                     comesBack: evictMillis == nil && pausing[name] != nil)
+                mark.fault = self.fault(on: name, view.cluster)
+                return mark
             }
             if let first = marks.min(by: { ($0.byMillis ?? .max, $0.node) < ($1.byMillis ?? .max, $1.node) }) {
                 commands.append(.mark(pod.target, first))

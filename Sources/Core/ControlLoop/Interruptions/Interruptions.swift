@@ -2,6 +2,7 @@ import SchedulingModel
 
 /// Handles nodes that the cloud reclaims or stops. Berth keeps new pods off such a node, notifies its pods, evicts them
 /// in time, and deletes the machine once it is empty. A notice whose time is far away is only kept, as an announcement.
+/// A node that is due for repair is handled in the same way.
 ///
 /// Only the leader has this state. It reads its own state from `nodes`, never from the view, which may be older.
 struct Interruptions: Sendable {
@@ -23,7 +24,9 @@ struct Interruptions: Sendable {
     mutating func nodeChanged(_ node: NodeState, _ view: ClusterView) -> [Command] {
         self.nodes.forgetRecommendation(of: node.name)
         if let notice = node.machine.flatMap({ self.nodes.joined($0) }) { self.handle(notice, view) }
-        if !node.taints.isEmpty || self.nodes.concerns(node.name) { self.takeSignals(of: node, view) }
+        if !node.taints.isEmpty || node.healthFacts.isDueForRepair || self.nodes.concerns(node.name) {
+            self.takeSignals(of: node, view)
+        }
         return self.takeCommands()
     }
 
@@ -242,9 +245,7 @@ struct Interruptions: Sendable {
         let signals = NodeSignal.all(of: node)
         // A missing signal does not count as a withdrawn notice if the node is not ready, unreachable or being scaled
         // down. During a scale-down, `NodeSignal.all` ignores Karpenter's taint.
-        let isSilent = node.taints.contains {
-            [Taint.notReady.key, Taint.unreachableKey, Taint.scaleDown.key].contains($0.key)
-        }
+        let isSilent = node.isDown || node.taints.contains { $0.key == Taint.scaleDown.key }
         defer { if !isSilent { self.endWithdrawnNotice(of: node.name, signals, view) } }
         for signal in signals {
             if signal.comesBack {
@@ -343,7 +344,9 @@ struct Interruptions: Sendable {
             return
         }
         if self.nodes.notices[name] == nil, let claim = view.nodes[name].flatMap(view.claim) {
-            if source != Taint.interruptionKey { self.commands.append(.countInterruption(claim)) }
+            if source != Taint.interruptionKey, source != NodeSignal.faultSource {
+                self.commands.append(.countInterruption(claim))
+            }
             if time - view.now > Self.longestSpotNoticeMillis, let machine = view.nodes[name]?.machine {
                 self.commands.append(.noteRetiring(machine, token: claim.token))
             } else {
@@ -398,8 +401,7 @@ struct Interruptions: Sendable {
     }
 
     private func isOver(_ takenMillis: Instant, _ node: NodeState, _ view: ClusterView) -> Bool {
-        view.now >= takenMillis + Self.liftMillis && !node.taints.contains { $0.key == Taint.notReady.key }
-            && NodeSignal.all(of: node).isEmpty
+        view.now >= takenMillis + Self.liftMillis && !node.isDown && NodeSignal.all(of: node).isEmpty
     }
 
     // MARK: Time
@@ -436,6 +438,13 @@ struct Interruptions: Sendable {
             node.taints.contains(where: { $0.key == Taint.interruptionKey && $0.isHard }), let machine = node.machine,
             let token = view.launches.token(of: machine), !view.isInUse(name)
         else { return }
+        // Unless the cloud takes the machine anyway: deleting it would lose a reservation or disturb a repair.
+        if notice.sources.isSubset(of: [NodeSignal.faultSource, Taint.interruptionKey]),
+            view.claim(of: node)?.offering.capacityType == .reserved
+                || node.healthFacts.reports.contains(where: { $0.kind == .repairing || $0.kind == .maintenance })
+        {
+            return
+        }
         self.commands.append(.delete(machine, token: token))
     }
 

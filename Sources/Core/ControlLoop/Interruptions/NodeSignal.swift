@@ -18,6 +18,9 @@ struct NodeSignal: Hashable {
     /// Whether the machine comes back after the interruption, as it does after a reboot.
     var comesBack = false
 
+    /// The source of the signal of a node that is due for repair.
+    static let faultSource = "fault"
+
     private static let drainedByKarpenter = "karpenter.sh/disrupted"
 
     /// The notice period that each taint stands for. The taints come from the AWS node termination handler, GKE,
@@ -42,21 +45,25 @@ struct NodeSignal: Hashable {
 
     static func isSignal(_ taint: Taint) -> Bool { Self.byTaint[taint.key] != nil || taint.scheduledEvent != nil }
 
-    /// All signals of the node, in the order of its taints.
+    /// All signals of the node: a fault first, then in the order of its taints.
     static func all(of node: NodeState) -> [NodeSignal] {
         // Karpenter drains a node only after the node has a deletion timestamp. Until then, its taint is tentative:
         // Karpenter waits for a replacement, and removes the taint if it finds none. A node whose NodeClaim Berth
         // deletes also gets the taint, but that is a scale-down and not an interruption.
         let isDrained =
             node.taints.contains(.beingDeleted) && !node.taints.contains { $0.key == Taint.scaleDown.key }
-        return node.taints.compactMap { taint in
-            if !isDrained, taint.key == Self.drainedByKarpenter { return nil }
-            if let time = Self.byTaint[taint.key] { return NodeSignal(source: taint.key, time: time) }
-            guard let event = taint.scheduledEvent else { return nil }
-            let source = "\(taint.key)=\(event.kind)"
-            let time =
-                event.atSeconds.map { Time.at(WallTime(seconds: $0)) } ?? Self.byEvent[event.kind].map(Time.within)
-            return NodeSignal(source: source, time: time ?? .unknown, comesBack: event.kind == "Reboot")
-        }
+        // The pods get 4.5 minutes for a checkpoint, and a replacement gets a head start.
+        let fault =
+            node.healthFacts.isDueForRepair ? [Self(source: Self.faultSource, time: .within(millis: 300_000))] : []
+        return fault
+            + node.taints.compactMap { taint in
+                if !isDrained, taint.key == Self.drainedByKarpenter { return nil }
+                if let time = Self.byTaint[taint.key] { return NodeSignal(source: taint.key, time: time) }
+                guard let event = taint.scheduledEvent else { return nil }
+                let source = "\(taint.key)=\(event.kind)"
+                let time =
+                    event.atSeconds.map { Time.at(WallTime(seconds: $0)) } ?? Self.byEvent[event.kind].map(Time.within)
+                return NodeSignal(source: source, time: time ?? .unknown, comesBack: event.kind == "Reboot")
+            }
     }
 }

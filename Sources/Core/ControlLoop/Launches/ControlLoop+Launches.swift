@@ -38,7 +38,7 @@ extension ControlLoop {
     mutating func settleLaunches() {
         self.launches.settle { [cluster, deadNodes] machine in
             guard let node = cluster.node(of: machine), deadNodes.since[node.name] == nil else { return false }
-            return !node.taints.contains { $0.key == Taint.scaleDown.key || DeadNodes.isSign($0) }
+            return !node.isDown && !node.taints.contains { $0.key == Taint.scaleDown.key }
         }
     }
 

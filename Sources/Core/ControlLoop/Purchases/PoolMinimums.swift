@@ -16,6 +16,7 @@ struct PoolMinimums {
         let unfit = holders.union(view.closedNodes())
         let pools = view.poolsByNode
         for node in future.snapshot.nodes where !unfit.contains(node.name) && !node.taints.contains(.unschedulable) {
+            guard node.closingReport == nil else { continue }
             let launch = future.tokens[node.name].flatMap { view.launches[$0]?.claim.pool }
             guard let pool = launch ?? pools[node.name] ?? node.labels[NodePool.label] else { continue }
             self.emptyCounts[pool, default: 0] += 1

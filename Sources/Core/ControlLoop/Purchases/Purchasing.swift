@@ -243,7 +243,7 @@ struct Purchasing: Sendable {
                 guard let node = view.cluster.node(of: machine.id), view.scaleDowns[node.name] == nil,
                     view.interrupted.notices[node.name] == nil,
                     let state = future.snapshot.nodeIndex(of: node.name).map({ future.snapshot.nodes[$0] }),
-                    !state.taints.contains(where: \.isCondition)
+                    !state.taints.contains(where: \.isCondition), state.closingReport == nil
                 else { continue }
                 unused[node.name] = token
             }

@@ -7,8 +7,7 @@ struct DeadNodes: Hashable, Sendable {
     /// - Returns: Since when the node has been unreachable or not ready; nil if it is ready.
     @discardableResult
     mutating func note(_ node: NodeState, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Instant? {
-        let isReady = !node.taints.contains(where: Self.isSign)
-        if isReady {
+        if !node.isDown {
             self.since[node.name] = nil
         } else if self.since[node.name] == nil {
             // Use the time in the node's condition, which survives a restart of this process.
@@ -17,8 +16,6 @@ struct DeadNodes: Hashable, Sendable {
         }
         return self.since[node.name]
     }
-
-    static func isSign(_ taint: Taint) -> Bool { taint.key == Taint.notReady.key || taint.key == Taint.unreachableKey }
 
     mutating func forget(_ name: NodeName) { self.since[name] = nil }
 

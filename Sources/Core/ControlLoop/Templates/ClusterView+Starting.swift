@@ -28,7 +28,7 @@ extension ClusterView {
                 claimed.insert(node.name)
                 guard let offering, claim.phase == .launched, machine.phase != .leaving else { continue }
                 // An unreachable node does not count as starting.
-                guard !node.taints.contains(where: { $0.key == Taint.unreachableKey }) else { continue }
+                guard node.health.state != .unreachable else { continue }
                 let isExpected = machine.phase == .expected
                 let mayStart = self.now < until && self.scaleDowns[node.name] == nil
                 guard isExpected || mayStart && self.templates.isIncomplete(node, offering) else { continue }
@@ -40,7 +40,7 @@ extension ClusterView {
         for node in snapshot.nodes where node.creationSeconds > 0 {
             let until = self.startEnd(of: node)
             guard self.now < until, until - self.configuration.joinMillis <= self.now,
-                !node.taints.contains(where: { $0.key == Taint.unreachableKey }),
+                node.health.state != .unreachable,
                 !claimed.contains(node.name), let offering = self.templates.offering(of: node),
                 !self.templates.isUsable(node, offering.key, in: offering.pool)
             else { continue }
@@ -137,6 +137,8 @@ extension NodeState {
     fileprivate mutating func complete(by template: NodeState, overhead: ResourceAmounts, owned: ResourceAmounts) {
         self.labels.merge(template.labels) { real, _ in real }
         self.taints.removeAll { $0.isOfStart(besides: template) || $0.key == Taint.notReady.key }
+        // Agents report faults while the drivers are still being installed.
+        self.healthFacts.reports = []
         for level in template.topologyPath.indices where level < self.topologyPath.count {
             self.topologyPath[level] = self.topologyPath[level] ?? template.topologyPath[level]
         }

@@ -15,7 +15,7 @@ extension PoolTemplates {
 
     /// Whether the node is ready and has all devices of its type.
     func hasDevices(_ node: NodeState, _ key: OfferingKey, in pool: String) -> Bool {
-        if node.taints.contains(where: { $0.key == Taint.notReady.key }) { return false }
+        if node.isDown { return false }
         // Drivers publish devices some minutes after the node has joined.
         if let expected = self.offering(key, in: pool)?.template.claimableDevices, !node.publishes(expected) {
             return false
@@ -57,7 +57,7 @@ extension PoolTemplates {
     /// Whether a ready node still lacks expected labels, or has all its devices but also a start-up taint. Some node
     /// agents add their labels or taints only after the node has been usable for a moment.
     func isIncomplete(_ node: NodeState, _ offering: NodeOffering) -> Bool {
-        if node.taints.contains(where: { $0.key == Taint.notReady.key }) { return false }
+        if node.isDown { return false }
         return offering.template.labels.contains { node.labels[$0.key] == nil }
             || self.hasDevices(node, offering.key, in: offering.pool)
                 && !self.isUsable(node, offering.key, in: offering.pool)

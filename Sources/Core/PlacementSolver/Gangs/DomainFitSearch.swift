@@ -32,8 +32,10 @@ struct DomainFitSearch {
         var idle = [Int](repeating: 0, count: domains.count)
         for node in 0..<state.nodeCount {
             let free = state.deviceCounts(on: node).idle
-            // Skips cordoned and not-ready nodes, because no gang can use their devices.
-            if free > 0, !state.snapshot.nodes[node].taints.contains(where: \.isCondition) {
+            // Skips cordoned, not-ready and unhealthy nodes, because no gang can use their devices.
+            if free > 0, !state.snapshot.nodes[node].taints.contains(where: \.isCondition),
+                state.snapshot.nodes[node].closingReport == nil
+            {
                 idle[Int(domainByNode[node])] += free
             }
         }

@@ -47,6 +47,9 @@ struct RejectionSearch {
         let nodeState = state.snapshot.nodes[node]
         var reasons: [RejectionReason] = []
         if let taint = constraints.untoleratedTaint(of: nodeState) { reasons.append(.untoleratedTaint(taint)) }
+        if let report = state.snapshot.pods[self.pod].excludingReport(of: nodeState) {
+            reasons.append(.nodeUnhealthy(report: report.text))
+        }
         if !constraints.selects(nodeState) { reasons.append(.nodeAffinityMismatch) }
         if let feature = constraints.missingFeature(of: nodeState) {
             reasons.append(.missingNodeFeature(feature))

@@ -16,6 +16,33 @@ struct NodeSearch {
         }
         var candidates = state.classes.shapes[self.shape].allowedNodes
         if let allowed { candidates.formIntersection(allowed) }
+        if let healthy = self.healthyNodes(among: candidates, state) {
+            if let found = self.repairedNode(in: healthy, state) { return found }
+            if healthy != candidates, let found = self.bestNode(among: healthy, &state) { return found }
+        }
+        return self.bestNode(among: candidates, &state)
+    }
+
+    /// Nil if health does not influence this choice. `placeGroup` weighs it for a gang as a whole.
+    fileprivate func healthyNodes(among candidates: NodeBitset, _ state: SolverState) -> NodeBitset? {
+        guard var nodes = state.cluster.riskTiers.healthy, state.groups.topGroupByPod[self.pod] < 0,
+            state.snapshot.pods[self.pod].usesDevices
+        else { return nil }
+        nodes.formIntersection(candidates)
+        return nodes
+    }
+
+    /// The fullest recently repaired node, unless the pod has a reason of its own to tell nodes apart.
+    fileprivate func repairedNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
+        let rule = state.classes.rules[self.shape]
+        guard var nodes = state.cluster.riskTiers.recentlyRepaired, !rule.hasPreferences, !rule.mayShareDevices,
+            !state.classes.shapes[self.shape].claims.tellNodesApart
+        else { return nil }
+        nodes.formIntersection(candidates)
+        return self.fullestNode(in: nodes, state)
+    }
+
+    private func bestNode(among candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
         if state.classes.rules[self.shape].hasPreferences { return self.preferredNode(in: candidates, &state) }
         if state.classes.shapes[self.shape].claims.tellNodesApart {
             return self.nodeByClaims(in: candidates, &state)
@@ -116,20 +143,24 @@ extension SolverState {
     /// nodes with shared devices for a slot or fraction, then to the fewest free devices, then to the lowest index. A
     /// pod with a nominated node goes there if it fits.
     ///
+    /// A single pod with devices uses recently repaired nodes first, and unhealthy nodes last. See `RiskTiers`.
+    ///
     /// - Parameter allowed: The nodes to consider; nil for all.
     /// - Complexity: Nearly constant for the first fitting node of the fullest bucket. O(*n*) with preferences.
     public mutating func bestNode(for pod: Int, in allowed: NodeBitset? = nil) -> Candidate? {
         NodeSearch(pod: pod, shape: self.shape(of: pod)).bestNode(in: allowed, &self)
     }
 
-    /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place fits, or if the pod
-    /// has preferences or a nominated node.
+    /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place on a
+    /// healthy node fits, or if the pod has preferences or a nominated node. A recently repaired node comes first.
     public mutating func keptNode(for pod: Int) -> Candidate? {
         let shape = self.shape(of: pod)
         guard !self.classes.rules[shape].hasPreferences, self.snapshot.pods[pod].nominatedNode == nil else {
             return nil
         }
         let allowed = self.classes.shapes[shape].allowedNodes
-        return NodeSearch(pod: pod, shape: shape).ownPlace(in: allowed, self)
+        let search = NodeSearch(pod: pod, shape: shape)
+        guard let healthy = search.healthyNodes(among: allowed, self) else { return search.ownPlace(in: allowed, self) }
+        return search.repairedNode(in: healthy, self) ?? search.ownPlace(in: healthy, self)
     }
 }

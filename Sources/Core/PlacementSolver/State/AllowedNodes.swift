@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// The nodes whose taints, labels, volumes and kinds of devices allow a pod, regardless of their free capacity.
+/// The nodes whose taints, health, labels, volumes and kinds of devices allow a pod, regardless of their free capacity.
 struct AllowedNodes {
     private(set) var allowed: NodeBitset
     /// The allowed nodes on which the pod's requested devices are configured for sharing.
@@ -43,7 +43,7 @@ struct AllowedNodes {
 
         init(_ key: PodDemand, _ node: NodeState) {
             self.isAllowed =
-                key.constraints.untoleratedTaint(of: node) == nil
+                key.constraints.untoleratedTaint(of: node) == nil && key.example.excludingReport(of: node) == nil
                 && key.deviceRequests.allSatisfy { request in
                     node.pool(for: request.resource).map { Self.canServe(request, $0) }
                         ?? key.constraints.deviceClaims.contains { $0.replacedResource == request.resource }

@@ -17,6 +17,7 @@ struct ClusterTables: Sendable {
     /// Extended resources that claims replace on nodes without a device plugin. On those nodes the amount is unlimited.
     let replacedResources: Set<ResourceName>
     private(set) var nodeKinds: NodeKinds
+    private(set) var riskTiers: RiskTiers
     /// The number of pods that request each row's resource. Nil until an update needs it.
     private var requestCounts: [Int]?
 
@@ -40,6 +41,7 @@ struct ClusterTables: Sendable {
         self.poolRowByResource = Dictionary(uniqueKeysWithValues: poolResources.enumerated().map { ($1, $0) })
         self.replacedResources = hasClaimableDevices ? Self.replacedResources(snapshot) : []
         self.nodeKinds = NodeKinds(snapshot.nodes)
+        self.riskTiers = RiskTiers(snapshot.nodes)
         self.hasNVLinkDomains = snapshot.nodes.contains { $0.nvlinkDomain != nil }
         self.nodesAlongTree = Self.nodesAlongTree(snapshot)
         self.treePosition = Self.positions(self.nodesAlongTree)
@@ -59,6 +61,7 @@ struct ClusterTables: Sendable {
         for place in node * self.rowCount..<(node + 1) * self.rowCount { self.allocatable[place] = 0 }
         self.writeAllocatable(of: node, in: nodes)
         self.nodeKinds.update(node, to: nodes[node])
+        self.riskTiers.update(node, to: nodes[node].faultRisk)
     }
 
     /// - Precondition: The node's amounts are 0.

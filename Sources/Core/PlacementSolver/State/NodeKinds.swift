@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Groups nodes with equal taints and devices, which is what most pods depend on. A cluster with many nodes but few
+/// Groups nodes with equal taints, health reports and devices, which is what most pods depend on. A cluster with many nodes but few
 /// kinds is then checked once per kind.
 struct NodeKinds: Sendable {
     /// One per node, numbered from 0 in order of first appearance.
@@ -11,6 +11,7 @@ struct NodeKinds: Sendable {
 
     private struct Key: Hashable {
         let taints: [Taint]
+        let reports: [HealthReport]
         let pools: [DevicePool]
         /// Equal inventories usually are the same object in memory. If not, their nodes form two kinds and are checked
         /// twice.
@@ -18,6 +19,7 @@ struct NodeKinds: Sendable {
 
         init(_ node: NodeState) {
             self.taints = node.taints
+            self.reports = node.healthFacts.reports
             self.pools = node.devicePools
             self.inventory = node.claimableDevices.map(ObjectIdentifier.init)
         }
@@ -27,6 +29,7 @@ struct NodeKinds: Sendable {
     private static func isLikePrevious(_ node: Int, in nodes: [NodeState]) -> Bool {
         nodes[node].taints == nodes[node - 1].taints && nodes[node].devicePools == nodes[node - 1].devicePools
             && nodes[node].claimableDevices === nodes[node - 1].claimableDevices
+            && nodes[node].healthFacts.reports == nodes[node - 1].healthFacts.reports
     }
 
     /// - Complexity: O(*n*). A node is hashed only if it differs from the previous one.

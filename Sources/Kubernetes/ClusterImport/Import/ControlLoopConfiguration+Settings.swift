@@ -8,6 +8,7 @@ extension ControlLoopConfiguration {
         self.init()
         self.planner.allReduce = settings.allReduce
         if let steps = settings.limits.searchSteps { self.planner.gangStepLimit = steps }
+        self.health = settings.health.policy
         self.planner.preempts = settings.preemption == .enabled
         self.planner.queue = settings.queue
         self.nominatesReleases = settings.nominations != .preemptors

@@ -19,6 +19,7 @@ public final class IncrementalImporter {
     private(set) var topology = Topology()
     private(set) var knowsNVLinkDomains = false
     var resolver: TopologyResolver
+    private let health: HealthImport
     private(set) var declaredTopology = DeclaredTopology()
     private var mustReadDeclaredTopology = false
     private var offers: DeviceOffers
@@ -62,6 +63,7 @@ public final class IncrementalImporter {
         configuration: BerthConfiguration = BerthConfiguration(), besides offers: DeviceOffers? = nil
     ) {
         self.configuration = configuration
+        self.health = HealthImport(configuration.health.signals)
         self.devices = DeviceCatalog(self.objects)
         self.resolver = TopologyResolver(configuration.topology)
         self.offers = offers ?? DeviceOffers(configuration)
@@ -230,7 +232,7 @@ public final class IncrementalImporter {
         }
         let nodeImport = NodeImport(
             topology: topology, declared: self.declaredTopology, rules: DeviceRules(self.configuration),
-            objects: self.objects, devices: self.devices, pod: self.existingPod)
+            health: self.health, objects: self.objects, devices: self.devices, pod: self.existingPod)
         for name in names {
             let wire: Node? = self.objects.read(.node, "", name)
             let (known, node) = (self.objects.node(name), wire.map(nodeImport.node))

@@ -30,6 +30,7 @@ struct NodeImport {
     let topology: Topology
     let declared: DeclaredTopology
     let rules: DeviceRules
+    let health: HealthImport
     /// Contains the node's CSINode object, which lists its storage drivers.
     let objects: ObjectDirectory
     let devices: DeviceCatalog
@@ -61,6 +62,7 @@ struct NodeImport {
         } else if !allocatable.entries.contains(where: \.name.isAccelerator) {
             state.unreportedDevices = MachineDevices(labels: labels)?.resource ?? Self.silentResource(of: node)
         }
+        state.healthFacts.reports = self.health.reports(of: node, unreported: state.unreportedDevices)
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
         state.creationSeconds = node.metadata.creationSeconds ?? 0
         state.notReadySinceSeconds = Self.notReadySeconds(of: node) ?? 0
@@ -74,8 +76,7 @@ struct NodeImport {
 
     /// When Kubernetes marked the node not ready or unreachable, according to its taints.
     private static func notReadySeconds(of node: Node) -> Int64? {
-        let taints = node.taints.filter { $0.key == Taint.notReady.key || $0.key == Taint.unreachableKey }
-        return taints.compactMap(\.addedSeconds).min()
+        node.taints.filter { Taint($0).marksNodeDown }.compactMap(\.addedSeconds).min()
     }
 
     /// Added to a node that could not be read completely: the unreadable part may have been a taint.
@@ -92,8 +93,7 @@ struct NodeImport {
             taints.removeAll { $0 == .unschedulable }
             taints.insert(.unschedulable, at: 0)
         }
-        let unreachable = "node.kubernetes.io/unreachable"
-        let isMarked = taints.contains { $0.isHard && ($0.key == Taint.notReady.key || $0.key == unreachable) }
+        let isMarked = taints.contains { $0.isHard && $0.marksNodeDown }
         if node.isReady == false, !isMarked { taints.append(.notReady) }
         if let event = ScheduledEvent.taint(of: node.conditions) { taints.append(event) }
         return taints

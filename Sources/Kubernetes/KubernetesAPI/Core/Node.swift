@@ -24,6 +24,11 @@ public struct Node: Hashable, Sendable, ObjectReadable {
         }
     }
 
+    package struct Reduction: Hashable, Sendable {
+        package var capacity: Int64
+        package var allocatable: Int64
+    }
+
     public var metadata: ObjectMeta
     public var isUnschedulable: Bool
     public var taints: [Taint]
@@ -32,6 +37,8 @@ public struct Node: Hashable, Sendable, ObjectReadable {
     /// Resources that the machine has but that no pod can get: their device plugin has stopped, or all devices are
     /// broken.
     public var lostResources: [String] = []
+    /// Extended resources of which only a part is allocatable, because the other devices are unhealthy.
+    package var reducedResources: [String: Reduction] = [:]
     public var conditions: [Condition]
     /// Features that the kubelet supports and that some pods require.
     public var declaredFeatures: [String]
@@ -53,6 +60,10 @@ public struct Node: Hashable, Sendable, ObjectReadable {
         let capacity = status.map { $0.has("capacity") ? $0.quantities("capacity") : [:] } ?? [:]
         let allocatable = self.allocatable
         self.lostResources = capacity.filter { !$0.value.isZero && allocatable[$0.key]?.isZero ?? false }.keys.sorted()
+        for (name, amount) in capacity where name.utf8.contains(UInt8(ascii: "/")) {
+            let (all, usable) = (amount.units(rounding: .up), allocatable[name]?.units(rounding: .up) ?? 0)
+            if usable > 0, usable < all { self.reducedResources[name] = Reduction(capacity: all, allocatable: usable) }
+        }
         self.conditions = status?.objects("conditions", as: Condition.self) ?? []
         self.declaredFeatures = status?.strings("declaredFeatures") ?? []
         self.hasErrors = fields.errorCount > errorsBefore

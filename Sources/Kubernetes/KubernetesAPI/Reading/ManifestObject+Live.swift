@@ -21,8 +21,11 @@ extension ManifestObject {
     }
 
     /// The pod condition by which Berth reports whether a pod or its gang is placed. Trimmed pods keep only this
-    /// condition and `PodResizePending`.
+    /// condition, `gangHealthyCondition` and `PodResizePending`.
     public static let placedCondition = "berth.dev/Placed"
+
+    /// The pod condition by which Berth reports that a broken node affects the pod's gang.
+    package static let gangHealthyCondition = "berth.dev/GangHealthy"
 
     /// Why the API server would refuse the pods of a manifest. Nil for objects from a cluster, and for mistakes that do
     /// not prevent a useful plan.
@@ -113,7 +116,7 @@ extension KeptMembers {
         "status": .only([
             "phase": .everything, "nominatedNodeName": .everything, "containerStatuses": .shared(13, Self.allocations),
             "conditions": .picked(
-                by: "type", [ManifestObject.placedCondition, "PodResizePending"],
+                by: "type", [ManifestObject.placedCondition, ManifestObject.gangHealthyCondition, "PodResizePending"],
                 .whole("type", "status", "reason", "lastTransitionTime")),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,
         ]),

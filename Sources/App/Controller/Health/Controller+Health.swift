@@ -1,0 +1,88 @@
+import ControlLoop
+import KubernetesAPI
+import KubernetesClient
+import PlanReport
+import SchedulingModel
+
+/// The state of the controller's reports about health, and of its calls for the memory of faults.
+struct HealthReporting {
+    fileprivate var updates = HealthUpdates()
+    /// The task that writes conditions; nil if none is running.
+    fileprivate(set) var round: Task<Void, Never>?
+    /// The doubted signals that are in the log.
+    fileprivate var loggedSignals: Set<String> = []
+    var storeCall: Task<Void, Never>?
+    /// The last problem with the memory of faults that was logged.
+    var storeProblem: String?
+}
+
+extension Controller {
+    /// Shows what is broken in the metrics and the log. The leader also writes events and conditions.
+    func reportHealth(_ report: PlanReport) {
+        self.metrics.showHealth(report)
+        let doubted = report.doubtedSignals
+        let logged = exchange(&self.health.loggedSignals, with: Set(doubted.keys))
+        for (signal, nodes) in doubted.sorted(by: { $0.key < $1.key }) where !logged.contains(signal) {
+            self.journal.log(
+                .warning, "many nodes report one fault; the agent may be broken, so the nodes stay open",
+                [("signal", signal), ("nodes", String(nodes.count))])
+        }
+        guard self.loop.isLeader else { return self.health.updates = HealthUpdates() }
+        self.reporting.events += self.health.updates.dueEvents(report, self.cache, at: self.nowMillis)
+        self.writeGangConditions()
+    }
+
+    private func writeGangConditions() {
+        guard self.health.round == nil, self.loop.isLeader, !self.isStopping, let report = self.report else { return }
+        let due = self.health.updates.dueConditions(report, flagged: self.observer.reportedAsImpaired, self.cache)
+        guard !due.isEmpty else { return }
+        self.health.round = Task {
+            for condition in due where !self.isStopping { await self.write(condition) }
+            // The pause limits the writes for a flapping node, and the retries.
+            try? await Task.sleep(for: .seconds(1))
+            self.health.round = nil
+            self.writeGangConditions()
+        }
+    }
+
+    private func write(_ condition: HealthUpdates.Condition) async {
+        let path = ResourcePath.pod(condition.pod.namespace, condition.pod.name).subresource("status")
+        let patch = condition.patch(since: Timestamp.wholeSeconds(Timestamp.now()))
+        do throws(KubernetesError) {
+            try await self.client.fenced(by: self.election.fence).patch(path, .strategic, patch)
+            self.metrics.add(.actions, ["tell", "success"])
+        } catch {
+            let isFinal = [403, 404, 422].contains(error.status?.code)
+            if !isFinal { self.health.updates.forget(condition) }
+            self.metrics.add(.actions, ["tell", isFinal ? "rejected" : "unavailable"])
+        }
+    }
+}
+
+extension Metrics {
+    fileprivate func showHealth(_ report: PlanReport) {
+        var nodes: [[String]: Double] = [:]
+        for (_, health) in report.unhealthyNodes {
+            nodes[[health.state.rawValue, health.report?.signal ?? ""], default: 0] += 1
+        }
+        self.replace(.unhealthyNodes, by: nodes)
+        let doubted = report.doubtedSignals.map { ([$0.key], Double($0.value.count)) }
+        self.replace(.doubtedNodes, by: Dictionary(doubted) { $1 })
+        let gangs = report.impairedGangs.map {
+            (["\($0.gang)", $0.state.rawValue, "\($0.worst.node)"], Double($0.heldDevices))
+        }
+        self.replace(.impairedGangs, by: Dictionary(gangs) { $1 })
+    }
+}
+
+extension Metrics.Family {
+    static let unhealthyNodes = Self(
+        "berth_unhealthy_nodes", .gauge, labels: ["state", "signal"],
+        "Accelerator nodes that are not healthy, by state and by their most serious signal")
+    static let doubtedNodes = Self(
+        "berth_doubted_fault_nodes", .gauge, labels: ["signal"],
+        "Nodes with a fault that so many nodes report that Berth doubts the agent")
+    static let impairedGangs = Self(
+        "berth_impaired_gang_gpus", .gauge, labels: ["gang", "reason", "faulty_node"],
+        "GPUs that the working members of a gang hold, for each gang that a broken node affects")
+}

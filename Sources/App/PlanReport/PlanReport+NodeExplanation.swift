@@ -1,0 +1,80 @@
+import Primitives
+public import SchedulingModel
+
+extension PlanReport {
+    /// The node's name in `node/NAME`, as in kubectl. Nil for any other text, and for a pod or gang in a namespace
+    /// called `node`.
+    package func nodeName(in text: String) -> NodeName? {
+        let parts = text.split(separator: "/", maxSplits: 1)
+        guard parts.count == 2, ["node", "nodes", "no"].contains(parts[0].lowercased()),
+            self.subject(named: text) == nil
+        else { return nil }
+        return NodeName(String(parts[1]))
+    }
+
+    /// Describes a node's health, its past faults, what runs on it, and why it is kept although it is unused. Nil if
+    /// the plan does not have the node.
+    public func explanation(ofNode name: NodeName) -> String? {
+        guard let node = self.node(name) else { return nil }
+        var lines = ["Node \(name)"] + Self.health(of: node) + Self.history(of: node) + self.podTable(on: name)
+        for gang in self.impairedGangs where gang.members.contains(where: { $0.node == name }) {
+            lines += self.impairment(of: gang.gang, TableStyle())
+        }
+        if let kept = self.keptNodes.first(where: { $0.node == name }) {
+            lines += ["", "Unused, but not scaled down:"]
+            lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text)" }
+        }
+        return lines.map { $0 + "\n" }.joined()
+    }
+
+    private static func health(of node: NodeState) -> [String] {
+        let health = node.health
+        var columns = AlignedColumns()
+        let since = health.sinceSeconds.map { " since \(UTCCalendar.text(secondsSince1970: $0))" } ?? ""
+        columns.add("health", health.state.rawValue + since)
+        for report in node.healthFacts.reports {
+            columns.add("reports", report.text + (report.isDoubted ? " (doubted: too many nodes report it)" : ""))
+        }
+        if node.hasAccelerators { columns.add("GPU pods", Self.use(of: node)) }
+        if node.healthFacts.isDueForRepair { columns.add("repair", "Berth moves the node's pods away") }
+        return columns.lines(indentation: 2)
+    }
+
+    /// How Berth uses the node for new accelerator pods.
+    private static func use(of node: NodeState) -> String {
+        if node.isClosed { return node.health.state == .healthy ? "no new ones: the node is cordoned" : "no new ones" }
+        return switch node.faultRisk {
+        case .usual: "any"
+        case .repairedThisMonth: "large gangs last: repaired in the last 30 days"
+        case .repairedThisWeek: "small work first, large gangs last: repaired in the last 7 days"
+        case .repairedToday: "small work first, large gangs last: repaired in the last day"
+        case .unhealthy: "only those that fit on no healthy node"
+        }
+    }
+
+    private static func history(of node: NodeState) -> [String] {
+        guard !node.healthFacts.faults.isEmpty else { return [] }
+        var columns = AlignedColumns()
+        columns.add("FROM", "TO", "SIGNAL")
+        for fault in node.healthFacts.faults {
+            columns.add(
+                UTCCalendar.text(secondsSince1970: fault.startSeconds), fault.endSeconds.map(UTCCalendar.text) ?? "now",
+                fault.signal)
+        }
+        return ["", "Faults of this machine"] + columns.lines(indentation: 2)
+    }
+
+    private func podTable(on name: NodeName) -> [String] {
+        let pods = self.snapshot.pods.filter { $0.node == name && !$0.isDaemonOrStaticPod }
+        let title = ["", "\(AmountText.count(pods.count, "pod")) besides those of DaemonSets"]
+        guard !pods.isEmpty else { return title }
+        var columns = AlignedColumns()
+        columns.add("POD", "DEVICES", "GANG")
+        for pod in pods {
+            columns.add(
+                pod.key.description + (pod.isTerminating ? " (terminating)" : ""), String(pod.deviceCount),
+                self.topLevelGroup(of: pod.key)?.description ?? "-")
+        }
+        return title + columns.lines(indentation: 2)
+    }
+}

@@ -1,0 +1,28 @@
+import SchedulingModel
+
+extension ReasonText {
+    private static let namedUnhealthyNodes = 2
+
+    /// A suffix for the reason of a pod that lacks devices. It names unhealthy nodes that the pod could otherwise use,
+    /// because a shortage alone would hide the broken hardware.
+    func brokenHardware(_ pending: PendingPod) -> String {
+        let reasons: [ReasonCode] = [.nodeUnhealthy, .insufficientGPUs, .insufficientDevices, .topologyDomainTooSmall]
+        guard !self.unhealthyNodes.isEmpty, reasons.contains(pending.reason),
+            let pod = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0] })
+        else { return "" }
+        let constraints = pod.constraints
+        var named: [String] = []
+        for node in self.unhealthyNodes where !node.healthFacts.reports.isEmpty {
+            let lost = node.healthFacts.reports.first { report in
+                report.kind == .lostDevices && pod.deviceRequests.contains { $0.resource.rawValue == report.signal }
+            }
+            guard let report = pod.excludingReport(of: node) ?? lost, constraints.selects(node),
+                constraints.untoleratedTaint(of: node) == nil,
+                pod.claimsDevices || pod.deviceRequests.allSatisfy({ node.pool(for: $0.resource) != nil })
+            else { continue }
+            guard named.count < Self.namedUnhealthyNodes else { return named.joined() + "; more nodes are unhealthy" }
+            named.append("; node \(node.name) reports \(report.text)")
+        }
+        return named.joined()
+    }
+}

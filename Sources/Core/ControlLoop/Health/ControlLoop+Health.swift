@@ -1,0 +1,46 @@
+import SchedulingModel
+
+/// Every node passes through the `HealthTracker` before the rest of the loop sees it.
+extension ControlLoop {
+    /// Takes the result of `Output.faultStoreCall`, or a memory that was read in another way. The next `apply` uses it.
+    package mutating func receive(_ result: FaultStoreResult, atMillis time: Int64) {
+        self.advanceClock(toMillis: time)
+        self.health.finishStoreCall(result, nodes: self.nodes, self.now)
+    }
+
+    /// The report of the node whose fault causes an eviction; nil if the eviction has another cause.
+    package func fault(behind reason: EvictionReason) -> String? {
+        if case .interrupted(let node) = reason { return self.interrupted.fault(on: node, self.cluster) }
+        if case .gangMoves(_, let node) = reason { return self.interrupted.fault(on: node, self.cluster) }
+        return nil
+    }
+
+    /// - Returns: Whether the node has changed.
+    mutating func see(_ observed: NodeState, _ now: Instant) -> Bool {
+        let node = self.health.judge(observed, known: self.nodes[observed.name], now)
+        let isNews = self.cluster.take(node)
+        self.noteNode(node, now)
+        if isNews { self.kept.noteChange(of: node.name) }
+        return isNews
+    }
+
+    /// A full list with the health of its nodes completed.
+    mutating func judging(_ cluster: ObservedCluster, _ now: Instant) -> ObservedCluster {
+        var cluster = cluster
+        let listed = Set(cluster.nodes.map(\.name))
+        for node in self.nodes.values where !listed.contains(node.name) { self.health.remove(node, now) }
+        cluster.nodes = cluster.nodes.map {
+            self.health.judge($0, known: self.nodes[$0.name], isFirstList: !self.hasSynced, now)
+        }
+        return cluster
+    }
+
+    /// Updates the nodes whose health has changed with time or with other nodes, and stores the memory of faults.
+    mutating func reviewHealth(_ now: Instant) {
+        guard self.hasSynced else { return }
+        for name in self.health.takeStale(now) {
+            if let node = self.nodes[name], self.see(node, now) { self.outbox.requestCycle() }
+        }
+        if let call = self.health.takeStoreCall(isLeader: self.isLeader, now) { self.outbox.ask(call) }
+    }
+}

@@ -1,0 +1,59 @@
+/// A call to the object that stores the `FaultMemory`. The caller passes the result to `ControlLoop.receive`.
+package enum FaultStoreCall: Hashable, Sendable {
+    case read
+    case write(FaultMemory)
+}
+
+package enum FaultStoreResult: Hashable, Sendable {
+    /// The memory is empty if the object does not exist.
+    case read(FaultMemory)
+    case written
+    case failed
+}
+
+/// Decides when the `FaultMemory` is read and written. Every process reads it at its start. A new leader reads it again
+/// before its first write, so that it overwrites nothing that it does not know.
+struct FaultStore: Sendable {
+    private var isRead = false
+    private var isBusy = false
+    /// Whether the call in progress began before this process became the leader.
+    private var isOutdated = false
+    /// What the object holds, or will hold after the write in progress. Nil if unknown.
+    private var stored: FaultMemory?
+    private var hasChanges = false
+    private var pauseEnd = Instant.min
+
+    private static let pauseMillis: Int64 = 5000
+    private static let retryMillis: Int64 = 60_000
+
+    mutating func noteChange() { self.hasChanges = true }
+
+    mutating func takeOver() { (self.isRead, self.isOutdated, self.pauseEnd) = (false, self.isBusy, .min) }
+
+    /// When the next call is due; nil if none is needed, or one is in progress.
+    func deadline(isLeader: Bool) -> Instant? {
+        !self.isBusy && (!self.isRead || isLeader && self.hasChanges) ? self.pauseEnd : nil
+    }
+
+    /// - Precondition: The deadline has come.
+    mutating func call(for memory: FaultMemory) -> FaultStoreCall? {
+        guard self.isRead else {
+            self.isBusy = true
+            return .read
+        }
+        self.hasChanges = false
+        guard memory != self.stored else { return nil }
+        (self.stored, self.isBusy) = (memory, true)
+        return .write(memory)
+    }
+
+    mutating func finish(_ result: FaultStoreResult, _ now: Instant) {
+        self.isBusy = false
+        if exchange(&self.isOutdated, with: false) { return }
+        switch result {
+        case .read(let memory): (self.stored, self.isRead, self.hasChanges) = (memory, true, true)
+        case .written: self.pauseEnd = now + Self.pauseMillis
+        case .failed: (self.stored, self.hasChanges, self.pauseEnd) = (nil, true, now + Self.retryMillis)
+        }
+    }
+}

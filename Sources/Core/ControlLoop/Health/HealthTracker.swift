@@ -1,0 +1,205 @@
+import SchedulingModel
+
+/// Completes the health of each node with what one node alone cannot show: its machine's past faults, whether its
+/// signal is believable, and whether it is due for repair.
+///
+/// Protocol of use: 1. pass each new version of a node through `judge`; 2. pass the nodes of `takeStale` through it
+/// again.
+struct HealthTracker: Sendable {
+    private(set) var memory = FaultMemory()
+    private var store = FaultStore()
+    /// Nodes that are down or have a report.
+    private(set) var unhealthyNodes: Set<NodeName> = []
+
+    private var acceleratorNodes: Set<NodeName> = []
+    /// The accelerator nodes that have each signal of a failure.
+    private var nodesBySignal: [String: Set<NodeName>] = [:]
+    /// The signals that more nodes have than the limit allows.
+    private var doubted: Set<String> = []
+
+    /// Since when each node has had a fault without a break. Empty unless the policy repairs.
+    private var faultySince: [NodeName: Instant] = [:]
+    private var dueForRepair: Set<NodeName> = []
+    /// When the repairs of the last hour began, oldest first.
+    private var repairStarts: [Instant] = []
+
+    /// When each node must be judged again, even if it does not change.
+    private var reviews: [NodeName: Instant] = [:]
+    /// Not later than any time in `reviews`.
+    private var firstReview = Instant.max
+    private let configuration: ControlLoopConfiguration
+
+    /// The signal under which an unreachable node is remembered.
+    private static let unreachable = "Unreachable"
+    /// How long a fault must last before the repair begins. In this time, a broken agent shows itself on other nodes.
+    private static let repairDelayMillis: Int64 = 60_000
+    private static let hourMillis: Int64 = 3_600_000
+
+    init(_ configuration: ControlLoopConfiguration) { self.configuration = configuration }
+
+    private var policy: HealthPolicy { self.configuration.health }
+    private var limit: Int { self.policy.faultLimit(among: self.acceleratorNodes.count) }
+
+    // MARK: Nodes
+
+    /// - Parameters:
+    ///   - known: The node as it was judged last.
+    ///   - isFirstList: Whether this process has just started, and so does not know when a fault began.
+    /// - Complexity: Independent of the size of the cluster.
+    mutating func judge(_ node: NodeState, known: NodeState?, isFirstList: Bool = false, _ now: Instant) -> NodeState {
+        var node = node
+        if let known, known.providerID != node.providerID { self.remove(known, now) }
+        self.count(node)
+        node.healthFacts = HealthFacts(
+            reports: node.healthFacts.reports.map { report in
+                var report = report
+                report.isDoubted = report.kind.isFailure && self.doubted.contains(report.signal)
+                return report
+            })
+        self.reviews[node.name] = nil
+        guard self.acceleratorNodes.contains(node.name) else { return node }
+        if self.policy.remembersFaults { self.remember(&node, isFirstList: isFirstList, now) }
+        if self.policy.repairs { node.healthFacts.isDueForRepair = self.decideRepair(of: node, now) }
+        return node
+    }
+
+    mutating func remove(_ node: NodeState, _ now: Instant) {
+        self.unhealthyNodes.remove(node.name)
+        self.acceleratorNodes.remove(node.name)
+        self.note([], of: node.name)
+        (self.faultySince[node.name], self.reviews[node.name]) = (nil, nil)
+        self.dueForRepair.remove(node.name)
+        self.endFault(on: node.rememberedMachine, now)
+    }
+
+    /// The nodes whose judgement may have changed although they have not, sorted.
+    mutating func takeStale(_ now: Instant) -> [NodeName] {
+        var stale: Set<NodeName> = []
+        let doubted = Set(self.nodesBySignal.filter { $0.value.count > self.limit }.keys)
+        for signal in doubted.symmetricDifference(self.doubted) {
+            stale.formUnion(self.nodesBySignal[signal] ?? [])
+            guard doubted.contains(signal) else { continue }
+            self.memory.retract(signal, sinceSeconds: self.seconds(now - Self.hourMillis))
+            self.store.noteChange()
+        }
+        self.doubted = doubted
+        if self.firstReview <= now {
+            stale.formUnion(self.reviews.filter { $0.value <= now }.keys)
+            self.reviews = self.reviews.filter { $0.value > now }
+            self.firstReview = self.reviews.values.min() ?? .max
+        }
+        return stale.sorted()
+    }
+
+    /// When `takeStale` or `takeStoreCall` has a result.
+    func nextDeadline(isLeader: Bool) -> Instant? {
+        let call = self.policy.remembersFaults ? self.store.deadline(isLeader: isLeader) : nil
+        return [self.reviews.isEmpty ? nil : self.firstReview, call].compactMap(\.self).min()
+    }
+
+    private mutating func count(_ node: NodeState) {
+        if node.isDown || !node.healthFacts.reports.isEmpty {
+            self.unhealthyNodes.insert(node.name)
+        } else {
+            self.unhealthyNodes.remove(node.name)
+        }
+        // A node stays an accelerator node while its driver publishes nothing.
+        if node.hasAccelerators { self.acceleratorNodes.insert(node.name) }
+        self.note(self.acceleratorNodes.contains(node.name) ? Self.failureSignals(of: node) : [], of: node.name)
+    }
+
+    private mutating func note(_ signals: [String], of name: NodeName) {
+        for signal in Array(self.nodesBySignal.keys) where !signals.contains(signal) {
+            self.nodesBySignal[signal]?.remove(name)
+            if self.nodesBySignal[signal]?.isEmpty == true { self.nodesBySignal[signal] = nil }
+        }
+        for signal in signals { self.nodesBySignal[signal, default: []].insert(name) }
+    }
+
+    /// The signals which show that the machine is broken, most serious first. An unreachable node does not count if it
+    /// is also cordoned, interrupted or scaled down, because it was then probably shut down on purpose.
+    private static func failureSignals(of node: NodeState) -> [String] {
+        let reports = node.healthFacts.reports.filter(\.kind.isFailure).sorted { $0.kind > $1.kind }
+        let isDead =
+            node.health.state == .unreachable && !node.taints.contains { $0.isCondition && !$0.marksNodeDown }
+        return reports.map(\.signal) + (isDead ? [Self.unreachable] : [])
+    }
+
+    private mutating func review(_ name: NodeName, at time: Instant) {
+        self.reviews[name] = min(time, self.reviews[name] ?? .max)
+        self.firstReview = min(time, self.firstReview)
+    }
+
+    private func seconds(_ time: Instant) -> Int64 { self.configuration.wallTime(at: time).seconds }
+
+    // MARK: Memory
+
+    private mutating func remember(_ node: inout NodeState, isFirstList: Bool, _ now: Instant) {
+        let signals = Self.failureSignals(of: node)
+        guard !signals.isEmpty || !self.memory.faultsByMachine.isEmpty else { return }
+        let machine = node.rememberedMachine
+        let before = self.memory[machine]
+        if signals.isEmpty, !node.isDown {
+            self.endFault(on: machine, now)
+        } else if !self.memory.isBroken(machine), let signal = signals.first(where: { !self.doubted.contains($0) }) {
+            self.memory.begin(signal, on: machine, atSeconds: self.seconds(now))
+            self.store.noteChange()
+        }
+        let (risk, until) = self.memory.risk(of: machine, atSeconds: self.seconds(now))
+        node.healthFacts.rememberedRisk = risk
+        if risk != .usual { node.healthFacts.faults = isFirstList && !signals.isEmpty ? before : self.memory[machine] }
+        if let until { self.review(node.name, at: self.configuration.instant(at: WallTime(seconds: until))) }
+    }
+
+    private mutating func endFault(on machine: MachineID, _ now: Instant) {
+        guard self.memory.isBroken(machine) else { return }
+        self.memory.end(on: machine, atSeconds: self.seconds(now))
+        self.store.noteChange()
+    }
+
+    mutating func takeOver() { self.store.takeOver() }
+
+    mutating func takeStoreCall(isLeader: Bool, _ now: Instant) -> FaultStoreCall? {
+        guard self.policy.remembersFaults, let due = self.store.deadline(isLeader: isLeader), due <= now else {
+            return nil
+        }
+        self.memory.prune(atSeconds: self.seconds(now))
+        return self.store.call(for: self.memory)
+    }
+
+    /// - Parameter nodes: All nodes; empty before the first list.
+    mutating func finishStoreCall(_ result: FaultStoreResult, nodes: [NodeName: NodeState], _ now: Instant) {
+        self.store.finish(result, now)
+        guard case .read(let stored) = result, !stored.faultsByMachine.isEmpty else { return }
+        self.memory.merge(stored)
+        guard !nodes.isEmpty else { return }
+        var absent = Set(stored.faultsByMachine.keys)
+        for node in nodes.values where absent.remove(node.rememberedMachine) != nil { self.review(node.name, at: now) }
+        for machine in absent { self.endFault(on: machine, now) }
+    }
+
+    // MARK: Repair
+
+    private mutating func decideRepair(of node: NodeState, _ now: Instant) -> Bool {
+        guard node.closingReport?.kind.isFailure == true, !node.refusesDisruption else {
+            self.faultySince[node.name] = nil
+            self.dueForRepair.remove(node.name)
+            return false
+        }
+        if self.dueForRepair.contains(node.name) { return true }
+        let since = self.faultySince[node.name] ?? now
+        self.faultySince[node.name] = since
+        self.repairStarts.removeAll { $0 + Self.hourMillis <= now }
+        var start = since + Self.repairDelayMillis
+        if self.repairStarts.count >= self.limit, let oldest = self.repairStarts.first {
+            start = max(start, oldest + Self.hourMillis)
+        }
+        guard start <= now else {
+            self.review(node.name, at: start)
+            return false
+        }
+        self.repairStarts.append(now)
+        self.dueForRepair.insert(node.name)
+        return true
+    }
+}

@@ -1,0 +1,55 @@
+import SchedulingModel
+
+/// Orders the nodes for accelerator pods by their risk of a fault.
+///
+/// A fault interrupts a whole gang, so its cost grows with the gang. Small work therefore gets the recently repaired
+/// nodes first, and large gangs get them last. Unhealthy nodes are the last choice for all.
+struct RiskTiers: Sendable {
+    /// Work with at most this many devices is small.
+    static let smallDeviceCount = 8
+
+    private var riskByNode: [FaultRisk]
+    /// For each risk below `unhealthy`, the nodes whose risk is not higher. Empty if all nodes have the usual risk.
+    private var atMost: [NodeBitset] = []
+    /// The healthy nodes that were repaired in the last week; nil if there are none.
+    private(set) var recentlyRepaired: NodeBitset?
+
+    init(_ nodes: [NodeState]) {
+        self.riskByNode = nodes.indices.map { nodes[$0].faultRisk }
+        self.index()
+    }
+
+    var isEmpty: Bool { self.atMost.isEmpty }
+
+    /// The nodes that are not unhealthy; nil if no node has a higher risk than usual.
+    var healthy: NodeBitset? { self.atMost.last }
+
+    func risk(of node: Int) -> FaultRisk { self.riskByNode[node] }
+
+    /// The sets of nodes to try for a gang, best first. Each comes with the highest risk that it contains.
+    func choices(forDevices count: Int) -> [(nodes: NodeBitset, risk: FaultRisk)] {
+        let all = zip(self.atMost, FaultRisk.allCases).map { (nodes: $0, risk: $1) }
+        guard count <= Self.smallDeviceCount else { return all }
+        return (self.recentlyRepaired.map { [($0, .repairedToday)] } ?? []) + all.suffix(1)
+    }
+
+    /// - Complexity: O(1) if the node's risk is unchanged, otherwise O(*n*).
+    mutating func update(_ node: Int, to risk: FaultRisk) {
+        guard self.riskByNode[node] != risk else { return }
+        self.riskByNode[node] = risk
+        self.index()
+    }
+
+    private mutating func index() {
+        let risks = self.riskByNode
+        (self.atMost, self.recentlyRepaired) = ([], nil)
+        guard risks.contains(where: { $0 != .usual }) else { return }
+        self.atMost = FaultRisk.allCases.dropLast().map { most in
+            NodeBitset(capacity: risks.count) { risks[$0] <= most }
+        }
+        let repaired = NodeBitset(capacity: risks.count) {
+            risks[$0] == .repairedThisWeek || risks[$0] == .repairedToday
+        }
+        if !repaired.isEmpty { self.recentlyRepaired = repaired }
+    }
+}

@@ -1,0 +1,108 @@
+import ClusterImport
+import ControlLoop
+import KubernetesAPI
+import SchedulingModel
+import Testing
+
+@Suite("Health signals of nodes")
+struct HealthImportTests {
+    private static func settings(_ health: String) -> (configuration: BerthConfiguration, findings: [Finding]) {
+        BerthConfiguration.read(
+            "{apiVersion: berth.dev/v1alpha1, kind: BerthConfiguration, health: {\(health)}}", file: "c")
+    }
+
+    private static func health(
+        condition: String = "", label: String = "", gpus: Int = 8, settings: String = ""
+    ) throws -> NodeHealth {
+        let text = """
+            apiVersion: v1
+            kind: Node
+            metadata: {name: a, labels: {\(label)}}
+            status:
+              capacity: {pods: 110, nvidia.com/gpu: 8}
+              allocatable: {pods: 110, nvidia.com/gpu: \(gpus)}
+              conditions: [\(condition)]
+            """
+        let (configuration, findings) = self.settings(settings)
+        #expect(findings.isEmpty)
+        let objects = ManifestReader.read(Array(text.utf8), file: "n").objects
+        return try #require(ClusterImporter(configuration: configuration).importCluster(objects).snapshot.nodes.first)
+            .health
+    }
+
+    @Test(
+        "conditions",
+        arguments: [
+            ("AcceleratedHardwareReady", "False", NodeHealth.State.faulty),
+            ("AcceleratedHardwareReady", "True", .healthy),
+            ("AcceleratedHardwareReady", "Unknown", .healthy), ("GPUMissing", "True", .faulty),
+            ("GpuNvlinkWatch", "True", .faulty), ("GpuNvlinkWatch", "False", .healthy), ("GpuIdle", "True", .healthy),
+            ("MaintenancePlanned", "True", .degraded), ("Drained", "True", .maintenance), ("Ready", "False", .notReady),
+        ])
+    func conditions(type: String, status: String, state: NodeHealth.State) throws {
+        #expect(try Self.health(condition: "{type: \(type), status: '\(status)'}").state == state)
+    }
+
+    @Test(
+        "labels",
+        arguments: [
+            ("nvidia.com/gpu-driver-upgrade-state: upgrade-required", NodeHealth.State.degraded),
+            ("nvidia.com/gpu-driver-upgrade-state: upgrade-done", .healthy),
+            ("sagemaker.amazonaws.com/node-health-status: Schedulable", .healthy),
+            ("dgxc.nvidia.com/nvsentinel-state: draining", .faulty),
+            ("autopilot.ibm.com/gpuhealth: TESTING", .maintenance),
+        ])
+    func labels(label: String, state: NodeHealth.State) throws { #expect(try Self.health(label: label).state == state) }
+
+    @Test("a node that lost a GPU is degraded")
+    func lostDevice() throws {
+        let health = try Self.health(gpus: 7)
+        #expect(health.state == .degraded)
+        #expect(health.report?.text == "1 of its 8 nvidia.com/gpu as unhealthy")
+    }
+
+    @Test("an agent's reason is kept, without control characters")
+    func reason() throws {
+        let health = try Self.health(condition: #"{type: KernelReady, status: 'False', reason: "Soft\e[2JLockup\n"}"#)
+        #expect(health.report?.text == "KernelReady=False (Soft?[2JLockup?)")
+    }
+
+    @Test(
+        "users add, change and turn off signals",
+        arguments: [
+            ("signals: [{condition: Mine}]", "Mine", NodeHealth.State.faulty),
+            ("signals: [{condition: Mine, status: False}]", "Mine", .healthy),
+            ("signals: [{condition: GPUMissing, effect: avoid}]", "GPUMissing", .degraded),
+            ("signals: [{condition: 'GPU*', effect: ignore}]", "GPUMissing", .healthy),
+            ("builtInSignals: false", "GPUMissing", .healthy),
+        ])
+    func configured(settings: String, type: String, state: NodeHealth.State) throws {
+        #expect(try Self.health(condition: "{type: \(type), status: 'True'}", settings: settings).state == state)
+    }
+
+    @Test(
+        "a mistaken setting is reported and not used",
+        arguments: [
+            "signals: [{condition: A, effect: evict}]", "signals: [{condition: A, status: maybe}]", "signals: [{}]",
+            "signals: [{label: a, values: []}]", "faultLimitPercent: 101", "repairs: true",
+        ])
+    func mistakes(text: String) {
+        let (configuration, findings) = Self.settings(text)
+        #expect(!findings.isEmpty)
+        #expect(configuration == BerthConfiguration())
+    }
+
+    @Test("the stored memory is read back, without the lines that make no sense")
+    func memory() {
+        let faults = [
+            MachineFault(signal: "A", startSeconds: 1_000_000, endSeconds: 1_000_500),
+            MachineFault(signal: "B", startSeconds: 2_000_000),
+        ]
+        let memory = FaultMemory([MachineID("i-1"): faults])
+        var object = FaultMemoryObject.json(memory, name: "faults", namespace: "berth-system")
+        let lines = object[path: ["data", "faults"]]?.string ?? ""
+        object[path: ["data", "faults"]] = .string("i-2 A yesterday -\ni-3 A 2026-01-01T00:00:00Z soon\nx\n" + lines)
+        let read = ManifestReader.read(object.bytes, file: "m").objects
+        #expect(read.filter(FaultMemoryObject.isMemory).map { FaultMemoryObject.memory($0.value) } == [memory])
+    }
+}
