@@ -14,7 +14,7 @@ extension Auditor {
             case .release(_, let assignment), .bind(_, let assignment):
                 guard pod.state.node == nil, pod.pinnedNode == nil, planned?.node != assignment.node else { continue }
                 let node = snapshot.nodeIndex(of: assignment.node).map { snapshot.nodes[$0] }
-                guard let node, !node.taints.contains(where: \.isHard) else { continue }
+                guard let node, !node.taints.contains(where: \.isHard), node.closingReport == nil else { continue }
                 self.report(
                     "\(pod.state.key) may still come to \(node.name), where its capacity counts as free, at \(now)")
             case .evict:

@@ -20,7 +20,7 @@ extension Auditor {
         let seen = snapshot.nodes.filter { node in
             node.labels[NodePool.label] == purchase.pool
                 && node.machine.flatMap { cloud.instances[$0]?.offering } == purchase.offering && node.taints.isEmpty
-                && !(node.devicePools.isEmpty && node.claimableDevices == nil)
+                && node.closingReport == nil && !(node.devicePools.isEmpty && node.claimableDevices == nil)
         }
         let isSettled = seen.contains { node in
             node.machine.flatMap { cloud.instances[$0] }.map { $0.bornMillis <= time } ?? false

@@ -23,6 +23,8 @@ struct Auditor {
     var removedClaims: Set<String> = []
     /// Machines of `removedClaims` that Berth has not yet recorded in a launch claim again.
     var forgottenMachines: Set<MachineID> = []
+    /// Since when each stalled gang has been missing from the leader's plan.
+    var unreportedSince: [PodGroupKey: Int64] = [:]
     var refusals = RefusalRecord()
     /// The times of recent calls, by process and object.
     var callTimes: [String: [Int64]] = [:]
@@ -48,6 +50,7 @@ struct Auditor {
         self.checkPreemptions(actions, of: replica, atMillis: now)
         self.checkMoves(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
+        self.checkFaults(actions, of: replica, atMillis: now)
         self.checkJobs(actions, of: replica, atMillis: now)
         for key in gangs.sorted() {
             guard let group = replica.view.groups[key] else { continue }

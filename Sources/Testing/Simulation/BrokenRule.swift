@@ -14,6 +14,10 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case keepsRequests
     /// ResourceClaims get the first devices of their node, even if those devices are allocated to other pods.
     case takesDevicesOfOthers
+    /// Berth does not see the faults that nodes report.
+    case ignoresFaults
+    /// Berth's plans do not name the gangs that a dead node stalls.
+    case hidesStalledGangs
 
     /// The extender loses its plan when it is asked about another pod.
     case forgetsPlanWhenAsked
@@ -26,6 +30,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .forgetsRefusals: (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = (0, 0)
         case .keepsIdleNodes: configuration.idleMillis = Self.neverMillis
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break
+        case .ignoresFaults, .hidesStalledGangs: break
         }
     }
 }

@@ -20,6 +20,8 @@ public struct ChaosOptions: Hashable, Sendable {
     public var nodesFallShort: Bool?
     /// Whether DaemonSets run pods on all nodes. Nil to let the seed decide.
     public var hasDaemonSets: Bool?
+    /// Whether nodes report faults, conditions flap, kubelets die and agents break. Nil to let the seed decide.
+    public var hasBrokenHardware: Bool?
     /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.
     public var brokenRule: BrokenRule?
 

@@ -14,6 +14,7 @@ extension ChaosWorld {
             { $0.writeStatus() }, { $0.addRivals() }, { $0.addRivals() },
         ]
         if self.deviceAllocator != nil { disturbances += [{ $0.republishDevices() }, { $0.republishDevices() }] }
+        if self.hasBrokenHardware { disturbances += Self.healthDisturbances }
         if !self.daemonSets.isEmpty { disturbances += [{ $0.changeDaemonSets() }, { $0.changeDaemonSets() }] }
         if !self.cloud.pools.isEmpty {
             disturbances += [{ $0.changeCapacity() }, { $0.interruptMachine() }, { $0.removeClaim() }]

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// Faults of nodes, and their recovery.
 extension ChaosWorld {
-    private mutating func anyNode() -> NodeState? {
+    mutating func anyNode() -> NodeState? {
         let names = self.store.nodes.keys.sorted()
         return names.isEmpty ? nil : self.store.nodes[self.generator.pick(names)]
     }

@@ -60,6 +60,7 @@ extension ChaosWorld {
     mutating func apply(_ events: [Event], to index: Int) {
         let time = self.now + self.replicas[index].clockOffset
         let placed = self.replicas[index].loop.placements?.cycle
+        let events = self.options.brokenRule == .ignoresFaults ? events.map(\.withoutHealthReports) : events
         let output = self.replicas[index].loop.step(events, atMillis: time)
         let (actions, poolActions) = (output.actions, output.poolActions)
         if self.replicas[index].loop.placements?.cycle != placed {
@@ -67,6 +68,9 @@ extension ChaosWorld {
         }
         for cleanup in output.cleanups {
             self.after(1...100, .cleanUp(index, generation: self.replicas[index].generation, cleanup))
+        }
+        if self.hasBrokenHardware, let call = output.faultStoreCall {
+            self.after(1...100, .health(.storeFaults(index, generation: self.replicas[index].generation, call)))
         }
         self.replicas[index].forgetNotices()
         self.publishToExtender(of: index)
@@ -103,7 +107,7 @@ extension ChaosWorld {
     }
 
     mutating func scheduleWake(_ index: Int) {
-        guard let deadline = self.replicas[index].loop.nextDeadlineMillis, deadline < BrokenRule.neverMillis else {
+        guard let deadline = self.deadline(of: index), deadline < BrokenRule.neverMillis else {
             return
         }
         let time = max(self.now, deadline - self.replicas[index].clockOffset)

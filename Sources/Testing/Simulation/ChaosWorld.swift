@@ -57,6 +57,7 @@ struct ChaosWorld {
         case cleanUp(Int, generation: Int, Cleanup)
         /// A driver publishes the devices of a node.
         case publish(NodeName, [String])
+        case health(HealthStep)
         case disturb
         case elect
         case restart(Int)
@@ -69,6 +70,7 @@ struct ChaosWorld {
     /// Whether bought nodes offer less than Berth's configuration promises.
     let nodesFallShort: Bool
     let hasDaemonSets: Bool
+    let hasBrokenHardware: Bool
     var generator: SeededGenerator
     var now: Int64 = 0
     var queue = EventQueue<Step>()
@@ -82,6 +84,8 @@ struct ChaosWorld {
     var daemonSets: [SimulatedDaemonSet] = []
     /// The original hardware of the nodes that are not bought.
     var hardware: [NodeName: Hardware] = [:]
+    /// What the object with Berth's memory of faults holds.
+    var storedFaults = FaultMemory()
     var auditor = Auditor()
     var faults: [String: Int] = [:]
     var trace: [String] = []
@@ -108,6 +112,7 @@ struct ChaosWorld {
         self.options = options
         self.nodesFallShort = options.nodesFallShort ?? (seed % 3 == 0)
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
+        self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
         self.generator = SeededGenerator(seed: seed)
     }
 
@@ -118,7 +123,7 @@ struct ChaosWorld {
         self.build()
         var stepCount = 0
         while let next = self.queue.popNext() {
-            if case .wake(let replica, _) = next.step, self.replicas[replica].loop.nextDeadlineMillis == nil {
+            if case .wake(let replica, _) = next.step, self.deadline(of: replica) == nil {
                 // The loop has no deadline any more. A new deadline schedules its own `wake` step.
                 self.replicas[replica].wakeAtMillis = nil
                 continue
@@ -134,6 +139,7 @@ struct ChaosWorld {
             self.spreadChanges()
             self.wakeAutoscaler()
             self.auditor.checkWaitingClaims(self)
+            if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
             if let finding = self.auditor.finding { return finding }
         }
         return self.auditor.finalFinding(of: self)
@@ -173,6 +179,7 @@ struct ChaosWorld {
         case .freeDeviceClaims(let uid): self.freeDeviceClaims(of: uid)
         case .cleanUp(let replica, let generation, let cleanup): self.perform(cleanup, by: replica, generation)
         case .publish(let node, let devices): self.publish(node, devices)
+        case .health(let step): self.perform(step)
         case .disturb: self.disturb()
         case .elect: self.elect()
         case .restart(let replica): self.restart(replica)

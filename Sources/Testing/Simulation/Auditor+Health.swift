@@ -1,0 +1,47 @@
+import ControlLoop
+import SchedulingModel
+
+/// Checks that Berth keeps work off broken nodes, and reports the gangs that they stall.
+extension Auditor {
+    /// The longest time for which a stalled gang may go unreported. Analyses may be delayed or lost several times.
+    private static let silenceMillis: Int64 = 20_000
+
+    /// Reports a pod with devices that is released or bound to a node whose fault the replica has seen. That is only
+    /// allowed if so many nodes report the same signal that their agent is probably broken.
+    mutating func checkFaults(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
+        for action in actions {
+            switch action.kind {
+            case .release(let target, let assignment), .bind(let target, let assignment):
+                guard replica.pod(target.key)?.state.usesDevices == true,
+                    let signal = replica.view.nodes[assignment.node]?.healthFacts.reports.first?.signal
+                else { continue }
+                let count = replica.view.nodes.values.count { $0.healthFacts.reports.first?.signal == signal }
+                if count <= 3 {
+                    self.report("\(target.key) goes to \(assignment.node), which reports \(signal), at \(now)")
+                }
+            case .evict, .nominate, .read: break
+            }
+        }
+    }
+
+    /// Reports a gang that a dead node keeps below its minimum, if the leader's plan does not name it for too long.
+    mutating func checkStalledGangs(_ world: ChaosWorld) {
+        let since = exchange(&self.unreportedSince, with: [:])
+        guard let replica = world.leaseHolder.map({ world.replicas[$0] }), replica.loop.isLeader else { return }
+        let reported = world.options.brokenRule == .hidesStalledGangs ? [] : replica.loop.published?.impairedGangs ?? []
+        let dead = Set(replica.view.nodes.values.filter { $0.taints.contains(.notReady) }.map(\.name))
+        guard !dead.isEmpty else { return }
+        for group in replica.view.groups.values.sorted(by: { $0.key < $1.key }) {
+            let members = replica.view.pods.values.map(\.state).filter { $0.group == group.key }
+            let lost = Set(members.filter { $0.node.map(dead.contains) ?? false }.map(\.key))
+            guard !lost.isEmpty,
+                members.count(where: { !$0.isTerminating && !lost.contains($0.key) }) < group.minMember,
+                !reported.contains(where: { $0.gang == group.key && $0.state == .stalled })
+            else { continue }
+            self.unreportedSince[group.key] = since[group.key] ?? world.now
+            if let start = since[group.key], world.now - start > Self.silenceMillis {
+                self.report("gang \(group.key) has been stalled since \(start), and no plan says so at \(world.now)")
+            }
+        }
+    }
+}

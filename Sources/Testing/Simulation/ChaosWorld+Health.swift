@@ -1,0 +1,111 @@
+import ControlLoop
+import SchedulingModel
+
+/// Broken hardware, the agents that report it, and the object in which Berth remembers it.
+extension ChaosWorld {
+    enum HealthStep {
+        /// A flapping condition changes, and then changes this many more times.
+        case flap(NodeName, left: Int)
+        /// Kubernetes deletes the pods of a node that is still unreachable.
+        case evictUnreachable(NodeName)
+        case storeFaults(Int, generation: Int, FaultStoreCall)
+    }
+
+    private static let unreachable = Taint(key: Taint.unreachableKey, effect: .noExecute)
+
+    static var healthDisturbances: [(inout ChaosWorld) -> Void] {
+        [
+            { $0.breakHardware() }, { $0.breakHardware() }, { $0.startFlapping() }, { $0.killKubelet() },
+            { $0.killKubelet() }, { $0.breakAgent() },
+        ]
+    }
+
+    mutating func perform(_ step: HealthStep) {
+        switch step {
+        case .flap(let name, let left):
+            guard !self.isHealing else { return }
+            self.report(left % 2 == 1 ? "IBLinkFlapping" : nil, on: name)
+            if left > 0 { self.after(50...3000, .health(.flap(name, left: left - 1))) }
+        case .evictUnreachable(let name):
+            guard self.store.nodes[name]?.taints.contains(Self.unreachable) == true else { return }
+            for pod in self.store.pods(on: name) where !pod.state.isDaemonOrStaticPod {
+                _ = self.store.delete(pod.key, uid: nil)
+            }
+        case .storeFaults(let index, let generation, let call): self.answer(call, of: index, generation)
+        }
+    }
+
+    // MARK: Faults
+
+    private mutating func report(_ signal: String?, on name: NodeName) {
+        guard var node = self.store.nodes[name] else { return }
+        self.note("\(name) reports \(signal ?? "no fault")")
+        node.healthFacts.reports = signal.map { [HealthReport(.fault, signal: $0, text: "\($0)=True")] } ?? []
+        self.store.put(node)
+    }
+
+    private mutating func breakHardware() {
+        guard let node = self.anyNode() else { return }
+        self.count("hardware fault")
+        self.report("XIDErrors", on: node.name)
+        self.after(5000...120_000, .healNode(node.name))
+    }
+
+    private mutating func startFlapping() {
+        guard let node = self.anyNode() else { return }
+        self.count("flapping condition")
+        self.perform(HealthStep.flap(node.name, left: 9))
+    }
+
+    private mutating func killKubelet() {
+        guard var node = self.anyNode(), !node.isDown else { return }
+        self.count("dead kubelet")
+        self.note("the kubelet of \(node.name) dies")
+        // The simulated kubelets stop at the first taint.
+        node.taints += [.notReady, Self.unreachable]
+        self.store.put(node)
+        self.after(1000...20_000, .health(.evictUnreachable(node.name)))
+        self.after(30_000...150_000, .healNode(node.name))
+    }
+
+    private mutating func breakAgent() {
+        self.count("agent that reports a fault on every node")
+        for name in self.store.nodes.keys.sorted() {
+            self.report("GPUMissing", on: name)
+            self.after(20_000...40_000, .healNode(name))
+        }
+    }
+
+    // MARK: Berth
+
+    private mutating func answer(_ call: FaultStoreCall, of index: Int, _ generation: Int) {
+        guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
+        var result = FaultStoreResult.failed
+        if self.isHealing || !self.generator.once(in: self.options.callFaultOdds) {
+            switch call {
+            case .read: result = .read(self.storedFaults)
+            case .write(let memory): (self.storedFaults, result) = (memory, .written)
+            }
+        }
+        let time = self.now + self.replicas[index].clockOffset
+        self.replicas[index].loop.receive(result, atMillis: time)
+        self.apply(.tick, to: index)
+    }
+
+    /// The replica's next deadline. A run does not wait for the day on which a repaired node's risk falls.
+    func deadline(of index: Int) -> Int64? {
+        let horizon = self.now + self.replicas[index].clockOffset + 12 * 3_600_000
+        return self.replicas[index].loop.nextDeadlineMillis.flatMap {
+            self.hasBrokenHardware && $0 > horizon ? nil : $0
+        }
+    }
+}
+
+extension Event {
+    /// The event as a Berth that reads no health signals would get it.
+    var withoutHealthReports: Event {
+        guard case .nodeChanged(var node) = self else { return self }
+        node.healthFacts.reports = []
+        return .nodeChanged(node)
+    }
+}

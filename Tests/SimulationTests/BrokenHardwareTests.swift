@@ -1,0 +1,23 @@
+import Simulation
+import TestSupport
+import Testing
+
+@Suite("Simulated worlds with broken hardware", .longCalculation)
+struct BrokenHardwareTests {
+    private static func run(_ seed: UInt64, breaking rule: BrokenRule? = nil) -> ChaosOutcome {
+        var options = ChaosOptions()
+        options.hasBrokenHardware = true
+        options.brokenRule = rule
+        return ChaosRun.run(seed: seed, options: options)
+    }
+
+    @Test("every rule holds", arguments: Sample.first(2, of: UInt64(1)...30))
+    func holds(seed: UInt64) { #expect(Self.run(seed).finding == nil) }
+
+    @Test(
+        "the auditor finds work on a faulty node, and a stalled gang that is not reported", .allSeedsOnly,
+        arguments: [(BrokenRule.ignoresFaults, "which reports"), (.hidesStalledGangs, "no plan says so")])
+    func finds(rule: BrokenRule, words: String) {
+        #expect((UInt64(1)...40).contains { Self.run($0, breaking: rule).finding?.contains(words) == true })
+    }
+}
