@@ -12,8 +12,9 @@ import sys
 import tempfile
 import time
 
+from broken_nodes import BrokenNodePlays
 from deployed_controller import NAMESPACE, try_chart
-from gang_story import GATE, JOBS, PODS, Story
+from gang_story import GATE, JOBS, PODS
 from real_plane import RealPlane
 from simulated_kubelets import MERGE, node
 
@@ -21,7 +22,7 @@ from simulated_kubelets import MERGE, node
 REPLACING_SECONDS = 40
 
 
-class Plays(Story):
+class Plays(BrokenNodePlays):
     def storm(self, name, disturb=lambda: None, gangs=10, **options):
         """Gangs for more nodes than there are, in bursts of ordinary pods."""
         jobs = []
@@ -253,7 +254,7 @@ class Plays(Story):
 
 
 PLAYS = ["bursts", "backlog", "kills", "pauses", "own_bindings", "preemption", "budget", "lost_node",
-           "bare_pods", "quota", "admission", "broken_kind", "server", "extender"]
+           "bare_pods", "quota", "admission", "broken_kind", "server", "dead_kubelet", "reported_faults", "extender"]
 
 
 def main():

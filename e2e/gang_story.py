@@ -32,13 +32,15 @@ class Story:
     # MARK: Workloads
 
     def job(self, name, size, *, namespace="default", seconds=3, gpus=8, cpu=90, priority=None, scheduler=None,
-            gated=True, survives=True):
-        """A gang as examples/gang-job.yaml has it."""
+            gated=True, survives=True, has_policy=True, tolerations=()):
+        """A gang as examples/gang-job.yaml has it. A podFailurePolicy lets it survive any number of evictions."""
         amounts = {"cpu": str(cpu), "nvidia.com/gpu": str(gpus)}
         spec = {"restartPolicy": "Never", "terminationGracePeriodSeconds": 1,
                 "containers": [{"name": "main", "image": "none", "resources": {"requests": amounts, "limits": amounts}}]}
         if gated:
             spec["schedulingGates"] = [{"name": GATE}]
+        if tolerations:
+            spec["tolerations"] = tolerations
         if priority:
             spec["priorityClassName"] = priority
         if scheduler:
@@ -48,7 +50,9 @@ class Story:
                "template": {"metadata": {"annotations": annotations}, "spec": spec}}
         if survives:
             ignored = {"action": "Ignore", "onPodConditions": [{"type": "DisruptionTarget"}]}
-            job |= {"backoffLimitPerIndex": 3, "maxFailedIndexes": 0, "podFailurePolicy": {"rules": [ignored]}}
+            job |= {"backoffLimitPerIndex": 3, "maxFailedIndexes": 0}
+            if has_policy:
+                job["podFailurePolicy"] = {"rules": [ignored]}
         self.kubelets.gangs[name] = size
         self.plane.call("POST", JOBS.format(namespace), {"metadata": {"name": name}, "spec": job})
         return name

@@ -68,8 +68,9 @@ for path, document in objects:
         rules = document["spec"].get("podFailurePolicy", {}).get("rules", [])
         first = rules[0] if rules else {}
         types = {condition["type"] for condition in first.get("onPodConditions", [])}
-        if first.get("action") != "Ignore" or "DisruptionTarget" not in types:
-            fail(path, document, "evictions count as failures: its podFailurePolicy does not ignore DisruptionTarget")
+        ignores = first.get("action") == "Ignore" and "DisruptionTarget" in types
+        if not ignores and not document["spec"].get("backoffLimitPerIndex"):
+            fail(path, document, "evictions end it: it has no backoffLimitPerIndex, and does not ignore DisruptionTarget")
 print(f"{checked} objects checked against Kubernetes {versions}, {failed} wrong")
 sys.exit(1 if failed else 0)
 PYTHON

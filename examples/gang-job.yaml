@@ -6,14 +6,10 @@ spec:
   completionMode: Indexed
   completions: 2
   parallelism: 2
-  # Each index is counted on its own: a pod that is evicted is replaced after 10 seconds, not after up to 10 minutes.
-  backoffLimitPerIndex: 3
+  # Each member may be evicted or fail 10 times, and is first replaced after 10 seconds. There is no podFailurePolicy:
+  # with one, a pod on a dead node would get no successor. See docs/guides/when-a-node-breaks.md.
+  backoffLimitPerIndex: 10
   maxFailedIndexes: 0
-  # Evictions are no failures.
-  podFailurePolicy:
-    rules:
-    - action: Ignore
-      onPodConditions: [{type: DisruptionTarget}]
   template:
     spec:
       restartPolicy: Never
