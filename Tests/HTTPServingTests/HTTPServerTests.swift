@@ -189,25 +189,6 @@ struct HTTPServerTests {
 
     private static let get = "GET / HTTP/1.1\r\nHost: a\r\n"
 
-    @Test("a client above the limit of connections waits until another one ends")
-    func connectionLimit() async throws {
-        try await Serving.run(
-            { $0.connectionLimit = 1 }, handler: { Self.echo($0) },
-            onPort: { port in
-                try await offThePool {
-                    let first = try RawConnection(port: port)
-                    try first.send("\(Self.get)\r\n")
-                    #expect(try first.receive(until: "\r\n\r\n0").hasPrefix("HTTP/1.1 200"))
-                    let second = try RawConnection(port: port)
-                    try second.send("\(Self.get)Connection: close\r\n\r\n")
-                    #expect(!second.hasNews(within: 300))
-                    first.close()
-                    #expect(try second.receive(until: "\r\n\r\n0").hasPrefix("HTTP/1.1 200"))
-                    second.close()
-                }
-            })
-    }
-
     @Test("a client that stops in the middle of its request is disconnected, and others are served in the meantime")
     func slowClient() async throws {
         try await Serving.run(

@@ -1,5 +1,6 @@
 import CMicroHTTPD
 import Glibc
+import Synchronization
 
 /// A running libmicrohttpd server. Its thread reads and writes all connections, and passes each request to an
 /// `Exchange`.
@@ -17,6 +18,9 @@ struct Daemon {
     /// A connection's memory beyond the headers, for parts of the request's and the response's body.
     private static let bufferBytes = 64 << 10
 
+    /// Connections beyond the limit, for those that are being closed or refused.
+    private static let spareConnections = 16
+
     var port: Int { self.socket.port }
 
     init(_ exchanges: Exchanges) throws(ListeningError) {
@@ -32,7 +36,7 @@ struct Daemon {
         var options = Self.callbacks()
         options.context = self.exchanges.toOpaque()
         options.listening_socket = self.socket.descriptor
-        options.connection_limit = UInt32(clamping: configuration.connectionLimit)
+        options.connection_limit = UInt32(clamping: configuration.connectionLimit + Self.spareConnections)
         options.idle_seconds = UInt32(clamping: configuration.idleSeconds)
         options.connection_memory_bytes = configuration.headerLimit + Self.bufferBytes
         options.certificates = UnsafePointer(self.texts[0])
@@ -64,9 +68,13 @@ struct Daemon {
     private static func callbacks() -> cmhd_options {
         var options = cmhd_options()
         options.on_connection = { context, connection, _, event in
-            guard event == cmhd_connection_started, let context, let session = cmhd_tls_session(connection)
-            else { return }
-            Unmanaged<Exchanges>.fromOpaque(context).takeUnretainedValue().configuration.tls?.verifyClients(of: session)
+            guard let context, let connection else { return }
+            let exchanges = Unmanaged<Exchanges>.fromOpaque(context).takeUnretainedValue()
+            let id = Connections.ID(bitPattern: connection)
+            guard event == cmhd_connection_started else { return exchanges.connections.withLock { $0.remove(id) } }
+            let socket = cmhd_socket(connection)
+            exchanges.connections.withLock { $0.add(id, socket: socket) }
+            if let session = cmhd_tls_session(connection) { exchanges.configuration.tls?.verifyClients(of: session) }
         }
         options.on_request_line = { context, target, connection in
             guard let context, let target, let connection else { return nil }

@@ -1,5 +1,6 @@
 import CMicroHTTPD
 import Glibc
+import Synchronization
 
 /// One request and its response, driven by callbacks from the daemon's thread.
 ///
@@ -14,9 +15,9 @@ final class Exchange: @unchecked Sendable {
     private enum State {
         case new
         case receiving
-        /// The body is over the limit. Its rest is read and dropped, because a client that is still sending would
-        /// miss the response.
-        case discarding
+        /// The body is refused. Some more of it is read and dropped, because a client that is still sending could miss
+        /// the response.
+        case discarding(refusal: ServedAnswer, bytesLeft: Int)
         case received
         case answered(ServedAnswer)
         case streaming(unsent: ArraySlice<UInt8>, next: NextPart)
@@ -24,6 +25,9 @@ final class Exchange: @unchecked Sendable {
         /// The connection is to be closed.
         case broken
     }
+
+    /// The most bytes of a refused body that are read.
+    private static let discardLimit = 8 << 20
 
     private let connection: OpaquePointer
     private let exchanges: Exchanges
@@ -52,22 +56,37 @@ final class Exchange: @unchecked Sendable {
                 )
             }
             self.readHead(method: String(cString: method))
+            self.updateConnection { $0.rest($1) }
             self.state = .receiving
+            let length = self.request.header("Content-Length").flatMap { UInt64($0) }.map(Int.init(clamping:)) ?? 0
+            guard length > configuration.bodyLimit else { break }
+            guard length <= Self.discardLimit, self.request.header("Expect") == nil else {
+                return self.send(self.bodyTooLarge)
+            }
+            self.discard(self.bodyTooLarge)
         case .receiving where bytes.isEmpty:
             // The library calls again at once. Suspended now, it would go on reading afterwards, and drop a client that
             // has closed its sending side.
             self.state = .received
         case .received:
+            guard self.updateConnection({ $0.occupy($1) }) else {
+                let limit = configuration.connectionLimit
+                return self.send(.text("the server is at its limit of \(limit) requests at a time\n", status: 503))
+            }
             self.suspend { [request, exchanges] in .answered(await exchanges.handler(request)) }
         case .receiving where self.request.body.count + bytes.count > configuration.bodyLimit:
-            self.request.body = []
-            self.state = .discarding
+            self.discard(self.bodyTooLarge)
         case .receiving:
-            self.request.body.append(contentsOf: bytes)
-        case .discarding:
-            guard bytes.isEmpty else { break }
-            return self.send(
-                .text("the request's body exceeds the limit of \(configuration.bodyLimit) bytes\n", status: 413))
+            if self.updateConnection({ $0.hold(bytes.count, for: $1) }) {
+                self.request.body.append(contentsOf: bytes)
+            } else {
+                self.discard(.text("the server is at its limit of memory for the bodies of requests\n", status: 503))
+            }
+        case .discarding(let refusal, let left):
+            if bytes.isEmpty { return self.send(refusal) }
+            // The library takes no response in the middle of a body.
+            guard bytes.count <= left else { return false }
+            self.state = .discarding(refusal: refusal, bytesLeft: left - bytes.count)
         case .answered(let answer):
             return self.send(answer)
         case .streaming, .complete, .broken:
@@ -78,11 +97,33 @@ final class Exchange: @unchecked Sendable {
 
     /// Called once, when the response has been sent or the connection has ended.
     func end() {
+        self.updateConnection { $0.rest($1) }
         if self.isCounted { self.exchanges.close() }
+    }
+
+    private func updateConnection<Value: Sendable>(_ update: (inout Connections, Connections.ID) -> Value) -> Value {
+        let id = Connections.ID(bitPattern: self.connection)
+        return self.exchanges.connections.withLock { update(&$0, id) }
+    }
+
+    private var bodyTooLarge: ServedAnswer {
+        .text("the request's body exceeds the limit of \(self.exchanges.configuration.bodyLimit) bytes\n", status: 413)
+    }
+
+    private func discard(_ refusal: ServedAnswer) {
+        self.dropBody()
+        self.state = .discarding(refusal: refusal, bytesLeft: Self.discardLimit)
+    }
+
+    /// Frees the request's body. From then on the connection only waits for its client.
+    private func dropBody() {
+        self.request.body = []
+        self.updateConnection { $0.rest($1) }
     }
 
     private func readHead(method: String) {
         self.request.method = method
+        self.request.isFromLoopback = Loopback.isAtBothEnds(of: cmhd_socket(self.connection))
         MHD_get_connection_values(
             self.connection, cmhd_header_kind,
             { context, _, name, value in
@@ -114,6 +155,7 @@ final class Exchange: @unchecked Sendable {
         switch answer.body {
         case .bytes(let bytes):
             self.state = .complete
+            self.dropBody()
             response = bytes.withUnsafeBytes {
                 MHD_create_response_from_buffer($0.count, .init(mutating: $0.baseAddress), cmhd_must_copy)
             }

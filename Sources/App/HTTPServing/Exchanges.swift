@@ -6,12 +6,14 @@ final class Exchanges: Sendable {
 
     let configuration: HTTPServerConfiguration
     let handler: HTTPServer.Handler
+    let connections: Mutex<Connections>
     private let steps = AsyncStream<Step>.makeStream()
     private let state = Mutex((openCount: 0, isFinishing: false))
 
     init(_ configuration: HTTPServerConfiguration, handler: @escaping HTTPServer.Handler) {
         self.configuration = configuration
         self.handler = handler
+        self.connections = Mutex(Connections(configuration))
     }
 
     /// Counts a new request. Returns false, without counting it, during shutdown.

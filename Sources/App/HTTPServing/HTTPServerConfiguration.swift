@@ -24,11 +24,12 @@ public struct HTTPServerConfiguration: Sendable {
     /// 0 selects a free port.
     public var port: Int
     public var tls: TLS?
-    /// Requests with a larger body get the status 413.
+    /// Requests with a larger body get the status 413. All bodies in memory together may be four times as large.
     public var bodyLimit = 32 << 20
     /// Requests with a larger request line and headers get the status 431.
     public var headerLimit = 64 << 10
-    /// Further clients wait until a connection ends.
+    /// A further connection replaces the one that has waited longest for its client. If none waits, its request gets the
+    /// status 503.
     public var connectionLimit = 512
     /// A connection without any data for this long is closed. A shutdown waits at most this long for requests.
     public var idleSeconds: Int64 = 60

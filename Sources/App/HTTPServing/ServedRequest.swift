@@ -9,6 +9,8 @@ public struct ServedRequest: Sendable {
     public var body: [UInt8]
     /// The client's certificate in DER format, verified by one of the server's authorities; nil without one.
     public var clientCertificate: [UInt8]?
+    /// Whether the client connected from and to 127.0.0.1 or ::1, as `kubectl port-forward` does in a pod.
+    package var isFromLoopback = false
 
     public init(method: String, target: String, headers: [(name: String, value: String)] = [], body: [UInt8] = []) {
         self.method = method
