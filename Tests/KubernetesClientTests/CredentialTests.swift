@@ -180,6 +180,35 @@ struct CredentialTests {
         }
     }
 
+    @Test(
+        "an exec plugin that hangs or never stops printing is named and ended, with its children",
+        arguments: [("sleep 600", 3, "did not finish within 3 s"), ("yes", 600, "printed more than 1 MiB")])
+    func execHangs(command: String, seconds: Int, words: String) async throws {
+        let folder = try self.folder()
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let file = folder.appendingPathComponent("child")
+        let script = "sleep 600 & echo $! > \(file.path); \(command)"
+        let text = Self.config(user: "{exec: {command: sh, args: [-c, '\(script)']}}")
+        let (messages, sender) = AsyncStream<String>.makeStream()
+        Thread.detachNewThread {
+            var patience = PluginPatience()
+            (patience.limit, patience.report) = (.seconds(seconds), { sender.yield($0) })
+            do {
+                _ = try ClusterAccess(
+                    Kubeconfig(text), context: nil, environment: ["PATH": "/usr/bin:/bin"], patience: patience)
+            } catch { sender.yield("\(error)") }
+            sender.finish()
+        }
+        let said = await messages.reduce("") { $0 + $1 }
+        #expect(said.contains("exec: sh \(words)"))
+        if seconds == 3 { #expect(said.hasPrefix(#"waiting for the kubeconfig's credential plugin "sh""#)) }
+        let child = try String(contentsOf: file, encoding: .utf8).dropLast()
+        // A process that has ended has no executable, also while nobody has collected its status.
+        func runs() -> Bool { FileManager.default.fileExists(atPath: "/proc/\(child)/exe") }
+        for _ in 0..<6000 where runs() { try await Task.sleep(for: .milliseconds(10)) }
+        #expect(!runs())
+    }
+
     @Test("a token file is read again after a minute")
     func tokenFileAge() async throws {
         let folder = try self.folder()

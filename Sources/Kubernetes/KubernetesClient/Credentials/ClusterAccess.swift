@@ -64,12 +64,20 @@ public struct ClusterAccess: Sendable {
     public static func find(
         kubeconfig: String?, context: String?
     ) throws(KubernetesError) -> ClusterAccess {
-        try Self.find(kubeconfig: kubeconfig, context: context, environment: ProcessInfo.processInfo.environment)
+        try Self.find(kubeconfig: kubeconfig, context: context, patience: PluginPatience())
+    }
+
+    package static func find(
+        kubeconfig: String?, context: String?, patience: PluginPatience
+    ) throws(KubernetesError) -> ClusterAccess {
+        try Self.find(
+            kubeconfig: kubeconfig, context: context, environment: ProcessInfo.processInfo.environment,
+            patience: patience)
     }
 
     static func find(
         kubeconfig: String?, context: String?, environment: [String: String],
-        folder: String = Self.defaultServiceAccountFolder
+        folder: String = Self.defaultServiceAccountFolder, patience: PluginPatience = PluginPatience()
     ) throws(KubernetesError) -> ClusterAccess {
         let isNamed = kubeconfig != nil || context != nil || environment["KUBECONFIG"].map { !$0.isEmpty } ?? false
         if !isNamed, let own = try Self.inCluster(environment: environment, folder: folder) { return own }
@@ -78,7 +86,7 @@ public struct ClusterAccess: Sendable {
         if found.isEmpty, context == nil, let own = try Self.inCluster(environment: environment, folder: folder) {
             return own
         }
-        return try ClusterAccess(found, context: context, environment: environment)
+        return try ClusterAccess(found, context: context, environment: environment, patience: patience)
     }
 }
 
@@ -86,6 +94,12 @@ extension ClusterAccess {
     /// - Parameter context: The context's name; nil for the current one.
     public init(
         _ kubeconfig: Kubeconfig, context name: String? = nil, environment: [String: String] = [:]
+    ) throws(KubernetesError) {
+        try self.init(kubeconfig, context: name, environment: environment, patience: PluginPatience())
+    }
+
+    init(
+        _ kubeconfig: Kubeconfig, context name: String?, environment: [String: String], patience: PluginPatience
     ) throws(KubernetesError) {
         let context = try kubeconfig.context(name)
         guard let server = context.cluster.text("server") else {
@@ -98,7 +112,7 @@ extension ClusterAccess {
         let proxy = context.cluster.text("proxy-url").map { CurlConfiguration.Proxy.url($0) } ?? .environment
         var credentials: any CredentialSource = AnonymousCredentials()
         if let user = context.user {
-            credentials = try Self.credentials(user, cluster: context.cluster, environment: environment)
+            credentials = try Self.credentials(user, cluster: context.cluster, environment: environment, patience)
             tls.clientCertificate = try user.material("client-certificate")
             tls.clientKey = try user.material("client-key")
             self.impersonation = try Impersonation(user)
@@ -125,7 +139,7 @@ extension ClusterAccess {
     }
 
     private static func credentials(
-        _ user: KubeconfigEntry, cluster: KubeconfigEntry, environment: [String: String]
+        _ user: KubeconfigEntry, cluster: KubeconfigEntry, environment: [String: String], _ patience: PluginPatience
     ) throws(KubernetesError) -> any CredentialSource {
         if let path = user.path("tokenFile") { return TokenFile(path: path) }
         if let token = user.text("token") { return StaticToken(token) }
@@ -134,7 +148,8 @@ extension ClusterAccess {
             return FixedAuthorization("Basic \(pair)")
         }
         if let exec = user.value["exec"] {
-            return try ExecPlugin(exec, folder: user.folder, cluster: cluster, environment: environment)
+            return try ExecPlugin(
+                exec, folder: user.folder, cluster: cluster, environment: environment, patience: patience)
         }
         if user.value["auth-provider"] != nil {
             throw .credentials("found auth-provider, which Kubernetes removed in 1.26; expected an exec plugin")

@@ -19,6 +19,7 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
     private let arguments: [String]
     private let environment: [String: String]
     private let installHint: String?
+    private let patience: PluginPatience
     private struct State {
         private(set) var cached: Cached?
         private(set) var lastCertificate: ClientCertificate?
@@ -35,7 +36,8 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
     private let state = Mutex(State())
 
     init(
-        _ exec: JSONTree, folder: String, cluster: KubeconfigEntry, environment: [String: String]
+        _ exec: JSONTree, folder: String, cluster: KubeconfigEntry, environment: [String: String],
+        patience: PluginPatience
     ) throws(KubernetesError) {
         guard let command = exec["command"]?.string, !command.isEmpty else {
             throw .credentials("exec: found no command in the kubeconfig")
@@ -62,6 +64,7 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
         environment["KUBERNETES_EXEC_INFO"] = info.text
         self.environment = environment
         self.installHint = exec["installHint"]?.string
+        self.patience = patience
     }
 
     func authorization() async throws(KubernetesError) -> String? {
@@ -119,21 +122,14 @@ final class ExecPlugin: CredentialSource, ClientCertificateSource {
         return result
     }
 
-    /// Runs the command and reads its output. The command's standard error goes to that of this process.
+    /// Runs the command and reads its output.
     private func run() throws(KubernetesError) -> Cached {
-        let process = Process()
-        process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-        process.arguments = [self.command] + self.arguments
-        process.environment = self.environment
-        let output = Pipe()
-        process.standardOutput = output
-        process.standardInput = FileHandle.nullDevice
-        do { try process.run() } catch { throw .credentials("exec: \(self.command) cannot be run") }
-        let bytes = Array(output.fileHandleForReading.readDataToEndOfFile())
-        process.waitUntilExit()
-        guard process.terminationStatus == 0 else {
+        let (code, bytes) = try PluginRun(
+            command: self.command, arguments: self.arguments, environment: self.environment, patience: self.patience
+        ).result()
+        guard code == 0 else {
             let hint = self.installHint.map { "; \($0)" } ?? ""
-            throw .credentials("exec: \(self.command) exited with code \(process.terminationStatus)\(hint)")
+            throw .credentials("exec: \(self.command) exited with code \(code)\(hint)")
         }
         guard let document = bytes.withUnsafeBytes({ try? JSONDocument(parsing: $0) }),
             let status = document.root["status"]
