@@ -127,10 +127,12 @@ let package = Package(
         module("PrometheusClient", on: .app, imports: ["HTTPTransport", "KubernetesAPI"]),
         module("GPUUsage", on: .app, imports: ["PrometheusClient", "SchedulingModel"]),
         module("Services", on: .app),
-        module("HTTPServing", on: .app, imports: ["CMicroHTTPD", "Services"]),
+        module("HTTPServing", on: .app, imports: ["CMicroHTTPD", "COpenSSL", "Services"]),
         module(
             "SchedulerExtender", on: .app,
             imports: ["ClusterImport", "ControlLoop", "ExtenderDecisions", "KubernetesAPI", "SchedulingModel"]),
+        module(
+            "AdmissionWebhook", on: .app, imports: ["HTTPServing", "KubernetesAPI", "KubernetesClient", "Services"]),
         module(
             "Controller", on: .app,
             imports: [
@@ -150,6 +152,12 @@ let package = Package(
                 "SchedulingCycle", "SchedulingModel",
             ]),
         module(
+            "Uninstalling", on: .app,
+            imports: [
+                "ClusterImport", "ClusterReading", "CommandIO", "ControlLoop", "KubernetesAPI", "KubernetesClient",
+                "SchedulingModel",
+            ]),
+        module(
             "Advising", on: .app,
             imports: [
                 "BerthSettings", "ClusterImport", "CommandIO", "Controller", "HTTPServing", "KubernetesAPI",
@@ -158,7 +166,8 @@ let package = Package(
         module(
             "ControllerServices", on: .app,
             imports: [
-                "CZlib", "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
+                "AdmissionWebhook", "CZlib", "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop",
+                "Controller",
                 "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
                 "PlanPage", "PlanReport", "PrometheusClient", "SchedulerExtender", "SchedulingModel", "Services",
             ]),
@@ -167,7 +176,7 @@ let package = Package(
             imports: [
                 "Advising", "AuditLog", "ClusterImport", "CommandIO", "Controller", "ControllerServices", "HTTPServing",
                 "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "ServingAdvisor", "Simulation",
-                "TraceReplay", "TraceRuns",
+                "TraceReplay", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
 
@@ -195,6 +204,12 @@ let package = Package(
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
 
+        tests(
+            "AdmissionWebhookTests",
+            imports: [
+                "AdmissionWebhook", "HTTPServing", "HTTPTransport", "KubernetesAPI",
+                "KubernetesClient", "Services",
+            ]),
         tests("AuditLogTests", imports: ["AuditLog", "KubernetesAPI"]),
         tests(
             "BerthTests",
@@ -281,6 +296,9 @@ let package = Package(
             "SimulationTests",
             imports: ["CapacityPlanner", "ControlLoop", "SchedulingModel", "Simulation", "TestSupport"]),
         tests("TraceReplayTests", imports: ["ControlLoop", "SchedulingModel", "TestSupport", "TraceReplay"]),
+        tests(
+            "UninstallingTests",
+            imports: ["CommandIO", "FakeKubernetesAPI", "KubernetesAPI", "KubernetesClient", "Uninstalling"]),
     ],
     cxxLanguageStandard: .cxx17
 )

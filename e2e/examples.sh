@@ -47,7 +47,7 @@ with helm.Config(namespace="berth-system", kubeconfig_path=os.environ["KUBECONFI
     values = {"image": {"repository": "registry.invalid/berth", "tag": "1"}, "extender": {"enabled": True, "tlsSecret": "berth-extender-tls"}}
     release = helm_config.install("charts/berth", "berth", values, create_namespace=True)
     print("e2e: helm install:", release["status"])
-# hold-gangs is an admission policy, which this API server does not keep: rendered and read.
+# This API server calls no webhook, so that of holdGangs is only rendered and read.
 import yaml
 
 with helm.Chart.load("charts/berth") as chart:
@@ -56,7 +56,7 @@ with helm.Chart.load("charts/berth") as chart:
 texts = [text for name, text in texts.items() if name.endswith(".yaml")]
 objects = [o for text in texts for o in yaml.safe_load_all(text) if o]
 kinds = [o["kind"] for o in objects]
-assert "MutatingAdmissionPolicy" in kinds and "PriorityClass" in kinds, kinds
+assert "MutatingWebhookConfiguration" in kinds and "PriorityClass" in kinds, kinds
 test = next(o for o in objects if o["metadata"].get("annotations", {}).get("helm.sh/hook") == "test")
 assert test["spec"]["tolerations"], test
 # An upgrade with --reuse-values brings no apiServerPorts.

@@ -5,29 +5,29 @@ import Testing
 
 @testable import FakeKubernetesAPI
 
-/// Evaluates the CEL expressions of the admission policy that adds the scheduling gate to members of gangs.
-@Suite("The policy hold-gangs")
+/// Evaluates the CEL expressions that select the pods which get the scheduling gate.
+@Suite("The conditions of hold-gangs and pack-gpus")
 struct HoldGangsTests {
     private static let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
         .appendingPathComponent("../..").standardizedFileURL
 
-    private static func conditions(_ text: String) throws -> [(name: String, expression: String)] {
-        let objects = ManifestReader.read(text, file: "hold-gangs").objects
-        let policy = try #require(objects.first { $0.kind == "MutatingAdmissionPolicy" })
-        return (policy.value["spec"]?["matchConditions"].map { Array($0.elements) } ?? []).map {
+    private static let policy = "hold-gangs/admission-policy.yaml"
+
+    /// - Parameter file: A file in `manifests/components` that begins with a policy or a webhook.
+    private static func conditions(in file: String) throws -> [(name: String, expression: String)] {
+        let text = try String(
+            contentsOf: Self.root.appendingPathComponent("manifests/components/\(file)"), encoding: .utf8)
+        let object = JSONTree(try #require(ManifestReader.read(text, file: file).objects.first).value)
+        let rule = try #require(object["spec"] ?? object["webhooks"]?.elements.first)
+        return try #require(rule["matchConditions"]).elements.map {
             ($0["name"]?.string ?? "", $0["expression"]?.string ?? "")
         }
     }
 
-    private static func manifest() throws -> [(name: String, expression: String)] {
-        let file = Self.root.appendingPathComponent("manifests/components/hold-gangs/admission-policy.yaml")
-        return try Self.conditions(try String(contentsOf: file, encoding: .utf8))
-    }
-
     /// Whether the pod gets the gate, which requires that all conditions of the policy are true.
-    private static func isHeld(_ pod: String) throws -> Bool {
+    private static func isHeld(_ pod: String, by file: String = Self.policy) throws -> Bool {
         let object = try #require(ManifestReader.read(pod, file: "pod").objects.first)
-        return try Self.manifest().allSatisfy { condition in
+        return try Self.conditions(in: file).allSatisfy { condition in
             let names = ["object": CELValue(JSONTree(object.value))]
             guard case .value(.boolean(true)) = try CELExpression(parsing: condition.expression).evaluate(names) else {
                 return false
@@ -56,6 +56,8 @@ struct HoldGangsTests {
             Self.pod(annotations: "yunikorn.apache.org/task-group-name: g"),
             Self.pod(labels: "kueue.x-k8s.io/pod-group-name: g"),
             Self.pod(annotations: "gang.scheduling.koordinator.sh/name: g"),
+            Self.pod(labels: "pod-group.scheduling.sigs.k8s.io/name: g"),
+            Self.pod(annotations: "autoscaling.x-k8s.io/provisioning-class-name: berth.dev"),
             Self.pod(labels: "leaderworkerset.sigs.k8s.io/name: g"),
             Self.pod(labels: "jobset.sigs.k8s.io/jobset-name: g"),
             Self.pod(labels: "training.kubeflow.org/job-name: g"),
@@ -75,6 +77,7 @@ struct HoldGangsTests {
         "other pods are not",
         arguments: [
             Self.pod(), Self.pod(labels: "app: web, batch.kubernetes.io/job-name: j"),
+            Self.pod(annotations: "autoscaling.x-k8s.io/provisioning-class-name: queued-provisioning.gke.io"),
             Self.pod(labels: "ray.io/cluster: g", limits: "cpu: 1"),
             Self.pod(labels: "ray.io/cluster: g", limits: "vpc.amazonaws.com/efa: '4'"),
             Self.pod(labels: "ray.io/cluster: g", limits: "nvidia.com/gpu: '0'"),
@@ -87,15 +90,31 @@ struct HoldGangsTests {
         ])
     func letThrough(_ pod: String) throws { #expect(try !Self.isHeld(pod)) }
 
-    @Test("the chart has the same conditions, with the configured scheduler names")
+    @Test(
+        "pack-gpus gates every pod with an accelerator that Berth can release",
+        arguments: [
+            (Self.pod(), true), (Self.pod(labels: "ray.io/cluster: g"), true),
+            (Self.pod(spec: "resourceClaims: [{name: gpus, resourceClaimName: c}]", limits: "cpu: 1"), true),
+            (Self.pod(spec: "initContainers: [{resources: {limits: {amd.com/gpu: '1'}}}]", limits: "cpu: 1"), true),
+            (Self.pod(spec: "schedulingGates: [{name: kueue.x-k8s.io/admission}]"), true),
+            (Self.pod().replacing("name: p,", with: "ownerReferences: [{kind: ReplicaSet}],"), true),
+            (Self.pod().replacing("name: p,", with: "ownerReferences: [{kind: DaemonSet}],"), false),
+            (Self.pod(limits: "cpu: 1"), false), (Self.pod(spec: "nodeName: n1"), false),
+            (Self.pod().replacing("default-scheduler", with: "volcano"), false),
+        ])
+    func packed(_ pod: String, isGated: Bool) throws {
+        #expect(try Self.isHeld(pod, by: "pack-gpus/webhook.yaml") == isGated)
+    }
+
+    @Test("the chart has the same conditions, with the configured scheduler names and gate")
     func chart() throws {
-        let file = Self.root.appendingPathComponent("charts/berth/templates/hold-gangs.yaml")
-        let names = "['default-scheduler', 'berth', 'berth-extended']"
+        let file = Self.root.appendingPathComponent("charts/berth/files/gate-conditions.yaml")
         let text = try String(contentsOf: file, encoding: .utf8)
-            .replacing(#/\{\{ \.Values\.configuration\.schedulerNames [^}]*\}\}/#, with: names)
-            .replacing(#/\{\{[^}]*\}\}/#, with: "")
-        let (chart, manifest) = (try Self.conditions(text), try Self.manifest())
-        #expect(chart.map(\.name) == manifest.map(\.name))
-        #expect(chart.map(\.expression) == manifest.map(\.expression))
+            .replacing("SCHEDULER_NAMES", with: "['default-scheduler', 'berth', 'berth-extended']")
+            .replacing("PLACEMENT_GATE", with: "berth.dev/placement")
+        let chart = try #require(JSONTree(yaml: Array(text.utf8)))
+        let manifests = try Self.conditions(in: Self.policy) + Self.conditions(in: "pack-gpus/webhook.yaml")
+        #expect(Set(chart.members.map(\.key)) == Set(manifests.map(\.name)))
+        for (name, expression) in manifests { #expect(chart[name]?.string == expression) }
     }
 }

@@ -29,7 +29,14 @@ extender:
   # Secret with `tls.crt`, `tls.key`, and the `ca.crt` that signs the clients' certificates. Empty serves plain HTTP.
   tlsSecret: ""
 
-# Adds Berth's gate to gang members that request a GPU. Needs Kubernetes 1.36, or 1.34 with MutatingAdmissionPolicy turned on.
+# Adds Berth's gate to every new pod that requests or claims an accelerator, so that Berth packs them, see docs/guides/pack-gpus.md. Has no effect
+# in a dry run.
+packGPUs: false
+# The namespaces of `packGPUs`. Empty selects all.
+packNamespaces: []
+# Namespaces that `packGPUs` leaves out, besides kube-system and Berth's own.
+packExcludedNamespaces: []
+# Adds Berth's gate only to members of gangs that request an accelerator, in all namespaces but those two. Has no effect in a dry run.
 holdGangs: false
 
 # Rights to buy nodes for pools of the configuration that name a provider, see docs/guides/first-bought-node.md.

@@ -10,7 +10,7 @@ struct Berth: AsyncParsableCommand {
         version: "0.1.0-dev",
         subcommands: [
             PlanCommand.self, ExplainCommand.self, PoolsCommand.self, ControllerCommand.self, SimulateCommand.self,
-            AdviseCommand.self, UsageCommand.self, AuditCommand.self, NamesCommand.self,
+            AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self, NamesCommand.self,
         ])
 
     static func main() async {

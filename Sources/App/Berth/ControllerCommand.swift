@@ -39,6 +39,9 @@ struct ControllerCommand: AsyncParsableCommand {
     @Flag(help: "Also serve the verb bind: Berth then binds pods with the devices that were planned for them.")
     var extenderBind = false
 
+    @Option(help: "HOST:PORT for the admission webhook that gates new pods, see docs/reference/placement.md.")
+    var webhookListen: String?
+
     @Option(help: "HOST:PORT for the page, /plan, /explain, /metrics, /healthz and /readyz; port 0 selects a free one.")
     var httpListen = "127.0.0.1:8080"
 
@@ -52,6 +55,9 @@ struct ControllerCommand: AsyncParsableCommand {
     var dryRun = false
 
     func validate() throws {
+        if let text = self.webhookListen, ListenAddress(text) == nil {
+            throw ValidationError("--webhook-listen: found \(text), expected HOST:PORT")
+        }
         for (name, text) in [("--extender-listen", self.extenderListen), ("--http-listen", self.httpListen)] {
             guard let text else { continue }
             guard ListenAddress(text) != nil else {
@@ -67,17 +73,22 @@ struct ControllerCommand: AsyncParsableCommand {
         if self.extenderBind, self.extenderListen == nil {
             throw ValidationError("--extender-bind needs --extender-listen")
         }
+        if self.webhookListen != nil, self.dryRun {
+            throw ValidationError(
+                "--webhook-listen gates pods that a dry run never releases: leave it out with --dry-run")
+        }
         if self.extenderBind, self.dryRun {
             throw ValidationError("--extender-bind writes bindings: leave it out with --dry-run")
         }
     }
 
     func run() async throws {
-        let request = ControllerRun.Request(
+        var request = ControllerRun.Request(
             configurationFile: self.configurationFile, kubeconfig: self.kubeconfig, context: self.context,
             extenderListen: self.extenderListen, extenderTLS: self.extenderTLS,
             extenderAnyClient: self.extenderAnyClient, extenderBind: self.extenderBind, httpListen: self.httpListen,
             portsFile: self.portsFile, leaseNamespace: self.leaseNamespace, dryRun: self.dryRun)
+        request.webhookListen = self.webhookListen
         do {
             try await ControllerRun(request).run()
         } catch let error as KubernetesError {

@@ -1,3 +1,4 @@
+import AdmissionWebhook
 import CloudProviders
 import ClusterImport
 import CommandIO
@@ -23,6 +24,7 @@ package struct ControllerRun {
         let extenderTLS: String?
         let extenderAnyClient: Bool
         let extenderBind: Bool
+        package var webhookListen: String?
         let httpListen: String
         let portsFile: String?
         let leaseNamespace: String?
@@ -90,6 +92,12 @@ package struct ControllerRun {
                 HTTPServer(configuration, onReady: { ports.note("extender", $0) }) { await calls.answer($0) })
         }
         services.append(PortsService(ports: ports, pages: pages))
+        if let address = self.request.webhookListen.flatMap(ListenAddress.init) {
+            services += try AdmissionWebhook(gate: settings.placementGate).services(
+                host: address.host, port: address.port, namespace: self.options(access, buying).leaseNamespace,
+                client: client
+            ) { journal.log(.warning, "webhook certificate not published; new pods may get no gate", [("error", $0)]) }
+        }
         if let feed { services.append(feed) }
         services.append(ControllerService(controller: controller))
         if let buying {

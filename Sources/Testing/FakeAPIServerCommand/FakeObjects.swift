@@ -1,6 +1,7 @@
 import ArgumentParser
 import FakeKubernetesAPI
 import FoundationEssentials
+import HTTPServing
 import HTTPTransport
 import KubernetesAPI
 

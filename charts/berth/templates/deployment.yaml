@@ -55,6 +55,10 @@ spec:
             - --extender-tls=/etc/berth-extender
             {{- end }}
             {{- end }}
+            {{- if eq (include "berth.gating" .) "webhook" }}
+            # The kubelet's port, because the firewalls of managed control planes let it through.
+            - --webhook-listen=:10250
+            {{- end }}
             {{- if .Values.dryRun }}
             - --dry-run
             {{- end }}
@@ -64,6 +68,10 @@ spec:
             {{- if .Values.extender.enabled }}
             - name: extender
               containerPort: 8443
+            {{- end }}
+            {{- if eq (include "berth.gating" .) "webhook" }}
+            - name: webhook
+              containerPort: 10250
             {{- end }}
           readinessProbe:
             httpGet:

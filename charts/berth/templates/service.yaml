@@ -17,3 +17,8 @@ spec:
       port: 8443
       targetPort: extender
     {{- end }}
+    {{- if eq (include "berth.gating" .) "webhook" }}
+    - name: webhook
+      port: 9443
+      targetPort: webhook
+    {{- end }}

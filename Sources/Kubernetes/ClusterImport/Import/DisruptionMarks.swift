@@ -1,10 +1,13 @@
 /// Annotations that forbid autoscalers to evict a pod or to scale down a node.
-enum DisruptionMarks {
+package enum DisruptionMarks {
     /// Karpenter also accepts a duration as the value, after which the pod may be evicted. To be safe, Berth treats a
     /// duration as `true`.
     private static let doNotDisrupt = "karpenter.sh/do-not-disrupt"
     private static let safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
     private static let scaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
+
+    /// The annotations with which Berth keeps other autoscalers from removing a node that it bought.
+    package static let ofOwnedNode = [DisruptionOwner.annotation, Self.doNotDisrupt, Self.scaleDownDisabled]
 
     static func protectPod(_ annotations: [String: String]) -> Bool {
         self.says(annotations[self.doNotDisrupt]) || annotations[self.safeToEvict] == "false"

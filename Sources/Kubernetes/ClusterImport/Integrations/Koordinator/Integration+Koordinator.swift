@@ -7,7 +7,11 @@ extension Integration {
         kinds: [.koordinatorPodGroup],
         gangs: [
             GangRule(
-                .koordinator, markers: [.label(KoordinatorKeys.podGroup), .annotation(KoordinatorKeys.name)],
+                .koordinator,
+                markers: [
+                    .label(KoordinatorKeys.podGroup), .label(KoordinatorKeys.formerName),
+                    .annotation(KoordinatorKeys.name),
+                ],
                 claim: { conventions, pod in pod.koordinatorGroupName.map { conventions.koordinatorClaim($0, pod) } },
                 declaration: { $0.koordinator($1) })
         ])

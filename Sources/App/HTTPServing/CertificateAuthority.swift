@@ -1,15 +1,14 @@
 import COpenSSL
-import FakeKubernetesAPI
 
 /// A certificate authority that exists only in this process. It signs the server's certificate and those of its
 /// clients.
 ///
-/// Keys use the curve P-256. Certificates are valid from an hour ago, for one year.
-final class CertificateAuthority {
+/// Keys use the curve P-256. Certificates are valid from an hour ago, for ten years.
+package final class CertificateAuthority {
     /// PEM text.
-    struct Identity: Sendable {
-        let certificate: [UInt8]
-        let key: [UInt8]
+    package struct Identity: Sendable {
+        package let certificate: [UInt8]
+        package let key: [UInt8]
     }
 
     struct Failure: Error, CustomStringConvertible {
@@ -19,7 +18,7 @@ final class CertificateAuthority {
 
     private enum Purpose {
         case authority
-        case server
+        case server(hostName: String)
         case client
 
         var extensions: [(id: Int32, value: String)] {
@@ -29,10 +28,10 @@ final class CertificateAuthority {
                     (NID_basic_constraints, "critical,CA:TRUE"), (NID_key_usage, "critical,keyCertSign,cRLSign"),
                     (NID_subject_key_identifier, "hash"),
                 ]
-            case .server:
+            case .server(let hostName):
                 [
                     (NID_basic_constraints, "critical,CA:FALSE"), (NID_ext_key_usage, "serverAuth"),
-                    (NID_subject_alt_name, "IP:127.0.0.1,DNS:localhost"),
+                    (NID_subject_alt_name, "IP:127.0.0.1,DNS:\(hostName)"),
                 ]
             case .client: [(NID_basic_constraints, "critical,CA:FALSE"), (NID_ext_key_usage, "clientAuth")]
             }
@@ -42,13 +41,13 @@ final class CertificateAuthority {
     private let key: OpaquePointer
     private let certificate: OpaquePointer
     /// PEM text.
-    let certificatePEM: [UInt8]
+    package let certificatePEM: [UInt8]
 
-    init() throws {
+    package init() throws {
         let key = try Self.makeKey()
         do {
             let certificate = try Self.makeCertificate(
-                for: key, name: "fake-apiserver-authority", groups: [], .authority, issuer: nil, signedWith: key)
+                for: key, name: "berth-authority", groups: [], .authority, issuer: nil, signedWith: key)
             self.key = key
             self.certificate = certificate
             self.certificatePEM = try Self.pem(certificate: certificate)
@@ -63,11 +62,13 @@ final class CertificateAuthority {
         EVP_PKEY_free(self.key)
     }
 
-    /// A certificate for 127.0.0.1 and localhost.
-    func server() throws -> Identity { try self.identity("fake-apiserver", [], .server) }
+    /// A certificate for 127.0.0.1 and the host name.
+    package func server(hostName: String = "localhost") throws -> Identity {
+        try self.identity("berth", [], .server(hostName: hostName))
+    }
 
     /// A user's certificate as Kubernetes reads it: the common name is the user, and the organizations are the groups.
-    func client(user: String, groups: [String]) throws -> Identity { try self.identity(user, groups, .client) }
+    package func client(user: String, groups: [String]) throws -> Identity { try self.identity(user, groups, .client) }
 
     private func identity(_ name: String, _ groups: [String], _ purpose: Purpose) throws -> Identity {
         let key = try Self.makeKey()
@@ -128,7 +129,7 @@ final class CertificateAuthority {
             && ASN1_INTEGER_set_uint64(X509_get_serialNumber(certificate), UInt64.random(in: 1...UInt64(Int64.max)))
                 == 1
             && X509_gmtime_adj(X509_getm_notBefore(certificate), -3600) != nil
-            && X509_gmtime_adj(X509_getm_notAfter(certificate), 365 * 86_400) != nil
+            && X509_gmtime_adj(X509_getm_notAfter(certificate), 3650 * 86_400) != nil
             && X509_set_pubkey(certificate, key) == 1
             && X509_set_issuer_name(certificate, issuer.map { X509_get_subject_name($0) } ?? subject) == 1
         guard isFilled else { throw Failure(step: "a certificate's fields") }
@@ -155,35 +156,5 @@ final class CertificateAuthority {
         let count = BIO_read(sink, &bytes, Int32(bytes.count))
         guard count > 0 else { throw Failure(step: "writing \(what)") }
         return Array(bytes.prefix(Int(count)))
-    }
-}
-
-/// Reads the user from a client certificate.
-enum ClientCertificate {
-    /// - Parameter der: A certificate that has already been verified.
-    /// - Returns: Nil if the certificate has no common name.
-    static func user(of der: [UInt8]) -> (name: String, groups: [String])? {
-        var position: UnsafePointer<UInt8>?
-        let certificate = der.withUnsafeBufferPointer { bytes -> OpaquePointer? in
-            position = bytes.baseAddress
-            return d2i_X509(nil, &position, bytes.count)
-        }
-        guard let certificate else { return nil }
-        defer { X509_free(certificate) }
-        let subject = X509_get_subject_name(certificate)
-        let names = Self.values(NID_commonName, subject)
-        return names.last.map { ($0, Self.values(NID_organizationName, subject)) }
-    }
-
-    private static func values(_ id: Int32, _ name: OpaquePointer?) -> [String] {
-        var found: [String] = []
-        var index = X509_NAME_get_index_by_NID(name, id, -1)
-        while index >= 0 {
-            let data = X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, index))
-            let bytes = UnsafeBufferPointer(start: ASN1_STRING_get0_data(data), count: Int(ASN1_STRING_length(data)))
-            found.append(String(decoding: bytes, as: UTF8.self))
-            index = X509_NAME_get_index_by_NID(name, id, index)
-        }
-        return found
     }
 }

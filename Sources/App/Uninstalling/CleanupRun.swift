@@ -1,0 +1,125 @@
+import ClusterImport
+import ClusterReading
+package import CommandIO
+import KubernetesAPI
+import KubernetesClient
+
+/// Runs `berth cleanup`: removes what would hold pods and nodes back once Berth is gone. Repeating it is safe.
+package struct CleanupRun: Sendable {
+    /// The namespace of the lease and the launch claims.
+    private let namespace: String
+    private let gate: String
+    private let isDryRun: Bool
+    /// Waits until a running controller must have renewed its lease, which it does every two seconds.
+    var waitForRenewal: @Sendable () async -> Void = { try? await Task.sleep(for: .seconds(5)) }
+
+    /// How often the patch of a node is tried while other components change the node.
+    private static let attemptLimit = 5
+    private static let parallelCalls = 8
+
+    package init(namespace: String, gate: String, isDryRun: Bool) {
+        self.namespace = namespace
+        self.gate = gate
+        self.isDryRun = isDryRun
+    }
+
+    package func respond(kubeconfig: String?, context: String?) async -> CommandResponse {
+        do throws(KubernetesError) {
+            return try await self.respond(
+                from: try ClusterAccess.find(kubeconfig: kubeconfig, context: context).client())
+        } catch {
+            return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
+        }
+    }
+
+    /// Changes nothing unless everything could be read. A failed change does not stop the others.
+    func respond(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
+        if !self.isDryRun, try await self.isControllerRunning(client) {
+            return .failed(
+                .unavailable,
+                [
+                    "error: a controller in the namespace \(self.namespace) still renews its lease, so nothing was "
+                        + "changed; uninstall it, or make it a dry run"
+                ])
+        }
+        let nodes = try await client.list(.nodes).objects.sorted { $0.key < $1.key }
+        let pods = try await client.list(.pods, ListSelection(fieldSelector: "spec.nodeName=")).objects
+            .sorted { $0.key < $1.key }
+        let claims = try await client.list(
+            LaunchClaimObject.collection(self.namespace), ListSelection(labelSelector: LaunchClaimObject.label)
+        ).objects.sorted { $0.key < $1.key }
+
+        // Nodes come first, so that the pods find them without taints.
+        var results = await self.perform(nodes.compactMap(Removal.init(node:)), client)
+        results += await self.perform(pods.compactMap { Removal(pod: $0, gate: self.gate) }, client)
+        let verb = self.isDryRun ? "would remove" : "removed"
+        var lines = results.filter { $0.error == nil }.map {
+            "\($0.removal.title): \(verb) \($0.removal.parts.joined(separator: ", "))"
+        }
+        if results.isEmpty { lines = ["No pod or node has a gate, nomination or taint of Berth."] }
+        lines += Remains.pods(pods) + Remains.machines(claims, nodes: nodes)
+        let errors = results.compactMap { result in result.error.map { "error: \(result.removal.title): \($0)\n" } }
+        return CommandResponse(
+            standardOutput: lines.map { $0 + "\n" }.joined(), standardError: errors.joined(),
+            status: errors.isEmpty ? .success : .unavailable)
+    }
+
+    /// A running controller would write its taints again, and would see its gangs start in part.
+    private func isControllerRunning(_ client: KubernetesClient) async throws(KubernetesError) -> Bool {
+        guard let before = try await self.versionOfHeldLease(client) else { return false }
+        await self.waitForRenewal()
+        return try await self.versionOfHeldLease(client).map { $0 != before } ?? false
+    }
+
+    private func versionOfHeldLease(_ client: KubernetesClient) async throws(KubernetesError) -> String? {
+        let path = ResourcePath(
+            apiVersion: "coordination.k8s.io/v1", plural: "leases", namespace: self.namespace, name: "berth-controller")
+        do throws(KubernetesError) {
+            let lease = try await client.get(path).root
+            let isHeld = lease["spec"]?["holderIdentity"]?.string?.isEmpty == false
+            return isHeld ? lease["metadata"]?["resourceVersion"]?.string : nil
+        } catch {
+            guard error.status?.code == 404 else { throw error }
+            return nil
+        }
+    }
+
+    /// - Returns: The results, in the order of `removals`.
+    private func perform(
+        _ removals: [Removal], _ client: KubernetesClient
+    ) async -> [(removal: Removal, error: KubernetesError?)] {
+        guard !self.isDryRun else { return removals.map { ($0, nil) } }
+        return await withTaskGroup(of: (Int, KubernetesError?).self) { group in
+            var errors = [KubernetesError?](repeating: nil, count: removals.count)
+            for (index, removal) in removals.enumerated() {
+                if index >= Self.parallelCalls, let (done, error) = await group.next() { errors[done] = error }
+                group.addTask { (index, await Self.perform(removal, client)) }
+            }
+            for await (done, error) in group { errors[done] = error }
+            return zip(removals, errors).map { ($0, $1) }
+        }
+    }
+
+    /// - Returns: Nil if the object no longer has what was to be removed, or no longer exists.
+    private static func perform(
+        _ removal: Removal, _ client: KubernetesClient, attempt: Int = 1
+    ) async -> KubernetesError? {
+        var failure: KubernetesError?
+        // A pod loses its gate even if its status cannot be written.
+        for patch in removal.patches {
+            do throws(KubernetesError) { try await client.patch(patch.path, patch.kind, patch.body) } catch {
+                failure = error
+            }
+        }
+        if failure?.status?.code == 409, removal.path.plural == "nodes", attempt < Self.attemptLimit {
+            do throws(KubernetesError) {
+                let node = ManifestObject(
+                    apiVersion: "v1", kind: "Node", value: try await client.get(removal.path).root,
+                    origin: ManifestOrigin(file: removal.path.target))
+                guard let newest = Removal(node: node) else { return nil }
+                return await Self.perform(newest, client, attempt: attempt + 1)
+            } catch { failure = error }
+        }
+        return failure?.status?.code == 404 ? nil : failure
+    }
+}

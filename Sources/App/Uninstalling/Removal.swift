@@ -1,0 +1,97 @@
+import ClusterImport
+import ControlLoop
+import KubernetesAPI
+import KubernetesClient
+import SchedulingModel
+
+/// What Berth left on one pod or node, and the patches that remove it.
+struct Removal {
+    struct Patch {
+        let path: ResourcePath
+        let kind: KubernetesClient.PatchKind
+        let body: JSONTree
+    }
+
+    /// For example `pod ml/trainer-0`.
+    let title: String
+    let path: ResourcePath
+    /// For example `gate` and `nomination`.
+    private(set) var parts: [String] = []
+    private(set) var patches: [Patch] = []
+
+    /// The keys of the taints that this release or an earlier one puts on nodes.
+    private static let taintKeys: Set = [
+        Taint.scaleDown.key, Taint.interruptionKey, "berth.dev/giving-back", "berth.dev/interruption",
+    ]
+
+    /// Nil if there is nothing to remove. A pod that has a node keeps its pin and its annotations, which do no harm.
+    init?(pod: ManifestObject, gate: String) {
+        guard pod.isWaitingForNode else { return nil }
+        self.title = "pod \(pod.key.namespace)/\(pod.key.name)"
+        self.path = .pod(pod.key.namespace, pod.key.name)
+        let metadata: JSONTree = ["uid": .string(pod.uid)]
+        let isGated = ObservedPodReader.gates(of: pod.value).contains(gate)
+        let known = pod.value["status"]
+
+        var status: JSONTree = [:]
+        // The nomination of any other pod may be kube-scheduler's, which also corrects it.
+        let isOurs = isGated || pod.ownPin != nil || ObservedPodReader.namesUs(pod.value)
+        if isOurs, known?["nominatedNodeName"]?.string?.isEmpty == false {
+            self.parts.append("nomination")
+            status["nominatedNodeName"] = .null
+        }
+        let types = known?["conditions"].map { $0.elements.compactMap { $0["type"]?.string } } ?? []
+        let conditions = types.filter { $0.hasPrefix("berth.dev/") }
+        if !conditions.isEmpty {
+            self.parts.append("condition")
+            status["conditions"] = .array(conditions.map { ["type": .string($0), "$patch": "delete"] })
+        }
+        if !self.parts.isEmpty {
+            self.patches.append(
+                Patch(
+                    path: self.path.subresource("status"), kind: .strategic,
+                    body: ["metadata": metadata, "status": status]))
+        }
+        // The gate comes last, so that kube-scheduler never acts on the nomination.
+        if isGated {
+            self.parts.insert("gate", at: 0)
+            let spec: JSONTree = ["schedulingGates": [["name": .string(gate), "$patch": "delete"]]]
+            self.patches.append(Patch(path: self.path, kind: .strategic, body: ["metadata": metadata, "spec": spec]))
+        }
+        if self.patches.isEmpty { return nil }
+    }
+
+    /// Nil if there is nothing to remove. The patch replaces all taints, so it fails if the node has changed.
+    init?(node: ManifestObject) {
+        self.title = "node \(node.key.name)"
+        self.path = .node(node.key.name)
+        var body: JSONTree = ["metadata": ["resourceVersion": .string(node.resourceVersion)]]
+        let taints = node.value["spec"]?["taints"].map { JSONTree($0).elements } ?? []
+        self.parts = taints.compactMap { $0["key"]?.string }.filter(Self.taintKeys.contains).map { "taint \($0)" }
+        if !self.parts.isEmpty {
+            body["spec"] = ["taints": .array(taints.filter { !Self.taintKeys.contains($0["key"]?.string ?? "") })]
+        }
+        // Without these annotations, Karpenter or cluster-autoscaler removes the node once it is empty.
+        if node.value["metadata"]?["annotations"]?[DisruptionOwner.annotation]?.string == "true" {
+            self.parts.append("protection from other autoscalers")
+            body[path: ["metadata", "annotations"]] = .object(DisruptionMarks.ofOwnedNode.map { .init($0, .null) })
+        }
+        if self.parts.isEmpty { return nil }
+        self.patches = [Patch(path: self.path, kind: .merge, body: body)]
+    }
+}
+
+extension ManifestObject {
+    /// Whether the pod has no node, and has neither ended nor been deleted.
+    var isWaitingForNode: Bool {
+        (self.value["spec"]?["nodeName"]?.string ?? "").isEmpty && self.value["metadata"]?["deletionTimestamp"] == nil
+            && !["Succeeded", "Failed"].contains(self.value["status"]?["phase"]?.string)
+    }
+
+    /// The node that Berth pinned the pod to.
+    var ownPin: NodeName? {
+        let pin = ObservedPodReader.pinnedNode(self.value)
+        return self.value["metadata"]?["annotations"]?[ObservedPodReader.pinAnnotation]?.string == pin?.rawValue
+            ? pin : nil
+    }
+}

@@ -1,0 +1,148 @@
+import CommandIO
+import FakeKubernetesAPI
+import KubernetesAPI
+import KubernetesClient
+import Testing
+
+@testable import Uninstalling
+
+@Suite("berth cleanup")
+struct CleanupRunTests {
+    private let transport = FaultyTransport(InProcessTransport(FakeAPIServer(now: { 0 })))
+    private var client: KubernetesClient { KubernetesClient(transport: self.transport) }
+
+    private static let gated = "schedulingGates: [{name: berth.dev/placement}],"
+    private static let leases = ResourcePath(
+        apiVersion: "coordination.k8s.io/v1", plural: "leases", namespace: "default")
+
+    private static func tree(_ yaml: String) throws -> JSONTree { try #require(JSONTree(yaml: Array(yaml.utf8))) }
+
+    private func create(_ yaml: String, in plural: String) async throws {
+        let path = ResourcePath(apiVersion: "v1", plural: plural, namespace: plural == "nodes" ? nil : "default")
+        try await self.client.create(Self.tree(yaml), in: path)
+    }
+
+    private func pod(_ name: String, spec: String = "", annotations: String = "", status: String = "") async throws {
+        try await self.create(
+            "{metadata: {name: \(name), annotations: {\(annotations)}}, spec: {\(spec) containers: [{name: c, image: i}]}}",
+            in: "pods")
+        try await self.client.patch(
+            .pod("default", name).subresource("status"), .strategic, Self.tree("{status: {\(status)}}"))
+    }
+
+    private func taintedNode() async throws {
+        try await self.create(
+            """
+            {metadata: {name: n1, annotations: {berth.dev/owns-disruption: 'true', karpenter.sh/do-not-disrupt: 'true', a: b}},
+             spec: {providerID: 'aws:///z/i-1', taints: [{key: berth.dev/giving-back, value: emptying, effect: NoSchedule},
+              {key: nvidia.com/gpu, effect: NoSchedule}, {key: berth.dev/interruption, effect: PreferNoSchedule}]}}
+            """, in: "nodes")
+    }
+
+    private func read(_ path: ResourcePath, _ keys: String...) async throws -> JSONTree? {
+        JSONTree(try await self.client.get(path).root)[path: keys]
+    }
+
+    private func run(
+        isDryRun: Bool = false, meanwhile: @escaping @Sendable () async -> Void = {}
+    ) async throws -> CommandResponse {
+        var run = CleanupRun(namespace: "default", gate: "berth.dev/placement", isDryRun: isDryRun)
+        run.waitForRenewal = meanwhile
+        return try await run.respond(from: self.client)
+    }
+
+    @Test("a pod loses Berth's gate, nomination and condition, and keeps those of others")
+    func pods() async throws {
+        try await self.pod(
+            "a", spec: "schedulingGates: [{name: queue}, {name: berth.dev/placement}],",
+            status:
+                "nominatedNodeName: n1, conditions: [{type: berth.dev/Placed, status: 'False'}, {type: X, status: 'True'}]"
+        )
+        try await self.pod("preempts", status: "nominatedNodeName: n1")
+        let response = try await self.run()
+        #expect(
+            response == .init(standardOutput: "pod default/a: removed gate, nomination, condition\n", status: .success))
+        #expect(try await self.read(.pod("default", "a"), "spec", "schedulingGates") == [["name": "queue"]])
+        let status = try #require(try await self.read(.pod("default", "a"), "status"))
+        #expect(status["nominatedNodeName"] == nil)
+        let types = status["conditions"]?.elements.compactMap { $0["type"]?.string } ?? []
+        #expect(types.contains("X") && !types.contains("berth.dev/Placed"))
+        #expect(try await self.read(.pod("default", "preempts"), "status", "nominatedNodeName") == "n1")
+        #expect(try await self.run().standardOutput == "No pod or node has a gate, nomination or taint of Berth.\n")
+    }
+
+    @Test("a node loses Berth's taints and protection, also if it changes meanwhile, and keeps those of others")
+    func nodes() async throws {
+        try await self.taintedNode()
+        try await self.create("{metadata: {name: n2, annotations: {karpenter.sh/do-not-disrupt: 'true'}}}", in: "nodes")
+        self.transport.add(.answer(409), to: "PATCH", "/nodes/n1")
+        #expect(try await self.run().status == .success)
+        #expect(try await self.read(.node("n1"), "spec", "taints")?.elements.map { $0["key"] } == ["nvidia.com/gpu"])
+        #expect(try await self.read(.node("n1"), "metadata", "annotations") == ["a": "b"])
+        #expect(try await self.read(.node("n2"), "metadata", "annotations", "karpenter.sh/do-not-disrupt") == "true")
+    }
+
+    @Test("a dry run writes nothing, and names the changes, the pods that need Berth and the bought machines")
+    func dryRun() async throws {
+        try await self.taintedNode()
+        try await self.pod("a", spec: Self.gated)
+        try await self.pod("b", spec: "schedulerName: berth,")
+        let pin = "{matchFields: [{key: metadata.name, operator: In, values: [n9]}]}"
+        try await self.pod(
+            "c",
+            spec:
+                "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [\(pin)]}}},",
+            annotations: "berth.dev/pinned-node: n9")
+        for (name, rest) in [
+            ("l1", "phase: launched, machines: 'i-1=joined,i-2=expected'"), ("l2", "phase: launching"),
+        ] {
+            try await self.create(
+                """
+                {metadata: {name: \(name), labels: {berth.dev/launch-claim: 'true'}},
+                 data: {pool: p, instanceType: t, zone: z, capacityType: spot, count: '2', since: '0', \(rest)}}
+                """, in: "configmaps")
+        }
+        let before = self.transport.requests.count
+        #expect(
+            try await self.run(isDryRun: true).standardOutput == """
+                node n1: would remove taint berth.dev/giving-back, taint berth.dev/interruption, protection from other autoscalers
+                pod default/a: would remove gate
+
+                These pods may not start without Berth:
+                  default/b: has schedulerName berth; remove that from its template, and delete the pod
+                  default/c: can only run on node n9; delete the pod if it stays pending
+
+                Berth bought these machines. They cost money until you or another autoscaler delete them:
+                  i-1: pool p, t in z, node n1
+                  i-2: pool p, t in z, no node
+                  launch l2: pool p, t in z, up to 2 machines that may have started
+
+                """)
+        #expect(self.transport.requests.dropFirst(before).allSatisfy { $0.hasPrefix("GET") })
+    }
+
+    @Test("a refused change is an error that names the pod, and the other pods lose their gates")
+    func refused() async throws {
+        for name in ["a", "b"] { try await self.pod(name, spec: Self.gated) }
+        self.transport.add(.answer(422), to: "PATCH", "/pods/a")
+        let response = try await self.run()
+        #expect(response.status == .unavailable)
+        #expect(response.standardError.hasPrefix("error: pod default/a: "))
+        #expect(response.standardOutput == "pod default/b: removed gate\n")
+    }
+
+    @Test("only a lease that is still renewed stops the command", arguments: [true, false])
+    func lease(isRenewed: Bool) async throws {
+        try await self.pod("a", spec: Self.gated)
+        try await self.client.create(
+            Self.tree("{metadata: {name: berth-controller}, spec: {holderIdentity: one}}"), in: Self.leases)
+        let response = try await self.run { [client] in
+            var lease = Self.leases
+            lease.name = "berth-controller"
+            if isRenewed { _ = try? await client.patch(lease, .merge, ["spec": ["leaseDurationSeconds": 15]]) }
+        }
+        #expect(response.status == (isRenewed ? .unavailable : .success))
+        let gates = try await self.read(.pod("default", "a"), "spec", "schedulingGates")?.elements ?? []
+        #expect(gates.isEmpty != isRenewed)
+    }
+}

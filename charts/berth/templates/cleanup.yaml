@@ -1,0 +1,126 @@
+{{- /*
+`helm uninstall` runs `berth cleanup` last, when nothing adds gates or taints any more. The controller's account is gone by then, so the Job brings
+its own. A dry run has written nothing, and gets no right to write.
+*/}}
+{{- define "berth.cleanupRights" -}}
+annotations:
+  helm.sh/hook: post-delete
+  helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
+{{- end }}
+{{- if not .Values.dryRun }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: berth-cleanup
+  namespace: {{ .Release.Namespace }}
+  {{- include "berth.cleanupRights" . | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: berth-cleanup
+  {{- include "berth.cleanupRights" . | nindent 2 }}
+rules:
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, list, patch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, patch]
+  - apiGroups: [""]
+    resources: [pods/status]
+    verbs: [patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: berth-cleanup
+  namespace: {{ .Release.Namespace }}
+  {{- include "berth.cleanupRights" . | nindent 2 }}
+rules:
+  # The records of bought machines.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [list]
+  # Whether a controller still runs.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [berth-controller]
+    verbs: [get]
+{{- range list "ClusterRole" "Role" }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ . }}Binding
+metadata:
+  name: berth-cleanup
+  {{- if eq . "Role" }}
+  namespace: {{ $.Release.Namespace }}
+  {{- end }}
+  {{- include "berth.cleanupRights" $ | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: {{ . }}
+  name: berth-cleanup
+subjects:
+  - kind: ServiceAccount
+    name: berth-cleanup
+    namespace: {{ $.Release.Namespace }}
+{{- end }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: berth-cleanup
+  namespace: {{ .Release.Namespace }}
+  annotations:
+    helm.sh/hook: post-delete
+    helm.sh/hook-weight: "1"
+    helm.sh/hook-delete-policy: before-hook-creation
+    helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
+spec:
+  backoffLimit: 2
+  # Ends before Helm's own limit of five minutes, for example if the image cannot be pulled.
+  activeDeadlineSeconds: 240
+  # Helm before 3.18 does not print the log, which names the machines that remain.
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: berth-cleanup
+    spec:
+      restartPolicy: Never
+      serviceAccountName: berth-cleanup
+      {{- with .Values.imagePullSecrets }}
+      imagePullSecrets:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.nodeSelector }}
+      nodeSelector:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- with .Values.tolerations }}
+      tolerations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: cleanup
+          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - cleanup
+            - --namespace={{ .Release.Namespace }}
+            - --gate={{ include "berth.gate" . }}
+          resources:
+            {{- toYaml .Values.resources | nindent 12 }}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+{{- end }}
