@@ -1,6 +1,7 @@
 import CapacityRequests
 import ClusterImport
 import ControlLoop
+import KubernetesClient
 import PlanReport
 import SchedulingModel
 
@@ -12,13 +13,19 @@ extension Controller {
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, paths) = (self.cache, self.paths)
+        let (configuration, isDryRun) = (self.configuration, self.options.isDryRun)
         let report = await self.analysisThread.run {
             metrics.show(published.plan)
             var report = PlanReport(published, settings: settings)
             report.queued = cache.queuedWorkloads(in: paths)
+            if isDryRun { report.estimatePacking(settings) }
+            report.warnOfUngatedClaims(configuration) { cache.object(.pods, $0) }
             return report
         }
         guard published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
+        for warning in report.warnings where !(self.report?.warnings.contains { $0.code == warning.code } ?? false) {
+            self.journal.log(.warning, warning.message, [("objects", warning.objects.joined(separator: ", "))])
+        }
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
         self.noteShortfalls(published, report)
         self.bookings.note(

@@ -128,7 +128,8 @@ package struct PlanRun: Sendable {
             return .failed(.badInput, cluster.doubts.filter(\.isLoss).map { "error: \($0.message)" })
         }
         var response = self.plan(
-            cluster, claims, settings, found, faults: faults, stranded: Self.strandedPods(others, cluster.snapshot))
+            cluster, claims, settings, found, faults: faults, stranded: Self.strandedPods(others, cluster.snapshot),
+            objects: others)
         response.standardError = Self.text(of: findings) + response.standardError
         return response
     }
@@ -173,7 +174,7 @@ package struct PlanRun: Sendable {
 
     private func plan(
         _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
-        faults: FaultMemory?, stranded: [PodKey: ManifestObject]
+        faults: FaultMemory?, stranded: [PodKey: ManifestObject], objects: [ManifestObject]
     ) -> CommandResponse {
         let snapshot = self.restricted(cluster.snapshot)
         let (pools, findings) = NodePoolBuilder(
@@ -189,15 +190,19 @@ package struct PlanRun: Sendable {
             report.queued = cluster.queued.filter {
                 self.request.demandNamespace ?? $0.name.namespace == $0.name.namespace
             }
+            if self.request.explain == nil, ![.name, .wide].contains(self.request.output) {
+                report.estimatePacking(ReportSettings(settings, pools: pools))
+            }
             if !found.isEmpty { report.purchases = report.purchases?.forFoundPools }
             let bought = Set(published.purchases?.purchases.map(\.pool) ?? [])
             let full = Set(published.purchases?.unserved.flatMap(\.fullPools).map(\.name) ?? [])
-            let settings = [
+            let ofSettings = [
                 InputDoubt.unusedSettings(findings, includesWarnings: true), FoundPool.doubt(found, bought),
                 FoundPool.closureDoubt(found, full),
             ].compactMap(\.self)
-            let doubts = (cluster.doubts + settings).filter { $0.concerns(published.plan) }
+            let doubts = (cluster.doubts + ofSettings).filter { $0.concerns(published.plan) }
             report.warnings += doubts.map(PlanWarning.init)
+            report.warnOfUngatedClaims(settings, in: objects)
             self.progress("writing the plan")
             var response = self.report(report)
             if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }

@@ -120,7 +120,7 @@ extension Sequence {
 
 extension Fix {
     /// Whether the fix frees or adds capacity. Such a fix helps only one pod, even if several have the same request.
-    fileprivate var makesRoom: Bool {
+    var makesRoom: Bool {
         switch self {
         case .waitForRollout, .changeRollout: false
         default: !self.changesTheWork

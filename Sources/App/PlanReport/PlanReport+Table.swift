@@ -53,6 +53,7 @@ extension PlanReport {
                 "fragmented",
                 "\(AmountText.oneDecimal(summary.fragmentedAccelerators)) free GPUs that pods like these cannot use")
         }
+        if let packing { columns.add("packing", packing.text) }
         if summary.pendingPods > 0, summary.demand.asked > 0 { columns.add("served", Self.served(summary.demand)) }
         let leftOut = self.leftOut()
         if !leftOut.isEmpty { columns.add("not planned", leftOut.joined(separator: ", ")) }

@@ -14,6 +14,8 @@ public struct PlanReport: Sendable {
     public var warnings: [PlanWarning] = []
     /// What Kueue does with the workloads that have not started.
     package var queued: [AdmissionAnswer] = []
+    /// Nil if packing the running pods would free no node, or if that was not tried.
+    package var packing: PackingGain?
     /// Nil if no pool is configured.
     public var purchases: PurchaseReport?
     /// Nodes that are bought or about to be bought, by the pod that they are for.

@@ -1,17 +1,21 @@
 package import ClusterImport
 package import ControlLoop
 package import PlanReport
+import SchedulingCycle
 package import SchedulingModel
 
 /// What a report needs besides the published plan.
 package struct ReportSettings: Sendable {
     let hoursPerWeek: Double
     let pools: [NodePool]
+    /// For the trials of a report.
+    let planner: PlannerConfiguration
 
     /// - Parameter pools: The pools that the loop was given.
     package init(_ configuration: BerthConfiguration, pools: [NodePool]) {
         self.hoursPerWeek = configuration.capacity.hoursPerWeek
         self.pools = pools
+        self.planner = ControlLoopConfiguration(configuration).planner
     }
 }
 

@@ -1,7 +1,7 @@
 // Shows the GPU allocation as one sentence and a stacked bar (the strip). The strip is also the legend of the map.
 
 function drawHeadline(cluster, headline, strip) {
-  const { summary, purchases = [], bill } = cluster.plan;
+  const { summary, purchases = [], bill, packing } = cluster.plan;
   const { gpusAllocatable: total, gpusAllocatedBefore: inUse, gpusAllocatedAfter: after } = summary;
   const starting = Math.max(0, after - inUse);
   const closed = summary.closedGPUs;
@@ -14,7 +14,7 @@ function drawHeadline(cluster, headline, strip) {
   );
   headline.replaceChildren(
     `${number(inUse)} of ${count(total, 'GPU')} ${inUse === 1 ? 'is' : 'are'} in use. `,
-    element('span', {}, outlook({ starting, free, useless, waiting: summary.pendingPods })),
+    element('span', {}, outlook({ starting, free, useless, waiting: summary.pendingPods }) + packingGain(packing)),
   );
 
   const outline = 'border:1px solid var(--free-line);';
@@ -44,6 +44,14 @@ function outlook({ starting, free, useless, waiting }) {
     return `${free === 1 ? 'The free one fits' : `The ${number(free)} free ones fit`} no waiting pod.`;
   if (useless > free / 2) return `${number(useless)} of the ${number(free)} free ones fit no waiting pod.`;
   return `${free ? number(free) : 'None'} ${free === 1 ? 'is' : 'are'} free${waiting ? `; ${waits.replace('still ', '')}` : ''}.`;
+}
+
+/** What the running pods would need if Berth had placed them; empty if that would free no node. */
+function packingGain(packing) {
+  if (!packing) return '';
+  const { nodesInUse, nodesNeeded, freedPricePerHourUSD: price } = packing;
+  const saving = price == null ? '' : `, and cost ${dollars(price)} an hour less`;
+  return ` Packed, the running pods would need ${number(nodesNeeded)} of their ${number(nodesInUse)} nodes${saving}.`;
 }
 
 /** Draws the segments to scale with labels below. If the labels do not fit, they become a list with colour samples. */

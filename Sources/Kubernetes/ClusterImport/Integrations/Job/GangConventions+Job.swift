@@ -14,8 +14,22 @@ extension GangConventions {
     }
 
     func job(_ group: GangGroup) -> GangDeclaration {
-        let size = self.catalog.jobs[group.key]?.gangSize
-        return GangDeclaration(minMember: size, desiredMembers: size, countsFinished: size == nil, isGang: size != 1)
+        let job = self.catalog.jobs[group.key]
+        let size = job?.gangSize
+        return GangDeclaration(
+            minMember: size, desiredMembers: size, countsFinished: size == nil,
+            isGang: size != 1 && !self.areIndependent(group.members, of: job?.spec))
+    }
+
+    /// Whether the pods of a Job are independent tasks. With more completions than parallelism, some pods start only
+    /// after others have ended, so they cannot need each other, unless they say so.
+    func areIndependent(_ pods: [Pod], of job: JobSpec?) -> Bool {
+        guard let job, let completions = job.completions, completions > job.parallelism else { return false }
+        return pods.allSatisfy { pod in
+            pod.metadata.annotations[BerthKeys.minMember] == nil && pod.metadata.annotations[BerthKeys.groupSize] == nil
+                && self.wish(of: pod).isEmpty && self.catalog.objects.computeDomain(claimedBy: pod) == nil
+                && TPUSlice(selectedBy: pod) == nil
+        }
     }
 }
 

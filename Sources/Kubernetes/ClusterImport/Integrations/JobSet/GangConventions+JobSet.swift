@@ -33,6 +33,8 @@ extension GangConventions {
             self.catalog.jobs[job]?.gangSize
             ?? replicated.map { min($0.template.spec.parallelism, $0.template.spec.completions ?? .max) }
         var declaration = GangDeclaration(minMember: size, desiredMembers: size, isGang: size != 1)
+        let spec = self.catalog.jobs[job]?.spec ?? replicated?.template.spec
+        if group.path.isEmpty, self.areIndependent(group.members, of: spec) { declaration.isGang = false }
         declaration.countsFinished = self.catalog.jobs[job] == nil
         if group.members.first?.metadata.annotations[JobSetKeys.nodeSelector] == nil {
             self.setExclusive(JobSetKeys.exclusiveTopology, group, set?.metadata, &declaration)

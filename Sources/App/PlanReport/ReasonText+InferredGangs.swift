@@ -1,0 +1,17 @@
+import SchedulingModel
+
+extension ReasonText {
+    /// The workloads whose pods Berth takes for a gang although nothing declares one.
+    private static let inferredSources: Set<PodGroup.Source> = [.job, .jobSet, .kubeflow, .leaderWorkerSet, .ray]
+
+    /// The addition to a fix that adds capacity for a gang that Berth only inferred. Empty for other fixes and gangs,
+    /// and for subgroups, where the annotation would not let single pods start.
+    func inferredGangAdvice(_ fix: Fix, _ pending: PendingPod) -> String {
+        if case .waitForTermination = fix { return "" }
+        guard fix.makesRoom, let index = self.snapshot.podIndex(of: pending.pod),
+            let group = self.snapshot.pods[index].group.flatMap(self.snapshot.group), group.parent == nil,
+            group.minMember > 1, Self.inferredSources.contains(group.source)
+        else { return "" }
+        return "; or, if its pods can run one by one, annotate them with berth.dev/min-member: \"1\""
+    }
+}
