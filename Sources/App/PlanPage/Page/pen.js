@@ -96,15 +96,17 @@ class Pen {
     context.restore();
   }
 
-  /** Draws text, shortened with … to `width`; nothing if not even that fits. */
+  /** Draws text, narrowed a little or shortened with … to `width`; nothing if not even that fits. */
   text(text, x, y, width, colour, weight = '') {
     const { context } = this;
     context.font = `${weight} 12px ${FONT}`;
+    context.fillStyle = colour;
+    // The layout assumes Inter, and the fonts that replace it are up to a sixth wider.
+    if (context.measureText(text).width <= width * 1.17) return context.fillText(text, x, y, width);
     let shown = text;
     while (shown.length > 1 && context.measureText(shown === text ? text : `${shown}…`).width > width)
       shown = shown.slice(0, -1);
     if (shown.length < 2 && shown !== text) return;
-    context.fillStyle = colour;
     context.fillText(shown === text ? text : `${shown}…`, x, y);
   }
 
