@@ -98,6 +98,7 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 	@e2e/controller.sh .build/debug
 	@e2e/examples.sh .build/debug
 	@e2e/control-plane.sh .build/debug
+	@timeout 900 e2e/chart.py .build/debug
 	@e2e/clients.sh .build/debug/fake-apiserver
 	@e2e/page.sh .build/debug
 	SWIFT=$(SWIFT) e2e/cluster-api.sh .build/debug/fake-apiserver

@@ -13,7 +13,7 @@ import tempfile
 import time
 
 from broken_nodes import BrokenNodePlays
-from deployed_controller import NAMESPACE, try_chart
+from deployed_controller import NAMESPACE
 from gang_story import GATE, JOBS, PODS
 from real_plane import RealPlane
 from simulated_kubelets import MERGE, node
@@ -264,7 +264,6 @@ def main():
         folder, plane, story = pathlib.Path(name), None, None
         try:
             plane = RealPlane(folder)
-            try_chart(plane)
             story = Plays(plane, folder, pathlib.Path(sys.argv[1]).resolve(), sys.argv[2])
             for name in sys.argv[3:] or PLAYS:
                 getattr(story, name)()

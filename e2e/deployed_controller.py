@@ -1,10 +1,7 @@
-"""`berth controller` as it is deployed, on a real control plane: by manifests/base, or by the chart."""
+"""`berth controller` as it is deployed, on a real control plane: by manifests/base."""
 
 import json
-import os
-import shutil
 import subprocess
-import sys
 import urllib.request
 
 from real_plane import wait_for
@@ -68,27 +65,3 @@ class Controller:
     def page(self, path):
         with urllib.request.urlopen(f"http://127.0.0.1:{self.ports['http']}{path}", timeout=10) as answer:
             return answer.read().decode()
-
-
-def try_chart(plane):
-    """Installs, upgrades and removes the chart with the Helm on PATH, if there is one; nothing is left of it."""
-    helm = shutil.which("helm")
-    if not helm:
-        return step("skipped: helm is not on PATH")
-
-    def run(*arguments):
-        return subprocess.run(
-            [helm, *arguments], check=True, text=True, stdout=subprocess.PIPE,
-            env=os.environ | {"KUBECONFIG": str(plane.kubeconfig), "HOME": str(plane.folder)}).stdout
-
-    run("lint", "--strict", "charts/berth")
-    release = ("berth", "charts/berth", "--namespace", "chart", "--set", "image.repository=registry.invalid/berth,image.tag=v1")
-    run("install", *release, "--create-namespace")
-    run("upgrade", *release, "--set", "extender.enabled=true,extender.tlsSecret=berth-extender-tls,buyNodes=true")
-    run("upgrade", *release, "--reuse-values", "--set", "clusterAPI=true,dashboard=true,replicas=1")
-    run("uninstall", "berth", "--namespace", "chart")
-    left = [f"{kind}/berth" for kind in ("clusterroles", "clusterrolebindings")
-            if plane.finds(f"/apis/rbac.authorization.k8s.io/v1/{kind}/berth")]
-    if left:
-        sys.exit(f"e2e: helm uninstall leaves {left}")
-    step("the chart was installed, upgraded and removed")
