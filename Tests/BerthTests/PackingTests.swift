@@ -102,7 +102,7 @@ struct PackingTests {
             """
         for workload in [Self.job(spec), set] {
             let table = Self.plan([Self.node(0), workload], Manifest.table)
-            #expect(table.contains("\(placed) placed, \(12 - placed) pending"))
+            #expect(table.hasPrefix(placed == 0 ? "None of 12 pods" : "\(placed) of 12 pods"))
         }
     }
 
