@@ -30,9 +30,8 @@ package struct AdmissionWebhook: Sendable {
         let identity = try authority.server(hostName: "\(Self.name).\(namespace).svc")
         var configuration = HTTPServerConfiguration(
             host: host, port: port, tls: .init(certificateChain: identity.certificate, key: identity.key))
-        // By default etcd stores no object above 1.5 MiB.
-        configuration.bodyLimit = 2 << 20
-        configuration.connectionLimit = 256
+        // The API server accepts no pod above 3 MiB.
+        configuration.bodyLimit = 4 << 20
         return [
             HTTPServer(configuration, onReady: onReady) { self.answer($0) },
             AuthorityPublisher(authority: authority.certificatePEM, client: client, onProblem: onProblem),

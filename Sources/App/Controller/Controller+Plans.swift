@@ -23,7 +23,7 @@ extension Controller {
             return report
         }
         guard published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
-        for warning in report.warnings where !(self.report?.warnings.contains { $0.code == warning.code } ?? false) {
+        if let warning = report.ungatedClaims, self.report?.ungatedClaims == nil {
             self.journal.log(.warning, warning.message, [("objects", warning.objects.joined(separator: ", "))])
         }
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }

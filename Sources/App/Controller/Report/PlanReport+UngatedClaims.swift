@@ -10,6 +10,9 @@ extension PlanReport {
     /// Running pods without the gate that are this much older than the newest gated pod are taken to be from before the
     /// cluster gated all pods.
     private static let recentSeconds: Int64 = 3600
+    private static let ungatedClaimsCode = "UngatedClaims"
+
+    var ungatedClaims: PlanWarning? { self.warnings.first { $0.code == Self.ungatedClaimsCode } }
 
     /// Adds a warning if gated gangs and pods without the gate both claim devices.
     ///
@@ -32,7 +35,7 @@ extension PlanReport {
         guard !rivals.isEmpty else { return }
         self.warnings.append(
             PlanWarning(
-                code: "UngatedClaims",
+                code: Self.ungatedClaimsCode,
                 message: "pods without Berth's gate claim devices, and can take those of a gated gang, which then "
                     + "starts in part; gate all pods that claim devices (chart value packGPUs)",
                 objects: rivals.prefix(8).map { "Pod \($0.state.key)" }))
