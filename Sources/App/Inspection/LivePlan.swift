@@ -6,6 +6,7 @@ import FoundationEssentials
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
+import SchedulingModel
 
 /// `berth plan` for a running cluster, from a kubeconfig or from inside a pod. It only reads.
 package struct LivePlan {
