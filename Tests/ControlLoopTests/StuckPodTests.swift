@@ -102,6 +102,25 @@ struct StuckPodTests {
         #expect(Self.evictions(&loop, untilMillis: 800_000).first == "g-0 gangBroken(ml/g)")
     }
 
+    @Test("a member that its gang's rack cannot take is told that Berth will restart the gang, and gets no other fix")
+    func restartInAnotherRack() throws {
+        var configuration = ControlLoopConfiguration()
+        configuration.debounceMillis = 0
+        var loop = ControlLoop(configuration: configuration)
+        var waiting = Self.pod("g-1", isRecreated: true)
+        waiting.mechanism = .gate
+        var gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
+        gang.topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
+        let cluster = ObservedCluster(
+            nodes: [.gpu("n1", count: 8, rack: "a"), .gpu("n2", count: 8, rack: "b"), .gpu("n3", count: 8, rack: "b")],
+            pods: [Self.pod("g-0", bound: "n1", isRecreated: true), waiting], groups: [gang],
+            topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]))
+        _ = loop.apply([.leadershipGained, .observed(cluster)], atMillis: 0)
+        let pending = try #require(Self.pending(loop, "g-1"))
+        #expect(pending.fix == nil && pending.evidence.detail?.contains("After 60 s below its minimum") == true)
+        #expect(Self.evictions(&loop, untilMillis: 60_000) == ["g-0 gangIncomplete(ml/g)"])
+    }
+
     @Test("a Job's pod is replaced, unless the Job would fail", arguments: [nil, 1, 0])
     func job(evictionsLeft: Int?) {
         let stuck = Self.pod("t-0", pinned: "n2", group: nil, isRecreated: true, evictionsLeft: evictionsLeft)

@@ -24,6 +24,21 @@ struct StatusPaceTests {
         #expect(self.told(&pace, plans) == [2000, 4000, 8000, 16_000, 32_000, 64_000])
     }
 
+    @Test("a pod that has waited for hours gets news within a minute, and a broken promise is withdrawn at once")
+    func longWait() {
+        var pace = StatusPace()
+        let hour: Int64 = 3_600_000
+        #expect(
+            self.told(&pace, [(1, 0), (2, hour), (3, hour + 59_000), (3, hour + 60_000)]) == [hour, hour + 60_000])
+        var pending = PendingPod(pod: PodKey(namespace: "ml", name: "g-0"), reason: .insufficientGPUs)
+        let steps: [(fix: Fix?, at: Int64)] = [(.waitForTermination(pods: [], nodes: []), 0), (nil, 1000), (nil, 3000)]
+        let told = steps.map { step in
+            pending.fix = step.fix
+            return pace.isDue("uid", pending, at: 2 * hour + step.at)
+        }
+        #expect(told == [true, false, true])
+    }
+
     @Test("objects beyond the limit of a pass stay due for the next")
     func limit() {
         var pace = StatusPace()

@@ -213,6 +213,10 @@ struct ActionPerformer: Sendable {
             case 422 where status.causes.isEmpty: return .conflict
             case 429 where status.causes.contains { $0.reason == "DisruptionBudget" }: return .rejected(status.message)
             case 401, 429: return .unavailable
+            // RBAC's wording. An admission policy also answers with 403.
+            case 403 where status.message.contains("cannot") && status.message.contains(" in API group "):
+                let value = status.message.contains("resourceclaims") ? "; set allocateDevices in the chart" : ""
+                return .rejected("Berth's service account lacks a permission\(value): \(status.message)")
             case 500...: return .unknown
             default: return .rejected("\(status)")
             }

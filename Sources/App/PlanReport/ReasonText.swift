@@ -21,6 +21,7 @@ struct ReasonText: Sendable {
     private(set) var labelValues: [String: [String]] = [:]
     /// The nodes with each value of a label. Only for the topology keys of required anti-affinity.
     private(set) var nodesByLabel: [String: [String: [NodeName]]] = [:]
+    let stuckPodByNode: [NodeName: PendingPod]
     private var nodeCountByTaint: [Taint: Int] = [:]
     private(set) var unmatchedLabels: [UnmatchedLabels: String] = [:]
     /// The messages of evictions, by their first victim. All members of a gang share one, and it may be long.
@@ -37,6 +38,7 @@ struct ReasonText: Sendable {
             largest[entry.name] = max(largest[entry.name] ?? 0, entry.amount)
         }
         self.largestAllocatable = largest
+        self.stuckPodByNode = Self.stuckPods(among: pending, in: snapshot)
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
         let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
@@ -77,7 +79,7 @@ struct ReasonText: Sendable {
     /// - Parameter gang: The result for the pod's top-level group; nil if it is in none.
     func message(for pending: PendingPod, in gang: GroupPlacement?) -> String {
         Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.gangShortage(pending)
-            + self.brokenHardware(pending)
+            + self.brokenHardware(pending) + self.stuckPod(inTheWayOf: pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
@@ -259,6 +261,11 @@ struct ReasonText: Sendable {
         let cards =
             best.neededAccelerators > 0
             ? ", \(best.freeAccelerators) GPUs free, \(best.neededAccelerators) needed" : ""
+        if evidence.subgroup == nil, let gang, gang.placedCount > 0, evidence.domains.count == 1 {
+            return "members that have a node keep the gang in \(level) \(Self.text(of: best.domain)), which fits "
+                + "\(best.fittingMembers) of \(AmountText.count(best.neededMembers, "waiting member"))"
+                + (hasCards ? other ?? cards : cards)
+        }
         if hasCards, let other {
             return
                 "no single \(level) fits \(holder): the best, \(Self.text(of: best.domain)), fits \(fit)\(other)"

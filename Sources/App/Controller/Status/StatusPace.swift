@@ -5,7 +5,8 @@ import SchedulingModel
 ///
 /// The first report comes after two seconds. This avoids reports for a gang whose pods are still being created, and for
 /// a pod whose capacity is about to become free. Later reports back off, because a plan's figures change with every pod
-/// that starts or ends: each wait is as long as the object had been pending at the previous report. All times are in
+/// that starts or ends: each wait is as long as the object had been pending at the previous report, up to a minute. A
+/// report that promises a start once other pods have terminated is withdrawn without that wait. All times are in
 /// milliseconds on the same clock.
 struct StatusPace {
     private struct Reported: Hashable {
@@ -14,6 +15,8 @@ struct StatusPace {
         var newNode: OfferingKey?
         var startingNode: NodeName?
         var unserved: UnservedPod?
+
+        var promisesStart: Bool { if case .waitForTermination? = self.fix { true } else { false } }
     }
 
     private struct Wait {
@@ -23,6 +26,7 @@ struct StatusPace {
     }
 
     private static let firstMillis: Int64 = 2000
+    private static let longestMillis: Int64 = 60_000
 
     /// The state of each pending object, by UID.
     private var waits: [String: Wait] = [:]
@@ -54,11 +58,14 @@ struct StatusPace {
         let reported = Reported(
             reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved)
         var wait = self.waits[uid] ?? Wait(sinceMillis: now, dueMillis: now + Self.firstMillis)
+        if wait.reported?.promisesStart == true, !reported.promisesStart {
+            wait.dueMillis = min(wait.dueMillis, now + Self.firstMillis)
+        }
         let isDue = wait.reported != reported && wait.dueMillis <= now && self.reportsLeft > 0
         if isDue {
             self.reportsLeft -= 1
             wait.reported = reported
-            wait.dueMillis = now + max(Self.firstMillis, now - wait.sinceMillis)
+            wait.dueMillis = now + min(max(Self.firstMillis, now - wait.sinceMillis), Self.longestMillis)
         } else if wait.reported != reported {
             self.nextMillis = min(self.nextMillis ?? .max, wait.dueMillis)
         }

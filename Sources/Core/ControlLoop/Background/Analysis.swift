@@ -70,7 +70,8 @@ extension ControlLoop {
         let capacity = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
         self.published = PublishedPlan(
             cycle: self.cycleCount, atMillis: analysis.time.millis, snapshot: analysis.snapshot,
-            plan: self.addingStuckPods(analysis.outcome.plan, analysis.snapshot), verdict: analysis.outcome.verdict,
+            plan: self.addingStuckPods(self.correctingReasons(analysis.outcome.plan), analysis.snapshot),
+            verdict: analysis.outcome.verdict,
             purchases: capacity.purchases, newNodes: capacity.newNodes, keptNodes: capacity.keptNodes,
             startingNodes: capacity.startingNodes, unbound: analysis.unbound, purchaseViolations: capacity.violations,
             decisions: [])

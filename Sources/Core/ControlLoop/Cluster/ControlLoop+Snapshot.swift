@@ -126,7 +126,7 @@ extension ControlLoop {
         if self.isLeaving(pod) {
             // The pod still holds its capacity, but must no longer count towards its gang's minimum.
             state.group = nil
-            if state.node == nil, !state.isTerminating, let pinned = pod.pinnedNode, self.nodes[pinned] != nil {
+            if state.node == nil, !state.isTerminating, let pinned = pod.pinnedNode, self.holdsPinnedNode(pod, now) {
                 state.schedulingPhase = .bound(pinned)
             }
             state.isTerminating = true
@@ -134,9 +134,7 @@ extension ControlLoop {
         }
         guard state.node == nil else { return state }
         if let pinned = pod.pinnedNode {
-            state.schedulingPhase =
-                self.nodes[pinned] != nil
-                ? .bound(pinned) : .invalid("pinned to node \(pinned), which is gone")
+            state.schedulingPhase = self.phase(of: pod, pinnedTo: pinned, now)
         } else if let assignment = self.decisions.assignment(of: state.key) {
             state.schedulingPhase = .bound(assignment.node)
             state.holdDevices(of: assignment)
