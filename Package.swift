@@ -142,13 +142,17 @@ let package = Package(
             ]),
         module(
             "CommandIO", on: .app,
-            imports: ["BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "PlanReport", "PrometheusClient"]),
+            imports: [
+                "BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "PlanReport", "Primitives",
+                "PrometheusClient",
+            ]),
         module(
             "Inspection", on: .app,
             imports: [
                 "AuditLog", "BerthSettings", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
                 "CommandIO", "ControlLoop", "Controller", "GPUUsage", "HTTPTransport", "KubernetesAPI",
-                "KubernetesClient", "KueueAdmission", "PlacementVerifier", "PlanPage", "PlanReport", "PrometheusClient",
+                "KubernetesClient", "KueueAdmission", "PlacementVerifier", "PlanPage", "PlanReport", "Primitives",
+                "PrometheusClient",
                 "SchedulingCycle", "SchedulingModel",
             ]),
         module(
@@ -161,7 +165,8 @@ let package = Package(
             "Advising", on: .app,
             imports: [
                 "BerthSettings", "ClusterImport", "CommandIO", "Controller", "HTTPServing", "KubernetesAPI",
-                "KubernetesClient", "PlanReport", "PrometheusClient", "SchedulingModel", "Services", "ServingAdvisor",
+                "KubernetesClient", "PlanReport", "Primitives", "PrometheusClient", "SchedulingModel", "Services",
+                "ServingAdvisor",
             ]),
         module(
             "ControllerServices", on: .app,
@@ -169,7 +174,8 @@ let package = Package(
                 "AdmissionWebhook", "CZlib", "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop",
                 "Controller",
                 "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
-                "PlanPage", "PlanReport", "PrometheusClient", "SchedulerExtender", "SchedulingModel", "Services",
+                "PlanPage", "PlanReport", "Primitives", "PrometheusClient", "SchedulerExtender", "SchedulingModel",
+                "Services",
             ]),
         executable(
             "Berth", on: .app,

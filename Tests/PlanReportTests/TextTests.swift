@@ -53,11 +53,11 @@ struct TextTests {
     }
 
     @Test(
-        "JSON strings escape only what the standard requires",
+        "JSON strings escape what the standard requires, and what would act on a terminal",
         arguments: [
             ("a\"b\\c", #""a\"b\\c""#), ("tab\tline\nend\r", #""tab\tline\nend\r""#),
             ("\u{0}\u{1F}\u{8}\u{C}", #""\u0000\u001f\b\f""#),
-            ("é/\u{7F}\u{2028}\u{1F600}", "\"é/\u{7F}\u{2028}\u{1F600}\""),
+            ("é/\u{7F}\u{2028}\u{1F600}", #""é/\u007f\u2028😀""#),
         ])
     func escaping(text: String, expected: String) {
         #expect(ReportValue.string(text).text(lineDepth: 0) == expected)

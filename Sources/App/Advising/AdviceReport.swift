@@ -1,4 +1,5 @@
 import CommandIO
+import Primitives
 import SchedulingModel
 import ServingAdvisor
 
@@ -29,9 +30,11 @@ struct AdviceReport {
                         + advice.assumptions.map { self.sentence($0, advice) })
             }
         }
-        if let simulated { sections.append(["The simulated nodes, as berth.yaml", "", simulated.yaml]) }
-        let text = sections.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
-        return text.hasSuffix("\n") ? text : text + "\n"
+        if let simulated {
+            sections.append(
+                ["The simulated nodes, as berth.yaml", ""] + simulated.yaml.split(separator: "\n").map(String.init))
+        }
+        return SafeText.lines(Array(sections.joined(separator: [""])))
     }
 
     func trafficLines(_ traffic: TrafficFigures) -> [String] {

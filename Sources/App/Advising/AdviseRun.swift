@@ -2,6 +2,7 @@ import ClusterImport
 package import CommandIO
 import KubernetesAPI
 import KubernetesClient
+import Primitives
 import SchedulingModel
 package import ServingAdvisor
 
@@ -44,7 +45,7 @@ package struct AdviseRun {
         do {
             let result = try await self.result()
             return CommandResponse(
-                standardOutput: self.text(of: result.report), standardError: result.warnings.map { $0 + "\n" }.joined(),
+                standardOutput: self.text(of: result.report), standardError: SafeText.lines(result.warnings),
                 status: result.report.traffic?.isIncomplete ?? false ? .incompleteInput : .success)
         } catch { return Self.response(to: error) }
     }

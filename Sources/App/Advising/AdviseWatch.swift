@@ -2,6 +2,7 @@ package import CommandIO
 import Controller
 import FoundationEssentials
 import HTTPServing
+import Primitives
 import Services
 import ServingAdvisor
 
@@ -22,8 +23,10 @@ package struct AdviseWatch: Service {
         let watch = AdviseWatch(name: name, interval: interval, metrics: metrics, makeRun: makeRun)
         var services: [any Service] = []
         if let address {
+            var configuration = HTTPServerConfiguration(host: address.host, port: address.port)
+            configuration.bodyLimit = 0
             services.append(
-                HTTPServer(.init(host: address.host, port: address.port)) { request in
+                HTTPServer(configuration) { request in
                     guard request.path == "/metrics" else { return .text("not found\n", status: 404) }
                     return .init(
                         headers: [("Content-Type", "text/plain; version=0.0.4")],
@@ -41,7 +44,7 @@ package struct AdviseWatch: Service {
                 guard let advice = report.advice, !Task.isCancelled else { return }
                 let choice = advice.chosen?.name ?? "none"
                 if last == nil {
-                    Terminal.writeError(warnings.map { $0 + "\n" }.joined())
+                    Terminal.writeError(SafeText.lines(warnings))
                     self.print(report.table)
                 }
                 if let last, last != choice {

@@ -1,3 +1,5 @@
+import Primitives
+
 /// The output of a command.
 package struct CommandResponse: Hashable, Sendable {
     package var standardOutput = ""
@@ -12,6 +14,6 @@ package struct CommandResponse: Hashable, Sendable {
     }
 
     package static func failed(_ status: ExitStatus, _ lines: [String]) -> CommandResponse {
-        CommandResponse(standardError: lines.map { $0 + "\n" }.joined(), status: status)
+        CommandResponse(standardError: SafeText.lines(lines), status: status)
     }
 }

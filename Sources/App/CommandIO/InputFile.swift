@@ -105,9 +105,11 @@ extension InputFile {
 
     private static func readToEnd(_ descriptor: Int32, path: String) throws(InputError) -> [UInt8] {
         var bytes: [UInt8] = []
+        let tooLarge = InputError(path: path, found: "more than 2 GiB", expected: "a smaller file: split the dump")
         var information = stat()
         if fstat(descriptor, &information) == 0, information.st_size > 0 {
-            bytes.reserveCapacity(min(Int(information.st_size), self.maximumByteCount) + 1)
+            guard information.st_size <= self.maximumByteCount else { throw tooLarge }
+            bytes.reserveCapacity(Int(information.st_size) + 1)
         }
         var chunk = [UInt8](repeating: 0, count: 1 << 18)
         while true {
@@ -117,10 +119,8 @@ extension InputFile {
                 if errno == EINTR { continue }
                 throw InputError(path: path, found: self.lastError(), expected: "a readable file")
             }
+            guard bytes.count + count <= self.maximumByteCount else { throw tooLarge }
             bytes.append(contentsOf: chunk[..<count])
-            guard bytes.count <= self.maximumByteCount else {
-                throw InputError(path: path, found: "more than 2 GiB", expected: "a smaller file: split the dump")
-            }
         }
     }
 

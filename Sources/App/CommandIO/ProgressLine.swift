@@ -1,3 +1,4 @@
+import Primitives
 import Synchronization
 
 /// Prints the current step to standard error, if the command takes longer than a short delay.
@@ -45,5 +46,5 @@ package final class ProgressLine: Sendable {
         }
     }
 
-    private static func print(_ step: String) { Terminal.writeError("berth: \(step)\n") }
+    private static func print(_ step: String) { Terminal.writeError("berth: \(SafeText.line(step))\n") }
 }

@@ -9,12 +9,18 @@ extension PrometheusSettings {
         variables: [String: String] = ProcessInfo.processInfo.environment
     ) throws(InputError) -> PrometheusClient {
         let address = self.url.lowercased()
-        guard address.hasPrefix("http://") || address.hasPrefix("https://"), !self.url.contains("?") else {
-            throw InputError(path: "prometheus", found: self.url, expected: "an address such as http://127.0.0.1:9090")
+        // These two messages do not repeat the address, because it may contain a token.
+        guard !self.url.contains("?") else {
+            throw InputError(
+                path: "prometheus", found: "a query in the address",
+                expected: "an address such as http://127.0.0.1:9090, and any token in --prometheus-token-file")
         }
         guard !self.url.contains("@") else {
             throw InputError(
                 path: "prometheus", found: "a user in the address", expected: "--prometheus-user and a password file")
+        }
+        guard address.hasPrefix("http://") || address.hasPrefix("https://") else {
+            throw InputError(path: "prometheus", found: self.url, expected: "an address such as http://127.0.0.1:9090")
         }
         var tls = CurlTLS()
         if let authorityFile { tls.authorities = try InputFile.bytes(readingFrom: authorityFile) }

@@ -1,5 +1,6 @@
 import FoundationEssentials
 package import PlanReport
+import Primitives
 
 #if canImport(Glibc)
 import Glibc
@@ -26,7 +27,20 @@ package enum Terminal {
     /// - Returns: False if the output is closed.
     package static func writeToReader(_ text: String) -> Bool { self.write(text, to: STDOUT_FILENO) == .written }
 
-    package static func writeError(_ text: String) { _ = self.write(text, to: STDERR_FILENO) }
+    /// Writes messages, without control characters other than line breaks, and without the secrets in URLs.
+    package static func writeError(_ text: String) {
+        _ = self.write(SafeText.keepingLineBreaks(SafeText.withoutURLSecrets(text)), to: STDERR_FILENO)
+    }
+
+    /// Writes a line of the controller's log unchanged, because the audit log has hashes of its lines.
+    package static func writeLog(_ line: String) { _ = self.write(line + "\n", to: STDERR_FILENO) }
+
+    /// Ends the process without the exit handlers of its libraries. OpenSSL's would free memory that libcurl's thread
+    /// may still use.
+    package static func exit(_ status: Int32) -> Never {
+        fflush(nil)
+        _exit(status)
+    }
 
     private enum Outcome {
         case written

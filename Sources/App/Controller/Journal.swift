@@ -31,11 +31,21 @@ public struct Journal: Sendable {
         var line: JSONTree = [
             "time": .string(Timestamp.now()), "level": .string(level.rawValue), "message": .string(message),
         ]
-        for (key, value) in fields { line[key] = .string(value) }
-        self.write(line.text)
+        for (key, value) in fields { line[key] = .string(SafeText.withoutURLSecrets(value)) }
+        self.write(Self.escaped(line).text)
     }
 
-    private func write(audit line: JSONTree) { self.write(self.chain.sealed(line).text) }
+    private func write(audit line: JSONTree) { self.write(self.chain.sealed(Self.escaped(line)).text) }
+
+    /// JSON escapes only some control characters, and tools such as `jq -r` print even those again.
+    private static func escaped(_ value: JSONTree) -> JSONTree {
+        switch value {
+        case .string(let text): .string(SafeText.line(text))
+        case .array(let elements): .array(elements.map(self.escaped))
+        case .object(let members): .object(members.map { .init($0.key, self.escaped($0.value)) })
+        case .null, .boolean, .integer, .number: value
+        }
+    }
 
     /// Writes a decision: the action, its object, its reason, and the digest of the cluster state that it was based on.
     func audit(_ record: DecisionRecord) {

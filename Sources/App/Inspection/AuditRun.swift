@@ -2,6 +2,7 @@ import AuditLog
 package import CommandIO
 import KubernetesAPI
 import PlanReport
+import Primitives
 
 /// Runs `berth audit`: reads log files and returns the text to print.
 package struct AuditRun {
@@ -93,7 +94,7 @@ package struct AuditRun {
         lines += trail.chains.filter(\.hasOpenEnd).map {
             "  \($0.replica ?? $0.name): the end of its log cannot be verified; the controller is still running, it crashed, or the last lines were removed"
         }
-        return lines.joined(separator: "\n") + "\n"
+        return SafeText.lines(lines)
     }
 
     /// A time without fractions of a second; `-` if the log does not contain it.

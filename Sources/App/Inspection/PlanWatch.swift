@@ -19,7 +19,7 @@ struct PlanWatch {
         options.isDryRun = true
         // Print the controller's warnings and errors. Otherwise a failing list request would leave the terminal empty
         // without an explanation.
-        let journal = Journal { if !$0.contains(#""level":"info""#) { Terminal.writeError($0 + "\n") } }
+        let journal = Journal { if !$0.contains(#""level":"info""#) { Terminal.writeLog($0) } }
         let controller = Controller(client, configuration: settings, options: options, journal: journal)
         let printing = Task {
             var last = ""

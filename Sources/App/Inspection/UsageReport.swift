@@ -1,6 +1,7 @@
 import CommandIO
 import GPUUsage
 import PlanReport
+import Primitives
 
 /// The output of `berth usage`.
 struct UsageReport {
@@ -33,7 +34,7 @@ struct UsageReport {
             return "  \(idler.row.name): \(count), in use \(NumberText.percent(idler.row.use)) of the time"
                 + memory + cost
         }
-        return lines.joined(separator: "\n") + "\n"
+        return SafeText.lines(lines)
     }
 
     private static func number(_ value: Double) -> String { NumberText.number(value, value < 10 ? 1 : 0) }

@@ -3,13 +3,17 @@ import SchedulingModel
 extension PlanReport {
     /// Everything that the plan knows about one pod or gang, as text for the terminal.
     public func explanation(of subject: Subject, style: TableStyle = TableStyle()) -> String {
+        style.text { self.lines(about: subject, $0) }
+    }
+
+    private func lines(about subject: Subject, _ style: TableStyle) -> [String] {
         let lines =
             switch subject {
             case .pod(let key): self.explainPod(key, style) + self.impairment(of: self.gang(ofMember: key), style)
             case .group(let key): self.explainGroup(key, style) + self.impairment(of: key, style)
             }
         let warnings = self.warnings.isEmpty ? [] : self.warningSection(style) + [""]
-        return (warnings + lines).joined(separator: "\n") + "\n"
+        return warnings + lines
     }
 
     // MARK: One pod
@@ -34,7 +38,8 @@ extension PlanReport {
     private func statusText(of pod: PodState) -> String {
         switch pod.schedulingPhase {
         case .bound(let node) where self.unbound.contains(pod.key):
-            "Released to \(node). Its scheduler has not bound it yet"
+            (pod.constraints.requiredNodeAffinity?.onlyNode == nil ? "Released to" : "Pinned by its node affinity to")
+                + " \(node). Its scheduler has not bound it yet"
         case .bound(let node):
             pod.isTerminating
                 ? "Terminating on \(node). It holds its resources until it has ended"

@@ -1,3 +1,4 @@
+import Primitives
 import SchedulingModel
 
 /// The plan in the formats of `kubectl get`.
@@ -16,14 +17,14 @@ extension PlanReport {
                 pending.pod.namespace, pending.pod.name, pending.group?.name ?? "-", "-", "-",
                 "\(pending.reason.rawValue): \(self.messageWithShortfall(pending))")
         }
-        let sections = [self.warningSection(style), self.queuedSection(style), columns.lines(indentation: 0)]
-        return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
+        let lines = columns.lines(indentation: 0)
+        return style.text(ofSections: { [self.warningSection($0), self.queuedSection($0), lines] })
     }
 
     /// `pod/NAME` for each pending or newly placed pod, as in `kubectl get -o name`.
     public func names() -> String {
         let pods = self.placementsInOrder().map(\.assignment.pod) + self.plan.pending.map(\.pod)
-        return pods.map { "pod/\($0.name)\n" }.joined()
+        return SafeText.lines(pods.map { "pod/\($0.name)" })
     }
 
     /// The same content as `json()`, as YAML.

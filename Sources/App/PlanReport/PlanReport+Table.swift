@@ -2,14 +2,15 @@ import SchedulingModel
 
 extension PlanReport {
     /// The plan as text for the terminal: the verdict, placed gangs and pods, pending pods with reasons, and a summary.
-    public func table(style: TableStyle = TableStyle()) -> String {
-        let sections = [
+    public func table(style: TableStyle = TableStyle()) -> String { style.text(ofSections: self.sections) }
+
+    private func sections(_ style: TableStyle) -> [[String]] {
+        [
             [self.verdict(style)], self.warningSection(style), self.queuedSection(style), self.gangSection(style),
             self.singlesSection(style), self.pendingSection(style),
             self.preemptionSection(style), self.purchases?.section(style) ?? [], self.healthSection(style),
             self.summarySection(style),
         ]
-        return sections.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
     }
 
     // MARK: Single pods

@@ -1,3 +1,5 @@
+import Primitives
+
 /// A JSON value whose objects keep the order of their members, so that equal values give equal text.
 package enum ReportValue: Sendable {
     case null
@@ -79,13 +81,14 @@ extension ReportValue {
         output += String(repeating: "  ", count: depth)
     }
 
-    /// Only escapes what RFC 8259 requires: quotes, backslashes and control characters below U+0020.
+    /// Escapes quotes, backslashes, and all characters that would act on a terminal or end a line of YAML.
     private static func write(_ string: String, to output: inout String) {
         output += "\""
         defer { output += "\"" }
-        guard string.utf8.contains(where: { $0 < 0x20 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") }) else {
-            return output += string
+        let isPlain = string.utf8.allSatisfy {
+            $0 >= 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
         }
+        if isPlain { return output += string }
         for scalar in string.unicodeScalars {
             switch scalar {
             case "\"": output += "\\\""
@@ -95,7 +98,7 @@ extension ReportValue {
             case "\t": output += "\\t"
             case "\u{8}": output += "\\b"
             case "\u{C}": output += "\\f"
-            case _ where scalar.value < 0x20:
+            case _ where SafeText.isControl(scalar):
                 let digits = String(scalar.value, radix: 16)
                 output += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
             default: output.unicodeScalars.append(scalar)

@@ -1,5 +1,6 @@
 import KubernetesAPI
 import KubernetesClient
+import Primitives
 
 /// An event about one object, in the format of `events.k8s.io/v1`.
 struct ClusterEvent {
@@ -14,6 +15,9 @@ struct ClusterEvent {
     let isWarning: Bool
     /// What the controller was doing.
     var action = "Placing"
+
+    /// The API server refuses a note of more than 1,024 bytes.
+    static let noteLimitBytes = 1000
 
     static func path(_ namespace: String) -> ResourcePath {
         ResourcePath(apiVersion: "events.k8s.io/v1", plural: "events", namespace: namespace)
@@ -35,7 +39,8 @@ struct ClusterEvent {
             "metadata": ["generateName": "berth-", "namespace": .string(self.eventNamespace)],
             "eventTime": .string(timestamp), "reportingController": "berth.dev/controller",
             "reportingInstance": .string(String(instance.prefix(128))), "action": .string(self.action),
-            "reason": .string(self.reason), "type": self.isWarning ? "Warning" : "Normal", "note": .string(self.note),
+            "reason": .string(self.reason), "type": self.isWarning ? "Warning" : "Normal",
+            "note": .string(SafeText.line(self.note, limitBytes: Self.noteLimitBytes)),
             "regarding": [
                 "apiVersion": .string(self.apiVersion), "kind": .string(self.kind),
                 "namespace": .string(self.namespace), "name": .string(self.name), "uid": .string(self.uid),

@@ -1,6 +1,7 @@
 import ClusterImport
 import KubernetesAPI
 import KubernetesClient
+import Primitives
 
 /// Writes reports to the object itself: an event, and a condition if the kind supports one from Berth.
 ///
@@ -26,7 +27,7 @@ struct StatusWriter: Sendable {
     }
 
     func write(_ update: StatusUpdate) async throws(KubernetesError) {
-        let text = String(update.text.prefix(1000))
+        let text = SafeText.line(update.text, limitBytes: ClusterEvent.noteLimitBytes)
         let status = update.path.subresource("status")
         if update.object.kind == "Pod" {
             try await self.client.patch(status, .strategic, self.podStatus(update, text))

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Where an object was read: the file, the document in it, and for a list the item.
 public struct ManifestOrigin: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// The file name as given by the user; `-` for standard input.
@@ -60,17 +62,6 @@ public struct Finding: Hashable, Sendable, CustomStringConvertible {
     /// For example `cluster.json, item 3: Pod ml/trainer-0: spec.nodeName: found 5, expected a string`.
     public var description: String {
         let place = [self.origin.description, self.object, self.field].compactMap(\.self).joined(separator: ": ")
-        return "\(place): found \(self.found), expected \(self.expected)".withControlCharactersEscaped
-    }
-}
-
-extension String {
-    /// The text with line feeds, escape sequences and other control characters escaped, so that input cannot control
-    /// the terminal.
-    fileprivate var withControlCharactersEscaped: String {
-        guard self.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }) else { return self }
-        return self.unicodeScalars.map { scalar in
-            scalar.properties.generalCategory == .control ? scalar.escaped(asASCII: true) : String(scalar)
-        }.joined()
+        return SafeText.line("\(place): found \(self.found), expected \(self.expected)")
     }
 }

@@ -1,3 +1,5 @@
+import Primitives
+
 /// Collects the findings while one object is decoded. All readers of the object share it.
 final class ReadingSession {
     /// The maximum number of findings kept per object. Further findings are only counted, to limit memory.
@@ -99,6 +101,7 @@ extension JSONValue {
 
     private static func quoted(_ text: String) -> String {
         let limit = 80
+        let text = SafeText.withoutURLSecrets(text)
         return text.count <= limit ? "\"\(text)\"" : "\"\(text.prefix(limit))…\""
     }
 }

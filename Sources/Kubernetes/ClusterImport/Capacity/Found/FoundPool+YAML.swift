@@ -1,3 +1,4 @@
+import Primitives
 import SchedulingModel
 
 extension FoundPool {
@@ -43,7 +44,7 @@ extension FoundPool {
                     + "usdPerHour: \(dollars)}")
         }
         lines += settings.provider?.yaml ?? []
-        return lines.joined(separator: "\n") + "\n"
+        return SafeText.lines(lines)
     }
 }
 
