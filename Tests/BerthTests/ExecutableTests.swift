@@ -81,6 +81,26 @@ struct ExecutableTests {
                 == "error: the cluster cannot be read: no credentials: found no kubeconfig at /nowhere/.kube/config\n")
     }
 
+    @Test(
+        "a token in a URL is not printed",
+        arguments: [
+            "$berth plan -f 'https://127.0.0.1:9/a.yaml?token=SECRET'",
+            "$berth usage --prometheus 'http://127.0.0.1:9?token=SECRET'",
+            "$berth usage --prometheus me:SECRET@127.0.0.1:9",
+            "$berth explain a --controller ftp://me:SECRET@127.0.0.1:9",
+            "$berth plan --at https://SECRET@127.0.0.1:9",
+        ])
+    func urlSecrets(line: String) throws {
+        let ending = try BuiltProgram.shell(line)
+        #expect(ending.status != 0 && !ending.errors.isEmpty && !(ending.output + ending.errors).contains("SECRET"))
+    }
+
+    @Test("the libraries' exit handlers do not run, because other threads may still use the libraries")
+    func noExitHandlers() throws {
+        let ending = try BuiltProgram.shell("LD_DEBUG=files $berth --version 2>&1 | grep -o 'calling [a-z]*' | sort -u")
+        #expect(ending.output.contains("calling init") && !ending.output.contains("calling fini"))
+    }
+
     @Test("a table in a pipe has no colours")
     func noColour() throws {
         #expect(try !BuiltProgram.shell("$berth plan -f $dump").output.contains("\u{1B}"))

@@ -15,7 +15,17 @@ struct Berth: AsyncParsableCommand {
 
     static func main() async {
         ProcessMemory.prepareForLargeClusters()
-        await self.main(nil)
+        do {
+            var command = try await self.asyncParseAsRoot()
+            if var command = command as? any AsyncParsableCommand { try await command.run() } else { try command.run() }
+            Terminal.exit(ExitStatus.success.rawValue)
+        } catch {
+            let (text, code) = (self.fullMessage(for: error), self.exitCode(for: error))
+            if !text.isEmpty {
+                if code.isSuccess { _ = Terminal.writeOutput(text + "\n") } else { Terminal.writeError(text + "\n") }
+            }
+            Terminal.exit(code.rawValue)
+        }
     }
 }
 
