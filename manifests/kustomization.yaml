@@ -4,5 +4,6 @@ kind: Kustomization
 resources:
   - base
 components:
+  - components/authorize-pages
   - components/hold-gangs
   - components/extender

@@ -111,7 +111,7 @@ struct PermissionTests {
 
     @Test("are equal to those of the chart")
     func chart() throws {
-        let file = Self.manifests.appendingPathComponent("../charts/berth/templates/rbac.yaml")
+        let file = Self.manifests.appendingPathComponent("../charts/berth/templates/_rbac.yaml")
         let chart = try String(contentsOf: file, encoding: .utf8)
             .replacing("{{ .Release.Namespace }}", with: "berth-system")
         func manifest(_ folder: String) throws -> String {

@@ -63,6 +63,9 @@ monitoringLabels: {}
 prometheusRule: false
 # A ConfigMap with a dashboard, for Grafana's sidecar.
 dashboard: false
+# Who may read the page, `/plan` and `/explain`, see docs/reference/controller.md. `authorized`: `kubectl port-forward`, and tokens that may list the
+# pods. `open`: every pod. `auto`: `authorized`, except that `helm upgrade` leaves an open release open.
+pageAccess: auto
 # A NetworkPolicy that limits the controller's incoming and outgoing connections.
 networkPolicy: true
 # The ports of the API server, behind its Service, that the network policy lets through.

@@ -45,6 +45,10 @@ struct ControllerCommand: AsyncParsableCommand {
     @Option(help: "HOST:PORT for the page, /plan, /explain, /metrics, /healthz and /readyz; port 0 selects a free one.")
     var httpListen = "127.0.0.1:8080"
 
+    @Flag(
+        help: "Serve the page, /plan and /explain only to kubectl port-forward, and to tokens that may list the pods.")
+    var authorizePages = false
+
     @Option(help: #"File for the ports as JSON, {"extender":N,"http":N}, written once there is a plan."#)
     var portsFile: String?
 
@@ -89,6 +93,7 @@ struct ControllerCommand: AsyncParsableCommand {
             extenderAnyClient: self.extenderAnyClient, extenderBind: self.extenderBind, httpListen: self.httpListen,
             portsFile: self.portsFile, leaseNamespace: self.leaseNamespace, dryRun: self.dryRun)
         request.webhookListen = self.webhookListen
+        request.authorizesPages = self.authorizePages
         do {
             try await ControllerRun(request).run()
         } catch let error as KubernetesError {

@@ -10,7 +10,8 @@ struct ExplainCommand: AsyncParsableCommand {
         commandName: "explain",
         abstract: "Explains why a pod or gang is pending, or why it is placed on its nodes. Shows a node's health.",
         discussion: """
-            Asks a running controller about its newest plan, or makes its own plan, as berth plan --explain does.
+            Asks a running controller about its newest plan, or makes its own plan, as berth plan --explain does. \
+            If you may list only the pods of your namespace, it shows what the controller has reported on them.
 
               berth explain trainer -n ml
               berth explain pod/trainer-3
@@ -42,7 +43,8 @@ struct ExplainCommand: AsyncParsableCommand {
         completion: .file())
     var files: [String] = []
 
-    @Option(help: "The kubeconfig to plan from.", completion: .file())
+    @Option(
+        help: "The kubeconfig to plan from, or whose token --controller gets if it asks for one.", completion: .file())
     var kubeconfig: String?
 
     @Option(help: "The kubeconfig's context.", completion: ClusterNames.completion(of: .contexts))
@@ -55,8 +57,8 @@ struct ExplainCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard self.controller != nil else { return }
-        if !self.files.isEmpty || self.kubeconfig != nil || self.context != nil || self.configurationFile != nil {
-            throw ValidationError("--controller cannot be combined with -f, --kubeconfig, --context or --config")
+        if !self.files.isEmpty || self.configurationFile != nil {
+            throw ValidationError("--controller cannot be combined with -f or --config")
         }
     }
 
@@ -75,7 +77,10 @@ struct ExplainCommand: AsyncParsableCommand {
         let response: CommandResponse
         do {
             let transport = try CurlTransport(configuration: CurlConfiguration(server: controller, proxy: .none))
-            response = await RemoteExplanation.ask(transport, self.subject, in: self.namespace, at: controller)
+            response = await RemoteExplanation.ask(transport, self.subject, in: self.namespace, at: controller) {
+                try await RemoteExplanation.authorization(
+                    for: controller, kubeconfig: self.kubeconfig, context: self.context)
+            }
         } catch {
             response = .failed(.unavailable, ["berth: \(controller): \(error)"])
         }

@@ -4,6 +4,7 @@ import FoundationEssentials
 import HTTPServing
 import PlanPage
 import PlanReport
+import Primitives
 import SchedulerExtender
 import SchedulingModel
 import Synchronization
@@ -14,6 +15,9 @@ struct ControllerPages: Sendable {
     let extender: SchedulerExtender?
     /// The name of the cluster, if known.
     var title: String?
+    /// Nil if every client may read every page.
+    var access: PageAccess?
+    var isDryRun = false
     private let documents = PageDocuments()
 
     init(controller: Controller, extender: SchedulerExtender?, title: String? = nil) {
@@ -37,7 +41,8 @@ struct ControllerPages: Sendable {
     }
 
     func answer(_ request: ServedRequest) async -> ServedAnswer {
-        await self.plainAnswer(request).gzipped(ifAccepted: request.header("Accept-Encoding"))
+        if let answer = await self.guardedAnswer(request) { return answer }
+        return await self.plainAnswer(request).gzipped(ifAccepted: request.header("Accept-Encoding"))
     }
 
     private func plainAnswer(_ request: ServedRequest) async -> ServedAnswer {
@@ -108,18 +113,25 @@ struct ControllerPages: Sendable {
 
     /// A response header with the number of pending pods in the plan, and of the workloads that Kueue holds.
     static let pendingHeader = "Berth-Pending-Pods"
+    private static let dryRunNote =
+        "Dry run: this is what Berth would do. It gives no pod a node, and gated pods stay gated.\n\n"
 
     /// - Parameter name: The name of a node, or of a pod or group in a form that `PlanReport.subjects(called:in:)`
     ///   accepts.
-    private func explain(_ name: String, in namespace: String?) async -> ServedAnswer {
+    /// - Parameter isConfined: Whether the client may ask only about the pods and gangs of `namespace`.
+    func explain(_ name: String, in namespace: String?, isConfined: Bool = false) async -> ServedAnswer {
         guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
-        if let node = report.nodeName(in: name) {
+        if !isConfined, let node = report.nodeName(in: name) {
             return report.explanation(ofNode: node).map { .text($0) }
-                ?? .text("no node \(node) in the newest plan\n", status: 404)
+                ?? .text(SafeText.lines(["no node \(node) in the newest plan"]), status: 404)
         }
-        if !name.contains("/"), let text = report.explanation(ofNode: NodeName(name)) { return .text(text) }
-        let subjects = report.subjects(called: name, in: namespace)
-        let queued = report.explanation(ofQueued: name, in: namespace)
+        if !isConfined, !name.contains("/"), let text = report.explanation(ofNode: NodeName(name)) {
+            return .text(text)
+        }
+        // `a/b` can mean something in the namespace `a`, whatever `namespace` is.
+        let subjects = report.subjects(called: name, in: namespace).filter { !isConfined || $0.namespace == namespace }
+        let ownName = "\(namespace ?? "")/\(name.split(separator: "/", maxSplits: 1).last ?? "")"
+        let queued = report.explanation(ofQueued: isConfined ? ownName : name, in: namespace)
         let pending = (Self.pendingHeader, String(report.plan.pending.count + report.heldByKueueCount))
         if let queued, subjects.isEmpty {
             var answer = ServedAnswer.text(queued)
@@ -128,13 +140,14 @@ struct ControllerPages: Sendable {
         }
         guard let subject = subjects.first else {
             let kinds = name.contains("/") ? "pod or group" : "node, pod or group"
-            return .text("no \(kinds) \(name) in the newest plan\n", status: 404)
+            return .text(SafeText.lines(["no \(kinds) \(name) in the newest plan"]), status: 404)
         }
         guard subjects.count == 1 else {
             let names = subjects.prefix(4).map(\.name).joined(separator: ", ")
-            return .text("\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")\n", status: 404)
+            return .text(SafeText.lines(["\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")"]), status: 404)
         }
-        var answer = ServedAnswer.text((queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
+        let note = self.isDryRun ? Self.dryRunNote : ""
+        var answer = ServedAnswer.text(note + (queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
         answer.headers.append(pending)
         return answer
     }

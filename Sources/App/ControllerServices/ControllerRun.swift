@@ -26,6 +26,7 @@ package struct ControllerRun {
         let extenderBind: Bool
         package var webhookListen: String?
         let httpListen: String
+        package var authorizesPages = false
         let portsFile: String?
         let leaseNamespace: String?
         let dryRun: Bool
@@ -56,7 +57,7 @@ package struct ControllerRun {
     package func run() async throws {
         var settings = try BerthConfiguration.read(at: self.request.configurationFile, report: Terminal.writeError)
         let access = try ClusterAccess.find(kubeconfig: self.request.kubeconfig, context: self.request.context)
-        let journal = Journal { Terminal.writeError($0 + "\n") }
+        let journal = Journal { Terminal.writeLog($0) }
         let client = try access.client()
         let search = settings.findsPools ? PoolSearch(client, journal) : nil
         settings.pools = await search?.news() ?? settings.pools
@@ -67,17 +68,17 @@ package struct ControllerRun {
         let feed = extender.map {
             ExtenderFeed($0, from: controller, client: self.request.dryRun ? nil : client, journal)
         }
-        let pages = ControllerPages(controller: controller, extender: extender, title: access.clusterTitle)
+        let pages = self.guarding(
+            ControllerPages(controller: controller, extender: extender, title: access.clusterTitle), client, journal)
         let ports = PortsFile(
             path: self.request.portsFile, isComplete: extender == nil ? ["http"] : ["http", "extender"])
         // Services stop in reverse order, so the controller releases the lease before the servers close their
         // connections.
         var services: [any Service] = []
         if let address = ListenAddress(self.request.httpListen) {
-            services.append(
-                HTTPServer(.init(host: address.host, port: address.port), onReady: { ports.note("http", $0) }) {
-                    await pages.answer($0)
-                })
+            var configuration = HTTPServerConfiguration(host: address.host, port: address.port)
+            configuration.bodyLimit = 0
+            services.append(HTTPServer(configuration, onReady: { ports.note("http", $0) }) { await pages.answer($0) })
         }
         if let extender, let address = self.request.extenderListen.flatMap(ListenAddress.init) {
             let configuration = HTTPServerConfiguration(
@@ -116,6 +117,21 @@ package struct ControllerRun {
                 ))
         }
         try await ServiceGroup(services).runUntilSignal()
+    }
+
+    /// Applies the flags to the pages, and warns if other pods can read them.
+    private func guarding(_ pages: ControllerPages, _ client: KubernetesClient, _ journal: Journal) -> ControllerPages {
+        var pages = pages
+        pages.isDryRun = self.request.dryRun
+        if self.request.authorizesPages {
+            pages.access = PageAccess(client)
+        } else if !["127.0.0.1", "::1", "localhost"].contains(ListenAddress(self.request.httpListen)?.host) {
+            journal.log(
+                .warning,
+                "every client of the port can read all teams' work; close the pages with --authorize-pages "
+                    + "(chart: pageAccess=authorized)", [("address", self.request.httpListen)])
+        }
+        return pages
     }
 
     private func options(_ access: ClusterAccess, _ buying: ConfiguredBuying?) -> ControllerOptions {

@@ -1,26 +1,63 @@
 package import CommandIO
 import FoundationEssentials
 package import HTTPTransport
+import KubernetesClient
+import Primitives
 
 /// The client of the route `/explain` of `ControllerPages`.
 package enum RemoteExplanation {
     /// Asks the controller about a pod, gang or node. Nodes have no namespace.
+    ///
+    /// - Parameter authorization: Returns the header with the user's token. Called only if the controller asks for one.
     package static func ask(
-        _ transport: any HTTPTransport, _ subject: String, in namespace: String? = nil, at address: String
+        _ transport: any HTTPTransport, _ subject: String, in namespace: String? = nil, at address: String,
+        authorization: () async throws -> String? = { nil }
     ) async -> CommandResponse {
-        do throws(HTTPTransportError) {
-            let reply = try await transport.send(HTTPRequest(target: Self.target(subject, in: namespace)))
+        do {
+            var request = HTTPRequest(target: Self.target(subject, in: namespace))
+            var reply = try await transport.send(request)
+            if reply.status == 401, reply.headers["WWW-Authenticate"] == PageAccess.challenge,
+                let header = try await authorization()
+            {
+                request.headers["Authorization"] = header
+                reply = try await transport.send(request)
+            }
             let text = String(decoding: try await reply.body.collect(upTo: 16 << 20), as: UTF8.self)
             switch reply.status {
             case 200:
                 let pending = reply.headers[ControllerPages.pendingHeader].flatMap { Int($0) } ?? 0
-                return CommandResponse(standardOutput: text, status: pending > 0 ? .somethingPending : .success)
+                return CommandResponse(
+                    standardOutput: SafeText.keepingLineBreaks(text), status: pending > 0 ? .somethingPending : .success
+                )
             case 404: return .failed(.badInput, ["berth: \(text.trimmed)"])
             default: return .failed(.unavailable, ["berth: \(address) answered \(reply.status): \(text.trimmed)"])
             }
         } catch {
             return .failed(.unavailable, ["berth: \(address): \(error)"])
         }
+    }
+
+    /// The `Authorization` header with the token of the kubeconfig or the pod's service account.
+    ///
+    /// A kubeconfig's token is sent over plain HTTP only if the user has named the kubeconfig or its context.
+    package static func authorization(for address: String, kubeconfig: String?, context: String?) async throws -> String
+    {
+        let access: ClusterAccess
+        if address.lowercased().hasPrefix("https://") || kubeconfig != nil || context != nil {
+            access = try ClusterAccess.find(kubeconfig: kubeconfig, context: context)
+        } else if let own = try ClusterAccess.inCluster(environment: ProcessInfo.processInfo.environment) {
+            access = own
+        } else {
+            throw KubernetesError.credentials(
+                "the controller needs a token; use kubectl port-forward, or add --kubeconfig or --context to send "
+                    + "yours without encryption")
+        }
+        guard let header = try await access.credentials.authorization(), header.hasPrefix("Bearer ") else {
+            throw KubernetesError.credentials(
+                "the controller needs a token, and context \(access.title) has none; use kubectl port-forward, or "
+                    + "leave out --controller")
+        }
+        return header
     }
 
     private static func target(_ subject: String, in namespace: String?) -> String {

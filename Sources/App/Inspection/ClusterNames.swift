@@ -53,7 +53,9 @@ package struct ClusterNames {
             let paths = file.map { [$0] } ?? Kubeconfig.defaultPaths(environment: ProcessInfo.processInfo.environment)
             return try Kubeconfig(readingFrom: paths).contextNames
         }
-        let access = try ClusterAccess.find(kubeconfig: file, context: self.value(of: "--context"))
+        var plugin = PluginPatience()
+        (plugin.limit, plugin.report) = (self.patience, { _ in })
+        let access = try ClusterAccess.find(kubeconfig: file, context: self.value(of: "--context"), patience: plugin)
         let client = try access.client()
         if kind == .namespaces {
             return try await client.list(ResourcePath(apiVersion: "v1", plural: "namespaces")).objects.map(\.key.name)
@@ -66,8 +68,13 @@ package struct ClusterNames {
         return typed == nil ? names : names.map { "\(namespace)/\($0)" }
     }
 
-    /// Gangs are found by the labels and annotations of their pods.
     static func workloads(among pods: [ManifestObject]) -> [String] {
+        let snapshot = Self.snapshot(of: pods)
+        return Set(snapshot.groups.map(\.key.name) + snapshot.pods.map(\.key.name)).sorted()
+    }
+
+    /// The pods without their nodes, and the gangs that their labels and annotations declare.
+    static func snapshot(of pods: [ManifestObject]) -> ClusterSnapshot {
         // Removes `nodeName`: the importer skips pods on unknown nodes, and listing the nodes would take too long.
         let unbound = pods.flatMap { pod in
             var tree = JSONTree(pod.value)
@@ -77,8 +84,7 @@ package struct ClusterNames {
             tree["spec"] = spec
             return ManifestReader.read(tree.text, file: pod.title).objects
         }
-        let snapshot = ClusterImporter(configuration: BerthConfiguration()).importCluster(unbound, listed: nil).snapshot
-        return Set(snapshot.groups.map(\.key.name) + snapshot.pods.map(\.key.name)).sorted()
+        return ClusterImporter(configuration: BerthConfiguration()).importCluster(unbound, listed: nil).snapshot
     }
 
     /// The word after an option, or the text after its `=`.

@@ -6,6 +6,7 @@ import FoundationEssentials
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
+import Primitives
 import SchedulingModel
 
 /// `berth plan` for a running cluster, from a kubeconfig or from inside a pod. It only reads.
@@ -45,7 +46,16 @@ package struct LivePlan {
         var findings: [Finding] = []
         guard let written = PlanRun.settings(file, findings: &findings) else { return PlanRun.refused(findings) }
         let readsClaims = file != nil && (written.findsPools || !written.pools.isEmpty)
-        var read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
+        var read: ClusterReader.Contents
+        do throws(KubernetesError) {
+            read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
+        } catch {
+            guard error.status?.code == 403, let name = self.run.request.explain,
+                let reported = await ReportedStatus.respond(
+                    about: name, in: self.run.request.explainNamespace ?? "default", client)
+            else { throw error }
+            return reported
+        }
         if written.health.policy.remembersFaults { read.objects += await ClusterReader(client).faultMemories() }
         if written.findsPools { read.objects += await PoolSources(client).objects() }
         let (settings, problems) = await Self.completing(written, from: client)
@@ -54,7 +64,7 @@ package struct LivePlan {
         var response = self.run.respond(
             to: read.objects, findings + read.findings, settings,
             doubts: [InputDoubt.unusedSettings(findings)].compactMap(\.self), listed: read.listed)
-        response.standardError = warnings.map { $0 + "\n" }.joined() + response.standardError
+        response.standardError = SafeText.lines(warnings) + response.standardError
         return response
     }
 

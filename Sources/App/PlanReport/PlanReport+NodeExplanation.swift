@@ -24,7 +24,7 @@ extension PlanReport {
             lines += ["", "Unused, but not scaled down:"]
             lines += kept.reasons.map { "  \($0.rule.rawValue): \($0.text)" }
         }
-        return lines.map { $0 + "\n" }.joined()
+        return SafeText.lines(lines)
     }
 
     private static func health(of node: NodeState) -> [String] {

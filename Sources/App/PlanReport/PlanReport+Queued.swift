@@ -86,8 +86,9 @@ extension PlanReport {
             if let name = entry.answer.clusterQueue { columns.add("ClusterQueue", name) }
             if let name = entry.answer.workload { columns.add("Workload", name) }
             for (label, text) in entry.details { columns.add(label, text) }
-            let lines = [style.heading("\(entry.answer.name)"), entry.headline(style)] + columns.lines(indentation: 2)
-            return lines.joined(separator: "\n") + "\n"
+            return style.text {
+                [$0.heading("\(entry.answer.name)"), entry.headline($0)] + columns.lines(indentation: 2)
+            }
         }.joined(separator: "\n")
     }
 

@@ -49,6 +49,9 @@ spec:
             - controller
             - --config=/etc/berth/berth.yaml
             - --http-listen=:8080
+            {{- if include "berth.authorizesPages" . }}
+            - --authorize-pages
+            {{- end }}
             {{- if .Values.extender.enabled }}
             - --extender-listen=:8443
             {{- if .Values.extender.tlsSecret }}

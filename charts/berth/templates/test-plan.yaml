@@ -24,7 +24,8 @@ spec:
   tolerations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  automountServiceAccountToken: false
+  # The controller answers only a token that may list pods.
+  serviceAccountName: berth
   securityContext:
     runAsNonRoot: true
     runAsUser: 65532

@@ -1,0 +1,161 @@
+import Controller
+import FakeKubernetesAPI
+import HTTPServing
+import HTTPTransport
+import KubernetesAPI
+import KubernetesClient
+import Synchronization
+import Testing
+
+@testable import CommandIO
+@testable import ControllerServices
+@testable import Inspection
+
+@Suite("Who may read the plan")
+struct PageAccessTests {
+    /// The namespaces `ml` and `web`, each with the pending pod `p` of the gang `g`.
+    private struct World {
+        let transport = InProcessTransport(FakeAPIServer(now: { 1_764_000_000 }))
+        var client: KubernetesClient { KubernetesClient(transport: self.transport) }
+
+        init() async throws {
+            for namespace in ["ml", "web"] {
+                try await self.create("v1", "namespaces", ["metadata": ["name": .string(namespace)]])
+                let text = Manifest.pod("p", gpus: "1", annotations: #"{"berth.dev/pod-group":"g"}"#)
+                var pod = try #require(JSONTree(parsing: text))
+                pod[path: ["metadata", "namespace"]] = .string(namespace)
+                try await self.create("v1", "pods", pod, in: namespace)
+            }
+            let rule: JSONTree = ["apiGroups": [""], "resources": ["pods"], "verbs": ["list"]]
+            try await self.create(Self.rbac, "clusterroles", ["metadata": ["name": "lister"], "rules": [rule]])
+        }
+
+        private static let rbac = "rbac.authorization.k8s.io/v1"
+
+        private func create(
+            _ version: String, _ plural: String, _ object: JSONTree, in place: String? = nil
+        ) async throws {
+            try await self.client.create(
+                object, in: ResourcePath(apiVersion: version, plural: plural, namespace: place))
+        }
+
+        /// The token of a new service account that may list the pods of a namespace, or else of all.
+        func token(_ name: String, listingIn namespace: String?) async throws -> String {
+            let metadata: JSONTree = ["name": .string(name)]
+            try await self.create("v1", "serviceaccounts", ["metadata": metadata], in: "ml")
+            let binding: JSONTree = [
+                "metadata": metadata,
+                "roleRef": ["apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "lister"],
+                "subjects": [["kind": "ServiceAccount", "name": .string(name), "namespace": "ml"]],
+            ]
+            try await self.create(
+                Self.rbac, namespace == nil ? "clusterrolebindings" : "rolebindings", binding, in: namespace)
+            let answer = try await self.client.send(
+                "POST", "/api/v1/namespaces/ml/serviceaccounts/\(name)/token", body: ["spec": [:]])
+            return try #require(answer.root["status"]?["token"]?.string)
+        }
+
+        func withPages(_ body: (ControllerPages) async throws -> Void) async throws {
+            var options = ControllerOptions()
+            options.isDryRun = true
+            let controller = Controller(self.client, options: options)
+            let running = Task { try await controller.run() }
+            defer { running.cancel() }
+            for _ in 0..<60_000 where await !controller.isReady { try await Task.sleep(for: .milliseconds(10)) }
+            var pages = ControllerPages(controller: controller, extender: nil)
+            (pages.access, pages.isDryRun) = (PageAccess(self.client), true)
+            try await body(pages)
+        }
+    }
+
+    /// Passes requests to the pages, as from another pod.
+    private struct PageTransport: HTTPTransport {
+        let pages: ControllerPages
+
+        func send(_ request: HTTPRequest) async throws(HTTPTransportError) -> HTTPResponse {
+            let fields = request.headers.fields.map { (name: $0.name, value: $0.value) }
+            let answer = await self.pages.answer(ServedRequest(method: "GET", target: request.target, headers: fields))
+            var headers = HTTPHeaders()
+            for (name, value) in answer.headers { headers.add(name, value) }
+            guard case .bytes(let bytes) = answer.body else { throw HTTPTransportError(.connectionLost) }
+            let chunk = Mutex<[UInt8]?>(bytes)
+            return HTTPResponse(
+                status: answer.status, headers: headers,
+                body: HTTPBody { () throws(HTTPTransportError) in chunk.withLock { $0.take() } })
+        }
+    }
+
+    @Test("probes and metrics are open; the rest needs port-forward, or the right to list the pods in question")
+    func statuses() async throws {
+        let world = try await World()
+        let tokens = [
+            nil, "wrong", try await world.token("team", listingIn: "ml"),
+            try await world.token("admin", listingIn: nil),
+        ]
+        let table: [(target: String, statuses: [Int])] = [
+            ("/healthz", [200, 200, 200, 200]), ("/readyz", [200, 200, 200, 200]), ("/metrics", [200, 200, 200, 200]),
+            ("/", [401, 401, 403, 200]), ("/page.json", [401, 401, 403, 200]),
+            ("/plan?namespace=ml", [401, 401, 403, 200]), ("/explain/ml/p", [401, 401, 200, 200]),
+            ("/explain/gang/g?namespace=ml", [401, 401, 200, 200]), ("/explain/ml/none", [401, 401, 404, 404]),
+            ("/explain/web/p", [401, 401, 403, 200]), ("/explain/web/none", [401, 401, 403, 404]),
+            ("/explain/web/p?namespace=ml", [401, 401, 404, 200]), ("/explain/p", [401, 401, 403, 404]),
+        ]
+        try await world.withPages { pages in
+            for (target, expected) in table {
+                var statuses: [Int] = []
+                for token in tokens {
+                    let headers = token.map { [(name: "Authorization", value: "Bearer \($0)")] } ?? []
+                    statuses.append(await pages.answer(.init(method: "GET", target: target, headers: headers)).status)
+                }
+                #expect(statuses == expected, "\(target)")
+                var forwarded = ServedRequest(method: "GET", target: target)
+                forwarded.isFromLoopback = true
+                #expect(await pages.answer(forwarded).status == expected.last, "\(target)")
+            }
+        }
+    }
+
+    @Test("the pages stay closed if the controller may not check tokens")
+    func withoutReviews() async throws {
+        let world = try await World()
+        let token = try await world.token("admin", listingIn: nil)
+        try await world.withPages { pages in
+            var pages = pages
+            pages.access = PageAccess(KubernetesClient(transport: world.transport, credentials: StaticToken(token)))
+            let request = ServedRequest(method: "GET", target: "/plan", headers: [("Authorization", "Bearer \(token)")])
+            #expect(await pages.answer(request).status == 503)
+        }
+    }
+
+    @Test("berth explain sends its token when the controller asks for one, and is told of the dry run")
+    func explainWithToken() async throws {
+        let world = try await World()
+        let token = try await world.token("team", listingIn: "ml")
+        try await world.withPages { pages in
+            let transport = PageTransport(pages: pages)
+            let answer = await RemoteExplanation.ask(transport, "g", in: "ml", at: "http://c") { "Bearer \(token)" }
+            #expect(answer.standardOutput.hasPrefix("Dry run:") && answer.standardOutput.contains("Gang ml/g"))
+            let refused = await RemoteExplanation.ask(transport, "g", in: "ml", at: "http://c")
+            #expect(refused.status == .unavailable && refused.standardError.contains("kubectl port-forward"))
+        }
+    }
+
+    @Test("a user with rights in one namespace gets what the controller has reported there", arguments: ["g", "ml/p"])
+    func explainInOneNamespace(name: String) async throws {
+        let world = try await World()
+        let condition: JSONTree = ["type": "berth.dev/Placed", "status": "False", "message": "NoNodes: none"]
+        try await world.client.patch(
+            ResourcePath.pod("ml", "p").subresource("status"), .merge, ["status": ["conditions": [condition]]])
+        let token = try await world.token("team", listingIn: "ml")
+        let client = KubernetesClient(transport: world.transport, credentials: StaticToken(token))
+        func explain(_ name: String, in namespace: String) async throws -> CommandResponse {
+            try await LivePlan(run: PlanRun(request: .init(explain: name, explainNamespace: namespace)))
+                .respond(from: client)
+        }
+        let response = try await explain(name, in: "ml")
+        #expect(response.status == .somethingPending && response.standardOutput.contains("  p  NoNodes: none\n"))
+        #expect(try await explain("none", in: "ml").status == .badInput)
+        await #expect(throws: KubernetesError.self) { try await explain("g", in: "web") }
+        await #expect(throws: KubernetesError.self) { try await explain("web/g", in: "web") }
+    }
+}

@@ -1,0 +1,20 @@
+{{- /* The roles and bindings in _rbac.yaml. A dry run gets only their verbs that read. */ -}}
+{{- $text := include (print .Template.BasePath "/_rbac.yaml") . }}
+{{- if .Values.dryRun }}
+{{- range splitList "\n---\n" $text }}
+{{- $object := fromYaml . }}
+{{- if hasKey $object "rules" }}
+{{- $rules := list }}
+{{- range $rule := $object.rules }}
+{{- $verbs := list }}
+{{- range $rule.verbs }}{{ if has . (list "get" "list" "watch") }}{{ $verbs = append $verbs . }}{{ end }}{{ end }}
+{{- if $verbs }}{{ $rules = append $rules (set $rule "verbs" $verbs) }}{{ end }}
+{{- end }}
+{{- $_ := set $object "rules" $rules }}
+{{- end }}
+---
+{{ toYaml $object }}
+{{- end }}
+{{- else }}
+{{ $text }}
+{{- end }}

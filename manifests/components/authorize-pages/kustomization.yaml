@@ -1,0 +1,13 @@
+# Serves the page, /plan and /explain only to kubectl port-forward, and to tokens that may list the pods.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - rbac.yaml
+patches:
+  - target:
+      kind: Deployment
+      name: berth
+    patch: |-
+      - op: add
+        path: /spec/template/spec/containers/0/args/-
+        value: --authorize-pages
