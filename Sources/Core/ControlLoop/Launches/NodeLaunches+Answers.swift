@@ -1,0 +1,174 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// Handles the answers of the provider and the API server to the calls of a launch.
+extension NodeLaunches {
+    /// Ends the launch's current call. If the call failed, the next step waits for a back-off.
+    private mutating func endCall(_ token: String, failed: Bool, _ outbox: inout Outbox, _ now: Instant) {
+        guard var call = self.table[token]?.call else { return }
+        if failed {
+            call.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
+        } else {
+            call = RetryState()
+        }
+        self.table[token]?.call = call
+    }
+
+    mutating func recorded(_ claim: LaunchClaim, _ result: PoolResult, _ outbox: inout Outbox, _ now: Instant) {
+        guard var launch = self.table[claim.token] else { return }
+        switch result {
+        case .recorded(let version):
+            // If the claim exists after all, the next write gets a conflict, and the watch shows the claim.
+            let isThere = !launch.wasRemovedMeanwhile
+            launch.wasRemovedMeanwhile = false
+            if isThere, version > launch.claim.version {
+                launch.claim.version = version
+                launch.written = claim
+            }
+            self.table[claim.token] = launch
+            return self.endCall(claim.token, failed: false, &outbox, now)
+        case .rejected where claim.version == 0 && launch.tries == 0 && launch.claim.phase == .launching:
+            // Without a written claim nothing is bought. Once machines are bought, Berth keeps the launch even if the
+            // claim cannot be written.
+            self.drop(claim.token, now)
+            self.backoff[claim.pool].launchFailed(claim.offering, atSeconds: now.seconds)
+            return outbox.requestCycle()
+        case .notFound:
+            // The claim was removed by something else; the watch will show that.
+            launch.claim.version = 0
+            launch.written = nil
+            self.table[claim.token] = launch
+        case .succeeded, .launched, .refused, .underWay, .machines, .conflict, .rejected, .unavailable, .unknown: break
+        }
+        self.endCall(claim.token, failed: true, &outbox, now)
+    }
+
+    mutating func launched(_ claim: LaunchClaim, _ result: PoolResult, _ view: PoolView, _ outbox: inout Outbox) {
+        let now = view.now
+        guard var launch = self.table[claim.token] else { return }
+        var isFailed = false
+        switch result {
+        case .launched(let machines) where machines.count >= claim.minCount:
+            launch.claim.phase = max(launch.claim.phase, .launched)
+            launch.claim.sinceMillis = self.configuration.wallTime(at: now).millis
+            launch.seenMillis = now
+            launch.uncertainUntil = .min
+            launch.add(machines.filter { !self.tombstones.isGone($0) }, as: .expected, now)
+            outbox.record(.launched, of: claim, count: machines.count)
+            if machines.count < claim.count {
+                // The offering is sold out for now: the remaining pods are planned elsewhere.
+                self.backoff.block(claim, because: .noCapacity, view)
+            } else {
+                self.backoff[claim.pool].launchSucceeded(claim.offering)
+            }
+        case .launched(let machines):
+            // Fewer machines than the minimum are useless: the launch is undone before another offering is tried.
+            launch.claim.phase = .closing
+            launch.add(machines.filter { !self.tombstones.isGone($0) }, as: .leaving, now)
+            outbox.record(.launched, of: claim, count: machines.count)
+            self.backoff.block(claim, because: .noCapacity, view)
+        case .refused(let refusal):
+            launch.claim.phase = .closing
+            // The provider may have refused a later call about the order, not the order itself.
+            if refusal != .noCapacity { launch.doubtOrder(now) }
+            self.backoff.block(claim, because: refusal, view)
+        case .underWay: return self.waitForLaunch(launch, view, &outbox)
+        // The provider has already confirmed the order, so a failed status call does not end the launch.
+        case .unknown where launch.isOrdered, .unavailable where launch.isOrdered:
+            return self.waitForLaunch(launch, view, &outbox)
+        case .unknown, .unavailable:
+            if case .unknown = result { launch.uncertainUntil = now + self.configuration.doubtMillis }
+            isFailed = launch.tries < self.configuration.retryLimit
+            if !isFailed {
+                launch.claim.phase = .closing
+                launch.doubtOrder(now)
+                self.backoff.block(claim, because: .noCapacity, view)
+            }
+        case .succeeded, .recorded, .machines, .notFound, .conflict, .rejected:
+            launch.claim.phase = .closing
+            self.backoff.block(claim, because: .invalid, view)
+        }
+        self.noteEnd(ofOrder: launch, view)
+        self.table[claim.token] = launch
+        self.endCall(claim.token, failed: isFailed, &outbox, now)
+        outbox.requestCycle()
+    }
+
+    /// Schedules the next status call for a launch in progress. The provider itself cancels an order that takes too
+    /// long. If there is still no final reply `doubtMillis` after that deadline, Berth abandons the launch.
+    private mutating func waitForLaunch(_ launch: Launch, _ view: PoolView, _ outbox: inout Outbox) {
+        let now = view.now
+        var launch = launch
+        let token = launch.claim.token
+        launch.isOrdered = true
+        // Replies that were lost before this one no longer count.
+        launch.tries = 1
+        launch.call = RetryState(retryMillis: now + self.configuration.launchPollMillis)
+        let wait = view.templates.pool(named: launch.claim.pool)?.launchWaitSeconds ?? 0
+        let deadline = max(self.joinDeadline(launch), self.since(launch) + wait * 1000)
+        if now >= deadline + self.configuration.doubtMillis {
+            launch.claim.phase = .closing
+            launch.uncertainUntil = now + self.configuration.doubtMillis
+            self.backoff.block(launch.claim, because: .noCapacity, view)
+            self.noteEnd(ofOrder: launch, view)
+            outbox.requestCycle()
+        }
+        self.table[token] = launch
+    }
+
+    private mutating func noteEnd(ofOrder launch: Launch, _ view: PoolView) {
+        guard launch.isOrdered else { return }
+        self.failedOrders.note(launch.claim, untilMillis: view.now + self.configuration.joinMillis, view)
+    }
+
+    mutating func forgot(
+        _ claim: LaunchClaim, _ result: PoolResult, _ id: ActionID, _ outbox: inout Outbox, _ now: Instant
+    ) {
+        // A delayed write may have created the claim again meanwhile. This reply is then about the old claim, so the
+        // launch must be kept.
+        guard self.table[claim.token]?.call.busy == id else { return }
+        switch result {
+        case .succeeded, .notFound:
+            self.drop(claim.token, now)
+            outbox.requestCycle()
+        case .recorded, .launched, .refused, .underWay, .machines, .conflict, .rejected, .unavailable, .unknown:
+            self.endCall(claim.token, failed: true, &outbox, now)
+        }
+    }
+
+    mutating func deleted(
+        _ pool: String, _ machines: [MachineID], _ result: PoolResult, _ id: ActionID, _ view: PoolView,
+        _ outbox: inout Outbox
+    ) {
+        let now = view.now
+        guard let token = self.busy.first(where: { $0.call.busy == id })?.claim.token else { return }
+        switch result {
+        case .succeeded, .notFound:
+            for machine in machines { self.lose(machine, of: token, view, &outbox) }
+            self.endCall(token, failed: false, &outbox, now)
+            outbox.requestCycle()
+        case .recorded, .launched, .refused, .underWay, .machines, .conflict, .rejected, .unavailable, .unknown:
+            self.endCall(token, failed: true, &outbox, now)
+            // Some machines may already be gone or have other names.
+            self.lists.request(pool, atMillis: now)
+        }
+    }
+
+    mutating func lose(_ machine: MachineID, of token: String, _ view: PoolView, _ outbox: inout Outbox) {
+        if let launch = self.table[token], let known = launch.claim.machines.first(where: { $0.id == machine }) {
+            outbox.record(known.phase == .leaving ? .givenBack : .lost, of: launch.claim)
+            if known.phase != .leaving, !launch.retiring.contains(machine) { self.noteTaken(launch.claim, view.now) }
+            if launch.failsAsWhole, known.phase == .expected,
+                launch.claim.machines.count(where: { $0.phase != .leaving }) <= launch.claim.minCount
+            {
+                for other in launch.claim.machines(.expected) { self.delete(other, of: token) }
+                self.backoff.block(launch.claim, because: .noCapacity, view)
+            }
+            if view.replacesLostMachines(launch.claim.pool) {
+                self.table[token]?.expectSuccessor(of: known, view.now)
+            }
+        }
+        self.tombstones.add(machine, view.now)
+        self.table[token]?.remove(machine)
+    }
+}

@@ -1,0 +1,116 @@
+import SchedulingModel
+
+/// Reconciles the launches with the provider's lists of machines.
+extension NodeLaunches {
+    /// - Parameter used: Machines with pods. Needed only if the pool replaces lost machines.
+    mutating func listed(
+        _ pool: String, _ result: PoolResult, askedAt: Instant, used: Set<MachineID> = [], _ view: PoolView,
+        _ outbox: inout Outbox
+    ) {
+        guard case .machines(let machines) = result else {
+            let wait = outbox.waitMillis(after: self.lists.failures(of: pool))
+            return self.lists.failed(pool, retryAtMillis: view.now + wait, view.now)
+        }
+        self.lists.succeeded(pool)
+        self.tombstones.noteListed(machines.map(\.id), atMillis: askedAt, doubtMillis: self.configuration.doubtMillis)
+        let ours = Dictionary(grouping: machines.filter { $0.token != nil && !self.tombstones.isGone($0.id) }) {
+            $0.token ?? ""
+        }
+        let present = Set(machines.map(\.id))
+        for token in self.byToken.keys.sorted() where self.table[token]?.claim.pool == pool {
+            self.compare(token, with: ours[token] ?? [], present, askedAt: askedAt, view, &outbox)
+        }
+        if view.replacesLostMachines(pool) {
+            self.adoptSuccessors(among: machines, in: pool, used: used, view.now, &outbox)
+        }
+        // Machines with a token but no claim get a new claim if two lists at least `doubtMillis` apart show them.
+        for (token, orphan) in self.unclaimed.noteOrphans(ours, in: pool, besides: Set(self.byToken.keys), view) {
+            let certain = orphan.sinceMillis + self.configuration.doubtMillis
+            if askedAt >= certain {
+                self.adopt(orphan, as: token, view, &outbox)
+            } else {
+                self.lists.request(pool, atMillis: certain)
+            }
+        }
+        outbox.requestCycle()
+    }
+
+    /// Reconciles the claim with the provider's list: removes machines that no longer exist, and adds unexpected ones.
+    /// In a closing launch, an unexpected machine without a node is marked for deletion.
+    ///
+    /// - Parameter present: All machines of the pool. A provider may forget which launch a machine belongs to.
+    private mutating func compare(
+        _ token: String, with machines: [ListedMachine], _ present: Set<MachineID>, askedAt: Instant, _ view: PoolView,
+        _ outbox: inout Outbox
+    ) {
+        let now = view.now
+        guard var launch = self.table[token] else { return }
+        launch.listedMillis = max(launch.listedMillis, askedAt)
+        let ids = Set(machines.map(\.id))
+        launch.claim.nameScaleSets(of: present)
+        if launch.claim.phase == .launching, launch.tries == 0, !ids.isEmpty, view.takesOrders(launch.claim.pool) {
+            // Continue the earlier leader's order even if no pod is pending: the pods may already run on its nodes, and
+            // only the provider knows which nodes those are.
+            (launch.tries, launch.isOrdered, launch.isWanted) = (1, true, true)
+        }
+        if launch.claim.phase == .closing {
+            for id in ids.sorted() where !launch.claim.machines.contains(where: { $0.id == id }) {
+                launch.add([id], as: view.phase(ofUnexpected: id), now)
+            }
+        } else if launch.claim.phase == .launched {
+            // A machine that was considered gone may have registered again.
+            let returned = ids.filter { id in
+                view.cluster.node(of: id) != nil && !launch.claim.machines.contains { $0.id == id }
+                    && !self.byToken.values.contains { $0.claim.machines.contains { $0.id == id } }
+            }
+            launch.add(returned.sorted(), as: .joined, now)
+        }
+        self.table[token] = launch
+        // The list may be older than the reply to the launch, so a new machine that is missing is not yet considered
+        // lost.
+        for machine in launch.claim.machines where !present.contains(machine.id) {
+            let seen = launch.machineSeen[machine.id] ?? now
+            if machine.phase == .joined || askedAt >= seen + self.listMillis(launch) {
+                self.lose(machine.id, of: token, view, &outbox)
+            } else {
+                self.lists.request(launch.claim.pool, atMillis: seen + self.listMillis(launch))
+            }
+        }
+    }
+
+    private mutating func adoptSuccessors(
+        among machines: [ListedMachine], in pool: String, used: Set<MachineID>, _ now: Instant, _ outbox: inout Outbox
+    ) {
+        for successor in self.unclaimed.takeSuccessors(among: machines, in: pool, of: self.all, used: used) {
+            var claim = LaunchClaim(
+                token: self.nextToken(), pool: pool, offering: successor.machine.offering, count: 1,
+                sinceMillis: (successor.launch.successors?.launched ?? self.configuration.wallTime(at: now)).millis,
+                phase: .launched, machines: [.init(id: successor.machine.id)])
+            claim.succeeds = successor.lost
+            claim.unrelatedMachines = successor.launch.claim.unrelatedMachines
+            self.table[claim.token] = Launch(claim, now)
+            outbox.record(.launched, of: claim)
+        }
+        let present = Set(machines.map(\.id))
+        for claim in self.all.map(\.claim) where claim.pool == pool && !claim.machines.isEmpty {
+            guard claim.machines.allSatisfy({ present.contains($0.id) }) else { continue }
+            self.table[claim.token]?.unrelatedMachines = self.unclaimed.unrelated[pool]
+        }
+    }
+
+    /// Creates a claim for machines that have a launch token but no claim. Their nodes are scaled down when they are
+    /// empty. Machines that have disappeared meanwhile may have successors.
+    private mutating func adopt(
+        _ orphan: UnclaimedMachines.Orphan, as token: String, _ view: PoolView, _ outbox: inout Outbox
+    ) {
+        self.unclaimed.adopted(token)
+        self.tombstones.remove(claim: token)
+        let machines = (orphan.machines + orphan.lost).sorted { $0.id < $1.id }
+        let claim = LaunchClaim(
+            token: token, pool: orphan.pool, offering: orphan.offering, count: machines.count,
+            sinceMillis: self.configuration.wallTime(at: view.now).millis, phase: .closing, machines: machines)
+        self.table[token] = Launch(claim, view.now)
+        self.table[token]?.unrelatedMachines = orphan.unrelatedMachines
+        for machine in orphan.lost { self.lose(machine.id, of: token, view, &outbox) }
+    }
+}
