@@ -20,7 +20,7 @@ struct AnnouncementTests {
     }
 
     private static func announcement(_ value: String) -> Taint {
-        Taint(key: "berth.dev/interruption", value: value, effect: .preferNoSchedule)
+        Taint(key: Taint.interruptionKey, value: value, effect: .preferNoSchedule)
     }
 
     private static func world(taints: [Taint] = []) -> CapacityWorld {

@@ -147,8 +147,13 @@ extension PoolAction.Kind {
         case .forget(let claim): "forget \(claim.token)"
         case .delete(_, let machines): "delete \(machines.map(\.rawValue).joined(separator: " "))"
         case .list(let pool): "list \(pool)"
-        case .taint(let node, let taint, let isPresent): "\(isPresent ? "taint" : "untaint") \(node) \(taint.key)"
+        case .taint(let node, let taint, let isPresent): "\(isPresent ? "taint" : "untaint") \(node) \(taint.shortKey)"
         case .mark(let target, let mark): "mark \(target.key.name) by \(mark.byMillis.map(String.init) ?? "?")"
         }
     }
+}
+
+extension Taint {
+    /// The key without the long prefix that hides Berth's taints from cluster-autoscaler.
+    var shortKey: String { Self.renamedKeys.first { $0.value == self.key }?.key ?? self.key }
 }

@@ -17,7 +17,7 @@ struct ConsolidationTests {
             state: state, uid: uid ?? name, version: version, mechanism: node == nil ? .gate : .scheduler)
     }
 
-    static let emptying = Taint(key: "berth.dev/giving-back", value: "emptying", effect: .noSchedule)
+    static let emptying = Taint(key: Taint.scaleDown.key, value: "emptying", effect: .noSchedule)
 
     static func evicted(_ world: CapacityWorld) -> [String] {
         world.actions.compactMap { action -> String? in

@@ -70,7 +70,7 @@ struct NoticeTests {
             let survivor = try await world.pod("b")?[path: ["metadata", "uid"]]
             try await self.give(notice, of: lost, in: world)
             try await eventually("the node is tainted") {
-                try await world.taints(of: lost).contains("berth.dev/interruption")
+                try await world.taints(of: lost).contains(Taint.interruptionKey)
             }
             try await eventually("the survivor is told") { try await world.checkpoint("b") != nil }
             try await eventually("the lost member runs elsewhere") {
@@ -91,7 +91,7 @@ struct NoticeTests {
     private func checkOrder(_ world: SpotWorld, _ lost: String) throws {
         let noticed = try #require(world.position("notice_noticed") { $0["node"]?.string == lost })
         let told = try #require(world.position("mark") { $0["node"]?.string == lost })
-        let tainted = try #require(world.position("taint") { $0["taint"]?.string == "berth.dev/interruption" })
+        let tainted = try #require(world.position("taint") { $0["taint"]?.string == Taint.interruptionKey })
         let bought = try #require(
             world.audit.lastIndex { $0["action"]?.string == "launch" && $0["nodes"]?.string == "1" })
         let evicting = try #require(world.position("notice_evicting"))
@@ -156,7 +156,7 @@ struct NoticeTests {
             }
             let bought = await world.cloud.boughtCount
             #expect(bought == 2)
-            #expect(!(try await world.taints(of: lost).contains("berth.dev/interruption")))
+            #expect(!(try await world.taints(of: lost).contains(Taint.interruptionKey)))
         }
     }
 }

@@ -120,7 +120,7 @@ struct AuditorEndTests {
             node.taints = [.emptying]
             world.store.put(node)
         }
-        #expect(closed == "m0 keeps berth.dev/giving-back")
+        #expect(closed == "m0 keeps \(Taint.scaleDown.key)")
         let extra = Self.bought { world in
             var node = NodeState.simulated("m9", Hardware(devices: 0), rack: "a")
             node.providerID = "sim:///a/m9"

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// All offerings of all pools, and how many more nodes each pool may have.
 struct AvailableOfferings {
-    let pools: [NodePool]
+    private(set) var pools: [NodePool]
     /// In the order of the pools.
     let offerings: [NodeOffering]
     let poolByOffering: [Int]
@@ -12,8 +12,16 @@ struct AvailableOfferings {
     /// If set, only pools of this priority may be bought from.
     private var onlyPriority: Int?
     private var terms = DeadlineTerms.cheapest
+    var scope = PurchaseScope.all
+    /// The nodes that are about to be bought, by offering.
+    private var taken: [Int: Int] = [:]
+    private let nowSeconds: Int64?
 
-    init(pools: [NodePool], blocked: Set<OfferingKey>) {
+    /// No machine is bought that would end within this time: it would be replaced soon after it has started.
+    private static let leastLifeSeconds: Int64 = 1800
+
+    init(pools: [NodePool], blocked: Set<OfferingKey>, atSeconds now: Int64? = nil) {
+        self.nowSeconds = now
         self.pools = pools
         self.offerings = pools.flatMap(\.offerings)
         self.poolByOffering = pools.indices.flatMap { pool in pools[pool].offerings.map { _ in pool } }
@@ -43,7 +51,25 @@ struct AvailableOfferings {
         return available
     }
 
+    /// How long a machine that is bought now would run at most; nil if it has no known end.
+    func lifeSeconds(of offering: Int) -> Int64? {
+        [self.secondsToEnd(of: offering), self.pools[self.poolByOffering[offering]].nodeLifeSeconds]
+            .compactMap(\.self).min()
+    }
+
+    private func secondsToEnd(of offering: Int) -> Int64? {
+        self.nowSeconds.flatMap { self.offerings[offering].endSeconds?.subtractingSaturated($0) }
+    }
+
+    func allows(_ offering: Int, _ scope: PurchaseScope) -> Bool {
+        if scope.needsNoAccelerator, self.offerings[offering].deviceCount > 0 { return false }
+        if scope.isSeenByAutoscaler, self.pools[self.poolByOffering[offering]].isBesideAutoscaler { return false }
+        return scope.runSeconds == 0 || self.lifeSeconds(of: offering) ?? .max >= scope.runSeconds
+    }
+
     func isOpen(_ offering: Int, count: Int) -> Bool {
+        guard self.allows(offering, self.scope), self.secondsToEnd(of: offering) ?? .max >= Self.leastLifeSeconds
+        else { return false }
         guard self.terms.allows(self.offerings[offering].key.capacityType) else { return false }
         if let onlyPriority, self.priority(of: offering) != onlyPriority { return false }
         return self.headroom(of: offering) >= count
@@ -53,19 +79,36 @@ struct AvailableOfferings {
     /// - Parameter used: The number of nodes to buy, by offering.
     mutating func take(used: [Int: Int]) {
         self.grown = self.pools
+        self.taken = [:]
         for (offering, count) in used { self.add(count, of: offering) }
     }
 
     private mutating func add(_ count: Int, of offering: Int) {
-        let capacity = self.offerings[offering].capacity
-        self.grown.add(count, with: capacity, toPoolAt: self.poolByOffering[offering])
+        self.grown.add(count, of: self.offerings[offering], toPoolAt: self.poolByOffering[offering])
+        self.taken[offering, default: 0] += count
+    }
+
+    /// Keeps the rest of a limit on spending for the work that waits for it. Nothing is kept for work that exceeds the
+    /// whole limit, because it would wait for ever.
+    mutating func keepMoney(for full: FullPool) {
+        guard let limit = full.spendLimit, full.neededPerHourMicroUSD <= limit.maxPerHourMicroUSD else { return }
+        self.pools.changeSpendLimits(ofPoolAt: self.pools.firstIndex { $0.name == full.name }) {
+            if $0.scope == limit.scope { $0.isKeptForOthers = true }
+        }
+        self.take(used: self.taken)
     }
 
     /// How many more nodes each pool may have by `maxNodes`.
     var headroom: [Int] { self.grown.map(\.headroom) }
 
-    /// How many more machines of the offering its pool may have.
+    /// How many more machines of the offering may be bought.
     func headroom(of offering: Int) -> Int {
+        let reserved = self.offerings[offering].reservedCount.map { max(0, $0 - self.taken[offering, default: 0]) }
+        return min(self.countWithinLimits(of: offering), reserved ?? .max)
+    }
+
+    /// How many more machines of the offering its pool may have.
+    func countWithinLimits(of offering: Int) -> Int {
         let pool = self.poolByOffering[offering]
         return min(self.grown[pool].headroom, self.grown[pool].countWithinLimits(self.offerings[offering]))
     }
@@ -85,13 +128,22 @@ struct AvailableOfferings {
         return counts != wanted
     }
 
-    func isFull(_ offering: Int) -> Bool { self.headroom(of: offering) <= 0 }
+    func isFull(_ offering: Int) -> Bool { self.countWithinLimits(of: offering) <= 0 }
 
-    /// The offering's pool, with the limit that allows the fewest of its machines.
-    func fullPool(of offering: Int) -> FullPool {
+    /// The offering's pool, with the limit that prevents `count` more of its machines. A limit on spending is named
+    /// only if more money would be enough.
+    func fullPool(of offering: Int, count: Int) -> FullPool {
         let pool = self.grown[self.poolByOffering[offering]]
+        let price = self.offerings[offering].pricePerHourMicroUSD
         var full = FullPool(name: pool.name, maxNodes: pool.maxNodes)
-        if let limit = pool.tightestLimit(self.offerings[offering]), limit.count < pool.headroom {
+        let limit = pool.tightestLimit(self.offerings[offering])
+        if min(limit?.count ?? .max, pool.headroom) >= count {
+            full.spendLimit = pool.spendLimits.filter { $0.allowedCount(atPrice: price) < count }
+                .min { $0.maxPerHourMicroUSD < $1.maxPerHourMicroUSD }
+            // The amount in use changes with every launch, and would change the status of every waiting pod.
+            full.spendLimit?.usedPerHourMicroUSD = 0
+            full.neededPerHourMicroUSD = price * Int64(count)
+        } else if let limit, limit.count < pool.headroom {
             full.resource = limit.resource
         }
         return full
@@ -99,11 +151,12 @@ struct AvailableOfferings {
 
     /// Pools at their limit that have a matching offering.
     func fullPools(offering isWanted: (NodeOffering) -> Bool) -> [FullPool] {
-        self.pools.indices.compactMap { pool in
-            self.offerings.indices.first {
-                self.poolByOffering[$0] == pool && self.isFull($0) && isWanted(self.offerings[$0])
-            }
-        }.map(self.fullPool)
+        var found: [FullPool] = []
+        for offering in self.offerings.indices
+        where self.isFull(offering) && self.allows(offering, self.scope) && isWanted(self.offerings[offering]) {
+            found.note(self.fullPool(of: offering, count: 1))
+        }
+        return found
     }
 
     func launch(of offering: Int, count: Int) -> Launch {
@@ -146,4 +199,15 @@ struct Launch {
     var pool: String
     var sharedLevel: Int?
     var sharesNVLink: Bool
+}
+
+extension [FullPool] {
+    /// Keeps one entry for each pool: the first, or the one that needs the least money.
+    mutating func note(_ pool: FullPool) {
+        guard let index = self.firstIndex(where: { $0.name == pool.name }) else { return self.append(pool) }
+        let known = self[index]
+        if pool.spendLimit != nil, known.spendLimit == nil || pool.neededPerHourMicroUSD < known.neededPerHourMicroUSD {
+            self[index] = pool
+        }
+    }
 }

@@ -13,6 +13,7 @@ struct CapacityDemand {
         /// Whether the gang can run with fewer members than it has.
         var isElastic = false
         var terms = DeadlineTerms.cheapest
+        var priority: Int32 = 0
     }
 
     /// Members of a gang that already have nodes.
@@ -47,7 +48,6 @@ struct CapacityDemand {
             }
         }
         let placed = Self.placedMembers(of: Set(byGang.keys), in: snapshot)
-        var ordered: [(gang: Gang, priority: Int32)] = []
         for (key, members) in byGang {
             // One invalid member blocks the whole gang.
             guard members.allSatisfy({ Self.isForLackOfNodes($0.reason) }) else {
@@ -61,9 +61,10 @@ struct CapacityDemand {
                 terms: terms(pods))
             let isLeaf = pods.allSatisfy { snapshot.pods[$0].group == key }
             gang.isElastic = isLeaf && snapshot.group(key).map { $0.minMember < pods.count + known.count } ?? false
-            ordered.append((gang, pods.map { snapshot.pods[$0].priority }.max() ?? 0))
+            gang.priority = pods.map { snapshot.pods[$0].priority }.max() ?? 0
+            self.gangs.append(gang)
         }
-        self.gangs = ordered.sorted { ($1.priority, $0.gang.key) < ($0.priority, $1.gang.key) }.map(\.gang)
+        self.gangs.sort { ($1.priority, $0.key) < ($0.priority, $1.key) }
         self.singles.sort()
     }
 

@@ -33,7 +33,8 @@ extension CapacityPlanner {
     private func leastCost(
         of pod: PodState, _ available: AvailableOfferings, on isWanted: (CapacityType) -> Bool
     ) -> Double {
-        available.offerings.filter { isWanted($0.key.capacityType) && CoverProblem.runs(pod, on: $0.template) }
+        available.offerings.indices.filter { available.allows($0, available.scope) }.map { available.offerings[$0] }
+            .filter { isWanted($0.key.capacityType) && CoverProblem.runs(pod, on: $0.template) }
             .map { self.interruptions.expectedCostPerHour($0, count: 1, together: false) }.min() ?? .infinity
     }
 

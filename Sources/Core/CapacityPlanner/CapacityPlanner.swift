@@ -12,6 +12,10 @@ public struct CapacityPlanner: Sendable {
     public var configuration: PlannerConfiguration
     /// The maximum number of launches that are tried for one gang, cheapest first, until the planner places the gang.
     public var launchTrialLimit = 4
+    /// Whether machines with accelerators are bought only for work that needs some.
+    package var sparesAccelerators = false
+    /// The pods for which Karpenter or cluster-autoscaler buys. The pools beside that autoscaler buy nothing for them.
+    package var seenByAutoscaler: Set<PodKey> = []
 
     public init(
         interruptions: InterruptionModel = InterruptionModel(),
@@ -28,7 +32,8 @@ public struct CapacityPlanner: Sendable {
     ///
     /// Gangs come first, by priority, then by key. Offerings are chosen in this order: those that meet the deadline
     /// terms; for gangs, those in zones where members already run; those of pools with higher priority; the cheapest.
-    /// Ties go to the order of the pools.
+    /// Ties go to the order of the pools. If a limit on spending holds work back, all work of one priority comes before
+    /// any of a lower one.
     ///
     /// - Parameters:
     ///   - blocked: Offerings that are in back-off.
@@ -39,27 +44,59 @@ public struct CapacityPlanner: Sendable {
         _ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool], blocked: Set<OfferingKey> = [],
         atSeconds now: Int64? = nil
     ) throws(RefusedPlan) -> PurchasePlan {
-        let terms = { pods in
-            DeadlineTerms(of: pods, in: snapshot, interruptions: self.interruptions, atSeconds: now)
+        let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending) {
+            DeadlineTerms(of: $0, in: snapshot, interruptions: self.interruptions, atSeconds: now)
         }
-        let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending, terms: terms)
-        var available = AvailableOfferings(pools: pools, blocked: blocked)
+        let start = AvailableOfferings(pools: pools, blocked: blocked, atSeconds: now)
+        let whole = Wave(gangs: demand.gangs, singles: demand.singles)
+        let purchases = try self.plan([whole], of: demand, snapshot, plan, start, atSeconds: now)
+        guard purchases.unserved.contains(where: { $0.reason == .spendLimitReached }) else { return purchases }
+        let gangs = Dictionary(grouping: demand.gangs, by: \.priority)
+        let singles = Dictionary(grouping: demand.singles) { snapshot.pods[$0].priority }
+        let waves = Set(gangs.keys).union(singles.keys).sorted(by: >).map {
+            Wave(gangs: gangs[$0] ?? [], singles: singles[$0] ?? [])
+        }
+        return waves.count == 1 ? purchases : try self.plan(waves, of: demand, snapshot, plan, start, atSeconds: now)
+    }
+
+    /// Work that is bought for together, before any of a later wave.
+    private struct Wave {
+        var gangs: [CapacityDemand.Gang]
+        var singles: [Int]
+
+        var pods: [Int] { self.gangs.flatMap(\.pods) + self.singles }
+    }
+
+    private func plan(
+        _ waves: [Wave], of demand: CapacityDemand, _ snapshot: ClusterSnapshot, _ plan: Plan,
+        _ start: AvailableOfferings, atSeconds now: Int64?
+    ) throws(RefusedPlan) -> PurchasePlan {
+        let scopes = PurchaseScopes(snapshot, start, self)
+        var (available, refusals, bound) = (start, UnservedReasons(), 0.0)
         var trial = PurchaseTrial(snapshot: snapshot, plan: plan)
-        var refusals = UnservedReasons()
-        let start = available
-        try self.buyAtOnce(demand.gangs, &available, &trial)
-        for gang in demand.gangs where trial.placedCount(of: gang.pods) < gang.pods.count {
-            let launches = GangLaunches(
-                gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
-            if let reason = launches.refusal { refusals.note(gang.pods, reason, fullPools: launches.fullPools) }
-            try self.buy(launches, &available, &trial)
-            // Members above the minimum of an elastic gang may be left over.
-            if gang.isElastic { refusals.note(gang.pods.filter { trial.isPending($0) }, .offeringsExhausted) }
-        }
-        let singles = Dictionary(grouping: demand.singles) { terms([$0]) }
-        var bound = 0.0
-        for terms in DeadlineTerms.allCases {
-            bound = max(bound, try self.buySingles(singles[terms] ?? [], terms, &available, &trial, &refusals))
+        trial.withheld = Set(waves.flatMap(\.pods))
+        for wave in waves {
+            var parts: [PurchaseScope: Wave] = [:]
+            for gang in wave.gangs {
+                parts[scopes.scope(of: gang.pods), default: Wave(gangs: [], singles: [])].gangs.append(gang)
+            }
+            for pod in wave.singles {
+                parts[scopes.scope(of: [pod]), default: Wave(gangs: [], singles: [])].singles.append(pod)
+            }
+            for (scope, part) in parts.sorted(by: { $0.key < $1.key }) {
+                if scope != .all {
+                    for shape in DemandShape.shapes(of: part.pods, in: snapshot) {
+                        if let reason = scopes.refusal(of: shape.pod, scope) { refusals.note(shape.pods, reason) }
+                    }
+                }
+                available.scope = scope
+                trial.withheld.subtract(part.pods)
+                bound = max(bound, try self.buy(for: part, &available, &trial, &refusals, atSeconds: now))
+                trial.withheld.formUnion(part.pods)
+            }
+            for pool in refusals.poolsShortOfMoney(for: wave.pods.filter { trial.isPending($0) }) {
+                available.keepMoney(for: pool)
+            }
         }
         trial.attributeNodes(to: demand.gangs)
         if !demand.gangs.isEmpty {
@@ -69,11 +106,40 @@ public struct CapacityPlanner: Sendable {
             demand: demand, available: available, interruptions: self.interruptions, refusals: refusals, bound: bound)
     }
 
+    /// - Returns: A lower bound for the cost of nodes for the single pods.
+    private func buy(
+        for wave: Wave, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
+        _ refusals: inout UnservedReasons, atSeconds now: Int64?
+    ) throws(RefusedPlan) -> Double {
+        let snapshot = trial.original
+        // The nodes that were bought for earlier work may have capacity left.
+        if trial.boughtNodeCount > 0 { try trial.replan(self.configuration) }
+        try self.buyAtOnce(
+            wave.gangs.filter { trial.placedCount(of: $0.pods) < $0.pods.count }, &available, &trial)
+        for gang in wave.gangs where trial.placedCount(of: gang.pods) < gang.pods.count {
+            let launches = GangLaunches(
+                gang, available: available, interruptions: self.interruptions, snapshot: snapshot)
+            if let reason = launches.refusal { refusals.note(gang.pods, reason, fullPools: launches.fullPools) }
+            try self.buy(launches, &available, &trial)
+            // Members above the minimum of an elastic gang may be left over.
+            if gang.isElastic { refusals.note(gang.pods.filter { trial.isPending($0) }, .offeringsExhausted) }
+        }
+        let singles = Dictionary(grouping: wave.singles) {
+            DeadlineTerms(of: [$0], in: snapshot, interruptions: self.interruptions, atSeconds: now)
+        }
+        var bound = 0.0
+        for terms in DeadlineTerms.allCases {
+            bound = max(bound, try self.buySingles(singles[terms] ?? [], terms, &available, &trial, &refusals))
+        }
+        refusals.noteFullPools(of: wave.pods.filter { trial.isPending($0) }, available, snapshot)
+        return bound
+    }
+
     /// Tries the cheapest launch for every gang in one common trial. Most gangs need no further trial.
     private func buyAtOnce(
         _ gangs: [CapacityDemand.Gang], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {
-        var (reserved, counts) = (available, [Int: Int]())
+        var (reserved, counts, isAdded) = (available, trial.usedNodes, false)
         let fitting = try trial.membersThatFit(gangs, self.configuration)
         for gang in gangs {
             // Unless the gang must share a topology domain, buy only for the members that do not fit on existing nodes.
@@ -86,8 +152,9 @@ public struct CapacityPlanner: Sendable {
             trial.add([launch], for: gang.key)
             counts[launch.offering, default: 0] += launch.count
             reserved.take(used: counts)
+            isAdded = true
         }
-        guard !counts.isEmpty else { return }
+        guard isAdded else { return }
         try trial.replan(self.configuration)
         trial.dropUnusedNodes()
         available.take(used: trial.usedNodes)
@@ -178,34 +245,4 @@ public struct CapacityPlanner: Sendable {
             return false
         }
     }
-}
-
-/// Why no nodes were bought for pods. Only the first reason recorded for each pod is kept.
-struct UnservedReasons {
-    private var reasons: [Int: UnservedPod.Reason] = [:]
-    /// Pools whose limit allows some of a gang's nodes but not enough.
-    private var fullPools: [Int: [FullPool]] = [:]
-
-    mutating func note(_ pods: [Int], _ reason: UnservedPod.Reason, fullPools: [FullPool] = []) {
-        for pod in pods where self.reasons[pod] == nil {
-            self.reasons[pod] = reason
-            if !fullPools.isEmpty { self.fullPools[pod] = fullPools }
-        }
-    }
-
-    /// For each of these unserved pods, the pools that could run the pod if their limits were higher.
-    func fullPools(of pods: [Int], _ available: AvailableOfferings, _ snapshot: ClusterSnapshot) -> [Int: [FullPool]] {
-        let exhausted = pods.filter { self.reason(of: $0) == .offeringsExhausted }
-        guard !exhausted.isEmpty, available.offerings.indices.contains(where: available.isFull) else {
-            return self.fullPools
-        }
-        var found = self.fullPools
-        for shape in DemandShape.shapes(of: exhausted.filter { found[$0] == nil }, in: snapshot) {
-            let pools = available.fullPools { CoverProblem.runs(shape.pod, on: $0.template) }
-            for pod in shape.pods { found[pod] = pools }
-        }
-        return found
-    }
-
-    func reason(of pod: Int) -> UnservedPod.Reason { self.reasons[pod] ?? .stillUnplaced }
 }

@@ -33,7 +33,7 @@ struct GangLaunches {
         // for the other types. Offerings that are unavailable now count, too.
         var (wantedCost, otherCost) = (Double.infinity, Double.infinity)
         let nodeCounts = NodeCounts(gang, in: snapshot)
-        for offering in available.offerings.indices {
+        for offering in available.offerings.indices where available.allows(offering, available.scope) {
             guard let needed = problem.nodesNeeded(on: offering) else { continue }
             for (wanted, count) in nodeCounts.tried(needed, headroom: available.headroom(of: offering)) {
                 guard gang.requiredAxes.allSatisfy({ available.promises($0, offering, count: count) }) else {
@@ -48,9 +48,8 @@ struct GangLaunches {
                     otherCost = min(otherCost, cost)
                 }
                 worst = .offeringsExhausted
-                if available.headroom(of: offering) < count {
-                    let pool = available.fullPool(of: offering)
-                    if !self.fullPools.contains(where: { $0.name == pool.name }) { self.fullPools.append(pool) }
+                if available.countWithinLimits(of: offering) < count {
+                    self.fullPools.note(available.fullPool(of: offering, count: count))
                 }
                 guard available.isOpen(offering, count: count) else { continue }
                 found.append((available.launch(of: offering, count: count), cost, count < wanted))

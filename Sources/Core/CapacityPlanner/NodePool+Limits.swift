@@ -1,8 +1,17 @@
 package import SchedulingModel
 
 extension NodePool {
-    /// How many more machines of the offering the pool's limits on resources allow.
-    package func countWithinLimits(_ offering: NodeOffering) -> Int { self.tightestLimit(offering)?.count ?? .max }
+    /// How many more machines of the offering the pool's limits on resources and on spending allow.
+    package func countWithinLimits(_ offering: NodeOffering) -> Int {
+        self.spendLimits.reduce(self.tightestLimit(offering)?.count ?? .max) {
+            min($0, $1.allowedCount(atPrice: offering.pricePerHourMicroUSD))
+        }
+    }
+
+    /// Like `countWithinLimits`, but at most what the offering's capacity reservation still holds.
+    package func availableCount(of offering: NodeOffering) -> Int {
+        min(self.countWithinLimits(offering), offering.reservedCount ?? .max)
+    }
 
     /// The limit that allows the fewest machines of the offering; ties go to the first resource name. A limit that is
     /// already exceeded allows no machine.
@@ -30,6 +39,37 @@ extension [NodePool] {
         capacity[.nodes] = 1
         for pool in self.indices where pool == position || group != nil && self[pool].limitGroup == group {
             for _ in 0..<Swift.max(0, count) { self[pool].used.add(capacity) }
+        }
+    }
+
+    /// Counts machines towards all limits, and towards their capacity reservation.
+    package mutating func add(_ count: Int, of offering: NodeOffering, toPoolAt position: Int) {
+        self.add(count, with: offering.capacity, toPoolAt: position)
+        self.charge(count, atPrice: offering.pricePerHourMicroUSD, toPoolAt: position)
+        guard offering.reservedCount != nil,
+            let index = self[position].offerings.firstIndex(where: { $0.key == offering.key }),
+            let left = self[position].offerings[index].reservedCount
+        else { return }
+        self[position].offerings[index].reservedCount = Swift.max(0, left - count)
+    }
+
+    /// Counts machines towards the limits on spending.
+    ///
+    /// - Parameter position: Nil if the machines' pool no longer exists.
+    package mutating func charge(_ count: Int, atPrice price: Int64, toPoolAt position: Int?) {
+        let (product, isOver) = price.multipliedReportingOverflow(by: Int64(count))
+        self.changeSpendLimits(ofPoolAt: position) {
+            $0.usedPerHourMicroUSD = $0.usedPerHourMicroUSD.addingSaturated(isOver ? .max : product)
+        }
+    }
+
+    /// Changes the limits of one pool, and every pool's copy of the limits that cover all pools.
+    mutating func changeSpendLimits(ofPoolAt position: Int?, _ change: (inout SpendLimit) -> Void) {
+        for pool in self.indices {
+            for index in self[pool].spendLimits.indices
+            where pool == position || self[pool].spendLimits[index].scope != .pool {
+                change(&self[pool].spendLimits[index])
+            }
         }
     }
 }

@@ -13,6 +13,8 @@ struct PurchaseTrial {
     private var bought: [BoughtNode] = []
     private var launchCount = 0
     private var nodeCount = 0
+    /// Pending pods that `replan` leaves out, so that they cannot take the nodes that are bought for others.
+    var withheld: Set<Int> = []
     /// The keys of node labels whose value must be the same for all members of a gang. A new node without such a label
     /// gets a unique value.
     private let domainLabels: [String]
@@ -83,8 +85,12 @@ struct PurchaseTrial {
 
     /// Places pending pods and binds them in the trial.
     mutating func replan(_ configuration: PlannerConfiguration) throws(RefusedPlan) {
+        let pods =
+            self.withheld.isEmpty
+            ? self.pods
+            : self.pods.indices.filter { !self.withheld.contains($0) || !self.isPending($0) }.map { self.pods[$0] }
         let snapshot = ClusterSnapshot(
-            nodes: self.original.nodes + self.bought.map(\.state), pods: self.pods, groups: self.original.groups,
+            nodes: self.original.nodes + self.bought.map(\.state), pods: pods, groups: self.original.groups,
             topology: self.original.topology)
         self.bind(try Planner(configuration: configuration).plan(snapshot).assignments)
     }
@@ -149,11 +155,10 @@ struct PurchaseTrial {
             return Self.purchase(lot, nodes: nodes, pods: pods.sorted(), available, interruptions)
         }
         let waiting = self.pods.indices.filter { demand.isPending[$0] && self.isPending($0) }
-        let fullPools = refusals.fullPools(of: waiting, available, self.original)
         let unserved = waiting.map { index in
             let key = self.original.pods[index].key
             if demand.notForLackOfNodes.contains(key) { return UnservedPod(pod: key, reason: .notForLackOfNodes) }
-            return UnservedPod(pod: key, reason: refusals.reason(of: index), fullPools: fullPools[index] ?? [])
+            return refusals.unserved(key, at: index)
         }
         let cost = purchases.reduce(0) { $0 + $1.expectedCostPerHourMicroUSD }
         let lowerBound = Int64(min(max(0, bound), 9e18).rounded(.down))
@@ -179,6 +184,7 @@ struct PurchaseTrial {
             onDemandPricePerHourMicroUSD: available.onDemandPrice(of: lot.offering).map { $0 * Int64(nodes) },
             group: lot.group, pods: pods)
         purchase.deviceCount = offering.deviceCount
+        purchase.isPriceEstimated = offering.isPriceEstimated
         return purchase
     }
 }

@@ -37,7 +37,10 @@ public struct ReplacementPlanner: Sendable {
     ) throws(RefusedPlan) -> NodeOffering? {
         guard let least = pools.first(where: { $0.name == node.pool })?.priority else { return nil }
         let offered = pools.filter { $0.priority >= least && $0.headroom > 0 }.flatMap { pool in
-            pool.offerings.filter { $0.template.slice == nil && pool.countWithinLimits($0) > 0 }
+            pool.offerings.filter {
+                $0.template.slice == nil && pool.availableCount(of: $0) > 0
+                    && $0.endSeconds ?? .max > now.addingSaturated(Int64(self.savingHours * 3600))
+            }
         }
         let cheaper = offered.filter {
             !$0.isBlocked && !blocked.contains($0.key) && self.cost($0) < self.cost(offering)

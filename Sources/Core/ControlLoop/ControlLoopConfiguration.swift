@@ -81,6 +81,9 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// Whether the launch claims are taken as the complete list of machines. Set for a dry run, which does not query
     /// the provider.
     public var trustsClaims = false
+    /// Whether the pools beside Karpenter or cluster-autoscaler leave ordinary pods to that autoscaler. A plan turns
+    /// this off: it shows what is needed, whichever program buys it.
+    package var leavesPodsToAutoscaler = true
     /// Whether Berth may taint nodes. If not, only Berth's own plans avoid an interrupted node.
     public var taintsNodes = true
     package var health = HealthPolicy()

@@ -123,7 +123,7 @@ public struct HeldMachines: Hashable, Sendable {
     public var capacityType: CapacityType
     public var count = 0
     /// The total price of the machines at current prices, in millionths of a dollar. A machine whose offering the pool
-    /// no longer has counts as 0.
+    /// no longer has counts at the price of its launch.
     public var pricePerHourMicroUSD: Int64 = 0
 
     public init(pool: String, capacityType: CapacityType) {
@@ -135,7 +135,7 @@ public struct HeldMachines: Hashable, Sendable {
 extension Taint {
     /// Marks a node that is being scaled down: no new pod is scheduled there, and the machine is deleted once the node
     /// is empty.
-    public static let scaleDown = Taint(key: "berth.dev/giving-back", effect: .noSchedule)
+    public static let scaleDown = Taint(key: Taint.statusPrefix + "berth-giving-back", effect: .noSchedule)
 
     /// Marks a node that the cloud is about to reclaim. The value is the interruption time in seconds since 1970, or
     /// empty.
@@ -143,5 +143,5 @@ extension Taint {
         Taint(key: Self.interruptionKey, value: seconds.map(String.init) ?? "", effect: .noSchedule)
     }
 
-    public static let interruptionKey = "berth.dev/interruption"
+    public static let interruptionKey = Taint.statusPrefix + "berth-interruption"
 }

@@ -7,6 +7,9 @@
 public struct NodeClaimOrder: Hashable, Sendable {
     /// How long a claim may have no machine.
     public static let patienceSeconds: Int64 = 60
+    /// How long a claim may have no machine while the cloud throttles Karpenter's calls. Another offering would be
+    /// throttled too. Karpenter itself gives up after five minutes.
+    package static let throttledPatienceSeconds: Int64 = 240
 
     public struct Claim: Hashable, Sendable {
         public var name: String
@@ -14,6 +17,8 @@ public struct NodeClaimOrder: Hashable, Sendable {
         /// Whether Karpenter has reported that it could not launch the machine.
         public var hasFailed: Bool
         public var isTerminating: Bool
+        /// Whether the last attempt met a passing fault of the cloud's API. Karpenter tries again by itself.
+        package var isThrottled = false
 
         public init(name: String, hasMachine: Bool, hasFailed: Bool = false, isTerminating: Bool = false) {
             self.name = name
@@ -53,7 +58,8 @@ public struct NodeClaimOrder: Hashable, Sendable {
     ///   - created: The names of all claims that have existed, as far as this process knows.
     ///   - waitedSeconds: The time since this process first handled the launch.
     public func next(_ claims: [Claim], created: Set<String>, waitedSeconds: Int64) -> Step {
-        let isLate = waitedSeconds > Self.patienceSeconds
+        let isThrottled = claims.contains { $0.isThrottled && !$0.hasMachine }
+        let isLate = waitedSeconds > (isThrottled ? Self.throttledPatienceSeconds : Self.patienceSeconds)
         let present = claims.filter { !$0.isTerminating }
         let launched = present.filter(\.hasMachine).map(\.name).sorted()
         let failed = present.filter { !$0.hasMachine && ($0.hasFailed || isLate) }.map(\.name).sorted()

@@ -46,6 +46,8 @@ public struct ResourceName: Hashable, Comparable, Sendable, CustomStringConverti
     public static let pods = ResourceName("pods")
     /// The key in a pool's `limits` that limits the number of machines.
     package static let nodes = ResourceName("nodes")
+    /// AWS's network interfaces for RDMA.
+    package static let efa = ResourceName("vpc.amazonaws.com/efa")
     public static let nvidiaGPU = ResourceName("nvidia.com/gpu")
 
     /// Extended resources have a domain in their name. Hugepages do not; they are counted like memory.

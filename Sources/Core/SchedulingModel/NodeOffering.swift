@@ -46,6 +46,12 @@ public struct NodeOffering: Hashable, Sendable {
     package var deviceCount: Int { Int(clamping: self.capacity.entries.first { $0.name.isExtended }?.amount ?? 0) }
     /// Whether Berth currently must not buy this offering, for example because the last launch was refused.
     package var isBlocked = false
+    /// Whether the price is derived from a published average saving.
+    package var isPriceEstimated = false
+    /// How many more machines the offering's capacity reservation holds; nil if there is none or its size is unknown.
+    package var reservedCount: Int?
+    /// When the cloud begins to terminate the machines of a Capacity Block, in seconds since 1970.
+    package var endSeconds: Int64?
 
     public init(
         pool: String, key: OfferingKey, pricePerHourMicroUSD: Int64, interruptionsPerHour: Double = 0,
@@ -117,6 +123,20 @@ public struct NodePool: Hashable, Sendable {
     /// machine catalogue. The offerings' node templates include them.
     public var declaredLabels: [String: String] = [:]
     public var declaredAllocatable = ResourceAmounts()
+    /// The limits on spending that apply to the pool. Every pool has a copy of those that cover all pools.
+    public var spendLimits: [SpendLimit] = []
+    /// Whether Karpenter or cluster-autoscaler creates the machines. That autoscaler also buys for ordinary pods.
+    package var isBesideAutoscaler = false
+    /// Whether a machine gets EFA interfaces only if its launch asks for them.
+    package var attachesEFAOnRequest = false
+    /// Whether a deleted machine stays until cluster-autoscaler removes it, and may be used again until then.
+    package var reusesLeavingNodes = false
+    /// The labels of nodes that others have added to the same NodePool or node group. They predict the pool's nodes.
+    package var peerLabels: [String: String] = [:]
+    /// The age at which the provider ends a machine; nil for none.
+    package var nodeLifeSeconds: Int64?
+    /// The least time for which a node's pods must not have changed before the node is scaled down or emptied.
+    package var consolidateAfterSeconds: Int64 = 0
 
     public init(
         name: String, offerings: [NodeOffering], nodeCount: Int = 0, minNodes: Int = 0, maxNodes: Int = 1000,

@@ -10,6 +10,8 @@ public struct OfferingShortfall: Hashable, Sendable {
     public var reasons: [RejectionReason]
     /// Whether the node never finished starting: it kept a start-up taint or did not report all of its devices.
     public var isOfStart = false
+    /// Whether the pod requests devices by a resource name, but the node would offer them only through claims.
+    package var offersClaimsOnly = false
 
     public init(pool: String, offering: OfferingKey, node: NodeName? = nil, reasons: [RejectionReason] = []) {
         self.pool = pool

@@ -53,6 +53,8 @@ public struct Purchase: Hashable, Sendable {
     public var keptHoursPerWeek: Double?
     /// The number of accelerators in each node.
     public var deviceCount = 0
+    /// Whether the price is derived from a published average saving.
+    public var isPriceEstimated = false
 
     public init(
         pool: String, offering: OfferingKey, nodeCount: Int, pricePerHourMicroUSD: Int64,
@@ -80,6 +82,12 @@ public struct UnservedPod: Hashable, Sendable {
         case noOfferingFits = "NoOfferingFits"
         /// Some offerings could run the pod, but they are in back-off or their pools have reached a limit.
         case offeringsExhausted = "OfferingsExhausted"
+        /// The nodes for the pod would exceed a limit on spending.
+        case spendLimitReached = "SpendLimitReached"
+        /// Karpenter or cluster-autoscaler sees the pod too, and buys for it.
+        case leftToAutoscaler = "LeftToAutoscaler"
+        /// The pod requests no accelerator, and the pools offer only machines with accelerators.
+        case needsNoAccelerator = "NeedsNoAccelerator"
         /// No spot capacity is available now, and the pod's deadline leaves time to wait for some.
         case waitsForSpot = "WaitsForSpot"
         /// The gang must stay within one topology domain, but the nodes of one launch are not guaranteed to share that
@@ -108,8 +116,12 @@ public struct UnservedPod: Hashable, Sendable {
 public struct FullPool: Hashable, Sendable {
     public var name: String
     public var maxNodes: Int
-    /// The resource whose limit prevents the purchase; nil if `maxNodes` prevents it.
+    /// The resource whose limit prevents the purchase; nil if `maxNodes` or `spendLimit` prevents it.
     public var resource: ResourceName?
+    /// The limit on spending that prevents the purchase, if any.
+    public var spendLimit: SpendLimit?
+    /// The price of the cheapest purchase that `spendLimit` prevents, in millionths of a dollar per hour.
+    public var neededPerHourMicroUSD: Int64 = 0
 
     public init(name: String, maxNodes: Int) {
         self.name = name

@@ -34,6 +34,17 @@ public struct Taint: Hashable, Sendable {
     private static let conditionPrefixes = [
         "node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "berth.dev/", "ToBeDeletedByClusterAutoscaler",
         "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupted", "karpenter.sh/disruption",
+        Self.statusPrefix,
+    ]
+
+    /// cluster-autoscaler copies the taints of a real node into its group's template, and then no longer grows the
+    /// group for pods that do not tolerate them. It leaves out the taints whose key has this prefix.
+    package static let statusPrefix = "status-taint.cluster-autoscaler.kubernetes.io/"
+
+    /// The keys that earlier releases wrote, with the keys that replace them.
+    package static let renamedKeys = [
+        "berth.dev/giving-back": Self.statusPrefix + "berth-giving-back",
+        "berth.dev/interruption": Self.statusPrefix + "berth-interruption",
     ]
 
     /// Whether an untolerated taint of this effect keeps a pod off the node.

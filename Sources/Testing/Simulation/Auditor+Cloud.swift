@@ -14,15 +14,31 @@ extension Auditor {
         guard let pool = world.cloud.pools.first(where: { $0.name == name }) else { return }
         // Count only machines that a launch bought and that are not being drained. Berth may not know yet about
         // replacements that a node group created.
-        let count = world.cloud.living.count {
-            $0.pool == name && !$0.token.isEmpty && $0.drainedSinceMillis == nil
+        let bought = world.cloud.living.filter { $0.pool == name && !$0.token.isEmpty && $0.drainedSinceMillis == nil }
+        if bought.count > pool.maxNodes {
+            self.report("\(token) makes \(bought.count) machines of at most \(pool.maxNodes) in \(name) at \(now)")
         }
-        if count > pool.maxNodes {
-            self.report("\(token) makes \(count) machines of at most \(pool.maxNodes) in \(name) at \(now)")
+        let price = Self.price(of: bought, in: pool)
+        for limit in pool.spendLimits where price > limit.maxPerHourMicroUSD {
+            self.report(
+                "\(token) raises the price of \(name) to \(price), above \(limit.maxPerHourMicroUSD), at \(now)")
         }
         if world.store.claims[token] == nil, !self.removedClaims.contains(token) {
             self.report("\(token) is launched without a launch claim at \(now)")
         }
+    }
+
+    private static func price(of machines: [SimulatedCloud.Instance], in pool: NodePool) -> Int64 {
+        machines.reduce(0) { sum, machine in
+            sum + (pool.offerings.first { $0.key == machine.offering }?.pricePerHourMicroUSD ?? 0)
+        }
+    }
+
+    /// cluster-autoscaler copies a node's taints into its group's template, except those with the prefix for statuses.
+    /// Any other taint of Berth would stop the group from growing for ordinary pods.
+    mutating func checkTaint(_ taint: Taint, on node: NodeName, atMillis now: Int64) {
+        guard !taint.key.hasPrefix(Taint.statusPrefix) else { return }
+        self.report("cluster-autoscaler would copy the taint \(taint.key) of \(node) at \(now)")
     }
 
     mutating func checkDeletion(_ machine: MachineID, _ world: ChaosWorld, atMillis now: Int64) {
@@ -107,7 +123,10 @@ extension Auditor {
             nodes: cluster.nodes, pods: self.demand(in: cluster), groups: cluster.groups, topology: cluster.topology)
         let pools = world.realPools.map { pool in
             var pool = pool
-            pool.nodeCount = world.cloud.living.count { $0.pool == pool.name && !world.isOrdinary($0) }
+            let living = world.cloud.living.filter { $0.pool == pool.name && !world.isOrdinary($0) }
+            let price = Self.price(of: living, in: pool)
+            pool.nodeCount = living.count
+            for index in pool.spendLimits.indices { pool.spendLimits[index].usedPerHourMicroUSD = price }
             return pool
         }
         do throws(RefusedPlan) {

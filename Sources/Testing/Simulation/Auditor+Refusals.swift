@@ -7,11 +7,15 @@ struct RefusalRecord {
     struct Refused {
         var count = 0
         var atMillis: Int64 = 0
+        /// The size of the last refused launch, if the pods could have used a smaller one; otherwise 0.
+        var divisibleCount = 0
     }
 
     private var asked: [String: [ActionID: LaunchClaim]] = [:]
     private var refused: [String: [OfferingKey: Refused]] = [:]
     private var tokens: Set<String> = []
+    /// Whether the launches are orders to cluster-autoscaler.
+    var takesOrders = false
 
     mutating func noteAsked(_ action: PoolAction, by process: String) {
         if case .launch(let claim) = action.kind { self.asked[process, default: [:]][action.id] = claim }
@@ -23,7 +27,9 @@ struct RefusalRecord {
         case .launched(let machines) where machines.count >= claim.count: self.refused[process]?[claim.offering] = nil
         case .launched, .refused:
             var entry = self.refused[process]?[claim.offering] ?? Refused()
-            entry.count += 1
+            entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0
+            // An order that is repeated with fewer nodes does not lengthen the back-off.
+            if entry.divisibleCount == 0 || !self.takesOrders { entry.count += 1 }
             entry.atMillis = time
             self.refused[process, default: [:]][claim.offering] = entry
         default: break
@@ -48,13 +54,15 @@ extension Auditor {
     mutating func checkRefusals(
         _ actions: [PoolAction], from process: String, atMillis time: Int64, _ world: ChaosWorld
     ) {
+        self.refusals.takesOrders = world.cloud.seller == .autoscaler
         for action in actions {
             self.refusals.noteAsked(action, by: process)
             guard case .record(let claim) = action.kind, claim.version == 0, claim.phase == .launching,
                 self.refusals.isNew(claim), let refused = self.refusals.refused(claim.offering, by: process)
             else { continue }
+            if self.refusals.takesOrders, claim.count < refused.divisibleCount { continue }
             let (first, longest) = ChaosWorld.backoffSeconds
-            let wait = min(longest, first << Int64(min(refused.count - 1, 8)))
+            let wait = min(longest, first << Int64(min(max(0, refused.count - 1), 8)))
             // The process counts in whole seconds, so up to one second may be missing.
             guard time <= refused.atMillis + (wait / 2 - 1) * 1000 else { continue }
             self.report(

@@ -111,7 +111,12 @@ extension ChaosWorld {
         case .taint(let name, let taint, let isPresent):
             guard var node = self.store.nodes[name] else { return .notFound }
             node.taints.removeAll { $0.key == taint.key }
-            if isPresent { node.taints.append(taint) }
+            if isPresent {
+                self.auditor.checkTaint(taint, on: name, atMillis: self.now)
+                node.taints.append(taint)
+            } else if taint.key == Taint.scaleDown.key, self.cloud.seller == .autoscaler, let machine = node.machine {
+                self.autoscaler.protected.insert(machine)
+            }
             if node != self.store.nodes[name] { self.store.put(node) }
             return .succeeded
         case .mark(let target, _):

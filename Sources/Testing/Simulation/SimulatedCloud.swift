@@ -184,6 +184,9 @@ struct SimulatedCloud {
         pool.replacesLostMachines = seller == .cloud && generator.once(in: 3)
         pool.launchesFailLate = seller == .karpenter
         if seller == .autoscaler { pool.launchWaitSeconds = 90 }
+        pool.reusesLeavingNodes = seller == .autoscaler
+        // Money ends before `maxNodes` does.
+        if maxNodes > 4, kept == 0 { pool.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 30_000_000)] }
         return SimulatedCloud(pools: [pool], seller: seller)
     }
 }

@@ -11,12 +11,14 @@ extension ControlLoop {
             var capacityType: CapacityType
         }
         var held: [Key: HeldMachines] = [:]
-        for (offering, count) in self.launches.table.machineCounts {
+        for (priced, count) in self.launches.table.machineCounts {
+            let offering = priced.offering
             let key = Key(pool: offering.pool, capacityType: offering.key.capacityType)
-            let price = self.templates.offering(offering.key, in: offering.pool)?.pricePerHourMicroUSD ?? 0
+            let price = self.templates.price(of: offering.key, in: offering.pool) ?? priced.pricePerHourMicroUSD
             var sum = held[key] ?? HeldMachines(pool: key.pool, capacityType: key.capacityType)
             sum.count += count
-            sum.pricePerHourMicroUSD += price * Int64(count)
+            sum.pricePerHourMicroUSD = sum.pricePerHourMicroUSD.addingSaturated(
+                price.multipliedSaturated(by: Int64(count)))
             held[key] = sum
         }
         return held.values.sorted { ($0.pool, $0.capacityType) < ($1.pool, $1.capacityType) }

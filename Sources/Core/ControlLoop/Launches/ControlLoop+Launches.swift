@@ -24,6 +24,7 @@ extension ControlLoop {
 
     mutating func stepLaunches(_ now: Instant) {
         self.launches.searchSuccessors(now)
+        for notice in self.launches.takeEndNotices(now) { self.take(notice, now) }
         let view = self.poolView
         for token in self.launches.table.busyTokens.sorted() {
             guard let launch = self.launches[token], launch.call.isFree(now) else { continue }
@@ -32,6 +33,16 @@ extension ControlLoop {
             self.launches.step(token, deletable: deletable, running: running, view, &self.outbox)
         }
         self.launches.stepLists(of: self.templates.pools, &self.outbox, now)
+    }
+
+    /// Cancels the scale-down of a node, even if the node already waits for cluster-autoscaler to remove it.
+    mutating func keep(_ name: NodeName) {
+        if self.view.nodesAwaitingRemoval.contains(name), let machine = self.nodes[name]?.machine,
+            self.launches.reuse(machine, self.now)
+        {
+            self.consolidation.drain(name)
+        }
+        self.perform(self.consolidation.keep(name))
     }
 
     /// Sets aside the launches that need no further step while their nodes stay as they are.

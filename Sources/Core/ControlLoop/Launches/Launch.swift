@@ -37,6 +37,10 @@ struct Launch: Hashable {
     var retiring: Set<MachineID> = []
     /// Machines that were certainly still running when Berth deleted them. Their node group does not replace them.
     var closedFirst: Set<MachineID> = []
+    /// Until when a deletion whose reply was lost may still take effect.
+    var deletionDoubtedUntil = Instant.min
+    /// Whether the interruption notices for the claim's known end have been issued.
+    var isEndAnnounced = false
     /// The pool's machines that Berth did not buy, according to the newest list that contained all machines of this
     /// launch. Nil until there is such a list.
     var unrelatedMachines: Set<MachineID>?

@@ -26,7 +26,7 @@ public struct LaunchClaim: Hashable, Sendable {
             case expected
             /// The machine's node has been usable at least once.
             case joined
-            /// The machine is to be deleted. This cannot be undone.
+            /// The machine is to be deleted. Only pools with `reusesLeavingNodes` can undo this.
             case leaving
 
             public static func < (lhs: Self, rhs: Self) -> Bool { lhs.rank < rhs.rank }
@@ -76,6 +76,12 @@ public struct LaunchClaim: Hashable, Sendable {
     public var template = ""
     /// Taints that the nodes kept after they had started. The pool's next nodes will have them, too.
     public var taints: [Taint] = []
+    /// Whether the machines must have EFA interfaces, which some providers attach only on request.
+    package var needsEFA = false
+    /// The price of one machine at the launch, in millionths of a dollar per hour; 0 if unknown.
+    package var pricePerHourMicroUSD: Int64 = 0
+    /// When the provider or the cloud ends the machines, in milliseconds since 1970; nil if they have no known end.
+    package var endMillis: Int64?
     /// Sorted by ID.
     public var machines: [Machine]
     /// `metadata.resourceVersion`; 0 for a claim that is not written yet.
@@ -128,6 +134,7 @@ public struct LaunchClaim: Hashable, Sendable {
         merged.sinceMillis = max(self.sinceMillis, other.sinceMillis)
         merged.restsUntilMillis = max(self.restsUntilMillis, other.restsUntilMillis)
         merged.unrelatedMachines = self.unrelatedMachines ?? other.unrelatedMachines
+        merged.endMillis = self.endMillis ?? other.endMillis
         if merged.taints.isEmpty { merged.taints = other.taints }
         for machine in other.machines where !gone.contains(machine.id) {
             let known = self.machines.first { $0.id == machine.id }?.phase ?? machine.phase

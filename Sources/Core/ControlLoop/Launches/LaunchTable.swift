@@ -7,8 +7,13 @@ struct LaunchTable: Sendable {
     private var tokenByMachine: [MachineID: String] = [:]
     /// Launches that have changed, or whose nodes have changed, since they were last found to have nothing to do.
     private(set) var busyTokens: Set<String> = []
-    /// The number of machines of each offering that has any.
-    private(set) var machineCounts: [NodeOffering.ID: Int] = [:]
+    /// The number of machines of each offering and launch price that has any.
+    private(set) var machineCounts: [PricedOffering: Int] = [:]
+
+    struct PricedOffering: Hashable {
+        var offering: NodeOffering.ID
+        var pricePerHourMicroUSD: Int64
+    }
 
     subscript(token: String) -> Launch? {
         get { self.byToken[token] }
@@ -29,7 +34,9 @@ struct LaunchTable: Sendable {
 
     private mutating func count(_ claim: LaunchClaim?, by sign: Int) {
         guard let claim else { return }
-        let offering = NodeOffering.ID(pool: claim.pool, key: claim.offering)
+        let offering = PricedOffering(
+            offering: NodeOffering.ID(pool: claim.pool, key: claim.offering),
+            pricePerHourMicroUSD: claim.pricePerHourMicroUSD)
         let count = self.machineCounts[offering, default: 0] + sign * claim.machines.count
         self.machineCounts[offering] = count == 0 ? nil : count
     }

@@ -52,6 +52,8 @@ extension NodeLaunches {
             launch.claim.phase = max(launch.claim.phase, .launched)
             launch.claim.sinceMillis = self.configuration.wallTime(at: now).millis
             launch.seenMillis = now
+            launch.claim.endMillis = launch.claim.endMillis ?? self.end(of: launch.claim, view)
+            self.scheduleEnd(of: launch)
             launch.uncertainUntil = .min
             launch.add(machines.filter { !self.tombstones.isGone($0) }, as: .expected, now)
             outbox.record(.launched, of: claim, count: machines.count)
@@ -71,7 +73,9 @@ extension NodeLaunches {
             launch.claim.phase = .closing
             // The provider may have refused a later call about the order, not the order itself.
             if refusal != .noCapacity { launch.doubtOrder(now) }
-            self.backoff.block(claim, because: refusal, view)
+            if refusal != .noCapacity || !self.askForFewer(than: launch, view) {
+                self.backoff.block(claim, because: refusal, view)
+            }
         case .underWay: return self.waitForLaunch(launch, view, &outbox)
         // The provider has already confirmed the order, so a failed status call does not end the launch.
         case .unknown where launch.isOrdered, .unavailable where launch.isOrdered:
@@ -92,6 +96,24 @@ extension NodeLaunches {
         self.table[claim.token] = launch
         self.endCall(claim.token, failed: isFailed, &outbox, now)
         outbox.requestCycle()
+    }
+
+    /// cluster-autoscaler grants a request as a whole or not at all. If the pods can use fewer nodes, asks for half as
+    /// many at once. The offering goes into back-off only when the smallest useful order is refused.
+    ///
+    /// - Returns: Whether a smaller launch was begun.
+    private mutating func askForFewer(than launch: Launch, _ view: PoolView) -> Bool {
+        let claim = launch.claim
+        let waitMillis = (view.templates.pool(named: claim.pool)?.launchWaitSeconds ?? 0) * 1000
+        // An order that has waited in vain says nothing about its size.
+        guard claim.minCount < claim.count, view.now < self.since(launch) + waitMillis else { return false }
+        self.buy(
+            max(claim.minCount, claim.count / 2), claim.offering, of: claim.pool, for: claim.group,
+            minCount: claim.minCount, view)
+        // The other pods must not bring the same order again before the smaller one is answered.
+        self.backoff[claim.pool].pause(
+            claim.offering, untilSeconds: view.now.seconds + self.configuration.firstBackoffSeconds)
+        return true
     }
 
     /// Schedules the next status call for a launch in progress. The provider itself cancels an order that takes too
@@ -148,6 +170,7 @@ extension NodeLaunches {
             self.endCall(token, failed: false, &outbox, now)
             outbox.requestCycle()
         case .recorded, .launched, .refused, .underWay, .machines, .conflict, .rejected, .unavailable, .unknown:
+            if result == .unknown { self.table[token]?.deletionDoubtedUntil = now + self.configuration.doubtMillis }
             self.endCall(token, failed: true, &outbox, now)
             // Some machines may already be gone or have other names.
             self.lists.request(pool, atMillis: now)

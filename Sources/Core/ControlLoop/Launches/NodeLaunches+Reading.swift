@@ -31,28 +31,36 @@ extension NodeLaunches {
         for index in pools.indices { pools[index].nodeCount = 0 }
         let positions = Dictionary(pools.indices.map { (pools[$0].name, $0) }) { $1 }
         var owned: Set<NodeName> = []
-        func add(_ count: Int, _ machines: [LaunchClaim.Machine], of offering: OfferingKey, to pool: String) {
+        func add(
+            _ count: Int, _ machines: [LaunchClaim.Machine], of offering: OfferingKey, to pool: String, price: Int64
+        ) {
             let nodes = machines.compactMap { view.cluster.nodeByMachine[$0.id] }
             owned.formUnion(nodes)
-            guard let position = positions[pool] else { return }
-            // The pool may no longer have the offering.
-            pools.add(
-                count,
-                with: view.templates.offering(offering, in: pool)?.capacity
-                    ?? nodes.first.flatMap { view.cluster.nodes[$0]?.allocatable }, toPoolAt: position)
+            let position = positions[pool]
+            if let position, let known = view.templates.offering(offering, in: pool) {
+                return pools.add(count, of: known, toPoolAt: position)
+            }
+            // The offering or the whole pool was removed, but the machines still cost money.
+            pools.charge(count, atPrice: view.templates.price(of: offering, in: pool) ?? price, toPoolAt: position)
+            guard let position else { return }
+            pools.add(count, with: nodes.first.flatMap { view.cluster.nodes[$0]?.allocatable }, toPoolAt: position)
         }
         for launch in self.all {
             let claim = launch.claim
             add(
                 max(claim.machines.count, launch.isSettled ? 0 : claim.count), claim.machines, of: claim.offering,
-                to: claim.pool)
+                to: claim.pool, price: claim.pricePerHourMicroUSD)
         }
         for (token, orphan) in self.unclaimed.orphans where self[token] == nil {
-            add(orphan.machines.count, orphan.machines, of: orphan.offering, to: orphan.pool)
+            add(orphan.machines.count, orphan.machines, of: orphan.offering, to: orphan.pool, price: 0)
         }
         for node in view.cluster.nodes.values where !owned.contains(node.name) {
             guard let position = node.labels[NodePool.label].flatMap({ positions[$0] }) else { continue }
-            pools.add(1, with: view.templates.offering(of: node)?.capacity ?? node.allocatable, toPoolAt: position)
+            if let offering = view.templates.offering(of: node) {
+                pools.add(1, of: offering, toPoolAt: position)
+            } else {
+                pools.add(1, with: node.allocatable, toPoolAt: position)
+            }
         }
         return pools.map { pool in
             var pool = pool
@@ -65,9 +73,13 @@ extension NodeLaunches {
         }
     }
 
-    /// Whether the pool exceeds its limits. That can happen if Berth bought machines before it discovered older claims.
-    func isOverLimit(_ pool: String, _ view: PoolView) -> Bool {
-        self.countedPools(view).contains { $0.name == pool && $0.exceedsLimits }
+    /// Whether the claim's pool exceeds its limits. That can happen if Berth decided to buy before it discovered older
+    /// claims, or before a limit was lowered.
+    func isOverLimit(_ claim: LaunchClaim, _ view: PoolView) -> Bool {
+        guard let pool = self.countedPools(view).first(where: { $0.name == claim.pool }) else { return false }
+        let costsMoney = view.templates.price(of: claim.offering, in: claim.pool) ?? claim.pricePerHourMicroUSD > 0
+        return pool.exceedsLimits
+            || costsMoney && pool.spendLimits.contains { $0.usedPerHourMicroUSD > $0.maxPerHourMicroUSD }
     }
 
     /// Whether the machines of every pool are known, or cannot be listed.
@@ -99,7 +111,7 @@ extension NodeLaunches {
 
     /// The times at which a launch or a list request has its next step due.
     var deadlines: [Instant] {
-        var deadlines = self.lists.deadlines
+        var deadlines = self.lists.deadlines + [self.nextEndNotice]
         for launch in self.busy {
             deadlines += [launch.call.deadline].compactMap(\.self)
             if !launch.claim.machines(.expected).isEmpty {

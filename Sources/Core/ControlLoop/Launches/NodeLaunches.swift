@@ -16,6 +16,8 @@ struct NodeLaunches: Sendable {
     var unclaimed = UnclaimedMachines()
     var tombstones = Tombstones()
     var failedOrders = FailedOrders()
+    /// No known end has to be announced before this time.
+    var nextEndNotice = Instant.max
     /// How many client tokens this process has generated.
     private(set) var tokenCount = 0
     /// Whether the claims are taken as the complete list of machines.
@@ -46,6 +48,7 @@ struct NodeLaunches: Sendable {
         self.backoff = PoolBackoffs(self.configuration)
         self.unclaimed = UnclaimedMachines()
         self.failedOrders = FailedOrders()
+        self.nextEndNotice = .max
     }
 
     /// The launches as their claims record them. For a replica that only shows what it would buy, and does not query
@@ -62,13 +65,17 @@ struct NodeLaunches: Sendable {
 
     mutating func buy(
         _ count: Int, _ offering: OfferingKey, of pool: String, for group: PodGroupKey? = nil, minCount: Int = 1,
-        replacing node: NodeName? = nil, _ view: PoolView
+        replacing node: NodeName? = nil, needsEFA: Bool = false, _ view: PoolView
     ) {
         var claim = LaunchClaim(
             token: self.nextToken(), pool: pool, offering: offering, count: count, group: group,
             sinceMillis: self.configuration.wallTime(at: view.now).millis)
         claim.minCount = minCount
         claim.replaces = node
+        claim.needsEFA = needsEFA && view.templates.pool(named: pool)?.attachesEFAOnRequest ?? false
+        claim.pricePerHourMicroUSD = view.templates.price(of: offering, in: pool) ?? 0
+        // The machines of an order get their end when they arrive.
+        if !view.takesOrders(pool) { claim.endMillis = self.end(of: claim, view) }
         claim.template = view.templates.text(of: pool)
         if view.replacesLostMachines(pool) { claim.unrelatedMachines = self.unclaimed.unrelated[pool] }
         self.table[claim.token] = Launch(claim, view.now)
@@ -88,6 +95,20 @@ struct NodeLaunches: Sendable {
     /// Marks the machine for deletion. If it has a node, the machine is deleted once that node is tainted and empty.
     mutating func delete(_ machine: MachineID, of token: String) {
         self.table[token]?.claim.set(machine, to: .leaving)
+    }
+
+    /// Cancels the deletion of a machine that still waits for cluster-autoscaler to remove it.
+    ///
+    /// - Returns: False while a call could still undo this.
+    mutating func reuse(_ machine: MachineID, _ now: Instant) -> Bool {
+        guard let token = self.token(of: machine), var launch = self.table[token], launch.call.busy == nil,
+            !launch.isDirty, now >= launch.deletionDoubtedUntil, launch.claim.machines(.leaving).contains(machine)
+        else { return false }
+        launch.claim.set(machine, to: .joined)
+        launch.closedFirst.remove(machine)
+        launch.call = RetryState()
+        self.table[token] = launch
+        return true
     }
 
     /// - Parameter time: Until when the pods on the launch's nodes are not moved.
@@ -131,6 +152,7 @@ struct NodeLaunches: Sendable {
         launch.written = claim
         launch.claim = launch.claim.merged(with: claim, without: Set(self.tombstones.machines.keys))
         launch.claim.version = claim.version
+        self.scheduleEnd(of: launch)
         self.table[claim.token] = launch
     }
 
@@ -144,6 +166,8 @@ struct NodeLaunches: Sendable {
         var launch = Launch(claim, view.now)
         launch.written = claim
         launch.wasAsked = true
+        launch.deletionDoubtedUntil = view.now + self.configuration.doubtMillis
+        self.scheduleEnd(of: launch)
         launch.failsAsWhole = view.failsAsWhole(claim)
         if claim.phase != .launched { launch.uncertainUntil = view.now + self.configuration.doubtMillis }
         if claim.machines.isEmpty, claim.lost.isEmpty, view.replacesLostMachines(claim.pool) {
@@ -202,7 +226,7 @@ struct NodeLaunches: Sendable {
         // Wait for the provider's machine list: only that list shows whether an earlier leader has already placed the
         // order.
         if isNew, view.takesOrders(launch.claim.pool), !self.lists.has(launch.claim.pool), !self.trustsClaims { return }
-        if isNew, launch.isWanted == false || self.isOverLimit(launch.claim.pool, view) {
+        if isNew, launch.isWanted == false || self.isOverLimit(launch.claim, view) {
             launch.claim.phase = .closing
         }
         let isOver = launch.isOver

@@ -53,15 +53,17 @@ struct PoolMinimums {
         let blocked = backoff.blocked(atSeconds: view.now.seconds)
         let broken = backoff.setbacks.broken(atSeconds: view.now.seconds)
         let all = pool.offerings.filter {
-            !blocked.contains($0.key) && $0.template.slice == nil && pool.countWithinLimits($0) > 0
+            !blocked.contains($0.key) && $0.template.slice == nil && pool.availableCount(of: $0) > 0
+                && $0.endSeconds ?? .max > view.wallSeconds + 2 * view.configuration.joinMillis / 1000
         }
         let sound = all.filter { !broken.contains($0.key) }
         let open = sound.isEmpty ? all : sound
         let costs = open.map { view.configuration.interruptions.expectedCostPerHour($0, count: 1, together: false) }
         guard let cheapest = zip(open, costs).min(by: { $0.1 < $1.1 })?.0 else { return nil }
-        let count = min(count, pool.countWithinLimits(cheapest))
+        let count = min(count, pool.availableCount(of: cheapest))
         var purchase = Purchase(cheapest, of: pool, nodeCount: count, view.configuration.interruptions)
         purchase.deviceCount = cheapest.deviceCount
+        purchase.isPriceEstimated = cheapest.isPriceEstimated
         // Use the configured pool: in `countedPools`, `minNodes` is the minimum that applies now.
         purchase.keptHoursPerWeek = view.templates.pool(named: pool.name)?
             .keptHoursPerWeek(ofNewest: count, atSeconds: view.wallSeconds)

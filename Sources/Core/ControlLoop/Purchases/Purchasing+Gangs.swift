@@ -30,7 +30,7 @@ extension Purchasing {
     static func move(
         insteadOf purchases: PurchasePlan, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
     ) throws(RefusedPlan) -> (gang: PodGroupKey, purchases: PurchasePlan)? {
-        let planner = Self.planner(view)
+        let planner = Self.planner(for: plan.pending, view)
         let unserved = Set(purchases.unserved.map(\.pod))
         for gang in view.interrupted.answers.keys.sorted() where view.interrupted.answers[gang] == .replace {
             let members = view.holders(of: gang)

@@ -12,7 +12,9 @@ extension Purchasing {
         var known: [PodState: OfferingShortfall?] = [:]
         for index in purchases.unserved.indices {
             let unserved = purchases.unserved[index]
-            guard unserved.reason != .notForLackOfNodes, let state = view.pods[unserved.pod]?.state else { continue }
+            guard ![.notForLackOfNodes, .leftToAutoscaler, .needsNoAccelerator].contains(unserved.reason),
+                let state = view.pods[unserved.pod]?.state
+            else { continue }
             let vain = self.vain.offerings(for: state)
             let isPaused =
                 unserved.reason == .offeringsExhausted && unserved.fullPools.isEmpty && !view.launches.unusable.isEmpty

@@ -85,8 +85,11 @@ struct Purchasing: Sendable {
         return (purchases, proposals)
     }
 
-    static func planner(_ view: ClusterView) -> CapacityPlanner {
-        CapacityPlanner(interruptions: view.configuration.interruptions, configuration: view.lookingAhead)
+    static func planner(for pending: [PendingPod], _ view: ClusterView) -> CapacityPlanner {
+        var planner = CapacityPlanner(interruptions: view.configuration.interruptions, configuration: view.lookingAhead)
+        planner.sparesAccelerators = true
+        planner.seenByAutoscaler = view.podsSeenByAutoscaler(among: pending)
+        return planner
     }
 
     /// The earliest time at which a pod must stop waiting for spot capacity to meet its deadline.
@@ -139,7 +142,7 @@ struct Purchasing: Sendable {
             }
             proposals.append(.buy(purchase, minCount: 1))
             // The purchase may use limits that several pools share.
-            counted.add(purchase.nodeCount, with: offering.capacity, toPoolAt: index)
+            counted.add(purchase.nodeCount, of: offering, toPoolAt: index)
         }
         return proposals
     }
@@ -154,7 +157,7 @@ struct Purchasing: Sendable {
     private mutating func planPurchases(
         for ahead: Plan, _ future: FutureCluster, blocked: Set<NodeOffering.ID>, _ view: ClusterView
     ) throws(RefusedPlan) -> PurchasePlan {
-        let planner = Self.planner(view)
+        let planner = Self.planner(for: ahead.pending, view)
         self.vain.forget(before: view.templates.revisions)
         var purchases = PurchasePlan()
         for _ in 0..<Self.vainRounds {
@@ -234,11 +237,14 @@ struct Purchasing: Sendable {
         like purchase: Purchase, _ future: FutureCluster, _ ahead: Plan, _ view: ClusterView
     ) -> [NodeName: String] {
         var unused: [NodeName: String] = [:]
+        let asksForEFA =
+            view.templates.pool(named: purchase.pool)?.attachesEFAOnRequest ?? false
+            && purchase.pods.contains { view.pods[$0]?.state.needsEFA ?? false }
         for (token, launch) in view.launches.byToken {
             let claim = launch.claim
-            guard claim.pool == purchase.pool, claim.offering == purchase.offering, claim.phase == .launched else {
-                continue
-            }
+            guard claim.pool == purchase.pool, claim.offering == purchase.offering, claim.phase == .launched,
+                claim.needsEFA || !asksForEFA
+            else { continue }
             for machine in claim.machines where machine.phase != .leaving {
                 guard let node = view.cluster.node(of: machine.id), view.scaleDowns[node.name] == nil,
                     view.interrupted.notices[node.name] == nil,

@@ -38,6 +38,19 @@ extension ClusterView {
         }
     }
 
+    /// How long the bought node must have been empty before it is scaled down.
+    func idleMillis(of name: NodeName) -> Int64 { max(self.configuration.idleMillis, self.poolDelayMillis(of: name)) }
+
+    /// How long the pods on the bought node must not have changed before they are moved.
+    func consolidateMillis(of name: NodeName) -> Int64 {
+        max(self.configuration.consolidateMillis, self.poolDelayMillis(of: name))
+    }
+
+    private func poolDelayMillis(of name: NodeName) -> Int64 {
+        let pool = self.nodes[name].flatMap(self.claim).flatMap { self.templates.pool(named: $0.pool) }
+        return (pool?.consolidateAfterSeconds ?? 0).multipliedSaturated(by: 1000)
+    }
+
     func owned(_ node: NodeState, by claim: LaunchClaim) -> ConsolidationPlanner.OwnedNode {
         ConsolidationPlanner.OwnedNode(
             name: node.name, pool: claim.pool, pricePerHourMicroUSD: self.price(of: claim),

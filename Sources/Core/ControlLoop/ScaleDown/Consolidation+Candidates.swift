@@ -76,7 +76,7 @@ extension Consolidation {
         return candidates.map { node in
             if replaced.contains(node.name) { return view.now }
             let since = self.history.occupancy[node.name]?.sinceMillis ?? .max
-            return since + view.configuration.consolidateMillis
+            return since + view.consolidateMillis(of: node.name)
         }
     }
 }

@@ -39,7 +39,7 @@ extension Consolidation {
     private func reasonsToKeep(
         _ node: NodeState, in pool: NodePool?, budget: Int?, _ view: ClusterView
     ) -> [KeptNode.Reason] {
-        guard let since = self.scaleDowns.idleSince[node.name], view.now >= since + view.configuration.idleMillis
+        guard let since = self.scaleDowns.idleSince[node.name], view.now >= since + view.idleMillis(of: node.name)
         else { return [] }
         guard let pool else { return [.init(.poolRemoved)] }
         if node.refusesDisruption { return [.init(.annotation)] }
@@ -51,7 +51,7 @@ extension Consolidation {
     /// Why a node is kept although its pods use no device.
     private func reasonsToKeep(_ pods: [ObservedPod], on node: NodeState, _ view: ClusterView) -> [KeptNode.Reason] {
         guard let since = self.history.occupancy[node.name]?.sinceMillis,
-            view.now >= since + view.configuration.consolidateMillis
+            view.now >= since + view.consolidateMillis(of: node.name)
         else { return [] }
         if node.refusesDisruption { return [.init(.annotation)] }
         let sorted = pods.sorted { $0.state.key < $1.state.key }

@@ -13,7 +13,8 @@ import SchedulingModel
 /// 4. It scales the node down once the replacement pods have other nodes, or after a timeout. If the replacement pods
 ///    fit nowhere else, the node is used again.
 ///
-/// If the pods fit only on a cheaper node, Berth buys that node first. Only the leader has this state.
+/// If the pods fit only on a cheaper node, Berth buys that node first. Small pods without accelerators need no
+/// other node if Karpenter or cluster-autoscaler will buy one for them. Only the leader has this state.
 struct Consolidation: Sendable {
     private(set) var scaleDowns = ScaleDowns()
     private(set) var deadNodes = DeadNodes()
@@ -101,7 +102,7 @@ struct Consolidation: Sendable {
 
     mutating func carryOut(_ move: Proposal.Move, _ view: ClusterView) -> [Command] {
         guard case .emptying(var emptying)? = self.scaleDowns[move.node] else { return [] }
-        let moved = move.assignments.compactMap { view.pods[$0.pod] }
+        let moved = move.pods.compactMap { view.pods[$0] }
         emptying.isRemembered = false
         emptying.evictedMillis = view.now
         emptying.evicted.formUnion(moved.map(\.uid))
@@ -114,6 +115,11 @@ struct Consolidation: Sendable {
         for awaited in emptying.returns { self.history.rest(awaited.kind, untilMillis: until) }
         // The claims of the target nodes record the rest, because a restarted process does not know the moved pods.
         let tokens = Set(move.assignments.compactMap { view.nodes[$0.node].flatMap(view.claim)?.token })
+        // The other autoscaler buys for its pods only once they are pending, so the node does not wait for them.
+        if !move.leftToAutoscaler.isEmpty {
+            emptying.returns = []
+            self.scaleDowns.empty(move.node, emptying)
+        }
         return moved.map { .evict($0, .consolidated(move.node)) }
             + tokens.map { .rest(token: $0, until: view.configuration.wallTime(at: until)) }
     }
@@ -275,7 +281,7 @@ struct Consolidation: Sendable {
         // Launches delay consolidation, and replacements wait for their pods, only until their join deadline.
         let awaited = view.launches.all.filter { $0.isUnderWay || $0.claim.replaces != nil }
         let times =
-            self.scaleDowns.idleSince.values.map { $0 + view.configuration.idleMillis }
+            self.scaleDowns.idleSince.map { $0.value + view.idleMillis(of: $0.key) }
             + awaited.map(view.launches.joinDeadline) + [self.history.lookMillis].compactMap(\.self)
         self.nextSurvey = times.earliest(after: view.now)
     }

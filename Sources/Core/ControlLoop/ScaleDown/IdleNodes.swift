@@ -23,14 +23,18 @@ struct IdleNodes {
 
     /// Cancels the scale-downs of nodes that are needed after all.
     func keepNeeded(_ view: ClusterView) -> [Proposal] {
-        view.scaleDowns.steps.sorted { $0.key < $1.key }.compactMap { name, step in
-            guard let node = view.nodes[name], self.wanted.contains(name) || node.refusesDisruption else { return nil }
-            return switch step {
-            case .emptying: .cancelEmptying(name)
-            case .draining: .keep(name)
-            case .cancelled: nil
+        let reused = view.nodesAwaitingRemoval.intersection(self.wanted).sorted().map(Proposal.keep)
+        return reused
+            + view.scaleDowns.steps.sorted { $0.key < $1.key }.compactMap { name, step -> Proposal? in
+                guard let node = view.nodes[name], self.wanted.contains(name) || node.refusesDisruption else {
+                    return nil
+                }
+                return switch step {
+                case .emptying: .cancelEmptying(name)
+                case .draining: .keep(name)
+                case .cancelled: nil
+                }
             }
-        }
     }
 
     /// Chooses the nodes to scale down: nodes that have been empty, and not needed by any plan, for `idleMillis`.
@@ -52,7 +56,7 @@ struct IdleNodes {
                 owned.append(
                     ConsolidationPlanner.OwnedNode(
                         name: name, pool: launch.claim.pool, pricePerHourMicroUSD: price,
-                        emptySinceSeconds: since <= view.now - view.configuration.idleMillis ? .min / 2 : .max / 2,
+                        emptySinceSeconds: since <= view.now - view.idleMillis(of: name) ? .min / 2 : .max / 2,
                         mustStay: node.refusesDisruption))
             }
         }

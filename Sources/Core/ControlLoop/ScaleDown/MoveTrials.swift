@@ -18,6 +18,7 @@ struct MoveTrials {
     /// Whether all pods of a node that is not closed yet can move.
     func canEmpty(_ node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> Bool {
         try self.move(off: node, self.limits(for: node.name), self.view.poolsWithoutLeaving) != nil
+            || !self.podsForAutoscaler(on: node, self.limits, self.view.poolsWithoutLeaving).isEmpty
     }
 
     /// The move of all pods off a node that is being emptied; nil if they must stay.
@@ -29,11 +30,48 @@ struct MoveTrials {
         if let budget = limits.nodeBudgets[claim.pool] { limits.nodeBudgets[claim.pool] = budget + 1 }
         var pools = self.view.poolsWithoutLeaving
         for index in pools.indices where pools[index].name == claim.pool { pools[index].nodeCount += 1 }
-        guard let move = try self.move(off: self.view.owned(node, by: claim), limits, pools) else { return nil }
+        let owned = self.view.owned(node, by: claim)
+        guard let move = try self.move(off: owned, limits, pools) else {
+            let pods = self.podsForAutoscaler(on: owned, limits, pools)
+            guard !pods.isEmpty else { return nil }
+            return Proposal.Move(node: name, assignments: [], jobWaitMillis: 0, idle: [], leftToAutoscaler: pods)
+        }
         let moved = move.moves.compactMap { self.view.pods[$0.pod]?.state }
         let waitMillis = Int64(JobLosses(self.snapshot.pods).waitSeconds(afterEvicting: moved)) * 1000
         return Proposal.Move(node: name, assignments: move.moves, jobWaitMillis: waitMillis, idle: limits.closedNodes)
     }
+
+    /// The pods of a node with accelerators, if all of them may be evicted for another autoscaler to serve; otherwise
+    /// none. Each must be able to run on a plain node, and together they must use at most half of this one.
+    private func podsForAutoscaler(
+        on owned: ConsolidationPlanner.OwnedNode, _ limits: ConsolidationPlanner.Limits, _ pools: [NodePool]
+    ) -> [PodKey] {
+        guard !owned.mustStay, limits.nodeBudgets[owned.pool] ?? 1 > 0, let node = self.view.nodes[owned.name],
+            let pool = pools.first(where: { $0.name == owned.pool }), pool.isBesideAutoscaler,
+            pool.nodeCount > pool.minNodes, !node.devicePools.isEmpty || node.claimableDevices != nil
+        else { return [] }
+        let pods = self.snapshot.pods.filter { $0.node == node.name && !$0.isDaemonOrStaticPod }
+        let plain = NodeState(
+            name: NodeName("(plain)"), labels: node.labels.filter { Self.plainLabels.contains($0.key) })
+        let mayGo = pods.allSatisfy { pod in
+            !limits.protectedPods.contains(pod.key) && !pod.isTerminating
+                && self.view.pods[pod.key].map(self.view.isLeftToAutoscaler) ?? false
+                && pod.constraints.selects(plain) && pod.constraints.volumes.allow(plain)
+        }
+        let total = pods.reduce(into: ResourceAmounts()) { $0.add($1.requests) }
+        let keys = pods.map(\.key)
+        guard mayGo, total.entries.allSatisfy({ !$0.name.isExtended && $0.amount <= node.allocatable[$0.name] / 2 }),
+            limits.podBudgets.allSatisfy({
+                $0.pods.isDisjoint(with: keys) || $0.pods.intersection(keys).count <= $0.allowedDisruptions
+            })
+        else { return [] }
+        return keys
+    }
+
+    /// The labels that a node of any type in the same zone has.
+    private static let plainLabels: Set<String> = [
+        "kubernetes.io/os", "kubernetes.io/arch", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
+    ]
 
     /// A cheaper offering for the node's pods; nil if there is none, or if a replacement was bought recently.
     ///

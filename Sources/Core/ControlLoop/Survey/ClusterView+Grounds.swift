@@ -42,7 +42,7 @@ extension ClusterView {
             self.addWithPods(node, to: &grounds)
             grounds.rules = unused.map { self.nodes[$0] != nil && !self.isInUse($0) }
         case .move(let move):
-            let keys = move.assignments.map(\.pod)
+            let keys = move.pods
             self.addWithPods(move.node, to: &grounds)
             self.addMembers(of: Set(keys.compactMap { self.pods[$0]?.state.group }), to: &grounds)
             for target in Set(move.assignments.map(\.node)) { self.add(target, to: &grounds) }

@@ -55,16 +55,18 @@ extension ControlLoop {
         case .buy(let purchase, let minCount):
             self.launches.buy(
                 purchase.nodeCount, purchase.offering, of: purchase.pool, for: purchase.group, minCount: minCount,
-                self.poolView)
+                needsEFA: purchase.pods.contains { self.pods[$0]?.state.needsEFA ?? false }, self.poolView)
         case .buyReplacement(let node, let offering):
-            self.launches.buy(1, offering.key, of: offering.pool, replacing: node, self.poolView)
+            self.launches.buy(
+                1, offering.key, of: offering.pool, replacing: node,
+                needsEFA: self.pods(on: node).contains(where: \.state.needsEFA), self.poolView)
             self.consolidation.noteReplacement(of: node, self.view)
         case .confirmLaunch(let token, _): self.launches.note(token, isWanted: true)
         case .dropLaunch(let token): self.launches.note(token, isWanted: false)
         case .retryUnusableOfferings: self.launches.retryUnusable(after: self.templates.revisions)
         case .noteIdle(let idle): self.consolidation.noteIdle(idle, self.view)
         case .drain(let node, _): self.consolidation.drain(node)
-        case .keep(let node): self.perform(self.consolidation.keep(node))
+        case .keep(let node): self.keep(node)
         case .beginEmptying(let node): self.consolidation.beginEmptying(node)
         case .cancelEmptying(let node): self.perform(self.consolidation.cancelEmptying(node, self.view))
         case .move(let move): self.perform(self.consolidation.carryOut(move, self.view))

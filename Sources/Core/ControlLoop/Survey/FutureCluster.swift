@@ -30,6 +30,7 @@ struct FutureCluster {
                 }
             if isOpen { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
         }
+        for name in view.nodesAwaitingRemoval { nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key } }
         // Pods that consolidation evicted will be gone in the future cluster, so their capacity is free for their
         // replacements.
         let moved = view.movedPods
@@ -53,7 +54,7 @@ struct FutureCluster {
         self.snapshot = ClusterSnapshot(
             nodes: Array(nodes.values),
             pods: Self.later(plan, snapshot, taken: taken, staying: staying, moving: moving, view).filter {
-                !moved.contains($0.key)
+                !moved.contains($0.key) && !($0.node == nil && view.pods[$0.key].map(view.isLeftToAutoscaler) ?? false)
             },
             groups: snapshot.groups,
             topology: snapshot.topology)

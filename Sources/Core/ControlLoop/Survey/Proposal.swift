@@ -62,6 +62,10 @@ enum Proposal: Sendable {
         var jobWaitMillis: Int64
         /// Bought nodes that no pod uses.
         var idle: Set<NodeName>
+        /// Evicted pods that fit nowhere else, and for which another autoscaler will buy a node.
+        var leftToAutoscaler: [PodKey] = []
+
+        var pods: [PodKey] { self.assignments.map(\.pod) + self.leftToAutoscaler }
     }
 }
 

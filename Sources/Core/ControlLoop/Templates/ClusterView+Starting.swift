@@ -105,11 +105,17 @@ extension ClusterView {
                 seen.append(like)
             }
         }
+        let shared = self.templates.pools.filter { !$0.peerLabels.isEmpty }
         for node in snapshot.nodes where !claimed.contains(node.name) {
-            guard let pool = node.labels[NodePool.label], let kind = node.kind(in: pool) else { continue }
+            let isPeer = node.labels[NodePool.label] == nil
+            guard let pool = node.labels[NodePool.label] ?? shared.first(where: node.isPeer)?.name,
+                let kind = node.kind(in: pool), !isPeer || !node.isClosed
+            else { continue }
             var like = SeenNode(kind: kind, node: node)
+            like.node.labels[NodePool.label] = pool
             like.isSettled = node.creationSeconds == 0 || self.now >= self.startEnd(of: node)
-            if like.isSettled { like.taints = node.taints.filter(\.staysOnNodes) }
+            // The pool's settings have the taints of its owner's template. A peer's other taints are its own.
+            if like.isSettled, !isPeer { like.taints = node.taints.filter(\.staysOnNodes) }
             like.sinceMillis = node.creationSeconds.multipliedSaturated(by: 1000)
             seen.append(like)
         }
@@ -126,6 +132,9 @@ extension ClusterView {
 }
 
 extension NodeState {
+    fileprivate func isPeer(of pool: NodePool) -> Bool {
+        pool.peerLabels.allSatisfy { self.labels[$0.key] == $0.value }
+    }
 
     /// Completes a node that has registered: adds the missing labels and devices, reserves capacity for the missing
     /// DaemonSet and static pods, and removes the start-up taints.

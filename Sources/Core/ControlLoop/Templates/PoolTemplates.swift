@@ -89,6 +89,15 @@ struct PoolTemplates: Sendable {
         self.pool(named: pool)?.offerings.first { $0.key == key }
     }
 
+    /// The current price of a running machine; nil if the pool no longer has a price for it. A machine whose
+    /// reservation has ended runs on demand.
+    func price(of key: OfferingKey, in pool: String) -> Int64? {
+        if let offering = self.offering(key, in: pool) { return offering.pricePerHourMicroUSD }
+        guard key.capacityType == .reserved else { return nil }
+        let onDemand = OfferingKey(instanceType: key.instanceType, zone: key.zone, capacityType: .onDemand)
+        return self.offering(onDemand, in: pool)?.pricePerHourMicroUSD
+    }
+
     /// The offering that matches the node's labels. Searches the pool that the node's pool label names, or all pools if
     /// the label is missing or names an unknown pool.
     func offering(of node: NodeState) -> NodeOffering? {
@@ -206,6 +215,7 @@ extension NodeState {
         let devices = Set((self.devicePools + real.devicePools).map(\.resource))
         for name in Set((self.allocatable.entries + real.allocatable.entries).map(\.name)).subtracting(devices) {
             guard isCurrent || pool.declaredAllocatable[name] == 0 else { continue }
+            if name == .efa, pool.attachesEFAOnRequest, real.allocatable[name] == 0 { continue }
             let isLate = name.isExtended && !seen.isSettled && real.allocatable[name] < self.allocatable[name]
             if !isLate { self.allocatable[name] = real.allocatable[name] }
         }
@@ -268,7 +278,7 @@ extension NodeState {
 
     private static let ownLabels = [
         "hostname", "instance-id", "timestamp", "network-node", "gce-topology", "clique", "/host", "rack", "block",
-        "serial",
+        "serial", "reservation",
         "berth.dev/",
     ]
 }

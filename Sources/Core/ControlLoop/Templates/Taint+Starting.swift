@@ -10,6 +10,7 @@ extension Taint {
 
     private static let decisions = [
         "berth.dev/", "ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupt",
+        Taint.statusPrefix + "berth-",
     ]
 
     /// Whether the taint's key shows that the taint is temporary. This holds for Kubernetes' node condition taints, and

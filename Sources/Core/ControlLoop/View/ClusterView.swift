@@ -68,7 +68,9 @@ struct ClusterView: PodLocations {
 
     func offering(of claim: LaunchClaim) -> NodeOffering? { self.templates.offering(claim.offering, in: claim.pool) }
 
-    func price(of claim: LaunchClaim) -> Int64 { self.offering(of: claim)?.pricePerHourMicroUSD ?? 0 }
+    func price(of claim: LaunchClaim) -> Int64 {
+        self.templates.price(of: claim.offering, in: claim.pool) ?? claim.pricePerHourMicroUSD
+    }
 
     var poolsByNode: [NodeName: String] {
         var pools: [NodeName: String] = [:]

@@ -1,0 +1,37 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// What Berth leaves to Karpenter and cluster-autoscaler.
+extension ClusterView {
+    /// Whether another autoscaler would buy a node for the pod if it were pending. Both autoscalers ignore pods with a
+    /// scheduling gate and pods that no kube-scheduler has tried.
+    private func isOrdinary(_ pod: ObservedPod) -> Bool {
+        self.configuration.leavesPodsToAutoscaler && pod.mechanism == .scheduler && pod.pinnedNode == nil
+    }
+
+    /// The pods for which another autoscaler buys. Running pods on interrupted nodes are not among them: Berth buys
+    /// their replacements before any other program sees a pending pod.
+    func podsSeenByAutoscaler(among pending: [PendingPod]) -> Set<PodKey> {
+        Set(pending.map(\.pod).filter { self.pods[$0].map { $0.state.node == nil && self.isOrdinary($0) } ?? false })
+    }
+
+    /// Whether the pod needs no accelerator and only another autoscaler would buy for it. No bought node is kept for
+    /// such a pod.
+    func isLeftToAutoscaler(_ pod: ObservedPod) -> Bool {
+        self.isOrdinary(pod) && pod.state.group == nil && !pod.state.justifiesAccelerators
+            && !self.templates.pools.isEmpty && self.templates.pools.allSatisfy(\.isBesideAutoscaler)
+    }
+
+    /// Nodes that Berth has given up and that may be used again, because cluster-autoscaler has not removed them yet.
+    var nodesAwaitingRemoval: Set<NodeName> {
+        let claims = self.launches.busy.map(\.claim).filter {
+            self.templates.pool(named: $0.pool)?.reusesLeavingNodes ?? false
+        }
+        let names = claims.flatMap { $0.machines(.leaving) }.compactMap { self.cluster.nodeByMachine[$0] }
+        return Set(names.filter { self.interrupted.notices[$0] == nil })
+    }
+}
+
+extension PodState {
+    var needsEFA: Bool { self.requests[.efa] > 0 }
+}
