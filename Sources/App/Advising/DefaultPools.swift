@@ -7,21 +7,13 @@ enum DefaultPools {
     ///
     /// Prices are for us-east-1. On demand: aws/karpenter-provider-aws, 2026-01-19. Spot: SkyPilot catalogue v8,
     /// undated (2025-08 or later), the median of the zones. Prices of machines with GPUs are those of Berth's
-    /// catalogue, or estimated from `spotSavings`.
+    /// catalogue.
     private static let generalMachines: [(name: String, cpu: Int, memoryGiB: Int, onDemand: Double, spot: Double)] = [
         ("m7i.large", 2, 8, 0.1008, 0.0396), ("m7i.xlarge", 4, 16, 0.2016, 0.085),
         ("m7i.2xlarge", 8, 32, 0.4032, 0.1832),
         ("m7i.4xlarge", 16, 64, 0.8064, 0.374), ("m7i.8xlarge", 32, 128, 1.6128, 0.8558),
         ("m7i.12xlarge", 48, 192, 2.4192, 0.7736), ("m7i.16xlarge", 64, 256, 3.2256, 1.3535),
         ("m7i.24xlarge", 96, 384, 4.8384, 1.6244), ("m7i.48xlarge", 192, 768, 9.6768, 3.2998),
-    ]
-
-    /// The average saving of spot over on demand in percent, for types without a spot price in Berth's catalogue.
-    /// From the AWS Spot Instance Advisor, us-east-1, 2025-06-28.
-    private static let spotSavings: [String: Int64] = [
-        "g4dn.xlarge": 64, "g4dn.2xlarge": 61, "g4dn.4xlarge": 68, "g5.xlarge": 59, "g5.2xlarge": 58, "g5.4xlarge": 60,
-        "g6.xlarge": 49, "g6.2xlarge": 58, "g6.4xlarge": 57, "g6e.xlarge": 58, "g6e.2xlarge": 63, "g6e.4xlarge": 62,
-        "g6e.12xlarge": 56, "g6e.48xlarge": 68,
     ]
 
     private static var general: String {
@@ -87,17 +79,7 @@ enum DefaultPools {
           capacityTypes: [on-demand, spot]
           maxNodes: 1000000
 
-        """ + self.estimatedSpotPrices(of: types)
-    }
-
-    private static func estimatedSpotPrices(of types: [String]) -> String {
-        let prices = types.compactMap { type -> String? in
-            guard let saving = self.spotSavings[type], let onDemand = InstanceCatalog.machines[type]?.prices[.onDemand]
-            else { return nil }
-            let price = Double(onDemand * (100 - saving) / 100) / 1e6
-            return "  - {instanceType: \(type), capacityType: spot, usdPerHour: \(price)}\n"
-        }
-        return prices.isEmpty ? "" : "  prices:\n" + prices.joined()
+        """
     }
 
     /// A default zone in the cloud that sells the machine type. Azure's type names begin with `Standard_`; Google's

@@ -137,6 +137,7 @@ public actor Controller {
         for path in paths { self.metrics.add(.selfCheckDifferences, [path.plural], by: 0) }
         await withDiscardingTaskGroup { group in
             for path in paths { group.addTask { await self.follow(path) } }
+            group.addTask { await self.followMonthlySpending() }
             if !self.options.isDryRun {
                 self.metrics.set(.leader, to: 0)
                 group.addTask {

@@ -21,6 +21,12 @@ final class ConfiguredBuying: Sendable {
     /// about their pools.
     init?(_ settings: inout BerthConfiguration, _ client: KubernetesClient, _ journal: Journal) async {
         guard settings.findsPools || settings.pools.contains(where: { $0.provider != nil }) else { return nil }
+        let capacity = settings.capacity
+        let isLimited =
+            settings.findsPools
+            ? capacity.maxPerHourMicroUSD ?? capacity.maxPerMonthMicroUSD != nil
+            : settings.pools.filter { $0.provider != nil }.allSatisfy(settings.limitsSpending)
+        if !isLimited { journal.log(.warning, "purchases have no limit in dollars; set capacity.maxUSDPerHour", []) }
         let fence = LeadershipFence()
         self.client = client.fenced(by: fence)
         self.written = Mutex(settings)

@@ -59,7 +59,7 @@ package struct ControllerRun {
         let access = try ClusterAccess.find(kubeconfig: self.request.kubeconfig, context: self.request.context)
         let journal = Journal { Terminal.writeLog($0) }
         let client = try access.client()
-        let search = settings.findsPools ? PoolSearch(client, journal) : nil
+        let search = settings.findsPools ? PoolSearch(client, settings, journal) : nil
         settings.pools = await search?.news() ?? settings.pools
         let buying = await ConfiguredBuying(&settings, client, journal)
         let extender = self.request.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)

@@ -7,9 +7,12 @@ import Synchronization
 final class PoolSearch: Sendable {
     private let client: KubernetesClient
     private let journal: Journal
+    private let configuration: BerthConfiguration
+    private let omissions = Mutex<[String]>([])
     private let found = Mutex<[FoundPool]>([])
 
-    init(_ client: KubernetesClient, _ journal: Journal) {
+    init(_ client: KubernetesClient, _ configuration: BerthConfiguration, _ journal: Journal) {
+        self.configuration = configuration
         self.client = client
         self.journal = journal
     }
@@ -20,11 +23,16 @@ final class PoolSearch: Sendable {
         let before = self.found.withLock { $0 }
         let (sources, isComplete) = await PoolSources(self.client).read()
         guard isComplete || before.isEmpty else { return nil }
-        let pools = FoundPool.all(in: nodes + sources, isRepeated: true).keeping(before)
+        let omissions = FoundPool.omissions(in: nodes + sources, self.configuration)
+        let known = self.omissions.withLock { exchange(&$0, with: omissions) }
+        for text in omissions where !known.contains(text) {
+            self.journal.log(.warning, "pool left out", [("why", text)])
+        }
+        let pools = FoundPool.all(in: nodes + sources, self.configuration, isRepeated: true).keeping(before)
         guard pools != before else { return nil }
         self.found.withLock { $0 = pools }
         for pool in pools where !before.contains(pool) {
-            let notes = pool.notes.joined(separator: "; ")
+            let notes = (pool.notes + [pool.closure].compactMap(\.self)).joined(separator: "; ")
             self.journal.log(
                 .info, "pool found", [("pool", pool.settings.name), ("from", pool.source), ("notes", notes)])
         }

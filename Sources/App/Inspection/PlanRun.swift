@@ -114,7 +114,8 @@ package struct PlanRun: Sendable {
         var others = claims.isEmpty ? objects : objects.filter { LaunchClaimObject.claim($0) == nil }
         let faults = objects.first(where: FaultMemoryObject.isMemory).map { FaultMemoryObject.memory($0.value) }
         if faults != nil { others.removeAll(where: FaultMemoryObject.isMemory) }
-        let found = settings.findsPools ? FoundPool.all(in: objects) : []
+        let found = settings.findsPools ? FoundPool.all(in: objects, settings) : []
+        let omissions = settings.findsPools ? FoundPool.omissions(in: objects, settings) : []
         var settings = settings
         if !found.isEmpty {
             settings.pools = found.map(\.settings)
@@ -128,7 +129,8 @@ package struct PlanRun: Sendable {
             return .failed(.badInput, cluster.doubts.filter(\.isLoss).map { "error: \($0.message)" })
         }
         var response = self.plan(
-            cluster, claims, settings, found, faults: faults, stranded: Self.strandedPods(others, cluster.snapshot),
+            cluster, claims, settings, found, omissions: omissions, faults: faults,
+            stranded: Self.strandedPods(others, cluster.snapshot),
             objects: others)
         response.standardError = Self.text(of: findings) + response.standardError
         return response
@@ -174,7 +176,7 @@ package struct PlanRun: Sendable {
 
     private func plan(
         _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
-        faults: FaultMemory?, stranded: [PodKey: ManifestObject], objects: [ManifestObject]
+        omissions: [String], faults: FaultMemory?, stranded: [PodKey: ManifestObject], objects: [ManifestObject]
     ) -> CommandResponse {
         let snapshot = self.restricted(cluster.snapshot)
         let (pools, findings) = NodePoolBuilder(
@@ -199,6 +201,8 @@ package struct PlanRun: Sendable {
             let ofSettings = [
                 InputDoubt.unusedSettings(findings, includesWarnings: true), FoundPool.doubt(found, bought),
                 FoundPool.closureDoubt(found, full),
+                FoundPool.doubt(omitting: omissions, published.plan, published.purchases),
+                found.isEmpty ? InputDoubt.noSpendLimit(settings, buyingFrom: bought) : nil,
             ].compactMap(\.self)
             let doubts = (cluster.doubts + ofSettings).filter { $0.concerns(published.plan) }
             report.warnings += doubts.map(PlanWarning.init)
@@ -237,6 +241,7 @@ package struct PlanRun: Sendable {
         configuration.debounceMillis = 0
         configuration.purchaseDelayMillis = 0
         configuration.trustsClaims = true
+        configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
         var loop = ControlLoop(configuration: configuration)
@@ -341,18 +346,11 @@ extension InputDoubt {
 
 extension PurchaseReport {
     /// The report for pools that the user did not configure; nil if it is empty. It lists a pod that gets no node only
-    /// if a pool is at its limit, or if the pool's machines are unsuitable for a reason other than their size.
+    /// if a pool is at its limit, or if it can name what the pool's machines lack.
     fileprivate var forFoundPools: PurchaseReport? {
         var plan = self.plan
-        plan.unserved.removeAll { $0.fullPools.isEmpty && $0.lacksAmountsOnly }
+        plan.unserved.removeAll { $0.fullPools.isEmpty && $0.shortfall == nil }
         if plan.purchases.isEmpty, plan.unserved.isEmpty { return nil }
         return PurchaseReport(plan: plan, hoursPerWeek: self.hoursPerWeek)
-    }
-}
-
-extension UnservedPod {
-    /// Whether the pool's machines have no problem other than their size. The pod's pending reason already says that.
-    fileprivate var lacksAmountsOnly: Bool {
-        self.shortfall?.reasons.allSatisfy { if case .insufficient = $0 { true } else { false } } ?? true
     }
 }

@@ -44,6 +44,9 @@ package struct PoolsRun {
     }
 
     static func response(to objects: [ManifestObject]) -> CommandResponse {
-        CommandResponse(standardOutput: FoundPool.yaml(FoundPool.all(in: objects)), status: .success)
+        var response = CommandResponse(standardOutput: FoundPool.yaml(FoundPool.all(in: objects)), status: .success)
+        response.standardError = FoundPool.omissions(in: objects, BerthConfiguration())
+            .map { "warning: left out \($0)\n" }.joined()
+        return response
     }
 }

@@ -57,7 +57,7 @@ package struct UsageRun {
                     ])
             }
             let objects = try await self.objects()
-            if settings.findsPools { settings.pools = FoundPool.all(in: objects).map(\.settings) }
+            if settings.findsPools { settings.pools = FoundPool.all(in: objects, settings).map(\.settings) }
             let cluster = ClusterImporter(configuration: settings).importCluster(
                 objects.filter { !FoundPool.isSource($0) })
             let pools = NodePoolBuilder(configuration: settings, topology: cluster.snapshot.topology).pools().pools

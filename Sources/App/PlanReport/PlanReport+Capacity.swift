@@ -4,7 +4,17 @@ extension UnservedPod {
     /// Why no node is bought for the pod, as a sentence without a full stop; nil if the reason is not a limit or a
     /// shortage.
     var obstacle: String? {
-        guard self.reason == .offeringsExhausted else { return nil }
+        switch self.reason {
+        case .offeringsExhausted: break
+        case .spendLimitReached: return "No node is bought for it: \(self.spendObstacle ?? "")"
+        case .leftToAutoscaler:
+            return "Berth buys no node for it, because the cluster's other autoscaler does: "
+                + "for Berth to buy, give it Berth's scheduling gate or schedulerName: berth"
+        case .needsNoAccelerator:
+            return
+                "No node is bought for it: it requests no accelerator and does not select a pool by \(NodePool.label)"
+        case .notForLackOfNodes, .noOfferingFits, .waitsForSpot, .launchCannotPromiseDomain, .stillUnplaced: return nil
+        }
         guard !self.fullPools.isEmpty else {
             return "No node is bought for it now: every suitable offering is sold out or paused after a failure"
         }
@@ -14,6 +24,29 @@ extension UnservedPod {
         }
         return "No node is bought for it: pool \(AmountText.list(pools))"
     }
+
+    /// The limit in dollars that prevents the cheapest purchase for the pod; nil if none does.
+    var spendObstacle: String? {
+        let short = self.fullPools.filter { $0.spendLimit != nil }
+        guard let pool = short.min(by: { $0.neededPerHourMicroUSD < $1.neededPerHourMicroUSD }),
+            let limit = pool.spendLimit
+        else { return nil }
+        let amount = PurchaseReport.text(limit.maxPerHourMicroUSD)
+        let name =
+            switch limit.scope {
+            case .pool: "the limit of pool \(pool.name), \(amount) (maxUSDPerHour)"
+            case .total: "the limit of \(amount) (capacity.maxUSDPerHour)"
+            case .month: "the month's limit (capacity.maxUSDPerMonth)"
+            }
+        let need = "\(PurchaseReport.text(pool.neededPerHourMicroUSD)) USD per hour more"
+        return limit.isKeptForOthers
+            ? "it needs \(need), and work of higher priority waits for the rest of \(name)"
+            : "\(need) would exceed \(name)"
+    }
+}
+
+extension OfferingShortfall {
+    var lacksDevices: Bool { self.reasons.contains { $0.code == .insufficientGPUs } }
 }
 
 extension KeptNode {

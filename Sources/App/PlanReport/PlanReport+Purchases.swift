@@ -72,6 +72,7 @@ public struct PurchaseReport: Sendable {
 
     private func value(of purchase: Purchase) -> ReportValue {
         let kept = purchase.keptHoursPerWeek.map { [ReportValue.Member("keptHoursPerWeek", .number($0))] } ?? []
+        let estimate = purchase.isPriceEstimated ? [ReportValue.Member("priceIsEstimate", .bool(true))] : []
         return .object(
             [
                 .init("pool", .string(purchase.pool)),
@@ -85,7 +86,7 @@ public struct PurchaseReport: Sendable {
                 .init("onDemandPricePerHourUSD", purchase.onDemandPricePerHourMicroUSD.map(Self.usd) ?? .null),
                 .init("group", .optional(purchase.group?.description)),
                 .init("pods", .strings(purchase.pods.map(\.description))),
-            ] + kept)
+            ] + kept + estimate)
     }
 
     private static func value(of unserved: UnservedPod) -> ReportValue {
@@ -106,7 +107,8 @@ public struct PurchaseReport: Sendable {
         for purchase in self.plan.purchases {
             columns.add(
                 String(purchase.nodeCount), purchase.offering.instanceType, purchase.offering.zone,
-                purchase.offering.capacityType.rawValue, Self.text(purchase.pricePerHourMicroUSD),
+                purchase.offering.capacityType.rawValue,
+                (purchase.isPriceEstimated ? "~" : "") + Self.text(purchase.pricePerHourMicroUSD),
                 purchase.onDemandPricePerHourMicroUSD.map(Self.text) ?? "-",
                 Self.purpose(of: purchase))
         }
@@ -124,24 +126,28 @@ public struct PurchaseReport: Sendable {
         let hours = Set(self.plan.purchases.map { AmountText.oneDecimal(self.hours(of: $0)) }).sorted()
         let month = Self.dollars(self.month)
         let onDemand = self.onDemandMonth.map { ", on demand \(Self.dollars($0))" } ?? ""
+        let least = Self.text(self.plan.lowerBoundPerHourMicroUSD)
+        let bound = least == Self.text(0) ? "" : "; no other choice of nodes costs less than \(least)"
+        let hasEstimate = self.plan.purchases.contains(where: \.isPriceEstimated)
         return [
             "  \(Self.text(self.plan.pricePerHourMicroUSD)) USD per hour, "
-                + "\(Self.text(self.plan.expectedCostPerHourMicroUSD)) with expected interruptions; "
-                + "no other choice of nodes costs less than \(Self.text(self.plan.lowerBoundPerHourMicroUSD))",
+                + "\(Self.text(self.plan.expectedCostPerHourMicroUSD)) with expected interruptions\(bound)",
             "  \(month) per month at \(hours.joined(separator: " or ")) hours a week\(onDemand)",
-        ]
+        ] + (hasEstimate ? ["  ~ estimated from the average saving that the cloud publishes for spot"] : [])
     }
 
     private func unservedLines(_ style: TableStyle) -> [String] {
         let counts = Dictionary(grouping: self.plan.unserved, by: \.reason.rawValue).mapValues(\.count)
+        let limit = self.plan.unserved.lazy.compactMap(\.spendObstacle).first
         return counts.sorted { $0.key < $1.key }.map { reason, count in
-            "  no node to buy for \(AmountText.count(count, "pod")): \(style.warning(reason))"
+            let detail = reason == UnservedPod.Reason.spendLimitReached.rawValue ? limit.map { ": \($0)" } : nil
+            return "  no node to buy for \(AmountText.count(count, "pod")): \(style.warning(reason))\(detail ?? "")"
         }
     }
 
     /// Dollars with two decimals.
     static func text(_ microUSD: Int64) -> String {
-        let cents = (microUSD + 5_000) / 10_000
+        let cents = microUSD.addingSaturated(5_000) / 10_000
         let rest = cents % 100
         return "\(cents / 100).\(rest < 10 ? "0" : "")\(rest)"
     }

@@ -9,6 +9,11 @@ extension PlanReport {
         if let node = self.startingNodes[pending.pod] { return "\(reason). Planned on node \(node), which is starting" }
         if let node = self.newNodes[pending.pod] { return "\(reason). Planned on a new node: \(node)" }
         if let shortfall = self.shortfall(of: pending.pod) {
+            // A machine that has too few devices will not get more.
+            if shortfall.node == nil, shortfall.lacksDevices {
+                let fix = self.reasons.fixMessage(pending).map { ". Fix: \($0)" } ?? ""
+                return "\(reason). \(self.text(of: shortfall, pending))\(fix)"
+            }
             let when = shortfall.isOfStart ? "later, or when" : "when the pod,"
             return
                 "\(reason). \(self.text(of: shortfall, pending)). Berth tries again \(when) the pool or its DaemonSets change"
@@ -49,7 +54,13 @@ extension PlanReport {
         let isForDaemons = shortfall.reasons.allSatisfy { reason in
             if case .insufficient = reason { true } else { reason.code == .hostPortConflict }
         }
-        let shown = shortfall.node.map { ", as node \($0) shows" } ?? (isForDaemons ? " after its DaemonSets" : "")
+        if shortfall.offersClaimsOnly {
+            return "No node is bought: nodes of pool \(shortfall.pool) would offer their devices only through claims; "
+                + "set extendedResourceName in the DeviceClass, or install a device plugin"
+        }
+        let shown =
+            shortfall.node.map { ", as node \($0) shows" }
+            ?? (isForDaemons && !shortfall.lacksDevices ? " after its DaemonSets" : "")
         let lacks = self.lacks(of: shortfall, pending)
         return "No node is bought: \(shortfall.offering) of pool \(shortfall.pool) would not fit it\(shown)"
             + (lacks.isEmpty ? "" : ": \(lacks)")

@@ -54,6 +54,8 @@ public struct LaunchRequest: Hashable, Sendable {
     public var minCount: Int
     /// The idempotency key: at most 64 characters, unique for each launch, and persisted before `grow` is called.
     public var clientToken: String
+    /// Whether the machines must have EFA interfaces. Karpenter attaches them only on request.
+    public var needsEFA = false
 
     /// - Parameter minCount: Nil if all machines are needed.
     public init(pool: String, offering: OfferingKey, count: Int, minCount: Int? = nil, clientToken: String) {

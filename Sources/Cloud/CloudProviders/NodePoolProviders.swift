@@ -25,7 +25,7 @@ public struct ProviderEnvironment: Sendable {
 ///
 /// If a provider could not be created, calls for its pool throw the reason, and the other pools are not affected.
 public struct NodePoolProviders: NodePoolProvider {
-    /// The settings that each pool's provider was created with. `maxNodes` is set to 0, so that a change of that limit
+    /// The settings that each pool's provider was created with. The limits are left out, so that a change of a limit
     /// does not replace the provider.
     private var described: [String: PoolSettings] = [:]
     private var byPool: [String: Result<any NodePoolProvider, NodePoolError>] = [:]
@@ -46,7 +46,7 @@ public struct NodePoolProviders: NodePoolProvider {
         for settings in configuration.pools {
             guard let provider = settings.provider else { continue }
             var described = settings
-            described.maxNodes = 0
+            (described.maxNodes, described.limits) = (0, [:])
             if self.described[settings.name] == described, case .success? = self.byPool[settings.name] { continue }
             self.described[settings.name] = described
             self.byPool[settings.name] = await maker.provider(provider, of: settings)
@@ -150,7 +150,8 @@ private struct ProviderMaker {
             }
             return cloud
         case .ec2Fleet(let launchTemplateID, let subnets):
-            let template = EC2FleetProvider.Template(launchTemplateID: launchTemplateID, subnets: subnets)
+            var template = EC2FleetProvider.Template(launchTemplateID: launchTemplateID, subnets: subnets)
+            template.reservations = pool.reservations
             let (account, settings) = try await self.aws()
             do throws(AWSError) {
                 return try EC2FleetProvider(

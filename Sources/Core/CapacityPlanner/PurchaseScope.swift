@@ -75,5 +75,7 @@ extension PodState {
             || self.constraints.nodeSelector[NodePool.label] != nil
     }
 
-    fileprivate var knownRunSeconds: Int64? { self.deadline?.runSeconds }
+    fileprivate var knownRunSeconds: Int64? {
+        self.runTime.estimateSeconds ?? self.deadline?.runSeconds ?? self.runTime.limitSeconds
+    }
 }

@@ -49,7 +49,7 @@ extension BerthConfiguration: ObjectReadable {
         fields.refuseFields(besides: [
             "apiVersion", "kind", "metadata", "schedulerNames", "extendedSchedulerNames", "placementGate", "topology",
             "allReduce", "sharedDevicesAllocationPolicy", "gpuSharing", "deviceMemoryMiB", "gpushareMemoryUnit",
-            "limits", "pools", "capacity", "preemption", "nominations", "queue", "aws", "health",
+            "limits", "pools", "catalog", "capacity", "preemption", "nominations", "queue", "aws", "health",
             "ownedDeviceDrivers", "prometheus",
         ])
         if fields.has("schedulerNames") { self.schedulerNames = fields.strings("schedulerNames") }
@@ -78,6 +78,11 @@ extension BerthConfiguration: ObjectReadable {
         self.ownedDeviceDrivers = Set(fields.strings("ownedDeviceDrivers"))
         self.findsPools = fields.field("pools")?.string == "auto"
         if !self.findsPools { self.pools = Self.pools(fields) }
+        self.catalog = InstanceCatalog(fields.string("catalog") ?? "") { line in
+            fields.report(
+                "catalog", expected: "in line \(line), a machine type as Scripts/generate_catalog.py prints it")
+        }
+        for index in self.pools.indices { self.pools[index].catalog = self.catalog }
         self.aws = fields.object("aws", as: AWSSettings.self)
         if self.aws == nil, !fields.has("aws"), self.pools.contains(where: { $0.provider?.isAWS == true }) {
             fields.report("aws", expected: "clusterName, which pools on AWS require")

@@ -34,6 +34,7 @@ public struct BerthConfiguration: Hashable, Sendable {
     /// Whether the pools are derived from the cluster's own objects (`pools: auto`).
     public var findsPools = false
     public var capacity = CapacitySettings()
+    package var catalog = InstanceCatalog()
     public var aws: AWSSettings?
     /// Nil: Berth does not read from Prometheus.
     public var prometheus: PrometheusSettings?
@@ -109,6 +110,11 @@ public struct BerthConfiguration: Hashable, Sendable {
 }
 
 extension BerthConfiguration {
+    /// Whether any limit in dollars applies to the pool's purchases.
+    package func limitsSpending(of pool: PoolSettings) -> Bool {
+        pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD ?? self.capacity.maxPerMonthMicroUSD != nil
+    }
+
     /// Names of levels that every cluster has.
     package static let reservedLevelNames = ["host", "kubernetes.io/hostname", "nvlink"]
 

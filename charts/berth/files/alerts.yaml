@@ -88,6 +88,13 @@ groups:
         annotations:
           summary: '{{ $labels.workload }} holds GPUs and does not use them'
           description: '{{ $value | humanize }} GPUs were at work for less than 5 % of each of the last hours.'
+      - alert: SpendLimitHoldsWork
+        expr: max by (limit, pool) (berth_pods_held_by_spend_limit) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Pods wait because Berth may not spend more
+          description: '{{ $value | humanize }} pods need nodes that would exceed the {{ $labels.limit }} limit in dollars.'
       - alert: BoughtMachineLost
         expr: sum by (pool) (increase(berth_machine_events_total{event="lost",capacity_type!="spot"}[1h])) > 0
         labels: {severity: warning}

@@ -248,12 +248,12 @@ rules:
     verbs: [list, create, delete]
   # For pools: auto.
   - apiGroups: [karpenter.sh]
-    resources: [nodepools]
+    resources: [nodepools, nodeoverlays]
     verbs: [list]
-  # Whether the node class is there and ready, asked before a claim is created.
+  # The disks, zones and reservations of new nodes, and whether their node class is ready.
   - apiGroups: [karpenter.k8s.aws, eks.amazonaws.com, karpenter.azure.com]
     resources: [ec2nodeclasses, nodeclasses, aksnodeclasses]
-    verbs: [get]
+    verbs: [get, list]
   # Why Karpenter deleted a claim.
   - apiGroups: [""]
     resources: [events]

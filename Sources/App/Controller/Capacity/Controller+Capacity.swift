@@ -57,7 +57,8 @@ extension Controller {
         let performer = PoolActionPerformer(
             client: self.client.fenced(by: self.election.fence), fence: self.election.fence,
             provider: self.options.capacity?.provider,
-            namespace: self.options.leaseNamespace, timestamp: { Timestamp.now() }, instance: self.options.identity)
+            namespace: self.options.leaseNamespace, timestamp: { Timestamp.now() }, instance: self.options.identity,
+            autoscaledPools: self.observer.autoscaledPools)
         // Only checkpoint annotations (`mark` actions) are queued, because a large gang needs thousands and they must
         // not delay a purchase. The other actions are few and start at once.
         var next = actions.filter { !$0.kind.isMark }

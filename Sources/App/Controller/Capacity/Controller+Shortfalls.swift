@@ -8,6 +8,7 @@ extension Controller {
     /// Counts the pods that stay pending because of a shortfall, and logs each shortfall when it is first found.
     func noteShortfalls(_ published: PublishedPlan, _ report: PlanReport) {
         guard self.loop.isLeader, published.purchases != nil || published.plan.pending.isEmpty else { return }
+        self.noteSpendLimits(published)
         let found = published.purchases?.unserved.compactMap(\.shortfall) ?? []
         var counts: [[String]: Double] = [:]
         for shortfall in found { counts[[shortfall.pool, shortfall.offering.instanceType], default: 0] += 1 }

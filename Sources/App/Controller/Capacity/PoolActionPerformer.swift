@@ -19,6 +19,8 @@ struct PoolActionPerformer: Sendable {
     let timestamp: @Sendable () -> String
     /// The name of this process in events.
     let instance: String
+    /// The pools whose nodes cluster-autoscaler may remove unless they are protected.
+    var autoscaledPools: Set<String> = []
 
     /// The pod annotation with the time at which the pod's node is reclaimed: `2026-11-26T10:00:00Z`, or `unknown`.
     static let checkpointAnnotation = "berth.dev/checkpoint-by"
@@ -62,9 +64,10 @@ struct PoolActionPerformer: Sendable {
     ) async throws(NodePoolError) -> PoolResult {
         switch kind {
         case .launch(let claim):
-            let request = LaunchRequest(
+            var request = LaunchRequest(
                 pool: claim.pool, offering: claim.offering, count: claim.count, minCount: claim.minCount,
                 clientToken: claim.token)
+            request.needsEFA = claim.needsEFA
             return .launched(try await provider.grow(request).map(\.id).sorted())
         case .delete(let pool, let machines):
             try await provider.delete(machines, of: pool)
@@ -106,12 +109,12 @@ struct PoolActionPerformer: Sendable {
     }
 
     /// Adds or removes a taint. A merge patch replaces the whole list of taints, so the patch has the `resourceVersion`
-    /// that was read as a precondition.
+    /// that was read as a precondition. A taint with the key of an earlier release counts as the same taint.
     private func taint(_ name: NodeName, _ taint: Taint, isPresent: Bool) async throws(KubernetesError) -> PoolResult {
         let path = ResourcePath.node(name.rawValue)
         let node = JSONTree(try await self.client.get(path).root)
         let known = node[path: ["spec", "taints"]]?.elements ?? []
-        var taints = known.filter { $0["key"]?.string != taint.key }
+        var taints = known.filter { entry in entry["key"]?.string.map { Taint.renamedKeys[$0] ?? $0 } != taint.key }
         if isPresent {
             var entry: JSONTree = ["key": .string(taint.key), "effect": .string(taint.effect.rawValue)]
             if !taint.value.isEmpty { entry["value"] = .string(taint.value) }
@@ -120,8 +123,16 @@ struct PoolActionPerformer: Sendable {
             return .succeeded
         }
         let version = node[path: ["metadata", "resourceVersion"]] ?? .null
-        try await self.client.patch(
-            path, .merge, ["metadata": ["resourceVersion": version], "spec": ["taints": .array(taints)]])
+        var metadata: JSONTree = ["resourceVersion": version]
+        if taint.key == Taint.scaleDown.key, !isPresent,
+            let pool = node[path: ["metadata", "labels", NodePool.label]]?.string, self.autoscaledPools.contains(pool)
+        {
+            // The node may have been left to cluster-autoscaler already. The same patch takes it back.
+            metadata["annotations"] = .object([
+                .init(DisruptionOwner.scaleDownDisabled, "true"), .init(DisruptionOwner.annotation, "true"),
+            ])
+        }
+        try await self.client.patch(path, .merge, ["metadata": metadata, "spec": ["taints": .array(taints)]])
         return .succeeded
     }
 

@@ -2,7 +2,7 @@ import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
-/// Explains why no node is bought for a pod although a pool has machines with the devices that the pod requests.
+/// Explains why no node is bought for a pod although a pool has machines with the kind of device that the pod requests.
 struct PoolObstacles {
     /// The largest number of different pods to check.
     private static let limit = 16
@@ -29,20 +29,27 @@ struct PoolObstacles {
         return plan
     }
 
-    /// What the pod's best offering lacks. Only offerings with enough devices are compared.
+    /// What the pod's best offering lacks. The offerings with enough devices are compared or, if there is none, those
+    /// with the most.
     private func shortfall(of pod: PodState) -> OfferingShortfall? {
-        guard !pod.deviceRequests.isEmpty else { return nil }
+        guard let request = pod.deviceRequests.first else { return nil }
+        let all = self.pools.flatMap(\.offerings)
+        var offerings = all.filter { self.hasDevices($0.template, for: pod) }
+        if offerings.isEmpty {
+            let most = all.map { $0.capacity[request.resource] }.max() ?? 0
+            offerings = all.filter { most > 0 && $0.capacity[request.resource] == most }
+        }
         var nearest: OfferingShortfall?
-        for pool in self.pools {
-            for offering in pool.offerings where self.hasDevices(offering.template, for: pod) {
-                let alone = ClusterSnapshot(
-                    nodes: [offering.template], pods: [pod], topology: self.snapshot.topology)
-                guard let reasons = try? Planner().plan(alone).pending.first?.evidence.bestNodeReasons, !reasons.isEmpty
-                else { continue }
-                if let best = nearest, best.reasons.count <= reasons.count { continue }
-                nearest = OfferingShortfall(pool: pool.name, offering: offering.key, reasons: reasons)
-                if reasons.count == 1 { return nearest }
-            }
+        for offering in offerings {
+            let alone = ClusterSnapshot(nodes: [offering.template], pods: [pod], topology: self.snapshot.topology)
+            guard let reasons = try? Planner().plan(alone).pending.first?.evidence.bestNodeReasons, !reasons.isEmpty
+            else { continue }
+            if let best = nearest, best.reasons.count <= reasons.count { continue }
+            nearest = OfferingShortfall(pool: offering.pool, offering: offering.key, reasons: reasons)
+            nearest?.offersClaimsOnly =
+                offering.template.claimableDevices != nil && offering.template.allocatable[request.resource] == 0
+                && !pod.isReplaced(request.resource, on: offering.template)
+            if reasons.count == 1 { break }
         }
         return nearest
     }

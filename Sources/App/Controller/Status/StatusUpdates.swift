@@ -159,6 +159,7 @@ extension PlanReport {
             let pod = self.snapshot.pods[index]
             return !pod.deviceRequests.isEmpty || !pod.constraints.deviceClaims.isEmpty
         }
-        return reason == .noOfferingFits || reason == .offeringsExhausted && needsDevices == false
+        return [.noOfferingFits, .needsNoAccelerator].contains(reason)
+            || [.offeringsExhausted, .leftToAutoscaler].contains(reason) && needsDevices == false
     }
 }

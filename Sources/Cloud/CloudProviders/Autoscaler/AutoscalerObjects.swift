@@ -36,7 +36,6 @@ struct AutoscaledNode {
 /// The API calls for ProvisioningRequests, their pod templates, and the resulting nodes.
 struct AutoscalerObjects: Sendable {
     private static let group = "autoscaling.x-k8s.io"
-    private static let scaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 
     let client: KubernetesClient
     let setting: ProviderSetting.ProvisioningRequests
@@ -124,6 +123,23 @@ struct AutoscalerObjects: Sendable {
         } catch { throw NodePoolError(error) }
     }
 
+    /// Whether a pod runs on the node that neither belongs to the node nor was placed by Berth. cluster-autoscaler may
+    /// have added the node for that pod.
+    func runsOthersPods(_ node: AutoscaledNode) async throws(NodePoolError) -> Bool {
+        do throws(KubernetesError) {
+            let pods = try await self.client.list(
+                ResourcePath(apiVersion: "v1", plural: "pods"),
+                ListSelection(fieldSelector: "spec.nodeName=\(node.name)"))
+            return pods.objects.contains { pod in
+                let metadata = pod.value["metadata"]
+                let owners = metadata?["ownerReferences"].map { $0.elements.compactMap { $0["kind"]?.string } } ?? []
+                return !owners.contains("DaemonSet") && !owners.contains("Node")
+                    && metadata?["annotations"]?["berth.dev/pinned-node"] == nil
+                    && pod.value["spec"]?["schedulerName"]?.string != BerthConfiguration.bindingSchedulerName
+            }
+        } catch { throw NodePoolError(error) }
+    }
+
     /// Labels the node with its launch and pool, and disables cluster-autoscaler's scale-down for it. Both changes are
     /// in one patch, so that the node never belongs to Berth without being protected from scale-down.
     func take(_ node: AutoscaledNode, for request: LaunchRequest) async throws(NodePoolError) {
@@ -140,7 +156,7 @@ struct AutoscalerObjects: Sendable {
     }
 
     private static func protection(_ value: JSONTree) -> JSONTree {
-        .object([.init(Self.scaleDownDisabled, value), .init(DisruptionOwner.annotation, value)])
+        .object([.init(DisruptionOwner.scaleDownDisabled, value), .init(DisruptionOwner.annotation, value)])
     }
 
     private func patch(_ node: AutoscaledNode, _ patch: JSONTree) async throws(NodePoolError) {

@@ -60,9 +60,12 @@ extension ProviderSetting.ProvisioningRequests {
 
     /// A pod that needs a whole machine of the offering and that fits on no existing node.
     ///
-    /// - Parameter nodes: The names of the cluster's existing nodes of this kind.
+    /// - Parameters:
+    ///   - poolLabels: The labels of the pool's settings.
+    ///   - nodes: The names of the cluster's existing nodes of this kind.
     func podTemplate(
-        _ request: LaunchRequest, _ machine: PoolSettings.MachineSetting, besides nodes: [String]
+        _ request: LaunchRequest, _ machine: PoolSettings.MachineSetting, labels poolLabels: [String: String],
+        besides nodes: [String]
     ) -> JSONTree {
         var amounts: JSONTree = [:]
         // If a DRA driver publishes the devices, the node has no extended resource for the pod to request.
@@ -81,6 +84,8 @@ extension ProviderSetting.ProvisioningRequests {
             ["key": .string(label.key), "operator": "In", "values": [.string(label.value)]]
         }
         let term: JSONTree = ["matchExpressions": .array(expressions), "matchFields": .array(fields)]
+        // GKE reads the accelerator, the placement policy, flex-start and reservations from `nodeSelector` alone.
+        let selector = poolLabels.filter { $0.key.hasPrefix("cloud.google.com/") }.merging(self.nodeSelector) { $1 }
         return [
             "apiVersion": "v1", "kind": "PodTemplate", "metadata": self.metadata(request),
             "template": [
@@ -88,6 +93,8 @@ extension ProviderSetting.ProvisioningRequests {
                     "containers": [
                         ["name": "machine", "image": "none", "resources": ["requests": amounts, "limits": amounts]]
                     ],
+                    "nodeSelector": .object(
+                        selector.sorted { $0.key < $1.key }.map { .init($0.key, .string($0.value)) }),
                     "tolerations": [["operator": "Exists"]],
                     "affinity": [
                         "nodeAffinity": [

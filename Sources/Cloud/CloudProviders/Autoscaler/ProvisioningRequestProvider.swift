@@ -110,7 +110,7 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
                 throw NodePoolError(.invalid, "token \(request.clientToken) belongs to another launch")
             }
             await self.memory.note([order.name], of: request.clientToken)
-            own += try await self.claimNew(request, order, own.count)
+            own += try await self.claimNew(request, order, own.count, waitedSeconds: self.now() - launch.sinceSeconds)
             step = rules.next(order.state, nodeCount: own.count, waitedSeconds: self.now() - launch.sinceSeconds)
         } else {
             step = rules.withoutRequest(nodeCount: own.count, wasCreated: !launch.created.isEmpty)
@@ -145,13 +145,17 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         }
         let nodes = try await self.objects.nodes(with: self.setting.labels(of: request.offering)).map(\.name)
         try await self.objects.create(
-            self.setting.object(request), self.setting.podTemplate(request, machine, besides: nodes))
+            self.setting.object(request),
+            self.setting.podTemplate(request, machine, labels: self.pool.labels, besides: nodes))
         await self.memory.note([request.clientToken], of: request.clientToken)
     }
 
     /// Claims new nodes for the request, up to the number that is still missing.
+    ///
+    /// A node that runs another scheduler's pod was probably added for that pod. It is claimed only if the request's own
+    /// nodes would have registered by now.
     private func claimNew(
-        _ request: LaunchRequest, _ order: ProvisioningRequestObject, _ count: Int
+        _ request: LaunchRequest, _ order: ProvisioningRequestObject, _ count: Int, waitedSeconds: Int64
     ) async throws(NodePoolError) -> [AutoscaledNode] {
         let before = try await self.objects.nodesBefore(request.clientToken)
         var labels = self.setting.labels(of: request.offering)
@@ -159,7 +163,12 @@ public struct ProvisioningRequestProvider: NodePoolProvider {
         let new = try await self.objects.nodes(with: labels).filter {
             !before.contains($0.name) && $0.labels[LaunchLabels.launch] == nil && !$0.isLeaving
         }
-        var taken = Array(new.prefix(max(0, request.count - count)))
+        var (free, used) = ([AutoscaledNode](), [AutoscaledNode]())
+        for node in new where free.count < request.count - count {
+            if try await self.objects.runsOthersPods(node) { used.append(node) } else { free.append(node) }
+        }
+        let isLate = waitedSeconds > min(self.pool.bootSeconds, self.setting.waitSeconds / 2)
+        var taken = Array((free + (isLate ? used : [])).prefix(max(0, request.count - count)))
         for index in taken.indices {
             try await self.objects.take(taken[index], for: request)
             taken[index].isProtected = true

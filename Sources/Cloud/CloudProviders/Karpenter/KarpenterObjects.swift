@@ -1,6 +1,7 @@
 import BerthSettings
 import KubernetesAPI
 import KubernetesClient
+import SchedulingModel
 
 /// The API calls for NodeClaims and their node class.
 struct KarpenterObjects: Sendable {
@@ -60,6 +61,39 @@ struct KarpenterObjects: Sendable {
             default: throw NodePoolError(error)
             }
         }
+    }
+
+    /// Why the NodePool does not allow these machines now; nil if it does. Karpenter checks its limits only for its own
+    /// claims, and may have used them up since the pools were discovered.
+    func refusal(
+        ofNodePool name: String, adding count: Int, _ machine: PoolSettings.MachineSetting?
+    ) async throws(NodePoolError) -> String? {
+        let found: ManifestObject?
+        do throws(KubernetesError) {
+            let path = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodepools")
+            found = try await self.client.list(path, ListSelection(fieldSelector: "metadata.name=\(name)")).objects
+                .first
+        } catch { throw NodePoolError(error) }
+        guard let pool = found?.value, pool["metadata"]?["deletionTimestamp"] == nil else {
+            return "NodePool \(name) does not exist or is being deleted"
+        }
+        guard let limits = pool["spec"]?["limits"], limits.isObject else { return nil }
+        func amount(_ value: JSONValue?) -> Double? {
+            (value?.string ?? value?.integer.map(String.init)).flatMap { try? Quantity(parsing: $0) }?.approximateUnits
+        }
+        var sizes = ["nodes": 1.0]
+        if let machine {
+            sizes["cpu"] = Double(machine.cpuCount)
+            sizes["memory"] = Double(machine.memoryMiB) * 1_048_576
+            sizes[machine.deviceResource.rawValue] = Double(machine.deviceCount)
+        }
+        for (key, value) in limits.members {
+            let used = amount(pool["status"]?["resources"]?[key]) ?? 0
+            if let limit = amount(value), used + Double(count) * sizes[key, default: 0] > limit {
+                return "\(count) more machines would exceed the limit of NodePool \(name) on \(key)"
+            }
+        }
+        return nil
     }
 
     /// Karpenter's last warning event about a deleted claim. The claim itself never shows why it was deleted.

@@ -13,6 +13,10 @@ struct MachineClaim {
     let isTerminating: Bool
     /// Why Karpenter could not launch the machine; nil if it has reported no failure.
     let failure: String?
+    /// Whether the failure is a passing fault of the cloud's API, after which Karpenter tries again by itself.
+    var isThrottled: Bool {
+        self.failure.map { failure in Self.passingFaults.contains { failure.contains($0) } } ?? false
+    }
     /// Nil if the claim allows several offerings and Karpenter has not chosen one yet.
     let offering: OfferingKey?
 
@@ -20,10 +24,17 @@ struct MachineClaim {
     var id: MachineID { self.providerID.flatMap(MachineID.init(providerID:)) ?? MachineID(self.name) }
 
     var ordered: NodeClaimOrder.Claim {
-        NodeClaimOrder.Claim(
-            name: self.name, hasMachine: self.providerID != nil, hasFailed: self.failure != nil,
+        var claim = NodeClaimOrder.Claim(
+            name: self.name, hasMachine: self.providerID != nil, hasFailed: self.failure != nil && !self.isThrottled,
             isTerminating: self.isTerminating)
+        claim.isThrottled = self.isThrottled
+        return claim
     }
+
+    /// AWS's provider has these as reasons. Azure's has the cloud's error code in the message.
+    private static let passingFaults = [
+        "RequestLimitExceeded", "Throttl", "TooManyRequests", "InternalError", "NodeClassReadinessUnknown",
+    ]
 
     static let instanceType = "node.kubernetes.io/instance-type"
     static let zone = "topology.kubernetes.io/zone"
@@ -97,13 +108,26 @@ extension ProviderSetting.NodeClaims {
                 "name": .string(self.nodeClass.name),
             ],
             "requirements": .array(
-                requirements.map { ["key": .string($0), "operator": "In", "values": [.string($1)]] }),
+                (requirements.map { Requirement(key: $0, operation: "In", values: [$1]) } + self.requirements).map(
+                    Self.json)),
             "expireAfter": .string(self.expireAfter),
-            "terminationGracePeriod": .string(self.terminationGracePeriod),
         ]
+        if self.terminationGracePeriod != "Never" {
+            spec["terminationGracePeriod"] = .string(self.terminationGracePeriod)
+        }
+        // Any amount makes Karpenter attach all interfaces that the machine type can have.
+        if request.needsEFA || pool.allocatable[.efa] > 0 {
+            spec["resources"] = ["requests": .object([.init(ResourceName.efa.rawValue, "1")])]
+        }
         if !pool.taints.isEmpty { spec["taints"] = .array(pool.taints.map(Self.json)) }
         if !self.startupTaints.isEmpty { spec["startupTaints"] = .array(self.startupTaints.map(Self.json)) }
         return ["apiVersion": "karpenter.sh/v1", "kind": "NodeClaim", "metadata": metadata, "spec": spec]
+    }
+
+    private static func json(_ requirement: Requirement) -> JSONTree {
+        var tree: JSONTree = ["key": .string(requirement.key), "operator": .string(requirement.operation)]
+        if !requirement.values.isEmpty { tree["values"] = .array(requirement.values.map(JSONTree.string)) }
+        return tree
     }
 
     private static func json(_ taint: Taint) -> JSONTree {

@@ -91,6 +91,12 @@ public struct NodeClaimProvider: NodePoolProvider {
         if let refusal = try await self.objects.refusal(of: self.setting.nodeClass) {
             try await self.end(request, because: NodePoolError(.invalid, refusal))
         }
+        if self.setting.checksNodePoolLimits, let nodePool = self.setting.nodePool, names.count == request.count,
+            let refusal = try await self.objects.refusal(
+                ofNodePool: nodePool, adding: names.count, self.pool.machine(request.offering.instanceType))
+        {
+            try await self.end(request, because: NodePoolError(.quota, refusal))
+        }
         for name in names {
             let claim = self.setting.object(name, request, of: self.pool)
             do throws(NodePoolError) { try await self.objects.create(claim) } catch {

@@ -1,124 +1,174 @@
+// Written by Scripts/generate_catalog.py, which names the sources. Do not edit.
 extension InstanceCatalog {
-    /// Machine types with accelerators, one per line: cloud, type, architecture, resource, devices, MiB per device,
-    /// vCPUs, memory in MiB, EFA interfaces, on-demand and spot price in micro-dollars per hour, monthly interruptions
-    /// in percent. A dash means unknown.
-    ///
-    /// Prices are list prices for Linux without discounts. On demand: aws/karpenter-provider-aws, us-east-1,
-    /// 2026-07-20; Azure/karpenter-provider-azure, 2026-06-18; kubernetes/autoscaler (gce), us-central1, changed
-    /// 2026-06-23. Spot: SkyPilot catalogue v8, us-east-1, undated (2025-08 or later), and the autoscaler's table.
-    /// Interruptions: AWS Spot Instance Advisor of 2025-06-28. Prices change: if they matter, set your own in
-    /// `berth.yaml`.
     static let table = """
+        date aws 2026-07-20
+        date azure 2026-06-18
+        date gcp 2026-06-23
+        aws g4ad.16xlarge amd64 amd.com/gpu 4 8192 64 262144 0 3468000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3000 ebs-bandwidth=6300 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=amd gpu-memory=8192 gpu-name=radeon-pro-v520 hypervisor=nitro local-nvme=2400 network-bandwidth=25000
+        aws g4ad.2xlarge amd64 amd.com/gpu 1 8192 8 32768 0 541170 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3000 ebs-bandwidth=3170 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=amd gpu-memory=8192 gpu-name=radeon-pro-v520 hypervisor=nitro local-nvme=300 network-bandwidth=4167
+        aws g4ad.4xlarge amd64 amd.com/gpu 1 8192 16 65536 0 867000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3000 ebs-bandwidth=3170 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=amd gpu-memory=8192 gpu-name=radeon-pro-v520 hypervisor=nitro local-nvme=600 network-bandwidth=8333
+        aws g4ad.8xlarge amd64 amd.com/gpu 2 8192 32 131072 0 1734000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3000 ebs-bandwidth=3170 encryption-in-transit-supported=true gpu-count=2 gpu-manufacturer=amd gpu-memory=8192 gpu-name=radeon-pro-v520 hypervisor=nitro local-nvme=1200 network-bandwidth=15000
+        aws g4ad.xlarge amd64 amd.com/gpu 1 8192 4 16384 0 378530 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3000 ebs-bandwidth=3170 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=amd gpu-memory=8192 gpu-name=radeon-pro-v520 hypervisor=nitro local-nvme=150 network-bandwidth=2000
+        aws g4dn.12xlarge amd64 nvidia.com/gpu 4 16384 48 196608 1 3912000 ~1408320 10-15 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=9500 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4 hypervisor=nitro local-nvme=900 network-bandwidth=50000
+        aws g4dn.16xlarge amd64 nvidia.com/gpu 1 16384 64 262144 1 4352000 ~1044480 >20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=9500 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4 hypervisor=nitro local-nvme=900 network-bandwidth=50000
+        aws g4dn.2xlarge amd64 nvidia.com/gpu 1 16384 8 32768 0 752000 ~293280 >20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=3500 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4 hypervisor=nitro local-nvme=225 network-bandwidth=10000
+        aws g4dn.4xlarge amd64 nvidia.com/gpu 1 16384 16 65536 0 1204000 ~385280 >20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=4750 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4 hypervisor=nitro local-nvme=225 network-bandwidth=20000
+        aws g4dn.8xlarge amd64 nvidia.com/gpu 1 16384 32 131072 1 2176000 ~805120 >20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=9500 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4 hypervisor=nitro local-nvme=900 network-bandwidth=50000
+        aws g4dn.metal amd64 nvidia.com/gpu 8 16384 96 393216 1 7824000 ~3833760 >20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=19000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4 hypervisor= local-nvme=1800 network-bandwidth=100000
+        aws g4dn.xlarge amd64 nvidia.com/gpu 1 16384 4 16384 0 526000 ~189360 15-20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=3500 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4 hypervisor=nitro local-nvme=125 network-bandwidth=5000
+        aws g5.12xlarge amd64 nvidia.com/gpu 4 22937 48 196608 1 5672000 ~2382240 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=3800 network-bandwidth=40000
+        aws g5.16xlarge amd64 nvidia.com/gpu 1 22937 64 262144 1 4096000 ~1597440 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=1900 network-bandwidth=25000
+        aws g5.24xlarge amd64 nvidia.com/gpu 4 22937 96 393216 1 8144000 ~3501920 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=19000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=3800 network-bandwidth=50000
+        aws g5.2xlarge amd64 nvidia.com/gpu 1 22937 8 32768 0 1212000 ~509040 15-20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=3500 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=450 network-bandwidth=5000
+        aws g5.48xlarge amd64 nvidia.com/gpu 8 22937 192 786432 1 16288000 ~4723520 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=19000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=7600 network-bandwidth=100000
+        aws g5.4xlarge amd64 nvidia.com/gpu 1 22937 16 65536 0 1624000 ~649600 10-15 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=4750 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=600 network-bandwidth=10000
+        aws g5.8xlarge amd64 nvidia.com/gpu 1 22937 32 131072 1 2448000 ~1003680 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=900 network-bandwidth=25000
+        aws g5.xlarge amd64 nvidia.com/gpu 1 22937 4 16384 0 1006000 ~412460 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3300 ebs-bandwidth=3500 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=a10g hypervisor=nitro local-nvme=250 network-bandwidth=2500
+        aws g5g.16xlarge arm64 nvidia.com/gpu 2 16384 64 131072 0 2744000 - - capability-flex=false cpu-manufacturer=aws cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=19000 encryption-in-transit-supported=false gpu-count=2 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4g hypervisor=nitro network-bandwidth=25000
+        aws g5g.2xlarge arm64 nvidia.com/gpu 1 16384 8 16384 0 556000 - - capability-flex=false cpu-manufacturer=aws cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=4750 encryption-in-transit-supported=false gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4g hypervisor=nitro network-bandwidth=2500
+        aws g5g.4xlarge arm64 nvidia.com/gpu 1 16384 16 32768 0 828000 - - capability-flex=false cpu-manufacturer=aws cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=4750 encryption-in-transit-supported=false gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4g hypervisor=nitro network-bandwidth=5000
+        aws g5g.8xlarge arm64 nvidia.com/gpu 1 16384 32 65536 0 1372000 - - capability-flex=false cpu-manufacturer=aws cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=9500 encryption-in-transit-supported=false gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4g hypervisor=nitro network-bandwidth=12000
+        aws g5g.metal arm64 nvidia.com/gpu 2 16384 64 131072 0 2744000 - - capability-flex=false cpu-manufacturer=aws cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=19000 encryption-in-transit-supported=false gpu-count=2 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4g hypervisor= network-bandwidth=25000
+        aws g5g.xlarge arm64 nvidia.com/gpu 1 16384 4 8192 0 420000 - - capability-flex=false cpu-manufacturer=aws cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=4750 encryption-in-transit-supported=false gpu-count=1 gpu-manufacturer=nvidia gpu-memory=16384 gpu-name=t4g hypervisor=nitro network-bandwidth=1250
+        aws g6.12xlarge amd64 nvidia.com/gpu 4 22937 48 196608 1 4601600 ~1886656 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=20000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=3760 network-bandwidth=40000
+        aws g6.16xlarge amd64 nvidia.com/gpu 1 22937 64 262144 1 3396800 ~1222848 15-20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=20000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=1880 network-bandwidth=25000
+        aws g6.24xlarge amd64 nvidia.com/gpu 4 22937 96 393216 1 6675200 ~2937088 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=30000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=3760 network-bandwidth=50000
+        aws g6.2xlarge amd64 nvidia.com/gpu 1 22937 8 32768 0 977600 ~410592 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=450 network-bandwidth=5000
+        aws g6.48xlarge amd64 nvidia.com/gpu 8 22937 192 786432 1 13350400 ~4138624 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=60000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=7520 network-bandwidth=100000
+        aws g6.4xlarge amd64 nvidia.com/gpu 1 22937 16 65536 0 1323200 ~568976 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=8000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=600 network-bandwidth=10000
+        aws g6.8xlarge amd64 nvidia.com/gpu 1 22937 32 131072 1 2014400 ~886336 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=900 network-bandwidth=25000
+        aws g6.xlarge amd64 nvidia.com/gpu 1 22937 4 16384 0 804800 ~410448 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=250 network-bandwidth=2500
+        aws g6e.12xlarge amd64 nvidia.com/gpu 4 45772 48 393216 1 10492640 ~4616761 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=20000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=3800 network-bandwidth=100000
+        aws g6e.16xlarge amd64 nvidia.com/gpu 1 45772 64 524288 1 7577190 ~2576244 15-20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=20000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=1900 network-bandwidth=35000
+        aws g6e.24xlarge amd64 nvidia.com/gpu 4 45772 96 786432 2 15065590 ~3917053 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=30000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=3800 network-bandwidth=200000
+        aws g6e.2xlarge amd64 nvidia.com/gpu 1 45772 8 65536 0 2242080 ~829569 10-15 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=450 network-bandwidth=5000
+        aws g6e.48xlarge amd64 nvidia.com/gpu 8 45772 192 1572864 4 30131180 ~9641977 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=60000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=7600 network-bandwidth=400000
+        aws g6e.4xlarge amd64 nvidia.com/gpu 1 45772 16 131072 0 3004240 ~1141611 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=8000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=600 network-bandwidth=20000
+        aws g6e.8xlarge amd64 nvidia.com/gpu 1 45772 32 262144 1 4528560 ~1539710 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=900 network-bandwidth=25000
+        aws g6e.xlarge amd64 nvidia.com/gpu 1 45772 4 32768 0 1861000 ~781620 5-10 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=45776 gpu-name=l40s hypervisor=nitro local-nvme=250 network-bandwidth=2500
+        aws g6f.2xlarge amd64 nvidia.com/gpu 1 5722 8 32768 0 475000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=0 gpu-manufacturer=nvidia gpu-memory=5722 gpu-name=l4 hypervisor=nitro local-nvme=200 network-bandwidth=5000
+        aws g6f.4xlarge amd64 nvidia.com/gpu 1 11444 16 65536 0 950000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=6000 encryption-in-transit-supported=true gpu-count=0 gpu-manufacturer=nvidia gpu-memory=11444 gpu-name=l4 hypervisor=nitro local-nvme=450 network-bandwidth=10000
+        aws g6f.large amd64 nvidia.com/gpu 1 2861 2 8192 0 202000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=0 gpu-manufacturer=nvidia gpu-memory=2861 gpu-name=l4 hypervisor=nitro local-nvme=100 network-bandwidth=1500
+        aws g6f.xlarge amd64 nvidia.com/gpu 1 2861 4 16384 0 237500 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=0 gpu-manufacturer=nvidia gpu-memory=2861 gpu-name=l4 hypervisor=nitro local-nvme=100 network-bandwidth=2500
+        aws g7.12xlarge amd64 nvidia.com/gpu 2 32768 48 196608 1 7128320 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3900 ebs-bandwidth=20000 encryption-in-transit-supported=true gpu-count=2 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=rtx-pro-4500 hypervisor=nitro local-nvme=1900 network-bandwidth=175000
+        aws g7.24xlarge amd64 nvidia.com/gpu 4 32768 96 393216 1 14256640 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3900 ebs-bandwidth=40000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=rtx-pro-4500 hypervisor=nitro local-nvme=3800 network-bandwidth=350000
+        aws g7.2xlarge amd64 nvidia.com/gpu 1 32768 8 32768 0 2520000 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3900 ebs-bandwidth=8000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=rtx-pro-4500 hypervisor=nitro local-nvme=440 network-bandwidth=60000
+        aws g7.48xlarge amd64 nvidia.com/gpu 8 32768 192 786432 2 28513280 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3900 ebs-bandwidth=80000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=rtx-pro-4500 hypervisor=nitro local-nvme=7600 network-bandwidth=700000
+        aws g7.4xlarge amd64 nvidia.com/gpu 1 32768 16 65536 0 3042080 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3900 ebs-bandwidth=8000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=rtx-pro-4500 hypervisor=nitro local-nvme=875 network-bandwidth=60000
+        aws g7.8xlarge amd64 nvidia.com/gpu 1 32768 32 131072 1 4086240 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3900 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=rtx-pro-4500 hypervisor=nitro local-nvme=930 network-bandwidth=80000
+        aws g7e.12xlarge amd64 nvidia.com/gpu 2 98304 48 524288 1 8286080 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=25000 encryption-in-transit-supported=true gpu-count=2 gpu-manufacturer=nvidia gpu-memory=98304 gpu-name=rtx-pro-server-6000 hypervisor=nitro local-nvme=3800 network-bandwidth=400000
+        aws g7e.24xlarge amd64 nvidia.com/gpu 4 98304 96 1048576 2 16572160 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=50000 encryption-in-transit-supported=true gpu-count=4 gpu-manufacturer=nvidia gpu-memory=98304 gpu-name=rtx-pro-server-6000 hypervisor=nitro local-nvme=7600 network-bandwidth=800000
+        aws g7e.2xlarge amd64 nvidia.com/gpu 1 98304 8 65536 0 3363120 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=5000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=98304 gpu-name=rtx-pro-server-6000 hypervisor=nitro local-nvme=1900 network-bandwidth=50000
+        aws g7e.48xlarge amd64 nvidia.com/gpu 8 98304 192 2097152 4 33144320 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=100000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=98304 gpu-name=rtx-pro-server-6000 hypervisor=nitro local-nvme=15200 network-bandwidth=1600000
+        aws g7e.4xlarge amd64 nvidia.com/gpu 1 98304 16 131072 0 3998160 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=8000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=98304 gpu-name=rtx-pro-server-6000 hypervisor=nitro local-nvme=1900 network-bandwidth=50000
+        aws g7e.8xlarge amd64 nvidia.com/gpu 1 98304 32 262144 1 5268240 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=98304 gpu-name=rtx-pro-server-6000 hypervisor=nitro local-nvme=1900 network-bandwidth=100000
+        aws gr6.4xlarge amd64 nvidia.com/gpu 1 22937 16 131072 0 1539200 ~661856 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=8000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=600 network-bandwidth=10000
+        aws gr6.8xlarge amd64 nvidia.com/gpu 1 22937 32 262144 1 2446400 ~1003024 15-20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=16000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=22888 gpu-name=l4 hypervisor=nitro local-nvme=900 network-bandwidth=25000
+        aws gr6f.4xlarge amd64 nvidia.com/gpu 1 11444 16 131072 0 1066000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3400 ebs-bandwidth=8000 encryption-in-transit-supported=true gpu-count=0 gpu-manufacturer=nvidia gpu-memory=11444 gpu-name=l4 hypervisor=nitro local-nvme=450 network-bandwidth=10000
+        aws inf1.24xlarge amd64 aws.amazon.com/neuron 16 - 96 196608 1 4721000 - - accelerator-count=16 accelerator-manufacturer=aws accelerator-name=inferentia capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=19000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=100000 neuroncores=64
+        aws inf1.2xlarge amd64 aws.amazon.com/neuron 1 - 8 16384 0 362000 - - accelerator-count=1 accelerator-manufacturer=aws accelerator-name=inferentia capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=4750 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=5000 neuroncores=4
+        aws inf1.6xlarge amd64 aws.amazon.com/neuron 4 - 24 49152 0 1180000 - - accelerator-count=4 accelerator-manufacturer=aws accelerator-name=inferentia capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=4750 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=25000 neuroncores=16
+        aws inf1.xlarge amd64 aws.amazon.com/neuron 1 - 4 8192 0 228000 - - accelerator-count=1 accelerator-manufacturer=aws accelerator-name=inferentia capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=4750 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=5000 neuroncores=4
+        aws inf2.24xlarge amd64 aws.amazon.com/neuron 6 - 96 393216 0 6490630 - - accelerator-count=6 accelerator-manufacturer=aws accelerator-name=inferentia2 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=30000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=50000 neuroncores=12
+        aws inf2.48xlarge amd64 aws.amazon.com/neuron 12 - 192 786432 0 12981270 - - accelerator-count=12 accelerator-manufacturer=aws accelerator-name=inferentia2 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=60000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=100000 neuroncores=24
+        aws inf2.8xlarge amd64 aws.amazon.com/neuron 1 - 32 131072 0 1967860 - - accelerator-count=1 accelerator-manufacturer=aws accelerator-name=inferentia2 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=10000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=16667 neuroncores=2
+        aws inf2.xlarge amd64 aws.amazon.com/neuron 1 - 4 16384 0 758200 - - accelerator-count=1 accelerator-manufacturer=aws accelerator-name=inferentia2 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=10000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=2083 neuroncores=2
+        aws p3.16xlarge amd64 nvidia.com/gpu 8 16384 64 499712 0 24480000 ~4161600 >20
         aws p3.2xlarge amd64 nvidia.com/gpu 1 16384 8 62464 0 3060000 394100 >20
         aws p3.8xlarge amd64 nvidia.com/gpu 4 16384 32 249856 0 12240000 1459400 >20
-        aws p3.16xlarge amd64 nvidia.com/gpu 8 16384 64 499712 0 24480000 - >20
-        aws p3dn.24xlarge amd64 nvidia.com/gpu 8 32768 96 786432 1 31212000 7274400 >20
-        aws p4d.24xlarge amd64 nvidia.com/gpu 8 40960 96 1179648 4 21957642 8000100 10-15
-        aws p4de.24xlarge amd64 nvidia.com/gpu 8 81920 96 1179648 4 27447050 9311900 <5
-        aws p5.4xlarge amd64 nvidia.com/gpu 1 81920 16 262144 1 6880000 - -
-        aws p5.48xlarge amd64 nvidia.com/gpu 8 81920 192 2097152 32 55040000 20203700 >20
-        aws p5e.48xlarge amd64 nvidia.com/gpu 8 144384 192 2097152 32 - - -
-        aws p5en.48xlarge amd64 nvidia.com/gpu 8 144384 192 2097152 16 63296000 17402100 <5
-        aws p6-b200.48xlarge amd64 nvidia.com/gpu 8 183398 192 2097152 8 113932800 21014800 -
-        aws p6-b300.48xlarge amd64 nvidia.com/gpu 8 275046 192 4194304 16 142416000 - -
-        aws g4dn.xlarge amd64 nvidia.com/gpu 1 16384 4 16384 0 526000 - 15-20
-        aws g4dn.2xlarge amd64 nvidia.com/gpu 1 16384 8 32768 0 752000 - >20
-        aws g4dn.4xlarge amd64 nvidia.com/gpu 1 16384 16 65536 0 1204000 - >20
-        aws g4dn.8xlarge amd64 nvidia.com/gpu 1 16384 32 131072 1 2176000 - >20
-        aws g4dn.12xlarge amd64 nvidia.com/gpu 4 16384 48 196608 1 3912000 - 10-15
-        aws g4dn.16xlarge amd64 nvidia.com/gpu 1 16384 64 262144 1 4352000 - >20
-        aws g4dn.metal amd64 nvidia.com/gpu 8 16384 96 393216 1 7824000 - >20
-        aws g5.xlarge amd64 nvidia.com/gpu 1 22937 4 16384 0 1006000 - >20
-        aws g5.2xlarge amd64 nvidia.com/gpu 1 22937 8 32768 0 1212000 - 15-20
-        aws g5.4xlarge amd64 nvidia.com/gpu 1 22937 16 65536 0 1624000 - 10-15
-        aws g5.8xlarge amd64 nvidia.com/gpu 1 22937 32 131072 1 2448000 - >20
-        aws g5.12xlarge amd64 nvidia.com/gpu 4 22937 48 196608 1 5672000 - >20
-        aws g5.16xlarge amd64 nvidia.com/gpu 1 22937 64 262144 1 4096000 - >20
-        aws g5.24xlarge amd64 nvidia.com/gpu 4 22937 96 393216 1 8144000 - >20
-        aws g5.48xlarge amd64 nvidia.com/gpu 8 22937 192 786432 1 16288000 - >20
-        aws g6.xlarge amd64 nvidia.com/gpu 1 22937 4 16384 0 804800 - >20
-        aws g6.2xlarge amd64 nvidia.com/gpu 1 22937 8 32768 0 977600 - >20
-        aws g6.4xlarge amd64 nvidia.com/gpu 1 22937 16 65536 0 1323200 - >20
-        aws g6.8xlarge amd64 nvidia.com/gpu 1 22937 32 131072 1 2014400 - >20
-        aws g6.12xlarge amd64 nvidia.com/gpu 4 22937 48 196608 1 4601600 - >20
-        aws g6.16xlarge amd64 nvidia.com/gpu 1 22937 64 262144 1 3396800 - 15-20
-        aws g6.24xlarge amd64 nvidia.com/gpu 4 22937 96 393216 1 6675200 - >20
-        aws g6.48xlarge amd64 nvidia.com/gpu 8 22937 192 786432 1 13350400 - >20
-        aws g6e.xlarge amd64 nvidia.com/gpu 1 45772 4 32768 0 1861000 - 5-10
-        aws g6e.2xlarge amd64 nvidia.com/gpu 1 45772 8 65536 0 2242080 - 10-15
-        aws g6e.4xlarge amd64 nvidia.com/gpu 1 45772 16 131072 0 3004240 - >20
-        aws g6e.8xlarge amd64 nvidia.com/gpu 1 45772 32 262144 1 4528560 - >20
-        aws g6e.12xlarge amd64 nvidia.com/gpu 4 45772 48 393216 1 10492640 - >20
-        aws g6e.16xlarge amd64 nvidia.com/gpu 1 45772 64 524288 1 7577190 - 15-20
-        aws g6e.24xlarge amd64 nvidia.com/gpu 4 45772 96 786432 2 15065590 - >20
-        aws g6e.48xlarge amd64 nvidia.com/gpu 8 45772 192 1572864 4 30131180 - >20
-        aws gr6.4xlarge amd64 nvidia.com/gpu 1 22937 16 131072 0 1539200 - >20
-        aws gr6.8xlarge amd64 nvidia.com/gpu 1 22937 32 262144 1 2446400 - 15-20
-        aws g7e.2xlarge amd64 nvidia.com/gpu 1 98304 8 65536 0 3363120 - -
-        aws g7e.48xlarge amd64 nvidia.com/gpu 8 98304 192 2097152 4 33144320 - -
-        aws trn1.2xlarge amd64 aws.amazon.com/neuron 1 32768 8 32768 0 1343750 - <5
-        aws trn1.32xlarge amd64 aws.amazon.com/neuron 16 32768 128 524288 0 21500000 - <5
-        aws trn1n.32xlarge amd64 aws.amazon.com/neuron 16 32768 128 524288 0 24780000 - <5
-        aws trn2.48xlarge amd64 aws.amazon.com/neuron 16 - 192 2097152 0 - - -
+        aws p3dn.24xlarge amd64 nvidia.com/gpu 8 32768 96 786432 1 31212000 7274400 >20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=19000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=v100 hypervisor=nitro local-nvme=1800 network-bandwidth=100000
+        aws p4d.24xlarge amd64 nvidia.com/gpu 8 40960 96 1179648 4 21957642 8000100 10-15 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3000 ebs-bandwidth=19000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=40960 gpu-name=a100 hypervisor=nitro local-nvme=8000 network-bandwidth=400000
+        aws p4de.24xlarge amd64 nvidia.com/gpu 8 81920 96 1179648 4 27447050 9311900 <5 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3000 ebs-bandwidth=19000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=81920 gpu-name=a100 hypervisor=nitro local-nvme=8000 network-bandwidth=400000
+        aws p5.48xlarge amd64 nvidia.com/gpu 8 81920 192 2097152 32 55040000 20203700 >20 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=80000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=81920 gpu-name=h100 hypervisor=nitro local-nvme=30400 network-bandwidth=3200000
+        aws p5.4xlarge amd64 nvidia.com/gpu 1 81920 16 262144 1 6880000 - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=10000 encryption-in-transit-supported=true gpu-count=1 gpu-manufacturer=nvidia gpu-memory=81920 gpu-name=h100 hypervisor=nitro local-nvme=3800 network-bandwidth=100000
+        aws p5e.48xlarge amd64 nvidia.com/gpu 8 144384 192 2097152 32 - - - capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=80000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=144384 gpu-name=h200 hypervisor=nitro local-nvme=30400 network-bandwidth=3200000
+        aws p5en.48xlarge amd64 nvidia.com/gpu 8 144384 192 2097152 16 63296000 17402100 <5 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=100000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=144384 gpu-name=h200 hypervisor=nitro local-nvme=30400 network-bandwidth=3200000
+        aws p6-b200.48xlarge amd64 nvidia.com/gpu 8 183398 192 2097152 8 113932800 21014800 - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=100000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=183359 gpu-name=b200 hypervisor=nitro local-nvme=30400 network-bandwidth=3200000
+        aws p6-b300.48xlarge amd64 nvidia.com/gpu 8 275046 192 4194304 16 142416000 - - capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2400 ebs-bandwidth=100000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=275040 gpu-name=b300 hypervisor=nitro local-nvme=30400 network-bandwidth=6400000
+        aws p6e-gb200.36xlarge arm64 nvidia.com/gpu 4 189471 144 983040 0 - - -
+        aws trn1.2xlarge amd64 aws.amazon.com/neuron 1 32768 8 32768 0 1343750 ~349375 <5 accelerator-count=1 accelerator-manufacturer=aws accelerator-name=trainium capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3500 ebs-bandwidth=20000 encryption-in-transit-supported=true hypervisor=nitro local-nvme=474 network-bandwidth=3125 neuroncores=2
+        aws trn1.32xlarge amd64 aws.amazon.com/neuron 16 32768 128 524288 8 21500000 ~4515000 <5 accelerator-count=16 accelerator-manufacturer=aws accelerator-name=trainium capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3500 ebs-bandwidth=80000 encryption-in-transit-supported=true hypervisor=nitro local-nvme=7600 network-bandwidth=800000 neuroncores=32
+        aws trn1n.32xlarge amd64 aws.amazon.com/neuron 16 32768 128 524288 16 24780000 ~6195000 <5 accelerator-count=16 accelerator-manufacturer=aws accelerator-name=trainium capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3500 ebs-bandwidth=80000 encryption-in-transit-supported=true hypervisor=nitro local-nvme=7600 network-bandwidth=1600000 neuroncores=32
+        aws trn2.48xlarge amd64 aws.amazon.com/neuron 16 - 192 2097152 16 - - - accelerator-count=16 accelerator-manufacturer=aws accelerator-name=trainium2 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=3500 ebs-bandwidth=80000 encryption-in-transit-supported=true hypervisor=nitro local-nvme=7600 network-bandwidth=3200000 neuroncores=128
+        azure Standard_NC144ds_xl_RTXPRO6000BSE_v6 amd64 nvidia.com/gpu 1 98304 144 528384 0 5500000 - -
+        azure Standard_NC144lds_xl_RTXPRO6000BSE_v6 amd64 nvidia.com/gpu 1 98304 144 270336 0 5500000 - -
+        azure Standard_NC16as_T4_v3 amd64 nvidia.com/gpu 1 16384 16 112640 0 1204000 - -
         azure Standard_NC24ads_A100_v4 amd64 nvidia.com/gpu 1 81920 24 225280 0 3673000 - -
+        azure Standard_NC24rs_v3 amd64 nvidia.com/gpu 4 16384 24 458752 0 13460000 - -
+        azure Standard_NC288ds_xl_RTXPRO6000BSE_v6 amd64 nvidia.com/gpu 2 98304 288 1056768 0 11000000 - -
+        azure Standard_NC36ds_xl_RTXPRO6000BSE_v6 amd64 nvidia.com/gpu 1 24576 36 135168 0 1442000 - -
+        azure Standard_NC40ads_H100_v5 amd64 nvidia.com/gpu 1 96256 40 327680 0 6980000 - -
         azure Standard_NC48ads_A100_v4 amd64 nvidia.com/gpu 2 81920 48 450560 0 7346000 - -
+        azure Standard_NC4as_T4_v3 amd64 nvidia.com/gpu 1 16384 4 28672 0 526000 - -
+        azure Standard_NC64as_T4_v3 amd64 nvidia.com/gpu 4 16384 64 450560 0 4352000 - -
+        azure Standard_NC6s_v3 amd64 nvidia.com/gpu 1 16384 6 114688 0 3060000 - -
+        azure Standard_NC72ds_xl_RTXPRO6000BSE_v6 amd64 nvidia.com/gpu 1 49152 72 270336 0 2830000 - -
+        azure Standard_NC80adis_H100_v5 amd64 nvidia.com/gpu 2 96256 80 655360 0 13960000 - -
+        azure Standard_NC8as_T4_v3 amd64 nvidia.com/gpu 1 16384 8 57344 0 752000 - -
         azure Standard_NC96ads_A100_v4 amd64 nvidia.com/gpu 4 81920 96 901120 0 14692000 - -
-        azure Standard_ND96asr_v4 amd64 nvidia.com/gpu 8 40960 96 921600 0 27197000 - -
+        azure Standard_ND128isr_GB300_v6 arm64 nvidia.com/gpu 4 284208 128 884736 0 - - -
+        azure Standard_ND128isr_NDR_GB200_v6 arm64 nvidia.com/gpu 4 189471 128 884736 0 108160000 - -
         azure Standard_ND96amsr_A100_v4 amd64 nvidia.com/gpu 8 81920 96 1843200 0 32770000 - -
+        azure Standard_ND96asr_v4 amd64 nvidia.com/gpu 8 40960 96 921600 0 27197000 - -
         azure Standard_ND96isr_H100_v5 amd64 nvidia.com/gpu 8 81920 96 1945600 0 98320000 - -
         azure Standard_ND96isr_H200_v5 amd64 nvidia.com/gpu 8 144384 96 1894400 0 84800000 - -
-        azure Standard_NC40ads_H100_v5 amd64 nvidia.com/gpu 1 96256 40 327680 0 6980000 - -
-        azure Standard_NC80adis_H100_v5 amd64 nvidia.com/gpu 2 96256 80 655360 0 13960000 - -
-        azure Standard_NC4as_T4_v3 amd64 nvidia.com/gpu 1 16384 4 28672 0 526000 - -
-        azure Standard_NC8as_T4_v3 amd64 nvidia.com/gpu 1 16384 8 57344 0 752000 - -
-        azure Standard_NC16as_T4_v3 amd64 nvidia.com/gpu 1 16384 16 112640 0 1204000 - -
-        azure Standard_NC64as_T4_v3 amd64 nvidia.com/gpu 4 16384 64 450560 0 4352000 - -
-        azure Standard_NV6ads_A10_v5 amd64 nvidia.com/gpu 1 4096 6 56320 0 454000 - -
-        azure Standard_NV12ads_A10_v5 amd64 nvidia.com/gpu 1 8192 12 112640 0 908000 - -
-        azure Standard_NV18ads_A10_v5 amd64 nvidia.com/gpu 1 12288 18 225280 0 1600000 - -
-        azure Standard_NV36ads_A10_v5 amd64 nvidia.com/gpu 1 24576 36 450560 0 3200000 - -
-        azure Standard_NV36adms_A10_v5 amd64 nvidia.com/gpu 1 24576 36 901120 0 4520000 - -
-        azure Standard_NV72ads_A10_v5 amd64 nvidia.com/gpu 2 24576 72 901120 0 6520000 - -
-        azure Standard_NC6s_v3 amd64 nvidia.com/gpu 1 16384 6 114688 0 3060000 - -
-        azure Standard_NC24rs_v3 amd64 nvidia.com/gpu 4 16384 24 458752 0 13460000 - -
         azure Standard_ND96isr_MI300X_v5 amd64 amd.com/gpu 8 196608 96 1894400 0 48000000 - -
-        gcp a2-highgpu-1g amd64 nvidia.com/gpu 1 40960 12 87040 0 3673385 1102016 -
-        gcp a2-highgpu-2g amd64 nvidia.com/gpu 2 40960 24 174080 0 7346770 2204031 -
-        gcp a2-highgpu-4g amd64 nvidia.com/gpu 4 40960 48 348160 0 14693540 4408062 -
-        gcp a2-highgpu-8g amd64 nvidia.com/gpu 8 40960 96 696320 0 29387080 8816124 -
-        gcp a2-megagpu-16g amd64 nvidia.com/gpu 16 40960 96 1392640 0 55739504 16721851 -
-        gcp a2-ultragpu-1g amd64 nvidia.com/gpu 1 81920 12 174080 0 5068800 1600000 -
-        gcp a2-ultragpu-2g amd64 nvidia.com/gpu 2 81920 24 348160 0 10137600 3200000 -
-        gcp a2-ultragpu-4g amd64 nvidia.com/gpu 4 81920 48 696320 0 20275200 6400000 -
-        gcp a2-ultragpu-8g amd64 nvidia.com/gpu 8 81920 96 1392640 0 40550400 12800000 -
-        gcp a3-highgpu-1g amd64 nvidia.com/gpu 1 81920 26 239616 0 - - -
-        gcp a3-highgpu-2g amd64 nvidia.com/gpu 2 81920 52 479232 0 - - -
-        gcp a3-highgpu-4g amd64 nvidia.com/gpu 4 81920 104 958464 0 - - -
-        gcp a3-highgpu-8g amd64 nvidia.com/gpu 8 81920 208 1916928 0 88490000 - -
-        gcp a3-megagpu-8g amd64 nvidia.com/gpu 8 81920 208 1916928 0 93400000 - -
-        gcp a3-ultragpu-8g amd64 nvidia.com/gpu 8 144384 224 3022848 0 84810000 - -
-        gcp a4-highgpu-8g amd64 nvidia.com/gpu 8 184320 224 4063232 0 - - -
-        gcp g2-standard-4 amd64 nvidia.com/gpu 1 24576 4 16384 0 760000 230000 -
-        gcp g2-standard-8 amd64 nvidia.com/gpu 1 24576 8 32768 0 910000 270000 -
-        gcp g2-standard-12 amd64 nvidia.com/gpu 1 24576 12 49152 0 1060000 320000 -
-        gcp g2-standard-16 amd64 nvidia.com/gpu 1 24576 16 65536 0 1200000 360000 -
-        gcp g2-standard-24 amd64 nvidia.com/gpu 2 24576 24 98304 0 2110000 630000 -
-        gcp g2-standard-32 amd64 nvidia.com/gpu 1 24576 32 131072 0 1790000 540000 -
-        gcp g2-standard-48 amd64 nvidia.com/gpu 4 24576 48 196608 0 4230000 1270000 -
-        gcp g2-standard-96 amd64 nvidia.com/gpu 8 24576 96 393216 0 8460000 2540000 -
-        gcp n1-standard-4+1xT4 amd64 nvidia.com/gpu 1 16384 4 15360 0 540000 150000 -
-        gcp n1-standard-8+1xT4 amd64 nvidia.com/gpu 1 16384 8 30720 0 730000 190000 -
-        gcp n1-standard-32+4xT4 amd64 nvidia.com/gpu 4 16384 32 122880 0 2920000 760000 -
-        gcp n1-standard-8+1xV100 amd64 nvidia.com/gpu 1 16384 8 30720 0 2860000 820000 -
-        gcp n1-standard-32+4xV100 amd64 nvidia.com/gpu 4 16384 32 122880 0 11440000 3280000 -
-        gcp n1-standard-96+8xV100 amd64 nvidia.com/gpu 8 16384 96 368640 0 24400000 6880000 -
-        gcp ct4p-hightpu-4t amd64 google.com/tpu 4 32768 240 416768 0 12880000 - -
-        gcp ct5lp-hightpu-1t amd64 google.com/tpu 1 16384 24 49152 0 1200000 630000 -
-        gcp ct5lp-hightpu-4t amd64 google.com/tpu 4 16384 112 196608 0 4800000 2520000 -
-        gcp ct5lp-hightpu-8t amd64 google.com/tpu 8 16384 224 393216 0 9600000 5040000 -
-        gcp ct5p-hightpu-4t amd64 google.com/tpu 4 97280 208 458752 0 16800000 9660000 -
-        gcp ct6e-standard-1t amd64 google.com/tpu 1 32768 44 180224 0 2700000 1890000 -
-        gcp ct6e-standard-4t amd64 google.com/tpu 4 32768 180 737280 0 10800000 7560000 -
-        gcp ct6e-standard-8t amd64 google.com/tpu 8 32768 180 1474560 0 21600000 15120000 -
+        azure Standard_NV12ads_A10_v5 amd64 nvidia.com/gpu 1 8192 12 112640 0 908000 - -
+        azure Standard_NV12ads_V710_v5 amd64 amd.com/gpu 1 12288 12 65536 0 1000000 - -
+        azure Standard_NV18ads_A10_v5 amd64 nvidia.com/gpu 1 12288 18 225280 0 1600000 - -
+        azure Standard_NV24ads_V710_v5 amd64 amd.com/gpu 1 24576 24 131072 0 2000000 - -
+        azure Standard_NV28adms_V710_v5 amd64 amd.com/gpu 1 24576 28 163840 0 2400000 - -
+        azure Standard_NV36adms_A10_v5 amd64 nvidia.com/gpu 1 24576 36 901120 0 4520000 - -
+        azure Standard_NV36ads_A10_v5 amd64 nvidia.com/gpu 1 24576 36 450560 0 3200000 - -
+        azure Standard_NV4ads_V710_v5 amd64 amd.com/gpu 1 4096 4 16384 0 333000 - -
+        azure Standard_NV6ads_A10_v5 amd64 nvidia.com/gpu 1 4096 6 56320 0 454000 - -
+        azure Standard_NV72ads_A10_v5 amd64 nvidia.com/gpu 2 24576 72 901120 0 6520000 - -
+        azure Standard_NV8ads_V710_v5 amd64 amd.com/gpu 1 8192 8 32768 0 667000 - -
+        gcp a2-highgpu-1g amd64 nvidia.com/gpu 1 40960 12 87040 0 3673385 1102016 - accelerator=nvidia-tesla-a100
+        gcp a2-highgpu-2g amd64 nvidia.com/gpu 2 40960 24 174080 0 7346770 2204031 - accelerator=nvidia-tesla-a100
+        gcp a2-highgpu-4g amd64 nvidia.com/gpu 4 40960 48 348160 0 14693540 4408062 - accelerator=nvidia-tesla-a100
+        gcp a2-highgpu-8g amd64 nvidia.com/gpu 8 40960 96 696320 0 29387080 8816124 - accelerator=nvidia-tesla-a100
+        gcp a2-megagpu-16g amd64 nvidia.com/gpu 16 40960 96 1392640 0 55739504 16721851 - accelerator=nvidia-tesla-a100
+        gcp a2-ultragpu-1g amd64 nvidia.com/gpu 1 81920 12 174080 0 5068800 1600000 - accelerator=nvidia-a100-80gb
+        gcp a2-ultragpu-2g amd64 nvidia.com/gpu 2 81920 24 348160 0 10137600 3200000 - accelerator=nvidia-a100-80gb
+        gcp a2-ultragpu-4g amd64 nvidia.com/gpu 4 81920 48 696320 0 20275200 6400000 - accelerator=nvidia-a100-80gb
+        gcp a2-ultragpu-8g amd64 nvidia.com/gpu 8 81920 96 1392640 0 40550400 12800000 - accelerator=nvidia-a100-80gb
+        gcp a3-highgpu-1g amd64 nvidia.com/gpu 1 81920 26 239616 0 10620000 4460000 - accelerator=nvidia-h100-80gb
+        gcp a3-highgpu-2g amd64 nvidia.com/gpu 2 81920 52 479232 0 21240000 8920000 - accelerator=nvidia-h100-80gb
+        gcp a3-highgpu-4g amd64 nvidia.com/gpu 4 81920 104 958464 0 42470000 17840000 - accelerator=nvidia-h100-80gb
+        gcp a3-highgpu-8g amd64 nvidia.com/gpu 8 81920 208 1916928 0 88490000 - - accelerator=nvidia-h100-80gb
+        gcp a3-megagpu-8g amd64 nvidia.com/gpu 8 81920 208 1916928 0 93400000 - - accelerator=nvidia-h100-mega-80gb
+        gcp a3-ultragpu-8g amd64 nvidia.com/gpu 8 144384 224 3022848 0 84810000 - - accelerator=nvidia-h200-141gb
+        gcp a4-highgpu-8g amd64 nvidia.com/gpu 8 184320 224 4063232 0 - - - accelerator=nvidia-b200
+        gcp a4x-highgpu-4g arm64 nvidia.com/gpu 4 189471 140 905216 0 - - - accelerator=nvidia-gb200
+        gcp a4x-maxgpu-4g-metal arm64 nvidia.com/gpu 4 284208 144 983040 0 - - - accelerator=nvidia-gb300
+        gcp ct4p-hightpu-4t amd64 google.com/tpu 4 32768 240 416768 0 12880000 - - accelerator=tpu-v4-podslice
+        gcp ct5lp-hightpu-1t amd64 google.com/tpu 1 16384 24 49152 0 1200000 630000 - accelerator=tpu-v5-lite-podslice
+        gcp ct5lp-hightpu-4t amd64 google.com/tpu 4 16384 112 196608 0 4800000 2520000 - accelerator=tpu-v5-lite-podslice
+        gcp ct5lp-hightpu-8t amd64 google.com/tpu 8 16384 224 393216 0 9600000 5040000 - accelerator=tpu-v5-lite-podslice
+        gcp ct5p-hightpu-4t amd64 google.com/tpu 4 97280 208 458752 0 16800000 9660000 - accelerator=tpu-v5p-slice
+        gcp ct6e-standard-1t amd64 google.com/tpu 1 32768 44 180224 0 2700000 1890000 - accelerator=tpu-v6e-slice
+        gcp ct6e-standard-4t amd64 google.com/tpu 4 32768 180 737280 0 10800000 7560000 - accelerator=tpu-v6e-slice
+        gcp ct6e-standard-8t amd64 google.com/tpu 8 32768 180 1474560 0 21600000 15120000 - accelerator=tpu-v6e-slice
+        gcp g2-standard-12 amd64 nvidia.com/gpu 1 24576 12 49152 0 1060000 320000 - accelerator=nvidia-l4
+        gcp g2-standard-16 amd64 nvidia.com/gpu 1 24576 16 65536 0 1200000 360000 - accelerator=nvidia-l4
+        gcp g2-standard-24 amd64 nvidia.com/gpu 2 24576 24 98304 0 2110000 630000 - accelerator=nvidia-l4
+        gcp g2-standard-32 amd64 nvidia.com/gpu 1 24576 32 131072 0 1790000 540000 - accelerator=nvidia-l4
+        gcp g2-standard-4 amd64 nvidia.com/gpu 1 24576 4 16384 0 760000 230000 - accelerator=nvidia-l4
+        gcp g2-standard-48 amd64 nvidia.com/gpu 4 24576 48 196608 0 4230000 1270000 - accelerator=nvidia-l4
+        gcp g2-standard-8 amd64 nvidia.com/gpu 1 24576 8 32768 0 910000 270000 - accelerator=nvidia-l4
+        gcp g2-standard-96 amd64 nvidia.com/gpu 8 24576 96 393216 0 8460000 2540000 - accelerator=nvidia-l4
+        gcp g4-standard-192 amd64 nvidia.com/gpu 4 98304 192 737280 0 - - - accelerator=nvidia-rtx-pro-6000
+        gcp g4-standard-384 amd64 nvidia.com/gpu 8 98304 384 1474560 0 - - - accelerator=nvidia-rtx-pro-6000
+        gcp g4-standard-48 amd64 nvidia.com/gpu 1 98304 48 184320 0 - - - accelerator=nvidia-rtx-pro-6000
+        gcp g4-standard-96 amd64 nvidia.com/gpu 2 98304 96 368640 0 - - - accelerator=nvidia-rtx-pro-6000
+        gcp n1-standard-32+4xT4 amd64 nvidia.com/gpu 4 16384 32 122880 0 2920000 760000 - accelerator=nvidia-tesla-t4
+        gcp n1-standard-32+4xV100 amd64 nvidia.com/gpu 4 16384 32 122880 0 11440000 3280000 - accelerator=nvidia-tesla-v100
+        gcp n1-standard-4+1xT4 amd64 nvidia.com/gpu 1 16384 4 15360 0 540000 150000 - accelerator=nvidia-tesla-t4
+        gcp n1-standard-8+1xT4 amd64 nvidia.com/gpu 1 16384 8 30720 0 730000 190000 - accelerator=nvidia-tesla-t4
+        gcp n1-standard-8+1xV100 amd64 nvidia.com/gpu 1 16384 8 30720 0 2860000 820000 - accelerator=nvidia-tesla-v100
+        gcp n1-standard-96+8xV100 amd64 nvidia.com/gpu 8 16384 96 368640 0 24400000 6880000 - accelerator=nvidia-tesla-v100
+        gcp tpu7x-standard-1t amd64 google.com/tpu 1 - 56 253952 0 - - - accelerator=tpu7x
+        gcp tpu7x-standard-4t amd64 google.com/tpu 4 - 224 1015808 0 - - - accelerator=tpu7x
         """
 }

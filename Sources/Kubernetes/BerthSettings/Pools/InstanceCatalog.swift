@@ -4,15 +4,6 @@ package import SchedulingModel
 package struct MachineType: Hashable, Sendable {
     package enum Cloud: String {
         case aws, azure, gcp
-
-        /// The date of the on-demand list prices.
-        package var priceDate: String {
-            switch self {
-            case .aws: "2026-07-20"
-            case .azure: "2026-06-18"
-            case .gcp: "2026-06-23"
-            }
-        }
     }
 
     package var name: String
@@ -29,6 +20,13 @@ package struct MachineType: Hashable, Sendable {
     package var memoryMiB: Int64
     package var efaInterfaces = 0
     package var prices: [CapacityType: Int64] = [:]
+    /// Whether the spot price is the on-demand price less a published average saving.
+    package var isSpotPriceEstimated = false
+    /// The date of the list prices; nil if unknown.
+    package var priceDate: String?
+    /// Further properties. At AWS: Karpenter's labels without `karpenter.k8s.aws/instance-`, and `neuroncores`. At
+    /// Google: `accelerator`, the value of GKE's accelerator label.
+    package var facts: [String: String] = [:]
     /// Share of spot machines that the cloud reclaims within a month, in percent.
     package var monthlyInterruptionPercent = Self.unknownInterruptionPercent
 
@@ -36,6 +34,16 @@ package struct MachineType: Hashable, Sendable {
         self.name = name
         self.cpuCount = cpuCount
         self.memoryMiB = memoryMiB
+    }
+
+    package init(_ own: PoolSettings.MachineSetting) {
+        self.init(name: own.name, cpuCount: own.cpuCount, memoryMiB: own.memoryMiB)
+        self.deviceResource = own.deviceCount > 0 ? own.deviceResource : nil
+        self.deviceCount = own.deviceCount
+        self.deviceDriver = own.deviceDriver
+        self.memoryMiBPerDevice = own.memoryMiBPerDevice
+        self.architecture = own.architecture
+        self.monthlyInterruptionPercent = own.monthlyInterruptionPercent ?? Self.unknownInterruptionPercent
     }
 
     package var capacity: ResourceAmounts {
@@ -62,27 +70,70 @@ package struct MachineType: Hashable, Sendable {
     }
 }
 
-/// The built-in catalogue of machine types and prices.
-package enum InstanceCatalog {
-    package static let machines: [String: MachineType] = {
-        let rows = Self.table.split(separator: "\n").compactMap { MachineType(catalogRow: $0.split(separator: " ")) }
-        return Dictionary(rows.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
-    }()
+/// Machine types and their list prices: the built-in ones, and those of the field `catalog` in `berth.yaml`.
+///
+/// A catalogue has one machine type per line: cloud, type, architecture, resource, devices, MiB per device, vCPUs,
+/// memory in MiB, EFA interfaces, on-demand and spot price in micro-dollars per hour, monthly interruptions in percent,
+/// and any `key=value` facts. A dash means unknown, and `~` marks an estimate. A line `date CLOUD DAY` dates the prices
+/// of the lines below it.
+package struct InstanceCatalog: Hashable, Sendable {
+    /// The built-in machine types, by name.
+    package static let machines = InstanceCatalog(Self.table) { _ in }.own
+
+    /// They take precedence over the built-in types.
+    private var own: [String: MachineType] = [:]
+
+    package init() {}
+
+    /// - Parameter refuse: Called with the number of each line that cannot be read.
+    init(_ text: String, refuse: (Int) -> Void) {
+        var dates: [Substring: String] = [:]
+        for (index, line) in text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).enumerated() {
+            let words = line.split(whereSeparator: \.isWhitespace)
+            if words.count == 3, words[0] == "date" {
+                dates[words[1]] = String(words[2])
+            } else if var machine = MachineType(catalogRow: words) {
+                machine.priceDate = dates[words[0]]
+                self.own[machine.name] = machine
+            } else if !words.isEmpty {
+                refuse(index + 1)
+            }
+        }
+    }
+
+    package subscript(name: String) -> MachineType? { self.own[name] ?? Self.machines[name] }
+
+    /// Sorted by name.
+    package var all: [MachineType] { Self.machines.merging(self.own) { $1 }.values.sorted { $0.name < $1.name } }
 }
 
 extension MachineType {
     fileprivate init?(catalogRow words: [Substring]) {
-        guard words.count == 12, let cpus = Int64(words[6]), let memory = Int64(words[7]) else { return nil }
+        func number(_ word: Substring, in range: ClosedRange<Int64>) -> Int64? {
+            Int64(word).flatMap { range.contains($0) ? $0 : nil }
+        }
+        guard words.count >= 12, let devices = number(words[4], in: 1...1024),
+            let cpus = number(words[6], in: 1...100_000), let memory = number(words[7], in: 1...(1 << 40)),
+            let interfaces = number(words[8], in: 0...1024)
+        else { return nil }
         self.init(name: String(words[1]), cpuCount: cpus, memoryMiB: memory)
         self.cloud = Cloud(rawValue: String(words[0]))
         self.architecture = String(words[2])
         self.deviceResource = ResourceName(String(words[3]))
-        self.deviceCount = Int(words[4]) ?? 0
-        self.memoryMiBPerDevice = Int64(words[5])
-        self.efaInterfaces = Int(words[8]) ?? 0
-        self.prices[.onDemand] = Int64(words[9])
-        self.prices[.spot] = Int64(words[10])
+        self.deviceCount = Int(devices)
+        self.memoryMiBPerDevice = number(words[5], in: 1...(1 << 30))
+        self.efaInterfaces = Int(interfaces)
+        self.isSpotPriceEstimated = words[10].hasPrefix("~")
+        for (type, word) in [(CapacityType.onDemand, words[9]), (.spot, words[10].drop { $0 == "~" })] where word != "-"
+        {
+            guard let price = number(word, in: 0...1_000_000_000_000) else { return nil }
+            self.prices[type] = price
+        }
         self.monthlyInterruptionPercent = Self.percent(ofBand: words[11])
+        for word in words.dropFirst(12) {
+            guard let equals = word.firstIndex(of: "=") else { return nil }
+            self.facts[String(word[..<equals])] = String(word[equals...].dropFirst())
+        }
     }
 
     /// The middle of the band that AWS publishes, in percent; 25 for `>20`.

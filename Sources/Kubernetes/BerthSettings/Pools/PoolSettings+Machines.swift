@@ -4,7 +4,7 @@ extension PoolSettings {
     /// The machine type as the pool's settings describe it, otherwise from the catalogue; nil if both lack it.
     public func machine(_ name: String) -> MachineSetting? {
         if let own = self.machineTypes.first(where: { $0.name == name }) { return own }
-        return InstanceCatalog.machines[name].map { machine in
+        return self.catalog[name].map { machine in
             MachineSetting(
                 name: name, cpuCount: machine.cpuCount, memoryMiB: machine.memoryMiB,
                 deviceResource: machine.deviceResource ?? .nvidiaGPU, deviceCount: machine.deviceCount,

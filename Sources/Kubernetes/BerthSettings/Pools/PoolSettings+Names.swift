@@ -41,6 +41,10 @@ extension PoolSettings {
             Self.check(price, "zone", self.zones)
             Self.check(price, "capacityType", self.capacityTypes.map(\.rawValue))
         }
+        for reservation in fields.objects("reservations") {
+            Self.check(reservation, "instanceType", self.instanceTypes)
+            Self.check(reservation, "zone", self.zones)
+        }
         var seen: Set<String> = []
         for machine in fields.objects("machineTypes") {
             Self.check(machine, "name", self.instanceTypes)

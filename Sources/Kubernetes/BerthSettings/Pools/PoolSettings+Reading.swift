@@ -6,7 +6,8 @@ extension PoolSettings: ObjectReadable {
         fields.refuseFields(besides: [
             "name", "instanceTypes", "zones", "capacityTypes", "minNodes", "maxNodes", "labels", "taints",
             "allocatable", "launchShares", "prices", "machineTypes", "provider", "priority", "warmNodes", "schedules",
-            "disruptionBudgets", "consolidation", "bootSeconds", "limits", "limitGroup",
+            "disruptionBudgets", "consolidation", "bootSeconds", "limits", "limitGroup", "maxUSDPerHour",
+            "consolidateAfterSeconds", "reserved", "overlays", "reservations",
         ])
         guard let name = Self.name(fields) else { return nil }
         self.init(
@@ -25,9 +26,11 @@ extension PoolSettings: ObjectReadable {
         self.readTimes(fields)
         self.labels = fields.stringMap("labels")
         self.taints = fields.objects("taints", as: Node.Taint.self).map(Taint.init)
-        let allocatable = fields.quantities("allocatable")
-        self.allocatable = ResourceAmounts(offered: allocatable)
-        if allocatable.values.contains(where: \.isNegative) { fields.report("allocatable", expected: "amounts from 0") }
+        self.allocatable = fields.amounts("allocatable")
+        self.reserved = fields.amounts("reserved")
+        self.overlays = fields.objects("overlays", as: NodeOverlay.self)
+        self.maxPerHourMicroUSD = fields.spendLimit("maxUSDPerHour")
+        self.consolidateAfterSeconds = fields.integer("consolidateAfterSeconds", in: 0...(1 << 40)) ?? 0
         self.limitGroup = fields.string("limitGroup")
         let limits = fields.quantities("limits")
         if limits.values.contains(where: \.isNegative) { fields.report("limits", expected: "amounts from 0") }
@@ -40,6 +43,7 @@ extension PoolSettings: ObjectReadable {
         self.prices = fields.objects("prices", as: PriceSetting.self)
         self.machineTypes = fields.objects("machineTypes", as: MachineSetting.self)
         self.provider = fields.object("provider", as: ProviderSetting.self)
+        self.readReservations(fields)
         self.checkNames(fields)
     }
 
@@ -51,7 +55,7 @@ extension PoolSettings: ObjectReadable {
         [.cpu, .memory, .nodes].contains(resource) || resource.isAccelerator
     }
 
-    private static func capacityTypes(_ fields: ObjectReader) -> [CapacityType] {
+    static func capacityTypes(_ fields: ObjectReader) -> [CapacityType] {
         Self.names("capacityTypes", fields).compactMap { text in
             if let type = CapacityType(rawValue: text) { return type }
             fields.report("capacityTypes", expected: "spot, on-demand or reserved")
@@ -111,8 +115,10 @@ extension CapacitySettings {
         self.init()
         fields.refuseFields(besides: [
             "lostWorkHours", "restartHours", "emptyDelaySeconds", "unreadyDelaySeconds", "consolidateAfterSeconds",
-            "hoursPerWeek",
+            "hoursPerWeek", "maxUSDPerHour", "maxUSDPerMonth",
         ])
+        self.maxPerHourMicroUSD = fields.spendLimit("maxUSDPerHour")
+        self.maxPerMonthMicroUSD = fields.spendLimit("maxUSDPerMonth")
         let (hoursOfAYear, secondsOfAMonth) = (8760, 2_592_000)
         self.lostWorkHours = fields.positiveNumber("lostWorkHours", atMost: hoursOfAYear) ?? self.lostWorkHours
         self.restartHours = fields.positiveNumber("restartHours", atMost: hoursOfAYear) ?? self.restartHours
@@ -126,5 +132,24 @@ extension CapacitySettings {
             if hours > 168 { fields.report("hoursPerWeek", expected: "at most 168") }
             self.hoursPerWeek = min(hours, 168)
         }
+    }
+}
+
+extension ObjectReader {
+    func amounts(_ key: String) -> ResourceAmounts {
+        let quantities = self.quantities(key)
+        if quantities.values.contains(where: \.isNegative) { self.report(key, expected: "amounts from 0") }
+        return ResourceAmounts(offered: quantities)
+    }
+
+    /// Dollars as millionths. An unreadable limit is 0, so that it does not allow unlimited purchases.
+    fileprivate func spendLimit(_ key: String) -> Int64? {
+        guard self.has(key) else { return nil }
+        guard let dollars = self.number(key) else { return 0 }
+        guard (0...1e12).contains(dollars) else {
+            self.report(key, expected: "dollars, 0 or more")
+            return 0
+        }
+        return Int64((dollars * 1e6).rounded())
     }
 }

@@ -12,11 +12,15 @@ public struct PoolSettings: Hashable, Sendable {
     public var limits: [ResourceName: Int64] = [:]
     /// Pools with the same `limitGroup` count their machines together towards `limits`.
     public var limitGroup: String?
+    /// The limit on the hourly price of the pool's machines, in millionths of a dollar; nil for none.
+    public var maxPerHourMicroUSD: Int64?
     /// Pools of higher priority are used first, whatever they cost.
     public var priority = 0
     /// The number of empty nodes to keep ready.
     public var warmNodes = 0
     public var consolidation = Consolidation.whenUnderUsed
+    /// The least time for which a node's pods must not have changed before the node is scaled down or emptied.
+    public var consolidateAfterSeconds: Int64 = 0
     public var schedules: [ScheduledMinimum] = []
     /// Seconds from a machine's launch to a ready node. The default is what AWS uses for scheduled capacity.
     public var bootSeconds: Int64 = 300
@@ -25,6 +29,13 @@ public struct PoolSettings: Hashable, Sendable {
     public var taints: [Taint] = []
     /// Takes precedence over the amounts derived from the machine type.
     public var allocatable = ResourceAmounts()
+    /// What the system reserves on each node in addition to the default estimate.
+    public var reserved = ResourceAmounts()
+    /// Later entries take precedence.
+    package var overlays: [NodeOverlay] = []
+    /// If there are any, only they are offered as the capacity type `reserved`.
+    package var reservations: [CapacityReservation] = []
+    package var catalog = InstanceCatalog()
     /// The topology domain that all machines of one launch share: a level's name, or `nvlink`. Nil means the zone.
     public var launchShares: String?
     public var prices: [PriceSetting] = []
@@ -104,6 +115,10 @@ public struct CapacitySettings: Hashable, Sendable {
     public var consolidateAfterSeconds = 600.0
     /// Hours of use per week, for the monthly cost.
     public var hoursPerWeek = 168.0
+    /// The limit on the hourly price of all bought machines, in millionths of a dollar; nil for none.
+    public var maxPerHourMicroUSD: Int64?
+    /// The limit on the cost of all bought machines in a calendar month (UTC), in millionths of a dollar; nil for none.
+    public var maxPerMonthMicroUSD: Int64?
 
     public init() {}
 }

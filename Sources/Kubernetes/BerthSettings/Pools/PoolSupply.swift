@@ -26,7 +26,7 @@ extension PoolSettings {
         var settings = self
         settings.prices = supply.prices + self.prices
         settings.machineTypes += supply.machineTypes.filter { type in
-            InstanceCatalog.machines[type.name] == nil && !self.machineTypes.contains { $0.name == type.name }
+            self.catalog[type.name] == nil && !self.machineTypes.contains { $0.name == type.name }
         }
         settings.minNodes = max(self.minNodes, supply.minNodes ?? 0)
         settings.maxNodes = min(self.maxNodes, supply.maxNodes ?? self.maxNodes)

@@ -25,10 +25,26 @@ extension ProviderSetting {
         public var nodePool: String?
         /// A duration such as `480h`, or `Never`.
         public var expireAfter: String
-        /// How long pods may delay the deletion of their node.
+        /// How long pods may delay the deletion of their node, or `Never`.
         public var terminationGracePeriod = "10m"
         /// Taints that an agent removes once it runs on the node.
         public var startupTaints: [Taint] = []
+        /// Further requirements of every claim. Karpenter launches what a claim says, whatever its NodePool says.
+        package var requirements: [Requirement] = []
+        /// Whether the NodePool must exist and have enough left of its limits at each launch.
+        package var checksNodePoolLimits = false
+
+        package struct Requirement: Hashable, Sendable {
+            package var key: String
+            package var operation: String
+            package var values: [String]
+
+            package init(key: String, operation: String, values: [String]) {
+                self.key = key
+                self.operation = operation
+                self.values = values
+            }
+        }
 
         public init(nodeClass: NodeClass, nodePool: String? = nil) {
             self.nodeClass = nodeClass
@@ -42,7 +58,8 @@ extension ProviderSetting {
 extension ProviderSetting.NodeClaims: ObjectReadable {
     public init?(reading fields: ObjectReader) {
         fields.refuseFields(besides: [
-            "nodeClass", "nodePool", "expireAfter", "terminationGracePeriod", "startupTaints",
+            "nodeClass", "nodePool", "expireAfter", "terminationGracePeriod", "startupTaints", "requirements",
+            "checksNodePoolLimits",
         ])
         guard let nodeClass = fields.object("nodeClass", as: NodeClass.self) else {
             if !fields.has("nodeClass") { fields.report("nodeClass", expected: "group, kind and name of a node class") }
@@ -53,28 +70,46 @@ extension ProviderSetting.NodeClaims: ObjectReadable {
             fields.report("nodePool", expected: "the name of a NodePool, which Karpenter's provider for Azure requires")
             return nil
         }
-        self.expireAfter = Self.duration("expireAfter", or: "Never", fields) ?? self.expireAfter
+        self.expireAfter = Self.duration("expireAfter", fields) ?? self.expireAfter
         self.terminationGracePeriod = Self.duration("terminationGracePeriod", fields) ?? self.terminationGracePeriod
         self.startupTaints = fields.objects("startupTaints", as: Node.Taint.self).map(Taint.init)
+        self.requirements = fields.objects("requirements", as: Requirement.self)
+        self.checksNodePoolLimits = fields.boolean("checksNodePoolLimits") ?? false
+        if self.checksNodePoolLimits, self.nodePool == nil {
+            fields.report("nodePool", expected: "the name of the NodePool whose limits are checked")
+        }
     }
 
-    /// Reads a duration in Karpenter's format: hours, minutes and seconds, but no days. `word` is also accepted.
-    private static func duration(_ key: String, or word: String? = nil, _ fields: ObjectReader) -> String? {
+    private static func duration(_ key: String, _ fields: ObjectReader) -> String? {
         guard fields.has(key) else { return nil }
         let text = fields.string(key) ?? ""
-        if text == word { return text }
-        var digitCount = 0
-        let isDuration = text.allSatisfy { character in
-            if character.isASCII, character.isNumber {
-                digitCount += 1
-                return true
-            }
-            defer { digitCount = 0 }
-            return digitCount > 0 && "hms".contains(character)
-        }
-        if isDuration, digitCount == 0, !text.isEmpty { return text }
-        fields.report(key, expected: "a duration such as 10m" + (word.map { ", or \($0)" } ?? ""))
+        if text == "Never" || Self.seconds(ofDuration: text) != nil { return text }
+        fields.report(key, expected: "a duration such as 10m, or Never")
         return nil
+    }
+
+    /// Reads a duration in Karpenter's format: hours, minutes and seconds, but no days. Nil for `Never` and other text.
+    package static func seconds(ofDuration text: String) -> Int64? {
+        var (rest, total) = (text[...], Int64(0))
+        repeat {
+            let digits = rest.prefix { $0.isASCII && $0.isNumber }
+            rest = rest.dropFirst(digits.count)
+            guard let count = Int64(digits), let unit = rest.popFirst().flatMap({ Self.units[$0] }) else { return nil }
+            total = min(total + min(count, 1 << 40) * unit, 1 << 40)
+        } while !rest.isEmpty
+        return total
+    }
+
+    private static let units: [Character: Int64] = ["h": 3600, "m": 60, "s": 1]
+}
+
+extension ProviderSetting.NodeClaims.Requirement: ObjectReadable {
+    package init?(reading fields: ObjectReader) {
+        fields.refuseFields(besides: ["key", "operator", "values"])
+        guard let key = fields.requiredString("key"), let operation = fields.requiredString("operator") else {
+            return nil
+        }
+        self.init(key: key, operation: operation, values: fields.strings("values"))
     }
 }
 

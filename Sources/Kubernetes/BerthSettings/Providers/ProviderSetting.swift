@@ -70,6 +70,16 @@ public enum ProviderSetting: Hashable, Sendable {
         }
     }
 
+    /// The age at which the provider ends a machine; nil for none. GKE's default is seven days.
+    package var nodeLifeSeconds: Int64? {
+        switch self {
+        case .nodeClaims(let claims): NodeClaims.seconds(ofDuration: claims.expireAfter)
+        case .provisioningRequests(let requests):
+            requests.provisioningClass == .queued ? requests.maxRunSeconds ?? 604_800 : nil
+        case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI: nil
+        }
+    }
+
     /// Taints that all nodes bought this way have.
     package var taints: [Taint] {
         if case .provisioningRequests(let requests) = self, requests.provisioningClass == .queued {

@@ -26,6 +26,9 @@ package enum LaunchClaimObject {
         if let node = claim.replaces { data["replaces"] = .string(node.rawValue) }
         if !claim.template.isEmpty { data["template"] = .string(claim.template) }
         if !claim.taints.isEmpty { data["taints"] = .string(claim.taints.map(Self.text).joined(separator: ",")) }
+        if claim.needsEFA { data["efa"] = "true" }
+        if claim.pricePerHourMicroUSD > 0 { data["price"] = .string(String(claim.pricePerHourMicroUSD)) }
+        if let end = claim.endMillis { data["end"] = .string(String(end)) }
         if claim.restsUntilMillis > 0 { data["restsUntil"] = .string(String(claim.restsUntilMillis)) }
         if !claim.lost.isEmpty { data["lost"] = Self.text(claim.lost) }
         if !claim.perhapsLost.isEmpty { data["perhapsLost"] = Self.text(claim.perhapsLost) }
@@ -60,6 +63,9 @@ package enum LaunchClaimObject {
         claim.unrelatedMachines = text("strangers").map(Self.ids)
         claim.replaces = text("replaces").map { NodeName($0) }
         claim.restsUntilMillis = text("restsUntil").flatMap { Int64($0) } ?? 0
+        claim.needsEFA = text("efa") == "true"
+        claim.pricePerHourMicroUSD = max(0, text("price").flatMap { Int64($0) } ?? 0)
+        claim.endMillis = text("end").flatMap { Int64($0) }
         claim.template = text("template") ?? ""
         claim.taints = (text("taints") ?? "").split(separator: ",").compactMap(Self.taint)
         return claim

@@ -3,12 +3,15 @@ import SchedulingModel
 /// Predicts the node that a new machine will register as. The predicted node has only the labels that the cloud or an
 /// agent in the cluster will set.
 extension NodePoolBuilder {
-    func template(
-        _ machine: MachineType, zone: String, _ capacityType: CapacityType, _ settings: PoolSettings
-    ) -> NodeState {
-        let labels = self.labels(machine, zone: zone, capacityType, settings)
+    func template(_ machine: MachineType, _ key: OfferingKey, _ settings: PoolSettings) -> NodeState {
+        let labels = self.labels(machine, key, settings)
         var allocatable = Self.allocatable(machine)
-        for entry in settings.allocatable.entries { allocatable[entry.name] = entry.amount }
+        for entry in settings.reserved.entries {
+            allocatable[entry.name] = max(0, allocatable[entry.name] - entry.amount)
+        }
+        for amounts in settings.overlays.filter({ $0.applies(to: key) }).map(\.allocatable) + [settings.allocatable] {
+            for entry in amounts.entries { allocatable[entry.name] = entry.amount }
+        }
         // The GPU model is known from the machine type, even if no agent labels the node.
         let known = Self.gpuLabels(machine).merging(labels) { $1 }
         let devices = DevicePoolReader.read(
@@ -35,9 +38,8 @@ extension NodePoolBuilder {
 
     // MARK: Labels
 
-    private func labels(
-        _ machine: MachineType, zone: String, _ capacityType: CapacityType, _ settings: PoolSettings
-    ) -> [String: String] {
+    private func labels(_ machine: MachineType, _ key: OfferingKey, _ settings: PoolSettings) -> [String: String] {
+        let (zone, capacityType) = (key.zone, key.capacityType)
         var labels = [
             NodePool.label: settings.name,
             "node.kubernetes.io/instance-type": machine.name, "beta.kubernetes.io/instance-type": machine.name,
@@ -49,17 +51,46 @@ extension NodePoolBuilder {
             labels["topology.kubernetes.io/region"] = region
             labels["failure-domain.beta.kubernetes.io/region"] = region
         }
+        // Cluster API runs machines of these clouds outside of their managed Kubernetes.
+        if case .clusterAPI? = settings.provider {
+        } else {
+            labels.merge(Self.managedLabels(machine, capacityType)) { $1 }
+        }
         switch settings.provider {
         case .eksNodegroups: labels["eks.amazonaws.com/capacityType"] = Self.nodegroupTerms(capacityType)
         case .nodeClaims(let claims):
             labels.merge(machine.karpenterLabels(of: claims)) { $1 }
             labels["karpenter.sh/capacity-type"] = capacityType.rawValue
             labels["karpenter.sh/nodepool"] = claims.nodePool
+            let reservations = settings.reservations(of: key)
+            if let first = reservations.first, reservations.allSatisfy({ $0.type == first.type }) {
+                labels["\(claims.nodeClass.group)/capacity-reservation-type"] = first.type
+                labels["\(claims.nodeClass.group)/capacity-reservation-id"] = reservations.count == 1 ? first.id : nil
+            }
         case .provisioningRequests(let requests): labels.merge(requests.nodeSelector) { $1 }
         case .simulated, .ec2Fleet, .autoScalingGroups, .clusterAPI, nil: break
         }
         if self.surroundings.labelsGPUs { labels.merge(Self.gpuLabels(machine)) { $1 } }
+        for overlay in settings.overlays where overlay.applies(to: key) { labels.merge(overlay.labels) { $1 } }
         return TPUSlice.naming(labels.merging(settings.labels) { $1 }, machine.capacity)
+    }
+
+    /// The labels that GKE and AKS give to every node of this machine type.
+    private static func managedLabels(_ machine: MachineType, _ capacityType: CapacityType) -> [String: String] {
+        var labels: [String: String] = [:]
+        switch machine.cloud {
+        case .gcp:
+            let isGPU = machine.deviceResource == .nvidiaGPU
+            labels["cloud.google.com/gke-\(isGPU ? "" : "tpu-")accelerator"] = machine.facts["accelerator"]
+            labels["cloud.google.com/gke-accelerator-count"] = String(machine.deviceCount)
+            labels["cloud.google.com/machine-family"] = String(machine.name.prefix { $0 != "-" })
+            if capacityType == .spot { labels["cloud.google.com/gke-spot"] = "true" }
+        case .azure:
+            if machine.deviceResource == .nvidiaGPU { labels["kubernetes.azure.com/accelerator"] = "nvidia" }
+            if capacityType == .spot { labels["kubernetes.azure.com/scalesetpriority"] = "spot" }
+        case .aws, nil: break
+        }
+        return labels
     }
 
     private static func nodegroupTerms(_ capacityType: CapacityType) -> String {
@@ -98,7 +129,9 @@ extension NodePoolBuilder {
             .ephemeralStorage: 18 << 30,
         ])
         if let resource = machine.deviceResource { amounts[resource] = Int64(machine.deviceCount) }
-        if machine.efaInterfaces > 0 { amounts[ResourceName("vpc.amazonaws.com/efa")] = Int64(machine.efaInterfaces) }
+        amounts[.efa] = Int64(machine.efaInterfaces)
+        amounts[ResourceName("aws.amazon.com/neuroncore")] =
+            machine.facts["neuroncores"].flatMap { UInt16($0) }.map { Int64($0) } ?? 0
         return amounts
     }
 }

@@ -34,7 +34,8 @@ public struct NodePoolBuilder: Sendable {
                     continue
                 }
                 let found = self.offerings(of: machine, settings)
-                if found.isEmpty, !settings.zones.isEmpty, !settings.capacityTypes.isEmpty {
+                let isOnlyReserved = settings.capacityTypes == [.reserved] && !settings.reservations.isEmpty
+                if found.isEmpty, !settings.zones.isEmpty, !settings.capacityTypes.isEmpty, !isOnlyReserved {
                     findings.append(
                         Self.finding(settings, "prices", "\(name) without a price", "a price for it in prices"))
                 }
@@ -54,11 +55,12 @@ public struct NodePoolBuilder: Sendable {
             pool.bootSeconds = settings.bootSeconds
             pool.disruptionBudgets = settings.disruptionBudgets
             pool.replacesLostMachines = settings.provider?.replacesLostMachines ?? false
-            if case .provisioningRequests(let requests)? = settings.provider {
-                pool.launchWaitSeconds = requests.waitSeconds
-                pool.groupLabels = requests.nodeSelector
-            }
-            if case .nodeClaims? = settings.provider { pool.launchesFailLate = true }
+            Self.describeProvider(of: settings, in: &pool)
+            pool.consolidateAfterSeconds = settings.consolidateAfterSeconds
+            pool.spendLimits = [
+                settings.maxPerHourMicroUSD.map { SpendLimit(.pool, maxPerHourMicroUSD: $0) },
+                self.configuration.capacity.maxPerHourMicroUSD.map { SpendLimit(.total, maxPerHourMicroUSD: $0) },
+            ].compactMap(\.self)
             pool.limits = settings.limits
             pool.limitGroup = settings.limitGroup
             pool.daemons = self.surroundings.daemons
@@ -80,6 +82,28 @@ public struct NodePoolBuilder: Sendable {
         return (pools, findings)
     }
 
+    private static func describeProvider(of settings: PoolSettings, in pool: inout NodePool) {
+        pool.nodeLifeSeconds = settings.provider?.nodeLifeSeconds
+        var group = FoundNodeGroup.name(in: settings.labels) == nil ? [:] : settings.labels
+        switch settings.provider {
+        case .provisioningRequests(let requests):
+            pool.launchWaitSeconds = requests.waitSeconds
+            pool.groupLabels = requests.nodeSelector
+            pool.isBesideAutoscaler = true
+            // GKE does not reuse the nodes of a queued request.
+            pool.reusesLeavingNodes = requests.provisioningClass == .atomic
+            group.merge(requests.nodeSelector) { $1 }
+        case .nodeClaims(let claims):
+            pool.launchesFailLate = true
+            pool.isBesideAutoscaler = true
+            pool.attachesEFAOnRequest = settings.allocatable[.efa] == 0
+            // Another NodePool only lends its name to the claims, and its nodes may be of another node class.
+            if claims.checksNodePoolLimits { group["karpenter.sh/nodepool"] = claims.nodePool }
+        case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI, nil: break
+        }
+        if !group.isEmpty { pool.peerLabels = settings.labels.merging(group) { $1 } }
+    }
+
     private static func finding(
         _ settings: PoolSettings, _ field: String, _ found: String, _ expected: String
     ) -> Finding {
@@ -90,17 +114,7 @@ public struct NodePoolBuilder: Sendable {
     }
 
     static func machine(_ name: String, _ settings: PoolSettings) -> MachineType? {
-        guard let own = settings.machineTypes.first(where: { $0.name == name }) else {
-            return InstanceCatalog.machines[name]
-        }
-        var machine = MachineType(name: name, cpuCount: own.cpuCount, memoryMiB: own.memoryMiB)
-        machine.deviceResource = own.deviceCount > 0 ? own.deviceResource : nil
-        machine.deviceCount = own.deviceCount
-        machine.deviceDriver = own.deviceDriver
-        machine.memoryMiBPerDevice = own.memoryMiBPerDevice
-        machine.architecture = own.architecture
-        machine.monthlyInterruptionPercent = own.monthlyInterruptionPercent ?? machine.monthlyInterruptionPercent
-        return machine
+        settings.machineTypes.first { $0.name == name }.map(MachineType.init) ?? settings.catalog[name]
     }
 
     private func offerings(of machine: MachineType, _ settings: PoolSettings) -> [NodeOffering] {
@@ -109,14 +123,22 @@ public struct NodePoolBuilder: Sendable {
                 let own = settings.prices.last {
                     $0.instanceType == machine.name && $0.capacityType == capacityType && $0.zone ?? zone == zone
                 }
-                guard let price = own?.microUSDPerHour ?? machine.prices[capacityType] else { return nil }
+                let key = OfferingKey(instanceType: machine.name, zone: zone, capacityType: capacityType)
+                let reservations = settings.reservations(of: key)
+                if capacityType == .reserved, reservations.isEmpty, !settings.reservations.isEmpty { return nil }
+                // A reservation is paid for whether it is used or not, so using it costs nothing more.
+                guard let price = own?.microUSDPerHour ?? (reservations.isEmpty ? machine.prices[capacityType] : 0)
+                else { return nil }
                 var offering = NodeOffering(
-                    pool: settings.name,
-                    key: OfferingKey(instanceType: machine.name, zone: zone, capacityType: capacityType),
-                    pricePerHourMicroUSD: price,
+                    pool: settings.name, key: key, pricePerHourMicroUSD: price,
                     interruptionsPerHour: capacityType == .spot ? machine.interruptionsPerHour : 0,
-                    template: self.template(machine, zone: zone, capacityType, settings))
+                    template: self.template(machine, key, settings))
                 offering.capacity = machine.capacity
+                offering.isPriceEstimated = own == nil && capacityType == .spot && machine.isSpotPriceEstimated
+                let counts = reservations.compactMap(\.count)
+                if !counts.isEmpty, counts.count == reservations.count { offering.reservedCount = counts.reduce(0, +) }
+                offering.endSeconds = reservations.compactMap(\.blockEndSeconds).min()?
+                    .subtractingSaturated(CapacityReservation.blockLeadSeconds)
                 return offering
             }
         }

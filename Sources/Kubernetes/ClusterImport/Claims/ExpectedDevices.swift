@@ -93,5 +93,6 @@ private struct GPUModel {
         ("GB200", "Blackwell", "10.0.0"), ("B200", "Blackwell", "10.0.0"), ("GH200", "Hopper", "9.0.0"),
         ("H", "Hopper", "9.0.0"), ("A100", "Ampere", "8.0.0"), ("A30", "Ampere", "8.0.0"), ("A", "Ampere", "8.6.0"),
         ("L", "Ada Lovelace", "8.9.0"), ("T4", "Turing", "7.5.0"), ("V100", "Volta", "7.0.0"),
+        ("RTX", "Blackwell", "12.0.0"),
     ]
 }

@@ -55,7 +55,9 @@ enum DeviceMemoryTable {
         ("p5e", "NVIDIA-H200"), ("p5", "NVIDIA-H100-80GB-HBM3"), ("p4de", "NVIDIA-A100-SXM4-80GB"),
         ("p4d", "NVIDIA-A100-SXM4-40GB"), ("p3dn", "Tesla-V100-SXM2-32GB"), ("p3", "Tesla-V100-SXM2-16GB"),
         ("g4dn", "Tesla-T4"), ("g5g", "NVIDIA-T4G"), ("g5", "NVIDIA-A10G"), ("g6e", "NVIDIA-L40S"),
-        ("gr6", "NVIDIA-L4"), ("g6", "NVIDIA-L4"),
+        ("gr6", "NVIDIA-L4"), ("g6", "NVIDIA-L4"), ("g7e", Self.rtxPro6000), ("g4-", Self.rtxPro6000),
+        ("a4x-max", "NVIDIA-GB300"), ("a4x-", "NVIDIA-GB200"),
+        ("Standard_ND128isr_GB300", "NVIDIA-GB300"), ("Standard_ND128isr_NDR_GB200", "NVIDIA-GB200"),
         ("a4-", "NVIDIA-B200"), ("a3-ultragpu", "NVIDIA-H200"), ("a3-", "NVIDIA-H100-80GB-HBM3"),
         ("a2-ultragpu", "NVIDIA-A100-SXM4-80GB"), ("a2-", "NVIDIA-A100-SXM4-40GB"), ("g2-", "NVIDIA-L4"),
         ("Standard_ND96isr_H200", "NVIDIA-H200"), ("Standard_ND96isr_H100", "NVIDIA-H100-80GB-HBM3"),
@@ -64,6 +66,8 @@ enum DeviceMemoryTable {
         ("Standard_NC64as_T4", "Tesla-T4"), ("Standard_NC24ads_A100", "NVIDIA-A100-80GB-PCIe"),
         ("Standard_NC48ads_A100", "NVIDIA-A100-80GB-PCIe"), ("Standard_NC96ads_A100", "NVIDIA-A100-80GB-PCIe"),
     ]
+
+    private static let rtxPro6000 = "NVIDIA-RTX-PRO-6000-Blackwell-Server-Edition"
 
     static func product(instanceType: String) -> String? {
         self.instanceTypes.first { instanceType.hasPrefix($0.prefix) }?.product

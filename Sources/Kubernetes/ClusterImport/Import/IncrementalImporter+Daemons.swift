@@ -28,14 +28,20 @@ extension IncrementalImporter {
                 self.gpuFeatureNodeCount > 0 || names.contains { $0.contains(Self.gpuFeatureAgent) }
         }
         surroundings.daemons.sort { $0.key < $1.key }
-        surroundings.claimableDevices = self.claimableDevicesByMachine()
+        surroundings.claimableDevices = self.claimableDevicesByMachine(beside: names)
         return surroundings
     }
 
     /// The DRA devices predicted for each machine type that a pool may buy, by pool and machine type.
-    private func claimableDevicesByMachine() -> [String: [String: DeviceInventory]] {
+    ///
+    /// - Parameter daemons: The names of the DaemonSets and their containers.
+    private func claimableDevicesByMachine(beside daemons: [String]) -> [String: [String: DeviceInventory]] {
         guard !self.configuration.pools.isEmpty, self.devices.revision > 0 else { return [:] }
-        let served = Set(self.objects.nodeStates.flatMap(\.allocatable.entries).filter { $0.amount > 0 }.map(\.name))
+        var served = Set(self.objects.nodeStates.flatMap(\.allocatable.entries).filter { $0.amount > 0 }.map(\.name))
+        // In a cluster without GPU nodes, only the DaemonSet shows that a device plugin will run.
+        if daemons.contains(where: { $0.contains("nvidia") && $0.contains("device-plugin") }) {
+            served.insert(.nvidiaGPU)
+        }
         var found: [String: [String: DeviceInventory]] = [:]
         for pool in self.configuration.pools {
             for name in pool.instanceTypes {

@@ -31,6 +31,8 @@ public struct InputDoubt: Hashable, Sendable {
         case unplannedPods = "UnplannedPods"
         /// Nodes are bought from pools that Berth derived from the cluster's objects.
         case foundPools = "FoundPools"
+        /// Nodes would be bought without any limit in dollars.
+        case noSpendLimit = "NoSpendLimit"
     }
 
     public let code: Code

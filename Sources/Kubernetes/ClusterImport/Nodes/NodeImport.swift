@@ -86,7 +86,7 @@ struct NodeImport {
     /// comes first, as in kube-scheduler, because the first taint that a pod does not tolerate is reported as the
     /// reason.
     static func taints(of node: Node) -> [Taint] {
-        var taints = node.taints.map(Taint.init)
+        var taints = node.taints.map(Taint.init).map(\.renamed)
         if node.hasErrors { taints.append(Self.unreadable) }
         if node.metadata.isTerminating { taints.append(.beingDeleted) }
         if node.isUnschedulable {
@@ -108,5 +108,12 @@ extension ResourceAmounts {
                 .error("status.allocatable[\(name)]", found: quantity.text, expected: "0 or more; 0 is used"))
         }
         self.init(offered: quantities)
+    }
+}
+
+extension Taint {
+    /// The taint with today's key, if an earlier release wrote it.
+    fileprivate var renamed: Taint {
+        Self.renamedKeys[self.key].map { Taint(key: $0, value: self.value, effect: self.effect) } ?? self
     }
 }

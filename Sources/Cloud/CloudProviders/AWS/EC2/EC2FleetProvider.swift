@@ -11,6 +11,7 @@ public struct EC2FleetProvider: NodePoolProvider {
         public var launchTemplateID: String
         /// The subnet ID for each zone.
         public var subnets: [String: String]
+        package var reservations: [CapacityReservation] = []
 
         public init(launchTemplateID: String, subnets: [String: String]) {
             self.launchTemplateID = launchTemplateID
@@ -84,21 +85,34 @@ public struct EC2FleetProvider: NodePoolProvider {
         try request.validate()
         let count = String(request.count)
         let isSpot = request.offering.capacityType == .spot
+        let reservation = template.reservations.first {
+            request.offering == OfferingKey(instanceType: $0.instanceType, zone: $0.zone, capacityType: .reserved)
+        }
+        let isBlock = reservation?.blockEndSeconds != nil
         let options = isSpot ? "SpotOptions" : "OnDemandOptions"
         var parameters: [(key: String, value: String)] = [
             ("Type", "instant"), ("ClientToken", request.clientToken),
-            ("LaunchTemplateConfigs.1.LaunchTemplateSpecification.LaunchTemplateId", template.launchTemplateID),
+            (
+                "LaunchTemplateConfigs.1.LaunchTemplateSpecification.LaunchTemplateId",
+                reservation?.launchTemplateID ?? template.launchTemplateID
+            ),
             ("LaunchTemplateConfigs.1.LaunchTemplateSpecification.Version", "$Default"),
             ("LaunchTemplateConfigs.1.Overrides.1.InstanceType", request.offering.instanceType),
             ("LaunchTemplateConfigs.1.Overrides.1.SubnetId", subnet),
             ("TargetCapacitySpecification.TotalTargetCapacity", count),
-            ("TargetCapacitySpecification.DefaultTargetCapacityType", isSpot ? "spot" : "on-demand"),
+            (
+                "TargetCapacitySpecification.DefaultTargetCapacityType",
+                isSpot ? "spot" : isBlock ? "capacity-block" : "on-demand"
+            ),
             ("\(options).AllocationStrategy", isSpot ? "capacity-optimized" : "lowest-price"),
             ("\(options).SingleInstanceType", "true"), ("\(options).SingleAvailabilityZone", "true"),
             ("\(options).MinTargetCapacity", String(request.minCount)),
             ("TagSpecification.1.ResourceType", "instance"),
         ]
-        if request.offering.capacityType == .reserved {
+        if isBlock {
+            // EC2 refuses these options for a Capacity Block. `grow` undoes a launch with too few machines.
+            parameters.removeAll { $0.key.hasPrefix(options) }
+        } else if request.offering.capacityType == .reserved {
             // Open capacity reservations of the account are used first. Machines beyond them would be bought on demand.
             parameters.append(
                 ("\(options).CapacityReservationOptions.UsageStrategy", "use-capacity-reservations-first"))

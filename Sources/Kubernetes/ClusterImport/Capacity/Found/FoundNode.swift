@@ -9,6 +9,8 @@ struct FoundNode {
     let instanceType: String?
     let zone: String?
     let capacityType: CapacityType
+    /// Whether the node is of a GKE node pool with queued provisioning.
+    let isQueued: Bool
     /// Nil for a node without accelerators.
     let machine: PoolSettings.MachineSetting?
     private let amounts: JSONValue?
@@ -32,7 +34,11 @@ struct FoundNode {
             return Taint(key: key, value: taint["value"]?.string ?? "", effect: effect)
         }.filter { !$0.isCondition && $0 != .queued }
         self.zone = labels["topology.kubernetes.io/zone"]
-        self.capacityType = Self.isSpot(labels) ? .spot : .onDemand
+        let isReserved = labels["cloud.google.com/reservation-name"] != nil
+        self.capacityType = Self.isSpot(labels) ? .spot : isReserved ? .reserved : .onDemand
+        self.isQueued =
+            labels[ProvisionedNode.label] != nil || labels[Taint.queued.key] == "true"
+            || taints.contains { $0["key"]?.string == Taint.queued.key }
         let status = object.value["status"]
         let amounts = status?["capacity"] ?? status?["allocatable"]
         self.amounts = amounts

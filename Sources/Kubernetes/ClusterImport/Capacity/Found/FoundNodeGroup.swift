@@ -35,28 +35,53 @@ struct FoundNodeGroup {
         "cloud.google.com/gke-accelerator", "cloud.google.com/gke-tpu-accelerator", "cloud.google.com/gke-tpu-topology",
         "cloud.google.com/gke-spot", "cloud.google.com/gke-flex-start", "cloud.google.com/gke-queued",
         "cloud.google.com/gke-preemptible", "kubernetes.azure.com/scalesetpriority", "kubernetes.azure.com/accelerator",
+        "cloud.google.com/reservation-name", "cloud.google.com/reservation-project",
+        "cloud.google.com/reservation-affinity", "cloud.google.com/placement-policy-name",
     ]
 
-    /// - Parameter known: The names of the Karpenter NodePools in the input. Their nodes are skipped, because those
-    ///   pools are derived from the NodePool objects.
-    static func pools(of nodes: [FoundNode], besides known: Set<String>) -> [FoundPool] {
+    /// - Parameters:
+    ///   - known: The names of the Karpenter NodePools in the input. Their nodes are skipped, because those pools are
+    ///     derived from the NodePool objects.
+    ///   - knowsNodePools: Whether the input would have the NodePool of a node if it could be read.
+    static func pools(in cluster: FoundObjects, besides known: Set<String>, knowsNodePools: Bool) -> [FoundPool] {
         Platform.allCases.flatMap { platform in
-            let own = nodes.filter { $0.machine != nil && $0.labels[platform.label] != nil }
+            let own = cluster.nodes.filter { $0.machine != nil && $0.labels[platform.label] != nil }
             let groups = Dictionary(grouping: own) { $0.labels[platform.label] ?? "" }
-            return groups.sorted { $0.key < $1.key }.compactMap { name, nodes in
-                platform == .karpenter && known.contains(name) ? nil : Self.pool(name, nodes, platform)
+            return groups.sorted { $0.key < $1.key }.compactMap { name, nodes -> FoundPool? in
+                guard platform != .karpenter || !known.contains(name),
+                    var pool = Self.pool(name, nodes, platform, cluster.catalog)
+                else { return nil }
+                guard platform == .karpenter else { return pool }
+                if knowsNodePools {
+                    // The pool remains, so that Berth can scale down the nodes that it bought.
+                    pool.closure = "the NodePool does not exist or cannot be read, so its rules are unknown"
+                    (pool.settings.maxNodes, pool.mostNodes) = (0, 0)
+                } else {
+                    pool.notes.append(
+                        "NodePool \(name) is not in the input, so its limits and requirements are unknown")
+                }
+                return pool
             }
         }
     }
 
-    private static func pool(_ name: String, _ nodes: [FoundNode], _ platform: Platform) -> FoundPool? {
+    private static func pool(
+        _ name: String, _ nodes: [FoundNode], _ platform: Platform, _ catalog: InstanceCatalog
+    ) -> FoundPool? {
         let types = Set(nodes.compactMap(\.instanceType)).sorted()
         let zones = Set(nodes.compactMap(\.zone)).sorted()
         guard let first = nodes.first, !types.isEmpty, !zones.isEmpty else { return nil }
         var settings = PoolSettings(name: name, instanceTypes: types, zones: zones)
         settings.capacityTypes = Set(nodes.map(\.capacityType)).sorted()
-        settings.machineTypes = types.filter { InstanceCatalog.machines[$0] == nil }.compactMap { type in
+        settings.machineTypes = types.filter { catalog[$0] == nil }.compactMap { type in
             nodes.lazy.compactMap(\.machine).first { $0.name == type }
+        }
+        let reserved = nodes.filter { $0.capacityType == .reserved }
+        for type in types {
+            settings.reservations += zones.filter { zone in
+                reserved.contains { $0.zone == zone && $0.instanceType == type }
+            }
+            .map { CapacityReservation(instanceType: type, zone: $0) }
         }
         settings.taints = first.taints.filter { taint in nodes.allSatisfy { $0.taints.contains(taint) } }
         for (key, value) in first.labels where key == platform.label || Self.isSelected(key) {
@@ -94,10 +119,8 @@ struct FoundNodeGroup {
         case .eks: return nil
         case .aks: requests = .init(provisioningClass: .atomic, namespace: "berth-system")
         case .gke:
-            let isQueued = nodes.contains {
-                $0.labels[ProvisionedNode.label] != nil || $0.labels["cloud.google.com/gke-flex-start"] == "true"
-            }
-            guard isQueued else { return nil }
+            // GKE refuses the queued class for a node pool that has flex-start alone.
+            guard nodes.contains(where: \.isQueued) else { return nil }
             requests = .init(provisioningClass: .queued, namespace: "berth-system")
         }
         guard Set(nodes.map(\.capacityType)).count == 1 else { return nil }

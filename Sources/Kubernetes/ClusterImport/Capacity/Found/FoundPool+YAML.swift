@@ -6,7 +6,17 @@ extension FoundPool {
     public static func yaml(_ pools: [FoundPool]) -> String {
         let head = "apiVersion: \(BerthConfiguration.apiVersion)\nkind: \(BerthConfiguration.kind)\n"
         guard !pools.isEmpty else { return head + "# No pool with accelerators was found.\npools: []\n" }
-        return head + "pools:\n" + pools.map(\.yaml).joined()
+        return head + "capacity:\n  # Berth buys nothing above this total price. Set your own.\n"
+            + "  maxUSDPerHour: \(Self.suggestedUSDPerHour(pools))\npools:\n" + pools.map(\.yaml).joined()
+    }
+
+    /// Enough for eight of the most expensive machine.
+    private static func suggestedUSDPerHour(_ pools: [FoundPool]) -> Int64 {
+        let prices = pools.map(\.settings).flatMap { settings in
+            settings.prices.map(\.microUSDPerHour)
+                + settings.instanceTypes.compactMap { settings.catalog[$0]?.prices[.onDemand] }
+        }
+        return (prices.max() ?? 0) * 8 / 1_000_000 + 1
     }
 
     private var yaml: String {
@@ -25,6 +35,7 @@ extension FoundPool {
         if settings.priority != 0 { lines.append("  priority: \(settings.priority)") }
         if !settings.labels.isEmpty { lines.append("  labels: \(YAMLScalar.map(settings.labels))") }
         if !settings.taints.isEmpty { lines.append("  taints: \(YAMLScalar.list(settings.taints))") }
+        lines += settings.disruptionYAML + settings.nodeYAML
         if !settings.machineTypes.isEmpty { lines.append("  machineTypes:") }
         for machine in settings.machineTypes {
             var parts = [
@@ -48,6 +59,53 @@ extension FoundPool {
     }
 }
 
+extension PoolSettings {
+    fileprivate var disruptionYAML: [String] {
+        var lines = self.consolidation == .whenEmpty ? ["  consolidation: whenEmpty"] : []
+        if self.consolidateAfterSeconds > 0 {
+            lines.append("  consolidateAfterSeconds: \(self.consolidateAfterSeconds)")
+        }
+        func time(_ minute: Int) -> YAMLScalar {
+            YAMLScalar(
+                [minute % 1440 / 60, minute % 60].map { ($0 < 10 ? "0" : "") + String($0) }.joined(separator: ":"))
+        }
+        return lines
+            + YAMLScalar.entries("  disruptionBudgets", self.disruptionBudgets) { budget in
+                let nodes =
+                    switch budget.limit {
+                    case .count(let count): "nodes: \(count)"
+                    case .percent(let percent): "nodes: \(percent)%"
+                    }
+                guard let window = budget.window else { return [nodes] }
+                let days = WeeklyWindow.Day.allCases.filter(window.days.contains).map(\.rawValue)
+                return [
+                    nodes, "days: \(YAMLScalar.list(days))", "from: \(time(window.startMinute))",
+                    "until: \(time(window.startMinute + window.minuteCount))",
+                ]
+            }
+    }
+
+    fileprivate var nodeYAML: [String] {
+        let amounts = [("allocatable", self.allocatable), ("reserved", self.reserved)].filter { !$0.1.isEmpty }
+        let overlays = YAMLScalar.entries("  overlays", self.overlays) { overlay in
+            [
+                overlay.instanceTypes.isEmpty ? nil : "instanceTypes: \(YAMLScalar.list(overlay.instanceTypes))",
+                overlay.zones.isEmpty ? nil : "zones: \(YAMLScalar.list(overlay.zones))",
+                overlay.labels.isEmpty ? nil : "labels: \(YAMLScalar.map(overlay.labels))",
+                overlay.allocatable.isEmpty ? nil : "allocatable: \(YAMLScalar.map(overlay.allocatable))",
+            ]
+        }
+        let reservations = YAMLScalar.entries("  reservations", self.reservations) { reservation in
+            [
+                "instanceType: \(YAMLScalar(reservation.instanceType))", "zone: \(YAMLScalar(reservation.zone))",
+                reservation.id.map { "id: \(YAMLScalar($0))" },
+                reservation.blockEndSeconds.map { "blockEnd: \(YAMLScalar(UTCCalendar.text(secondsSince1970: $0)))" },
+            ]
+        }
+        return amounts.map { "  \($0): \(YAMLScalar.map($1))" } + overlays + reservations
+    }
+}
+
 extension ProviderSetting {
     /// The YAML lines of this provider's settings. Empty for providers that a `FoundPool` never uses.
     fileprivate var yaml: [String] {
@@ -60,6 +118,15 @@ extension ProviderSetting {
                     + "name: \(YAMLScalar(nodeClass.name))}",
             ]
             if let pool = claims.nodePool { lines.append("      nodePool: \(YAMLScalar(pool))") }
+            if claims.checksNodePoolLimits { lines.append("      checksNodePoolLimits: true") }
+            lines.append("      expireAfter: \(YAMLScalar(claims.expireAfter))")
+            lines.append("      terminationGracePeriod: \(YAMLScalar(claims.terminationGracePeriod))")
+            lines += YAMLScalar.entries("      requirements", claims.requirements) {
+                [
+                    "key: \(YAMLScalar($0.key))", "operator: \(YAMLScalar($0.operation))",
+                    "values: \(YAMLScalar.list($0.values))",
+                ]
+            }
             if !claims.startupTaints.isEmpty {
                 lines.append("      startupTaints: \(YAMLScalar.list(claims.startupTaints))")
             }
@@ -103,6 +170,23 @@ private struct YAMLScalar: CustomStringConvertible {
     static func map(_ texts: [String: String]) -> String {
         let members = texts.sorted { $0.key < $1.key }.map { "\(YAMLScalar($0.key)): \(YAMLScalar($0.value))" }
         return "{" + members.joined(separator: ", ") + "}"
+    }
+
+    static func map(_ amounts: ResourceAmounts) -> String {
+        let texts = amounts.entries.map { entry in
+            let isMiB = entry.amount % (1 << 20) == 0
+            let text = entry.name == .cpu ? "\(entry.amount)m" : isMiB ? "\(entry.amount >> 20)Mi" : "\(entry.amount)"
+            return (entry.name.rawValue, text)
+        }
+        return Self.map(Dictionary(texts) { $1 })
+    }
+
+    /// A key, with its indentation, and one line for each value; nothing if there are no values.
+    static func entries<Value>(_ key: String, _ values: [Value], fields: (Value) -> [String?]) -> [String] {
+        let lines = values.map {
+            "\(key.prefix { $0 == " " })- {\(fields($0).compactMap(\.self).joined(separator: ", "))}"
+        }
+        return lines.isEmpty ? [] : ["\(key):"] + lines
     }
 
     static func list(_ taints: [Taint]) -> String {

@@ -1,5 +1,5 @@
 public import KubernetesAPI
-import SchedulingModel
+package import SchedulingModel
 
 /// A pool that Berth derived from the cluster's own objects, without settings in `berth.yaml`.
 public struct FoundPool: Hashable, Sendable {
@@ -29,13 +29,19 @@ public struct FoundPool: Hashable, Sendable {
     ///   - isRepeated: True if the caller repeats this search and buys nodes in between. Machine types that currently
     ///     exceed a pool's limits are then kept, because nodes of these types may be starting.
     public static func all(in objects: [ManifestObject], isRepeated: Bool = false) -> [FoundPool] {
-        let nodes = objects.filter { $0.kind == "Node" && $0.apiVersion == "v1" }.map(FoundNode.init)
-        let karpenter = objects.filter { $0.kind == "NodePool" && Self.isSource($0) }
-        let groups = objects.filter { $0.kind != "NodePool" && Self.isSource($0) }
-        var pools = karpenter.flatMap { KarpenterNodePool($0, keepsTypes: isRepeated).pools(besides: nodes) }
-        pools += groups.compactMap { ClusterAPIGroup.pool($0, besides: nodes) }
+        Self.all(in: objects, BerthConfiguration(), isRepeated: isRepeated)
+    }
+
+    /// - Parameter configuration: Its catalogue takes precedence over the built-in one.
+    package static func all(
+        in objects: [ManifestObject], _ configuration: BerthConfiguration, isRepeated: Bool = false
+    ) -> [FoundPool] {
+        let cluster = FoundObjects(objects, catalog: configuration.catalog)
+        let karpenter = objects.filter(Self.isNodePool)
+        var pools = karpenter.flatMap { KarpenterNodePool($0, in: cluster, keepsTypes: isRepeated).pools }
+        pools += objects.filter(Self.isSource).compactMap { ClusterAPIGroup.pool($0, besides: cluster.nodes) }
         let known = Set(karpenter.map(\.key.name))
-        pools += FoundNodeGroup.pools(of: nodes, besides: known)
+        pools += FoundNodeGroup.pools(in: cluster, besides: known, knowsNodePools: isRepeated || !known.isEmpty)
         pools.sort { ($0.settings.name, $0.source) < ($1.settings.name, $1.source) }
         var names: Set<String> = []
         for index in pools.indices {
@@ -45,14 +51,27 @@ public struct FoundPool: Hashable, Sendable {
                 pools[index].settings.name = "\(name.prefix(60))-\(number)"
                 number += 1
             }
+            pools[index].settings.catalog = configuration.catalog
             pools[index].completePrices()
         }
         return pools
     }
 
+    /// The NodePools that seem to be for accelerators but cannot be bought from, each with its reason, as sorted text.
+    package static func omissions(in objects: [ManifestObject], _ configuration: BerthConfiguration) -> [String] {
+        let karpenter = objects.filter(Self.isNodePool)
+        guard !karpenter.isEmpty else { return [] }
+        let cluster = FoundObjects(objects, catalog: configuration.catalog)
+        return karpenter.compactMap { KarpenterNodePool($0, in: cluster, keepsTypes: true).omission }.sorted()
+    }
+
+    private static func isNodePool(_ object: ManifestObject) -> Bool {
+        object.kind == "NodePool" && object.group == "karpenter.sh"
+    }
+
     /// Whether the object is only needed for finding pools.
     public static func isSource(_ object: ManifestObject) -> Bool {
-        object.kind == "NodePool" && object.group == "karpenter.sh"
+        Self.isNodePool(object) || FoundObjects.isNodeClass(object) || FoundObjects.isOverlay(object)
             || ["MachineDeployment", "MachinePool"].contains(object.kind) && object.group == "cluster.x-k8s.io"
     }
 
@@ -83,16 +102,27 @@ public struct FoundPool: Hashable, Sendable {
         return InputDoubt(.foundPools, Set(closed).sorted().joined(separator: "; "))
     }
 
+    /// Names the NodePools that were left out; nil if there are none, or if every pending pod gets a node.
+    package static func doubt(omitting omissions: [String], _ plan: Plan, _ purchases: PurchasePlan?) -> InputDoubt? {
+        guard !omissions.isEmpty, !(purchases?.unserved.isEmpty ?? plan.pending.isEmpty) else { return nil }
+        return InputDoubt(
+            .foundPools,
+            "nothing is bought from \(omissions.joined(separator: "; ")); describe such a pool in berth.yaml")
+    }
+
     /// For each offering without a known price, adds a deliberately high estimate and a note.
     private mutating func completePrices() {
         for type in self.settings.instanceTypes {
-            let known = InstanceCatalog.machines[type]
-            if let date = known?.cloud?.priceDate, known?.prices.isEmpty == false { self.priceDate = date }
+            let known = self.settings.catalog[type]
+            if let date = known?.priceDate, known?.prices.isEmpty == false { self.priceDate = date }
             let devices = Int64(max(1, self.settings.machine(type)?.deviceCount ?? 1))
             let assumed = known?.prices[.onDemand] ?? Self.dearestPerDevice * devices
             for capacityType in self.settings.capacityTypes where known?.prices[capacityType] == nil {
+                guard capacityType != .reserved || self.settings.reservations.isEmpty else { continue }
+                // Published savings are far above a tenth. Without any saving, spot would never be chosen.
+                let price = capacityType == .spot ? assumed / 10 * 9 : assumed
                 self.settings.prices.append(
-                    .init(instanceType: type, capacityType: capacityType, microUSDPerHour: assumed))
+                    .init(instanceType: type, capacityType: capacityType, microUSDPerHour: price))
                 self.notes.append("the price of \(type) \(capacityType.rawValue) is unknown, so an estimate is used")
             }
         }
@@ -133,6 +163,7 @@ extension FoundPool {
         let types = old.instanceTypes.filter { !pool.settings.instanceTypes.contains($0) }
         pool.settings.instanceTypes = (pool.settings.instanceTypes + types).sorted()
         pool.settings.machineTypes += old.machineTypes.filter { types.contains($0.name) }
+        pool.settings.reservations += old.reservations.filter { !pool.settings.reservations.contains($0) }
         pool.settings.prices += old.prices.filter { types.contains($0.instanceType) }
         return pool
     }

@@ -10,9 +10,13 @@ struct KarpenterNodePool {
     private let closure: String?
     /// Whether to keep machine types that currently exceed the limits, because nodes of these types may be starting.
     private let keepsTypes: Bool
+    private let requirements: [MachineRequirement]
+    private let cluster: FoundObjects
 
-    init(_ object: ManifestObject, keepsTypes: Bool) {
+    init(_ object: ManifestObject, in cluster: FoundObjects, keepsTypes: Bool) {
         self.keepsTypes = keepsTypes
+        self.cluster = cluster
+        self.requirements = MachineRequirement.all(in: object.value["spec"]?["template"]?["spec"]?["requirements"])
         self.name = object.key.name
         self.spec = object.value["spec"]
         self.used = object.value["status"]?["resources"]
@@ -32,9 +36,9 @@ struct KarpenterNodePool {
 
     /// One pool for each combination of values that the NodePool allows for user-defined labels. Empty if no machine
     /// type has accelerators.
-    func pools(besides nodes: [FoundNode]) -> [FoundPool] {
-        guard let pool = self.pool(besides: nodes) else { return [] }
-        let choices = Self.requirements(of: self.spec).filter { $0.isOwnLabel && $0.operation == "In" }
+    var pools: [FoundPool] {
+        guard let pool = self.pool else { return [] }
+        let choices = self.requirements.filter { $0.isOwnLabel && $0.operation == "In" }
         return choices.reduce([pool]) { pools, choice in
             choice.values.prefix(Self.mostValues).enumerated().flatMap { index, value in
                 pools.map { pool in
@@ -53,92 +57,172 @@ struct KarpenterNodePool {
     /// The maximum number of values of one label for which separate pools are made.
     private static let mostValues = 8
 
-    private static func requirements(of spec: JSONValue?) -> [MachineRequirement] {
-        spec?["template"]?["spec"]?["requirements"].map { $0.elements.compactMap(MachineRequirement.init) } ?? []
+    /// Why the NodePool cannot be bought from although it seems to be for accelerators; nil if it can, or is not.
+    var omission: String? {
+        guard let claims = self.claims else { return nil }
+        let machines = self.machines(claims)
+        guard machines.allowed.isEmpty else {
+            return self.zones(claims).isEmpty ? "NodePool \(self.name): no zone that it allows is known" : nil
+        }
+        if !machines.doubts.isEmpty { return "NodePool \(self.name): \(Self.text(of: machines.doubts))" }
+        let limits = self.spec?["limits"].flatMap { $0.isObject ? $0.members.map { key, _ in key } : nil } ?? []
+        let names = limits + Self.taints(self.spec?["template"]?["spec"]?["taints"]).map(\.key)
+        guard
+            self.requirements.contains(where: \.suggestsAccelerators)
+                || names.contains(where: { ResourceName($0).isAccelerator })
+                || NodePoolMachines.clouds[claims.nodeClass.group] == nil && self.members.isEmpty
+        else { return nil }
+        return
+            "NodePool \(self.name): neither the catalogue nor a node shows a machine type with accelerators that it allows"
     }
 
-    /// Nil if no machine type of the NodePool has accelerators.
-    private func pool(besides nodes: [FoundNode]) -> FoundPool? {
-        let template = self.spec?["template"]
-        let reference = template?["spec"]?["nodeClassRef"]
+    private static func text(of doubts: Set<String>) -> String {
+        "requirements on \(doubts.sorted().joined(separator: ", ")) cannot be evaluated for types without a node"
+    }
+
+    private var members: [FoundNode] { self.cluster.nodes.filter { $0.labels["karpenter.sh/nodepool"] == self.name } }
+
+    /// The NodeClaims name the NodePool. Their nodes then have the NodePool's label, which pods may select, and count
+    /// towards the NodePool's limits.
+    private var claims: ProviderSetting.NodeClaims? {
+        let template = self.spec?["template"]?["spec"]
+        let reference = template?["nodeClassRef"]
         guard let group = reference?["group"]?.string, let kind = reference?["kind"]?.string,
             let className = reference?["name"]?.string
         else { return nil }
-        let nodeClass = ProviderSetting.NodeClaims.NodeClass(group: group, kind: kind, name: className)
-        let cloud: MachineType.Cloud? =
-            switch group {
-            case "karpenter.k8s.aws", "eks.amazonaws.com": .aws
-            case "karpenter.azure.com": .azure
-            default: nil
-            }
-        var requirements = Self.requirements(of: self.spec).filter { !$0.isOwnLabel }
-        let zones = Self.take("topology.kubernetes.io/zone", from: &requirements)
-        let capacityTypes = Self.take("karpenter.sh/capacity-type", from: &requirements)
-        var machines = InstanceCatalog.machines.values.filter { machine in
-            machine.cloud == cloud && requirements.allSatisfy { $0.admits(machine) ?? true }
+        var claims = ProviderSetting.NodeClaims(
+            nodeClass: .init(group: group, kind: kind, name: className), nodePool: self.name)
+        claims.startupTaints = Self.taints(template?["startupTaints"])
+        claims.checksNodePoolLimits = true
+        // Each claim has its own requirements on the type, the zone and the capacity type.
+        claims.requirements = self.requirements.filter {
+            !$0.isOwnLabel && !["node.kubernetes.io/instance-type", Key.zone, Key.capacityType].contains($0.key)
         }
-        // Berth already counts the nodes that it bought against the pool's limits, so only other nodes are subtracted.
-        let (most, limits) = self.limit(&machines, counting: nodes)
-        guard cloud != nil, !machines.isEmpty else { return nil }
+        // The defaults are Karpenter's.
+        claims.expireAfter = template?["expireAfter"]?.string ?? (group == "eks.amazonaws.com" ? "336h" : "720h")
+        claims.terminationGracePeriod = template?["terminationGracePeriod"]?.string ?? "Never"
+        return claims
+    }
 
-        let known = Set(nodes.compactMap(\.zone)).sorted()
-        var settings = PoolSettings(
-            name: self.name, instanceTypes: machines.map(\.name).sorted(),
-            zones: known.filter { zones($0) } + Self.named(zones).filter { !known.contains($0) && zones($0) })
-        settings.capacityTypes = [.spot, .onDemand, .reserved].filter { type in
-            capacityTypes.isOpen ? type != .reserved : capacityTypes(type.rawValue)
-        }
+    /// Nil if no machine type of the NodePool has accelerators.
+    private var pool: FoundPool? {
+        guard let claims = self.claims else { return nil }
+        let found = self.machines(claims)
+        var machines = found.allowed
+        // Berth already counts the nodes that it bought against the pool's limits, so only other nodes are subtracted.
+        let (most, limits) = self.limit(&machines, counting: self.cluster.nodes)
+        // Without a pool, the nodes that Berth bought before the requirements changed would never be scaled down.
+        let bought = self.members.filter { $0.labels[NodePool.label] != nil }.compactMap(\.instanceType)
+        let types = found.allowed.isEmpty ? Set(bought).sorted() : machines.map(\.name)
+        guard !types.isEmpty else { return nil }
+
+        let zones = self.zones(claims)
+        var settings = PoolSettings(name: self.name, instanceTypes: types, zones: zones.map(\.name))
+        settings.catalog = self.cluster.catalog
+        settings.machineTypes = found.learned.filter { types.contains($0.name) }
         settings.maxNodes = min(settings.maxNodes, most)
         settings.limits = limits
         let (weight, allowed) = (self.spec?["weight"]?.integer ?? 0, PoolSettings.priorities)
         settings.priority = Int(min(max(weight, allowed.lowerBound), allowed.upperBound))
+        let template = self.spec?["template"]
         if let labels = template?["metadata"]?["labels"], labels.isObject {
             for (key, value) in labels.members { settings.labels[key] = value.string ?? "" }
         }
         settings.taints = Self.taints(template?["spec"]?["taints"])
-        // The NodeClaims name the NodePool. Their nodes then have the NodePool's label, which pods may select, and
-        // count towards the NodePool's limits.
-        var claims = ProviderSetting.NodeClaims(nodeClass: nodeClass, nodePool: self.name)
-        claims.startupTaints = Self.taints(template?["spec"]?["startupTaints"])
         settings.provider = .nodeClaims(claims)
+        let nodeClass = self.cluster.nodeClass(claims.nodeClass)
+        self.chooseCapacityTypes(of: &settings, nodeClass)
+        nodeClass?.describeNodes(of: &settings)
+        settings.overlays +=
+            Self.overlays(forIDsOf: zones) + self.cluster.overlays(for: machines, claims, settings.labels)
+
         var pool = FoundPool(settings, source: "NodePool \(self.name)")
+        NodePoolDisruption.apply(self.spec?["disruption"], to: &pool)
         pool.closure = self.closure ?? (most == 0 ? "its limits are reached" : nil)
-        if pool.closure != nil { pool.settings.maxNodes = 0 }
-        let open = requirements.filter { requirement in machines.contains { requirement.admits($0) == nil } }
-        if !open.isEmpty {
-            pool.notes.append(
-                "requirements on \(open.map(\.key).joined(separator: ", ")) are not evaluated: check instanceTypes")
+        if settings.capacityTypes.isEmpty {
+            // A pool needs a capacity type to be valid in `berth.yaml`.
+            pool.settings.capacityTypes = [.reserved]
+            pool.closure = "it allows only reserved capacity, and its node class has no active reservation"
         }
-        if settings.zones.isEmpty { pool.notes.append("no zone is known: list the pool's zones under zones") }
+        if found.allowed.isEmpty { pool.closure = "it allows no machine type with accelerators that Berth knows" }
+        if pool.closure != nil { pool.settings.maxNodes = 0 }
+        if !found.doubts.isEmpty { pool.notes.append("\(Self.text(of: found.doubts)), so these are not bought") }
+        if !found.unknown.isEmpty {
+            pool.notes.append("\(found.unknown.joined(separator: ", ")): not in the catalogue, so not bought")
+        }
+        if zones.isEmpty { pool.notes.append("no zone is known: list the pool's zones under zones") }
         return pool
     }
 
     // MARK: Requirements
 
-    /// The values that all requirements on one label allow.
-    private struct Choice {
-        let requirements: [MachineRequirement]
+    /// The labels that describe where and on which terms a machine runs, and not its type.
+    private enum Key {
+        static let zone = "topology.kubernetes.io/zone"
+        static let region = "topology.kubernetes.io/region"
+        static let zoneID = "topology.k8s.aws/zone-id"
+        static let capacityType = "karpenter.sh/capacity-type"
 
-        var isOpen: Bool { self.requirements.isEmpty }
+        static func isOfReservation(_ key: String) -> Bool {
+            key.hasSuffix("/capacity-reservation-id") || key.hasSuffix("/capacity-reservation-type")
+        }
+    }
 
-        func callAsFunction(_ value: String) -> Bool {
-            self.requirements.allSatisfy { requirement in
-                switch requirement.operation {
-                case "In": requirement.values.contains(value)
-                case "NotIn": !requirement.values.contains(value)
-                default: true
-                }
+    private func machines(_ claims: ProviderSetting.NodeClaims) -> NodePoolMachines {
+        let requirements = self.requirements.filter {
+            !$0.isOwnLabel && ![Key.zone, Key.region, Key.zoneID, Key.capacityType].contains($0.key)
+                && !Key.isOfReservation($0.key)
+        }
+        return NodePoolMachines(requirements, claims, members: self.members, catalog: self.cluster.catalog)
+    }
+
+    /// The zones that the NodePool certainly allows: those of its node class, or else those of all nodes and those that
+    /// it names.
+    private func zones(_ claims: ProviderSetting.NodeClaims) -> [(name: String, id: String?)] {
+        let subnets = self.cluster.nodeClass(claims.nodeClass)?.zones ?? []
+        var ids: [String: String] = [:]
+        for node in self.cluster.nodes { if let zone = node.zone, let id = node.labels[Key.zoneID] { ids[zone] = id } }
+        for subnet in subnets { ids[subnet.name] = subnet.id ?? ids[subnet.name] }
+        let known = Set(subnets.isEmpty ? self.cluster.nodes.compactMap(\.zone) : subnets.map(\.name))
+        let named = self.requirements.filter { subnets.isEmpty && $0.key == Key.zone && $0.operation == "In" }
+        let isAzure = NodePoolMachines.clouds[claims.nodeClass.group] == .azure
+        return (known.sorted() + Set(named.flatMap(\.values)).subtracting(known).sorted()).filter { zone in
+            let facts = [
+                Key.zone: zone, Key.zoneID: ids[zone], Key.region: CloudRegion.name(ofZone: zone, isAzure: isAzure),
+            ]
+            return self.requirements.allSatisfy { requirement in
+                facts[requirement.key].map { $0 != nil && requirement.admits($0) == true } ?? true
+            }
+        }.map { ($0, ids[$0]) }
+    }
+
+    private static func overlays(forIDsOf zones: [(name: String, id: String?)]) -> [NodeOverlay] {
+        zones.compactMap { zone in
+            zone.id.map { id in
+                var overlay = NodeOverlay()
+                (overlay.zones, overlay.labels) = ([zone.name], [Key.zoneID: id])
+                return overlay
             }
         }
     }
 
-    private static func take(_ key: String, from requirements: inout [MachineRequirement]) -> Choice {
-        defer { requirements.removeAll { $0.key == key } }
-        return Choice(requirements: requirements.filter { $0.key == key })
-    }
-
-    private static func named(_ choice: Choice) -> [String] {
-        Set(choice.requirements.filter { $0.operation == "In" }.flatMap(\.values)).sorted()
+    private func chooseCapacityTypes(of settings: inout PoolSettings, _ nodeClass: KarpenterNodeClass?) {
+        let ofReservations = self.requirements.filter { Key.isOfReservation($0.key) }
+        let (types, zones) = (settings.instanceTypes, settings.zones)
+        let reservations = (nodeClass?.reservations ?? []).filter { reservation in
+            types.contains(reservation.instanceType) && zones.contains(reservation.zone)
+                && ofReservations.allSatisfy {
+                    $0.admits($0.key.hasSuffix("-id") ? reservation.id : reservation.type) == true
+                }
+        }
+        // Without the node class the reservations are unknown, so they are tried only if the NodePool names them.
+        let isNamed = self.requirements.contains { $0.key == Key.capacityType && $0.operation == "In" }
+        settings.capacityTypes = [.spot, .onDemand, .reserved].filter { (type: CapacityType) in
+            guard self.requirements.admit(type.rawValue, for: Key.capacityType) else { return false }
+            if type == .reserved { return nodeClass == nil ? isNamed : !reservations.isEmpty }
+            return ofReservations.allSatisfy { $0.admits(nil) == true }
+        }
+        if settings.capacityTypes.contains(.reserved) { settings.reservations = reservations }
     }
 
     // MARK: Limits
@@ -184,8 +268,7 @@ struct KarpenterNodePool {
     }
 
     private static func amount(_ value: JSONValue) -> Int64? {
-        let text = value.string ?? value.integer.map(String.init)
-        return text.flatMap { try? Quantity(parsing: $0) }?.units(rounding: .down)
+        KarpenterNodeClass.quantity(value)?.units(rounding: .down)
     }
 
     private static func taints(_ value: JSONValue?) -> [Taint] {

@@ -1,57 +1,74 @@
 import KubernetesAPI
 import SchedulingModel
 
-/// A requirement in a Karpenter NodePool that restricts machine types.
-struct MachineRequirement {
-    let key: String
-    let operation: String
-    let values: [String]
+/// A requirement in a Karpenter NodePool or NodeOverlay.
+typealias MachineRequirement = ProviderSetting.NodeClaims.Requirement
 
-    init?(_ value: JSONValue) {
-        guard let key = value["key"]?.string, let operation = value["operator"]?.string else { return nil }
-        self.key = key
-        self.operation = operation
-        self.values = value["values"].map { $0.elements.compactMap(\.string) } ?? []
+extension MachineRequirement {
+    /// A malformed entry becomes a requirement that cannot be evaluated, so that it admits nothing.
+    static func all(in list: JSONValue?) -> [MachineRequirement] {
+        (list.map { Array($0.elements) } ?? []).map { value in
+            let values = value["values"].map { $0.elements.compactMap { $0.string ?? $0.integer.map(String.init) } }
+            return MachineRequirement(
+                key: value["key"]?.string ?? "", operation: value["operator"]?.string ?? "", values: values ?? [])
+        }
     }
 
     /// Whether the label is user-defined and does not describe the machine. For such a label, a new node gets the value
     /// that its pods select.
     var isOwnLabel: Bool {
-        guard let slash = self.key.firstIndex(of: "/") else { return true }
+        guard let slash = self.key.firstIndex(of: "/") else { return !self.key.isEmpty }
         let domain = self.key[..<slash]
-        return !Self.knownDomains.contains { domain == $0 || domain.hasSuffix(".\($0)") }
+        func isIn(_ domains: [String]) -> Bool { domains.contains { domain == $0 || domain.hasSuffix(".\($0)") } }
+        if domain == "node.kubernetes.io" { return !["/instance-type", "/windows-build"].contains(self.key[slash...]) }
+        return isIn(Self.usersDomains) || !isIn(Self.knownDomains)
     }
 
     private static let knownDomains = [
         "kubernetes.io", "k8s.io", "karpenter.sh", "k8s.aws", "amazonaws.com", "azure.com", "google.com",
     ]
+    /// The parts of these domains that Karpenter leaves to users.
+    private static let usersDomains = ["node-restriction.kubernetes.io", "kops.k8s.io"]
 
-    /// Whether the machine type meets the requirement; nil if Berth cannot evaluate it.
-    func admits(_ machine: MachineType) -> Bool? {
-        guard let known = machine.karpenterLabels[self.key] else {
-            // If the NodePool lists GPU names, a machine type whose GPU name is unknown does not match.
-            if self.operation == "In", self.key.hasSuffix("-gpu-name") { return false }
-            // Machines with other accelerators, such as Trainium, have no labels about GPUs.
-            let hasGPUs = machine.deviceResource?.rawValue.hasSuffix("/gpu") ?? false
-            guard self.key.contains("-gpu-"), !hasGPUs else { return nil }
-            return self.operation == "NotIn" || self.operation == "DoesNotExist"
-        }
-        let number = Int64(known)
-        let bound = self.values.first.flatMap { Int64($0) }
+    /// Whether a node with this value meets the requirement; nil if the requirement is malformed.
+    ///
+    /// - Parameter value: Nil if the node does not have the label.
+    func admits(_ value: String?) -> Bool? {
         func compare(_ isRight: (Int64, Int64) -> Bool) -> Bool? {
-            guard let number, let bound else { return nil }
-            return isRight(number, bound)
+            self.values.first.flatMap { Int64($0) }.map { bound in
+                value.flatMap { Int64($0) }.map { isRight($0, bound) } ?? false
+            }
         }
         return switch self.operation {
-        case "In": self.values.contains(known)
-        case "NotIn": !self.values.contains(known)
-        case "Exists": true
-        case "DoesNotExist": false
+        case "In": value.map(self.values.contains) ?? false
+        case "NotIn": !(value.map(self.values.contains) ?? false)
+        case "Exists": value != nil
+        case "DoesNotExist": value == nil
         case "Gt": compare(>)
         case "Lt": compare(<)
         case "Gte": compare(>=)
         case "Lte": compare(<=)
         default: nil
         }
+    }
+
+    /// Whether the requirement names something that only machines with accelerators have.
+    var suggestsAccelerators: Bool {
+        if self.key.contains("-gpu-") || self.key.contains("-accelerator-") {
+            return ["In", "Exists", "Gt", "Gte"].contains(self.operation)
+        }
+        let namesTypes = ["instance-type", "-family", "-category", "sku-name", "sku-series"].contains(
+            where: self.key.hasSuffix)
+        return namesTypes && self.operation == "In"
+            && self.values.contains { value in Self.acceleratedFamilies.contains { value.hasPrefix($0) } }
+    }
+
+    private static let acceleratedFamilies = ["p", "g", "inf", "trn", "dl", "N", "Standard_N"]
+}
+
+extension [MachineRequirement] {
+    /// Whether the value meets all requirements on this label.
+    func admit(_ value: String?, for key: String) -> Bool {
+        self.allSatisfy { $0.key != key || $0.admits(value) == true }
     }
 }
