@@ -48,6 +48,67 @@ struct PoolPurchaseTests {
         #expect(try self.bought([pool] + pods) == ["1 p5.48xlarge"])
     }
 
+    @Test("a limit in dollars holds a gang back and says so; without one the plan warns")
+    func spendLimit() {
+        let pods = ["a", "b"].map { Manifest.pod($0, gpus: "8", annotations: #"{"berth.dev/pod-group":"g"}"#) }
+        let pools = """
+            pools: [{name: p, instanceTypes: [p5.48xlarge], zones: [a], capacityTypes: [on-demand], provider: {simulated: {}}}]
+            """
+        #expect(self.plan(pods, configuration: pools).contains("NoSpendLimit"))
+        let text = self.plan(pods, configuration: pools + "\ncapacity: {maxUSDPerHour: 100}", PlanRun.Request())
+        #expect(text.contains("SpendLimitReached: 110.08 USD per hour more would exceed the limit of 100.00"))
+    }
+
+    @Test("an estimated spot price is marked")
+    func estimate() {
+        let pools = "pools: [{name: p, instanceTypes: [g6.xlarge], zones: [a]}]"
+        #expect(self.plan([Manifest.pod("p", gpus: "1")], configuration: pools, PlanRun.Request()).contains("~0.41"))
+    }
+
+    @Test(
+        "a new node has the resources and labels that every such machine has",
+        arguments: [
+            ("trn1.32xlarge", "aws.amazon.com/neuroncore", ""),
+            ("g2-standard-8", "nvidia.com/gpu", #""nodeSelector":{"cloud.google.com/gke-accelerator":"nvidia-l4"},"#),
+        ])
+    func machineFacts(type: String, resource: String, selector: String) throws {
+        let pod = Manifest.pod("p", gpus: "1", more: selector).replacing("nvidia.com/gpu", with: resource)
+        let pools = "pools: [{name: p, instanceTypes: [\(type)], zones: [a], capacityTypes: [on-demand]}]"
+        #expect(try self.bought([pod], configuration: pools) == ["1 \(type)"])
+    }
+
+    @Test("a discovered pool learns from the nodes that Karpenter bought that their GPUs are shared")
+    func peers() throws {
+        let node = """
+            {apiVersion: v1, kind: Node, status: {allocatable: {cpu: 8, memory: 29Gi, pods: 110, nvidia.com/gpu: 4}}, metadata: {name: n,
+              labels: {karpenter.sh/nodepool: gpu, node.kubernetes.io/instance-type: g5.2xlarge, topology.kubernetes.io/zone: us-east-1a,
+                nvidia.com/gpu.replicas: "4", nvidia.com/gpu.count: "1", nvidia.com/gpu.sharing-strategy: time-slicing}}}
+            """
+        let pool = self.nodePool("node.kubernetes.io/instance-type", "g5.2xlarge")
+        #expect(try self.bought([pool, node] + (0..<12).map { Manifest.pod("p\($0)", gpus: "1") }) == ["2 g5.2xlarge"])
+    }
+
+    @Test("a pool whose machines have too few GPUs is named")
+    func tooSmall() {
+        let objects = [self.nodePool("node.kubernetes.io/instance-type", "g5.2xlarge"), Manifest.pod("p", gpus: "2")]
+        #expect(self.plan(objects, PlanRun.Request()).contains("g5.2xlarge on-demand in us-east-1a of pool gpu"))
+    }
+
+    @Test("a pod that requests nvidia.com/gpu gets a node beside a DRA driver only if a device plugin will run")
+    func withoutPlugin() throws {
+        let objects = [
+            "{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu.nvidia.com}, spec: {}}",
+            Manifest.pod("p", gpus: "1"),
+        ]
+        let plugin = """
+            {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: nvidia-device-plugin}, spec: {selector: {matchLabels: {a: b}},
+              template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: x}]}}}}
+            """
+        let pools = "pools: [{name: p, instanceTypes: [g5.2xlarge], zones: [a]}]"
+        #expect(self.plan(objects, configuration: pools, PlanRun.Request()).contains("extendedResourceName"))
+        #expect(try self.bought(objects + [plugin], configuration: pools) == ["1 g5.2xlarge"])
+    }
+
     @Test("a pod whose host port a DaemonSet takes on every new node is told so")
     func hostPort() {
         let ports = #""ports":[{"containerPort":9400,"hostPort":9400}],"#

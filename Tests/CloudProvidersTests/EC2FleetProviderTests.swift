@@ -1,4 +1,5 @@
 import CloudProviders
+import ClusterImport
 import HTTPTransport
 import SchedulingModel
 import Testing
@@ -9,13 +10,13 @@ struct EC2FleetProviderTests {
         pool: "gpus", offering: OfferingKey(instanceType: "p4d.24xlarge", zone: "us-east-1a", capacityType: .spot),
         count: 2, clientToken: "token-1")
 
-    private func provider(_ world: ScriptedWorld) throws -> EC2FleetProvider {
+    private func provider(_ world: ScriptedWorld, reservations: [CapacityReservation] = []) throws -> EC2FleetProvider {
         let keys = AWSCredentials(accessKeyID: "AKIDEXAMPLE", secretAccessKey: "secret")
         let account = AWSAccount(
             region: "us-east-1", credentials: StaticAWSCredentials(keys), environment: world.environment())
-        return try EC2FleetProvider(
-            account: account, cluster: "test",
-            templates: ["gpus": .init(launchTemplateID: "lt-1", subnets: ["us-east-1a": "subnet-a"])])
+        var template = EC2FleetProvider.Template(launchTemplateID: "lt-1", subnets: ["us-east-1a": "subnet-a"])
+        template.reservations = reservations
+        return try EC2FleetProvider(account: account, cluster: "test", templates: ["gpus": template])
     }
 
     private func fleet(_ ids: [String], errors: [String] = []) -> (Int, String) {
@@ -53,6 +54,19 @@ struct EC2FleetProviderTests {
         #expect(signed.hasPrefix("AWS4-HMAC-SHA256 Credential=AKIDEXAMPLE/20150830/us-east-1/ec2/aws4_request"))
         #expect(request.headers["host"] == "ec2.us-east-1.amazonaws.com")
         #expect(world.servers == ["https://ec2.us-east-1.amazonaws.com"])
+    }
+
+    @Test("a fleet for a Capacity Block has the block's market type and template, and no on-demand options")
+    func block() async throws {
+        let world = ScriptedWorld([self.fleet(["i-2", "i-1"])])
+        var block = CapacityReservation(instanceType: "p4d.24xlarge", zone: "us-east-1a")
+        (block.blockEndSeconds, block.launchTemplateID) = (1, "lt-block")
+        var request = self.request
+        request.offering = OfferingKey(instanceType: block.instanceType, zone: block.zone, capacityType: .reserved)
+        _ = try await self.provider(world, reservations: [block]).grow(request)
+        let form = try #require(await world.transport.forms.first)
+        #expect(form.contains("DefaultTargetCapacityType=capacity-block") && form.contains("LaunchTemplateId=lt-block"))
+        #expect(!form.contains("OnDemandOptions"))
     }
 
     @Test("if some machines are useful, the fleet may be smaller, and its machines stay")

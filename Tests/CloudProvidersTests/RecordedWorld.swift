@@ -19,6 +19,7 @@ final class RecordedWorld: Sendable {
         var server = FakeAPIServer(now: { 1_764_000_000 })
         server.define(
             group: "karpenter.sh", version: "v1", plural: "nodeclaims", kind: "NodeClaim", isNamespaced: false)
+        server.define(group: "karpenter.sh", version: "v1", plural: "nodepools", kind: "NodePool", isNamespaced: false)
         server.define(
             group: "karpenter.kwok.sh", version: "v1alpha1", plural: "kwoknodeclasses", kind: "KWOKNodeClass",
             isNamespaced: false)

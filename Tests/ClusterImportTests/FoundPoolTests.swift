@@ -56,9 +56,8 @@ struct FoundPoolTests {
         #expect(pool.settings.priority == 5)
         #expect(pool.settings.labels == ["team": "ml"])
         #expect(pool.priceDate == "2026-07-20")
-        // The catalogue has no spot price for it, so the on-demand price is assumed.
-        #expect(pool.settings.prices.map(\.instanceType) == ["g6.48xlarge"])
-        #expect(pool.settings.prices.map(\.microUSDPerHour) == [13_350_400])
+        // The catalogue has a spot price or an estimate for each type, so none is assumed.
+        #expect(pool.settings.prices.isEmpty)
         guard case .nodeClaims(let claims)? = pool.settings.provider else {
             Issue.record("no NodeClaims")
             return
@@ -120,10 +119,11 @@ struct FoundPoolTests {
                 "b", type: "Standard_ND96isr_H100_v5", zone: "eastus-1", labels: "kubernetes.azure.com/agentpool: h100")
             + self.node(
                 "c", type: "a3-highgpu-8g", zone: "us-central1-a",
-                labels: "cloud.google.com/gke-nodepool: dws, cloud.google.com/gke-flex-start: \"true\"")
+                labels: "cloud.google.com/gke-nodepool: dws, cloud.google.com/gke-queued: \"true\"")
             + self.node(
                 "d", type: "n1-standard-8", zone: "us-central1-a",
-                labels: "cloud.google.com/gke-nodepool: t4, cloud.google.com/gke-accelerator: nvidia-tesla-t4", gpus: 1)
+                labels: "cloud.google.com/gke-nodepool: t4, cloud.google.com/gke-accelerator: nvidia-tesla-t4, "
+                    + "cloud.google.com/gke-flex-start: \"true\"", gpus: 1)
         let pools = self.pools(manifests)
         #expect(
             pools.map(\.source) == [

@@ -143,6 +143,26 @@ struct NoticeTests {
         #expect(events.map { $0.value["reason"]?.string } == ["NodeInterrupted"])
     }
 
+    @Test(
+        "the taint of an earlier release is removed, and a node that was left to cluster-autoscaler is protected again")
+    func formerTaint() async throws {
+        let cluster = Cluster()
+        try await cluster.client.create(
+            [
+                "metadata": ["name": "old", "labels": ["berth.dev/pool": "gpus"]],
+                "spec": ["taints": [["key": "berth.dev/giving-back", "effect": "NoSchedule"]]],
+            ], in: .nodes)
+        let performer = PoolActionPerformer(
+            client: cluster.client, fence: LeadershipFence(), provider: nil, namespace: "default",
+            timestamp: { Timestamp.now() }, instance: "test", autoscaledPools: ["gpus"])
+        let kind = PoolAction.Kind.taint(NodeName("old"), .scaleDown, isPresent: false)
+        #expect(await performer.perform(PoolAction(id: ActionID(rawValue: 1), kind: kind)).result == .succeeded)
+        let node = JSONTree(try await cluster.client.get(.node("old")).root)
+        #expect(!node.text.contains("giving-back"))
+        #expect(
+            node[path: ["metadata", "annotations", "cluster-autoscaler.kubernetes.io/scale-down-disabled"]] == "true")
+    }
+
     @Test("after a rebalance recommendation the pods are told, and nothing is bought")
     func recommendation() async throws {
         let world = try SpotWorld(capacity: ["zone-b": 4])

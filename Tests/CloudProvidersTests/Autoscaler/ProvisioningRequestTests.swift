@@ -112,6 +112,34 @@ struct ProvisioningRequestTests {
         #expect(try await world.names(RecordedWorld.requests) == [])
     }
 
+    @Test("a new node that runs an ordinary pod is not taken while the request's own node may still come")
+    func othersNode() async throws {
+        let world = RecordedWorld()
+        let provider = await world.provider(of: self.pool())
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request("t", 1)) }
+        try await self.addNodes(["new-1"], to: world)
+        try await world.client.create(
+            [
+                "metadata": ["name": "web"],
+                "spec": ["nodeName": "new-1", "containers": [["name": "c", "image": "i"]]],
+            ],
+            in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: "default"))
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request("t", 1)) }
+        try await self.addNodes(["new-2"], to: world)
+        #expect(try await provider.grow(self.request("t", 1)).map(\.id.rawValue) == ["new-2"])
+    }
+
+    @Test("the template's pod selects GKE's labels by nodeSelector")
+    func selector() async throws {
+        let world = RecordedWorld()
+        var pool = self.pool(.queued)
+        pool.labels = ["cloud.google.com/gke-flex-start": "true", "team": "ml"]
+        _ = try? await world.provider(of: pool).grow(self.request("t", 1))
+        let path = ResourcePath(apiVersion: "v1", plural: "podtemplates", namespace: "default", name: "t")
+        let selector = JSONTree(try await world.client.get(path).root)[path: ["template", "spec", "nodeSelector"]]
+        #expect(selector == ["cloud.google.com/gke-flex-start": "true"])
+    }
+
     @Test("a refused request is deleted, and the nodes that have already joined are returned", arguments: [0, 2])
     func refusal(joinedCount: Int) async throws {
         let world = RecordedWorld()

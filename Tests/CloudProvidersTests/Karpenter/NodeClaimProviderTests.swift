@@ -81,6 +81,60 @@ struct NodeClaimProviderTests {
             ])
     }
 
+    @Test("a claim has the NodePool's requirements, and requests EFA if the pods do")
+    func rules() async throws {
+        let world = try await self.world()
+        let pool = self.pool {
+            $0.requirements = [.init(key: "karpenter.k8s.aws/instance-local-nvme", operation: "Exists", values: [])]
+            $0.terminationGracePeriod = "Never"
+        }
+        var request = self.request(1)
+        request.needsEFA = true
+        await #expect(throws: NodePoolError(.inProgress)) { try await world.provider(of: pool).grow(request) }
+        let spec = JSONTree(try #require(try await world.client.list(RecordedWorld.claims).objects.first).value)["spec"]
+        #expect(
+            spec?["requirements"]?.elements.last == [
+                "key": "karpenter.k8s.aws/instance-local-nvme", "operator": "Exists",
+            ])
+        #expect(spec?["resources"] == ["requests": ["vpc.amazonaws.com/efa": "1"]])
+        #expect(spec?["terminationGracePeriod"] == nil)
+    }
+
+    @Test("no claim is created for a NodePool that is gone, or beyond what is left of its limits")
+    func nodePoolLimits() async throws {
+        let world = try await self.world()
+        let provider = await world.provider(of: self.pool { ($0.nodePool, $0.checksNodePoolLimits) = ("gpu", true) })
+        await #expect(throws: NodePoolError(.quota)) { try await provider.grow(self.request(1, token: "a")) }
+        var path = ResourcePath(apiVersion: "karpenter.sh/v1", plural: "nodepools")
+        try await world.client.create(
+            [
+                "apiVersion": "karpenter.sh/v1", "kind": "NodePool", "metadata": ["name": "gpu"],
+                "spec": ["limits": ["nvidia.com/gpu": "16"]],
+            ], in: path)
+        path.name = "gpu"
+        try await world.client.patch(
+            path.subresource("status"), .merge, ["status": ["resources": ["nvidia.com/gpu": "8"]]])
+        await #expect(throws: NodePoolError(.quota)) { try await provider.grow(self.request(2, token: "b")) }
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(1, token: "c")) }
+        #expect(try await world.names(RecordedWorld.claims) == ["c-0"])
+    }
+
+    @Test("throttling does not end a launch, unless it lasts for minutes")
+    func throttled() async throws {
+        let world = try await self.world()
+        let provider = await world.provider(of: self.pool())
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(2)) }
+        try await self.launch(["t-0"], in: world)
+        var path = RecordedWorld.claims
+        path.name = "t-1"
+        let condition: JSONTree = ["type": "Launched", "status": "Unknown", "reason": "RequestLimitExceeded"]
+        try await world.client.patch(path.subresource("status"), .merge, ["status": ["conditions": [condition]]])
+        world.pass(seconds: 240)
+        await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(2)) }
+        world.pass(seconds: 1)
+        await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request(2)) }
+    }
+
     @Test("a lost response or a restart creates no claim twice")
     func once() async throws {
         let world = try await self.world()

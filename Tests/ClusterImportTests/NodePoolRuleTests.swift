@@ -1,0 +1,188 @@
+import ClusterImport
+import KubernetesAPI
+import SchedulingModel
+import Testing
+
+@Suite("A discovered pool keeps the rules of its NodePool and node class")
+struct NodePoolRuleTests {
+    private static let aws = "{group: karpenter.k8s.aws, kind: EC2NodeClass, name: c}"
+    private static let p5 = "{key: node.kubernetes.io/instance-type, operator: In, values: [p5.48xlarge]}"
+
+    private func objects(
+        _ requirements: String = Self.p5, nodeClass: String = Self.aws, template: String = "", spec: String = "",
+        more: [String] = []
+    ) -> [ManifestObject] {
+        let pool = """
+            {apiVersion: karpenter.sh/v1, kind: NodePool, metadata: {name: gpu}, spec: {\(spec)
+             template: {spec: {\(template) nodeClassRef: \(nodeClass), requirements: [\(requirements)]}}}}
+            """
+        return ManifestReader.read(([pool, self.node("m5.large", "")] + more).joined(separator: "\n---\n"), file: "f")
+            .objects
+    }
+
+    private func node(_ type: String, _ labels: String, gpus: Int = 0) -> String {
+        """
+        {apiVersion: v1, kind: Node, status: {capacity: {cpu: 8, memory: 32Gi, nvidia.com/gpu: \(gpus)}}, metadata: {name: \(type),
+         labels: {\(labels) node.kubernetes.io/instance-type: \(type), topology.kubernetes.io/zone: us-east-1a}}}
+        """
+    }
+
+    private func nodeClass(spec: String = "", status: String = "") -> String {
+        "{apiVersion: karpenter.k8s.aws/v1, kind: EC2NodeClass, metadata: {name: c}, spec: {\(spec)}, status: {\(status)}}"
+    }
+
+    /// The first pool. Its printed settings must give the same pool.
+    private func pool(_ objects: [ManifestObject]) throws -> PoolSettings {
+        let pools = FoundPool.all(in: objects)
+        let read = BerthConfiguration.read(FoundPool.yaml(pools), file: "berth.yaml")
+        #expect(read.findings.isEmpty)
+        #expect(read.configuration.pools == pools.map(\.settings))
+        #expect(read.configuration.capacity.maxPerHourMicroUSD != nil)
+        return try #require(pools.first?.settings)
+    }
+
+    private func offerings(_ objects: [ManifestObject]) throws -> [NodeOffering] {
+        var configuration = BerthConfiguration()
+        configuration.pools = [try self.pool(objects)]
+        return NodePoolBuilder(configuration: configuration, topology: Topology()).pools().pools.flatMap(\.offerings)
+    }
+
+    @Test(
+        "Azure's families and series are evaluated",
+        arguments: [("family", "D", 0), ("series", "Dds_v5", 0), ("series", "NCads_v4", 3)])
+    func azure(key: String, value: String, typeCount: Int) {
+        let objects = self.objects(
+            "{key: karpenter.azure.com/sku-\(key), operator: In, values: [\(value)]}",
+            nodeClass: "{group: karpenter.azure.com, kind: AKSNodeClass, name: c}")
+        #expect(FoundPool.all(in: objects).flatMap(\.settings.instanceTypes).count == typeCount)
+        #expect(FoundPool.omissions(in: objects, BerthConfiguration()).isEmpty)
+    }
+
+    @Test("in doubt nothing is bought, until a node shows that the type meets the requirement")
+    func doubt() throws {
+        let requirements = Self.p5 + ", {key: karpenter.k8s.aws/instance-new, operator: In, values: [x]}"
+        #expect(FoundPool.all(in: self.objects(requirements)).isEmpty)
+        #expect(
+            FoundPool.omissions(in: self.objects(requirements), BerthConfiguration()).first?.contains("instance-new")
+                == true)
+        let node = self.node("p5.48xlarge", "karpenter.sh/nodepool: gpu, karpenter.k8s.aws/instance-new: x,", gpus: 8)
+        guard case .nodeClaims(let claims)? = try self.pool(self.objects(requirements, more: [node])).provider else {
+            Issue.record("no NodeClaims")
+            return
+        }
+        #expect(claims.requirements.map(\.key) == ["karpenter.k8s.aws/instance-new"])
+    }
+
+    @Test("a type that the catalogue lacks is reported, and learned from a node")
+    func unknownType() throws {
+        let requirement = "{key: node.kubernetes.io/instance-type, operator: In, values: [p9.large]}"
+        #expect(FoundPool.omissions(in: self.objects(requirement), BerthConfiguration()).count == 1)
+        let node = self.node("p9.large", "karpenter.sh/nodepool: gpu,", gpus: 2)
+        #expect(try self.pool(self.objects(requirement, more: [node])).machineTypes.map(\.deviceCount) == [2])
+    }
+
+    @Test("a catalogue in berth.yaml adds machine types, and a bad line is named")
+    func ownCatalog() {
+        let read = BerthConfiguration.read(
+            "catalog: |\n  aws p9.large amd64 nvidia.com/gpu 2 - 8 4096 0 5000000 ~1000000 -\n  aws broken\n", file: "f"
+        )
+        #expect(read.findings.map { $0.expected.contains("line 2") } == [true])
+        let objects = self.objects("{key: karpenter.k8s.aws/instance-family, operator: In, values: [p9]}")
+        #expect(FoundPool.all(in: objects, read.configuration).map(\.settings.instanceTypes) == [["p9.large"]])
+    }
+
+    @Test("the nodes of a deleted NodePool give a pool that adds no nodes")
+    func deleted() {
+        let node = self.node("p5.48xlarge", "karpenter.sh/nodepool: gone, karpenter.k8s.aws/ec2nodeclass: c,", gpus: 8)
+        let pools = FoundPool.all(in: ManifestReader.read(node, file: "f").objects, isRepeated: true)
+        #expect(pools.map(\.settings.maxNodes) == [0])
+        #expect([FoundPool]().keeping(pools).map(\.settings.maxNodes) == [0])
+    }
+
+    @Test("expiry and disruption settings are taken over")
+    func disruption() throws {
+        let pool = try self.pool(
+            self.objects(
+                template: "expireAfter: 168h, terminationGracePeriod: 2h,",
+                spec: """
+                    disruption: {consolidationPolicy: WhenEmpty, consolidateAfter: 1h30m, budgets: [{nodes: 20%},
+                      {nodes: "0", reasons: [Drifted]}, {nodes: "0", schedule: "0 18 * * fri", duration: 30h}]},
+                    """))
+        #expect(pool.provider?.nodeLifeSeconds == 168 * 3600)
+        #expect(pool.consolidation == .whenEmpty)
+        #expect(pool.consolidateAfterSeconds == 5400)
+        #expect(pool.disruptionBudgets.map(\.limit) == [.percent(20), .count(0), .count(0), .count(0)])
+        // 2 January 1970 was a Friday.
+        let blocked = (0..<168).filter { hour in
+            pool.disruptionBudgets.contains { $0.window?.contains(atSeconds: Int64(hour) * 3600) ?? false }
+        }
+        #expect(blocked == Array(42..<72))
+        let never = try self.pool(self.objects(spec: "disruption: {consolidateAfter: Never},"))
+        #expect(never.disruptionBudgets == [NodeDisruptionBudget(limit: .count(0))])
+    }
+
+    @Test("zones and their IDs come from the node class")
+    func zones() throws {
+        let subnets = self.nodeClass(
+            status: "subnets: [{zone: us-east-1b, zoneID: az2}, {zone: us-east-1c, zoneID: az3}]")
+        let requirements = Self.p5 + ", {key: topology.k8s.aws/zone-id, operator: NotIn, values: [az2]}"
+        let offerings = try self.offerings(self.objects(requirements, more: [subnets]))
+        #expect(Set(offerings.map(\.key.zone)) == ["us-east-1c"])
+        #expect(offerings.first?.template.labels["topology.k8s.aws/zone-id"] == "az3")
+    }
+
+    @Test(
+        "the node class and overlays change what a new node offers",
+        arguments: [
+            ("blockDeviceMappings: [{deviceName: /dev/xvda, ebs: {volumeSize: 300Gi}}]", "ephemeral-storage", 269),
+            ("instanceStorePolicy: RAID0", "ephemeral-storage", 25_479),
+            ("kubelet: {systemReserved: {memory: 100Gi}}", "memory", 1792), ("", "hugepages-2Mi", 10),
+        ])
+    func amounts(spec: String, resource: String, gibibytes: Int64) throws {
+        let overlay = """
+            {apiVersion: karpenter.sh/v1alpha1, kind: NodeOverlay, metadata: {name: o},
+             spec: {requirements: [\(Self.p5)], capacity: {hugepages-2Mi: 10Gi}}}
+            """
+        let node = try self.offerings(self.objects(more: [self.nodeClass(spec: spec), overlay])).first?.template
+        #expect(node.map { $0.allocatable[ResourceName(resource)] >> 30 } == gibibytes)
+    }
+
+    @Test("an active reservation is an offering without further cost, and a block has an end")
+    func reservations() throws {
+        let reservations = self.nodeClass(
+            status: """
+                capacityReservations: [{id: cr-1, instanceType: p5.48xlarge, availabilityZone: us-east-1a, state: active,
+                  reservationType: capacity-block, endTime: "1970-01-02T00:00:00Z"},
+                 {id: cr-2, instanceType: p5.48xlarge, availabilityZone: us-east-1a, state: expiring}]
+                """)
+        let reserved = try self.offerings(self.objects(more: [reservations])).filter {
+            $0.key.capacityType == .reserved
+        }
+        #expect(reserved.map(\.pricePerHourMicroUSD) == [0])
+        #expect(reserved.map(\.endSeconds) == [84_000])
+        #expect(reserved.first?.template.labels["karpenter.k8s.aws/capacity-reservation-id"] == "cr-1")
+    }
+
+    @Test("spot is cheaper than on demand even without an observed price", arguments: ["g6.xlarge", "g7e.12xlarge"])
+    func spot(type: String) throws {
+        let offerings = try self.offerings(self.objects(Self.p5.replacing("p5.48xlarge", with: type)))
+        #expect(offerings.min { $0.pricePerHourMicroUSD < $1.pricePerHourMicroUSD }?.key.capacityType == .spot)
+        #expect(Set(offerings.map(\.pricePerHourMicroUSD)).count == 2)
+    }
+
+    @Test("an unreadable limit in dollars allows nothing", arguments: ["-1", "many", "1e300"])
+    func badLimit(text: String) {
+        let read = BerthConfiguration.read("capacity: {maxUSDPerHour: \(text)}", file: "f")
+        #expect(read.findings.count == 1)
+        #expect(read.configuration.capacity.maxPerHourMicroUSD == 0)
+    }
+
+    @Test("a taint of an earlier release is read as today's")
+    func formerTaint() {
+        let node =
+            "{apiVersion: v1, kind: Node, metadata: {name: n}, spec: {taints: [{key: berth.dev/giving-back, effect: NoSchedule}]}}"
+        let cluster = ClusterImporter(configuration: BerthConfiguration())
+            .importCluster(ManifestReader.read(node, file: "f").objects)
+        #expect(cluster.snapshot.nodes.first?.taints.map(\.key) == [Taint.statusPrefix + "berth-giving-back"])
+    }
+}

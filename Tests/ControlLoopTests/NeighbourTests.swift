@@ -1,0 +1,158 @@
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Buying beside Karpenter and cluster-autoscaler")
+struct NeighbourTests {
+    private static func pool(maxNodes: Int = 10, _ change: (inout NodePool) -> Void = { _ in }) -> NodePool {
+        var pool = CapacityWorld.pool(maxNodes: maxNodes)
+        pool.offerings.removeLast()
+        pool.offerings[0].capacity = ResourceAmounts([.nvidiaGPU: 8])
+        pool.isBesideAutoscaler = true
+        change(&pool)
+        return pool
+    }
+
+    private static func pod(
+        _ name: String, gpus: Int = 8, on node: String? = nil, _ mechanism: ObservedPod.PlacementMechanism = .gate,
+        change: (inout PodState) -> Void = { _ in }
+    ) -> ObservedPod {
+        var state = PodState.gpu(name, count: gpus, on: node)
+        change(&state)
+        return ObservedPod(state: state, uid: name, version: 1, mechanism: mechanism)
+    }
+
+    @Test("an ordinary pod is left to the other autoscaler, and a gated one beside it gets exactly its own node")
+    func ordinaryPod() {
+        let pods = [Self.pod("gated"), Self.pod("plain", .scheduler) { $0.priority = 9 }]
+        let world = CapacityWorld(pods: pods, pool: Self.pool())
+        #expect(world.briefs == ["record t-1 1 in a launching []"])
+        #expect(world.loop.published?.purchases?.unserved.map(\.reason) == [.leftToAutoscaler])
+    }
+
+    @Test(
+        "a pod without accelerators gets a machine with accelerators only if it selects the pool",
+        arguments: [false, true])
+    func webPod(selects: Bool) {
+        let pool = Self.pool { $0.offerings[0].template.labels[NodePool.label] = "gpus" }
+        let pod = Self.pod("web", gpus: 0) { if selects { $0.constraints.nodeSelector = [NodePool.label: "gpus"] } }
+        #expect(CapacityWorld(pods: [pod], pool: pool).briefs.count == (selects ? 1 : 0))
+    }
+
+    @Test(
+        "a web pod does not keep a machine with accelerators: it is evicted, and its successor does not reopen the node"
+    )
+    func evictsWebPod() {
+        var world = CapacityWorld.bought(1, pods: [Self.pod("web", gpus: 0, on: "m1", .scheduler)], pool: Self.pool())
+        ConsolidationTests.settle(&world)
+        #expect(ConsolidationTests.evicted(world) == ["web off m1"])
+        world.apply(.podChanged(Self.pod("web-2", gpus: 0, .scheduler)))
+        world.apply(.podRemoved(PodKey(namespace: "ml", name: "web"), uid: "web"))
+        world.write()
+        #expect(world.briefs == ["delete m1"])
+    }
+
+    @Test("a pod stays if no other autoscaler would give it a node", arguments: [false, true])
+    func keepsWebPod(isBesideAutoscaler: Bool) {
+        let pod = Self.pod("web", gpus: 0, on: "m1", .scheduler) {
+            if isBesideAutoscaler { $0.constraints.nodeSelector = ["gpu": "yes"] }
+        }
+        var world = CapacityWorld.bought(1, pods: [pod], pool: Self.pool { $0.isBesideAutoscaler = isBesideAutoscaler })
+        world.pass(3_600_000)
+        #expect(world.briefs.isEmpty)
+    }
+
+    @Test("after a refusal, independent pods ask for fewer nodes at once")
+    func fewer() {
+        var world = CapacityWorld(
+            pods: (0..<5).map { Self.pod("p\($0)") }, pool: Self.pool { $0.launchWaitSeconds = 900 })
+        var sizes: [Int] = []
+        for _ in 0..<4 {
+            world.write()
+            for case .launch(let claim) in world.asked.map(\.kind) { sizes.append(claim.count) }
+            world.launch(.refused(.noCapacity))
+        }
+        #expect(sizes == [5, 2, 1])
+    }
+
+    @Test("a node that waits for cluster-autoscaler to remove it is used again")
+    func reuse() {
+        let pool = Self.pool(maxNodes: 1) { $0.reusesLeavingNodes = true }
+        var world = CapacityWorld.bought(1, pods: [], pool: pool, taints: [.scaleDown])
+        world.pass(60_000)
+        world.write()
+        #expect(world.briefs == ["delete m1"])
+        world.answer(world.asked[0], .underWay)
+        world.answerList([.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "t-m1")])
+        world.apply(.podChanged(Self.pod("new")))
+        #expect(
+            world.briefs.sorted() == ["record t-m1 1 in a launched [m1 joined]", "untaint m1 berth.dev/giving-back"])
+    }
+
+    @Test("a launch asks for EFA only if its pods do", arguments: [0, 4])
+    func efa(interfaces: Int64) {
+        let pool = Self.pool {
+            $0.attachesEFAOnRequest = true
+            $0.offerings[0].template.allocatable[.efa] = 4
+        }
+        var world = CapacityWorld(pods: [Self.pod("p") { $0.requests[.efa] = interfaces }], pool: pool)
+        world.write()
+        #expect(world.written["t-1"]?.needsEFA == (interfaces > 0))
+    }
+
+    @Test("a known end is announced in time for a checkpoint and a replacement, also after a restart")
+    func knownEnd() throws {
+        let pool = Self.pool { $0.nodeLifeSeconds = 7200 }
+        var first = CapacityWorld(pods: [Self.pod("p")], pool: pool)
+        first.write()
+        first.launch(.launched([MachineID("m1")]))
+        first.write()
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: [Self.pod("p", on: "m1", .scheduler)], pool: pool,
+            claims: [try #require(first.written["t-1"])],
+            machines: [.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "t-1")],
+            configuration: Self.restarted)
+        world.write()
+        world.pass(6_599_999)
+        #expect(world.briefs.isEmpty)
+        #expect(world.loop.nextDeadlineMillis == 6_600_000)
+        world.pass(1)
+        world.pass(0)
+        #expect(
+            world.briefs.sorted() == [
+                "mark p by 1007170000", "record u-1 1 in a launching []", "taint m1 berth.dev/interruption",
+            ])
+    }
+
+    private static var restarted: ControlLoopConfiguration {
+        var configuration = CapacityWorld.configuration()
+        configuration.tokenPrefix = "u"
+        return configuration
+    }
+
+    @Test(
+        "running machines count towards the limit in dollars, even if their pool was removed",
+        arguments: ["gpus", "old"])
+    func spendLimit(owner: String) {
+        var claim = LaunchClaim(
+            token: "old", pool: owner, offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        claim.pricePerHourMicroUSD = 1_000_000
+        let world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")],
+            pods: [Self.pod("a", on: "m1", .scheduler), Self.pod("b"), Self.pod("c")],
+            pool: Self.pool { $0.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 2_500_000)] }, claims: [claim],
+            machines: [.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "old")])
+        #expect(world.briefs == ["record t-1 1 in a launching []"])
+    }
+
+    @Test("an empty node stays as long as its pool's owner demands")
+    func consolidateAfter() {
+        var world = CapacityWorld.bought(1, pods: [], pool: Self.pool { $0.consolidateAfterSeconds = 3600 })
+        world.pass(3_599_999)
+        #expect(world.briefs.isEmpty)
+        world.pass(1)
+        #expect(world.briefs == ["taint m1 berth.dev/giving-back"])
+    }
+}

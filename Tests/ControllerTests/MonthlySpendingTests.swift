@@ -1,0 +1,58 @@
+import CloudProviders
+import ClusterImport
+import ControlLoop
+import FakeKubernetesAPI
+import Foundation
+import KubernetesAPI
+import KubernetesClient
+import SchedulingModel
+import Testing
+
+@testable import Controller
+
+@Suite("The month's limit in dollars")
+struct MonthlySpendingTests {
+    private static let day: Int64 = 86_400
+
+    @Test("the record counts the time without a controller, and starts again with each month")
+    func record() {
+        var record = MonthlySpending(atSeconds: 29 * Self.day)
+        record.advance(toSeconds: 29 * Self.day, perHourMicroUSD: 10)
+        record.advance(toSeconds: 30 * Self.day, perHourMicroUSD: 1)
+        #expect(record.spentMicroUSD == 240)
+        record.advance(toSeconds: 31 * Self.day + 7200, perHourMicroUSD: 1)
+        #expect(record.spentMicroUSD == 2)
+    }
+
+    @Test("a new controller reads the record, and buys only if the rest pays for an hour", arguments: [false, true])
+    func restart(isUsedUp: Bool) async throws {
+        let (server, token) = try BuyingWorld.server(components: ["buy-nodes"])
+        let inner = InProcessTransport(server)
+        let (client, transport) = (KubernetesClient(transport: inner), BearerTransport(inner, token: token))
+        var configuration = BuyingWorld.configuration(zones: ["eu-west-1a"], priceStepMicroUSD: 1_000_000)
+        configuration.capacity.maxPerMonthMicroUSD = 1_000_000_000
+        // A time in the future keeps the test independent of the month's end.
+        var record = MonthlySpending(atSeconds: 4_000_000_000).json(namespace: "berth-system", version: nil)
+        record["data"]?["spentMicroUSD"] = isUsedUp ? "999999999" : "0"
+        try await client.create(
+            record, in: ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "berth-system"))
+        try await client.addPodGroup("pair", minMember: 1)
+        try await client.addGatedMember("a")
+        let cloud = SimulatedNodePoolProvider(capacity: [BuyingWorld.offering("eu-west-1a"): 4])
+        var options = ControllerOptions()
+        options.leaseNamespace = "berth-system"
+        options.capacity = CapacityOptions(provider: cloud)
+        let controller = Controller(
+            KubernetesClient(transport: transport), configuration: configuration, options: options)
+        let running = Task { try await controller.run() }
+        defer { running.cancel() }
+        try await eventually("the limit decides") {
+            guard isUsedUp else { return await cloud.boughtCount == 1 }
+            let text = controller.metrics.text()
+            return text.contains("berth_pods_held_by_spend_limit{limit=\"month\",pool=\"\"} 1")
+                && text.contains("berth_spend_usd_this_month 999.99")
+        }
+        #expect(await cloud.boughtCount == (isUsedUp ? 0 : 1))
+        #expect(transport.forbidden.isEmpty)
+    }
+}
