@@ -108,7 +108,7 @@ struct NodePoolRuleTests {
                     disruption: {consolidationPolicy: WhenEmpty, consolidateAfter: 1h30m, budgets: [{nodes: 20%},
                       {nodes: "0", reasons: [Drifted]}, {nodes: "0", schedule: "0 18 * * fri", duration: 30h}]},
                     """))
-        #expect(pool.provider?.nodeLifeSeconds == 168 * 3600)
+        #expect(pool.provider?.nodeLifeSeconds == 604_800)
         #expect(pool.consolidation == .whenEmpty)
         #expect(pool.consolidateAfterSeconds == 5400)
         #expect(pool.disruptionBudgets.map(\.limit) == [.percent(20), .count(0), .count(0), .count(0)])
@@ -180,7 +180,8 @@ struct NodePoolRuleTests {
     @Test("a taint of an earlier release is read as today's")
     func formerTaint() {
         let node =
-            "{apiVersion: v1, kind: Node, metadata: {name: n}, spec: {taints: [{key: berth.dev/giving-back, effect: NoSchedule}]}}"
+            "{apiVersion: v1, kind: Node, metadata: {name: n}, spec: {taints: [{key: berth.dev/giving-back, effect: NoSchedule}]}, "
+            + "status: {allocatable: {pods: 1}}}"
         let cluster = ClusterImporter(configuration: BerthConfiguration())
             .importCluster(ManifestReader.read(node, file: "f").objects)
         #expect(cluster.snapshot.nodes.first?.taints.map(\.key) == [Taint.statusPrefix + "berth-giving-back"])

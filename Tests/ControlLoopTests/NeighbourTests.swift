@@ -113,6 +113,7 @@ struct NeighbourTests {
             claims: [try #require(first.written["t-1"])],
             machines: [.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "t-1")],
             configuration: Self.restarted)
+        world.pass(0)
         world.write()
         world.pass(6_599_999)
         #expect(world.briefs.isEmpty)

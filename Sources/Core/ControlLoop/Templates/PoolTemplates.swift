@@ -262,6 +262,8 @@ extension NodeState {
     ) {
         for (key, value) in self.labels where seen.node.labels[key] == nil && seen.laterLabels[key] != value {
             let isDeclared = pool.declaredLabels[key] != nil
+            // The node may be of another capacity type.
+            if !isDeclared, Self.capacityLabels.contains(where: { key.contains($0) }) { continue }
             guard isDeclared ? isCurrent : isSameType, !peers.contains(where: { $0.node.labels[key] != nil }) else {
                 continue
             }
@@ -275,6 +277,8 @@ extension NodeState {
         return node.topologyPath.contains(value) || value == node.nvlinkDomain
             || Self.ownLabels.contains { key.contains($0) }
     }
+
+    private static let capacityLabels = ["capacity-reservation", "gke-spot", "scalesetpriority"]
 
     private static let ownLabels = [
         "hostname", "instance-id", "timestamp", "network-node", "gce-topology", "clique", "/host", "rack", "block",

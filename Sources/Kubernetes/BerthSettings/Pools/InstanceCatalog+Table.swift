@@ -73,7 +73,7 @@ extension InstanceCatalog {
         aws inf2.48xlarge amd64 aws.amazon.com/neuron 12 - 192 786432 0 12981270 - - accelerator-count=12 accelerator-manufacturer=aws accelerator-name=inferentia2 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=60000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=100000 neuroncores=24
         aws inf2.8xlarge amd64 aws.amazon.com/neuron 1 - 32 131072 0 1967860 - - accelerator-count=1 accelerator-manufacturer=aws accelerator-name=inferentia2 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=10000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=16667 neuroncores=2
         aws inf2.xlarge amd64 aws.amazon.com/neuron 1 - 4 16384 0 758200 - - accelerator-count=1 accelerator-manufacturer=aws accelerator-name=inferentia2 capability-flex=false cpu-manufacturer=amd cpu-sustained-clock-speed-mhz=3600 ebs-bandwidth=10000 encryption-in-transit-supported=true hypervisor=nitro network-bandwidth=2083 neuroncores=2
-        aws p3.16xlarge amd64 nvidia.com/gpu 8 16384 64 499712 0 24480000 ~4161600 >20
+        aws p3.16xlarge amd64 nvidia.com/gpu 8 16384 64 499712 0 24480000 - >20
         aws p3.2xlarge amd64 nvidia.com/gpu 1 16384 8 62464 0 3060000 394100 >20
         aws p3.8xlarge amd64 nvidia.com/gpu 4 16384 32 249856 0 12240000 1459400 >20
         aws p3dn.24xlarge amd64 nvidia.com/gpu 8 32768 96 786432 1 31212000 7274400 >20 capability-flex=false cpu-manufacturer=intel cpu-sustained-clock-speed-mhz=2500 ebs-bandwidth=19000 encryption-in-transit-supported=true gpu-count=8 gpu-manufacturer=nvidia gpu-memory=32768 gpu-name=v100 hypervisor=nitro local-nvme=1800 network-bandwidth=100000
