@@ -8,8 +8,14 @@ struct PlacedCluster {
     /// The number of plans of the last `change`.
     private(set) var planCount = 0
 
-    init(preempts: Bool = false) {
+    /// Seconds since 1970.
+    var now: Int64 = 0
+    /// Those of the last plan.
+    private(set) var reservations: [Reservation] = []
+
+    init(preempts: Bool = false, queue: QueuePolicy = QueuePolicy()) {
         var configuration = PlannerConfiguration()
+        configuration.queue = queue
         configuration.preempts = preempts
         self.placer = Placer(configuration: configuration)
     }
@@ -26,7 +32,8 @@ struct PlacedCluster {
         repeat {
             self.snapshot.apply(changes)
             self.placer.take(self.snapshot, after: changes)
-            let plan = try self.placer.place()
+            let plan = try self.placer.place(atSeconds: self.now)
+            self.reservations = plan.reservations
             guard plan.setAside.isEmpty else { throw SetAside(workloads: plan.setAside) }
             self.planCount += 1
             placed += plan.assignments.map(\.pod.name)

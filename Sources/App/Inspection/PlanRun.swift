@@ -263,7 +263,15 @@ package struct PlanRun: Sendable {
         guard published.purchaseViolations.isEmpty else {
             throw RefusedPlan(plan: published.plan, violations: published.purchaseViolations)
         }
-        return published
+        // The controller would reserve no nodes in its next cycle for the pods that it buys nodes for.
+        var changes = SnapshotChanges()
+        changes.pods = snapshot.pods.filter { $0.queueStanding != .awaitsNewNode && published.newNodes[$0.key] != nil }
+        let holders = Set(published.plan.reservations.flatMap(\.places).map(\.pod))
+        guard changes.pods.contains(where: { holders.contains($0.key) }) else { return published }
+        for index in changes.pods.indices { changes.pods[index].queueStanding = .awaitsNewNode }
+        var next = snapshot
+        next.apply(changes)
+        return try self.oneTick(next, pools, claims, settings, faults: faults, stranded: stranded)
     }
 
     /// Removes the pending pods of other namespaces if only one namespace was requested.

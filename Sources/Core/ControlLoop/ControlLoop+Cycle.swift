@@ -22,7 +22,8 @@ extension ControlLoop {
         let asked = self.outbox.podActions.count
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            outcome = PlanOutcome(try self.placer.place(atSeconds: self.configuration.wallTime(at: now).seconds))
+            let seconds = self.configuration.wallTime(at: now).seconds
+            outcome = PlanOutcome(try self.placer.place(atSeconds: seconds, contestedNodes: self.contestedNodes))
         } catch {
             outcome = PlanOutcome(error)
         }
@@ -37,7 +38,7 @@ extension ControlLoop {
         let asked = self.outbox.podActions.count
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
-            let planner = Planner(configuration: self.configuration.planner)
+            let planner = Planner(configuration: self.plannerConfiguration)
             let seconds = self.configuration.wallTime(at: now).seconds
             outcome = PlanOutcome(try planner.plan(snapshot, on: &self.compiled, after: changes, atSeconds: seconds))
         } catch {

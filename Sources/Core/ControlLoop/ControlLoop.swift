@@ -29,6 +29,8 @@ public struct ControlLoop: Sendable {
     var decisions: PodDecisions
     var gathering: GatheringGroups
     var preemptions = Preemptions()
+    /// Pending pods that could reserve nodes, but for which nodes are being bought.
+    var awaitingNewNodes: Set<PodKey> = []
     var launches: NodeLaunches
     var taintWrites = TaintWrites()
     var checkpointMarks = CheckpointMarks()
@@ -196,6 +198,7 @@ public struct ControlLoop: Sendable {
     /// Times at which a new cycle may decide differently, even if no event arrives.
     func cycleDeadlines(after time: Instant) -> [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
+        deadlines += self.queueDeadlines
         if self.isLeader {
             deadlines += self.preemptionDeadlines + self.capacityCycleDeadlines(after: time)
         } else {

@@ -22,7 +22,7 @@ extension PlacementVerifier {
 extension ClusterSnapshot {
     /// The part of the cluster that can make these assignments invalid: their pods, their nodes with all pods there,
     /// their gangs, and all pods with anti-affinity. The whole cluster if a pod has a rule that reaches further.
-    fileprivate func excerpt(for assignments: [Assignment]) -> ClusterSnapshot {
+    func excerpt(for assignments: [Assignment]) -> ClusterSnapshot {
         let assigned = Set(assignments.compactMap { self.podIndex(of: $0.pod) })
         let reachesFurther = assigned.contains { index in
             let pod = self.pods[index]

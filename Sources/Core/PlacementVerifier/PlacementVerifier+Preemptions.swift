@@ -21,10 +21,11 @@ extension PlacementVerifier {
             }
         }
         violations += self.budgetViolations(victims) + self.tornGangs(plan, victims)
-        return violations + self.roomViolations(plan, victims)
+        let places = plan.preemptions.flatMap(\.reservations)
+        return violations + self.roomViolations(of: places, after: plan.assignments, without: victims)
     }
 
-    private func pods(_ keys: [PodKey]) -> [PodState] {
+    func pods(_ keys: [PodKey]) -> [PodState] {
         keys.compactMap { key in self.snapshot.podIndex(of: key).map { self.snapshot.pods[$0] } }
     }
 
@@ -106,24 +107,26 @@ extension PlacementVerifier {
         pod.deviceRequests.prefix(1).map { DeviceAssignment(resource: $0.resource, index: -1, kind: $0.kind) }
     }
 
-    /// Checks that the preempting pods fit on their reserved nodes once the victims and terminating pods are gone. The
-    /// pods that the plan places count as running.
+    /// Checks that pods fit on their reserved nodes once the `gone` and the terminating pods are gone. The assigned pods
+    /// count as running.
     ///
     /// Which device a plugin will pick is not checked, because other pods may start or end before then.
-    private func roomViolations(_ plan: Plan, _ victims: Set<PodKey>) -> [Violation] {
-        let reserved = plan.preemptions.flatMap(\.reservations)
+    func roomViolations(
+        of reserved: [Assignment], after assigned: [Assignment], without gone: Set<PodKey>
+    ) -> [Violation] {
         // Devices on other nodes do not matter here.
         let held = HeldDevices(self.snapshot, on: Set(reserved.map(\.node))).byPod
-        let placed = Dictionary(plan.assignments.map { ($0.pod, $0) }) { first, _ in first }
+        let placed = Dictionary(assigned.map { ($0.pod, $0) }) { first, _ in first }
         let pods = self.snapshot.pods.indices.compactMap { index -> PodState? in
             var pod = self.snapshot.pods[index]
+            if gone.contains(pod.key) { return nil }
             if let assignment = placed[pod.key] {
                 pod.schedulingPhase = .bound(assignment.node)
                 pod.holdDevices(of: assignment)
                 return pod
             }
             guard pod.node != nil else { return pod }
-            if victims.contains(pod.key) || pod.isTerminating && !pod.isTerminationOverdue { return nil }
+            if pod.isTerminating && !pod.isTerminationOverdue { return nil }
             pod.knownDevices = held[index] ?? []
             if pod.knownDevices.isEmpty { pod.knownDevices = Self.none(of: pod) }
             return pod

@@ -85,6 +85,16 @@ public struct Violation: Hashable, Sendable {
         case gangTorn(left: Int, minMember: Int)
         case victimGangGrows
 
+        // Reservations.
+        case reservedForNobody
+        /// The pod is also placed, preempts, or has another reservation.
+        case reservedTwice
+        case reservedBesidesPurchase
+        /// The reservation waits for this pod, which does not end and cannot be preempted.
+        case awaitsPodThatStays(PodKey)
+        /// The pod uses capacity that is reserved for this pod, but may neither end in time nor be preempted.
+        case borrowerDelays(PodKey)
+
         // The plan's report on groups.
         case groupNotReported
         case groupReportedInVain

@@ -11,14 +11,17 @@ struct DemandUnit {
     let subject: Subject
     /// Pending pods, at least one. In ring order for a group.
     let pods: [Int]
+    let ticket: QueueTicket
     /// Whether the allowed nodes depend on the nodes of other pods.
     let dependsOnOthers: Bool
     var priority: Int { self.order.priority }
+    /// Whether the gang runs with fewer members than its minimum.
+    var isBegun: Bool { self.order.isBegun }
     /// Whether a pod has a nominated node.
     var isNominated: Bool { self.order.isNominated }
     private let order: Order
 
-    /// Highest priority first. Within a priority: gangs that have partly started, then nominated pods, then larger
+    /// The order of packing. Highest priority first. Within a priority: gangs that have partly started, then nominated pods, then larger
     /// before smaller units (best-fit decreasing), then older ones, then by name.
     private struct Order {
         var priority = Int.min
@@ -64,17 +67,18 @@ struct DemandUnit {
 
     /// - Parameter pods: Must not be empty.
     private init(
-        subject: Subject, pods: [Int], isBegun: Bool = false, atSeconds now: Int64, _ state: inout SolverState,
+        subject: Subject, pods: [Int], isBegun: Bool = false, _ rules: QueueRules, _ state: inout SolverState,
         _ sizes: inout PodSizes
     ) {
         self.subject = subject
         self.pods = pods
+        self.ticket = QueueTicket(pods.map { state.snapshot.pods[$0] }, rules.policy)
         var order = Order()
         order.isBegun = isBegun
         var dependsOnOthers = false
         for pod in pods {
             let size = sizes.size(of: pod, in: &state)
-            order.add(pod, size, in: state.snapshot.pods, atSeconds: now)
+            order.add(pod, size, in: state.snapshot.pods, atSeconds: rules.now)
             dependsOnOthers = dependsOnOthers || size.dependsOnOthers
         }
         self.order = order
@@ -83,12 +87,20 @@ struct DemandUnit {
 
     func precedes(_ other: DemandUnit) -> Bool { self.order.precedes(other.order) }
 
+    /// The top-level group; nil for a single pod.
+    func group(in state: SolverState) -> PodGroupKey? {
+        if case .group(let top) = self.subject { state.groups.groups[top].key } else { nil }
+    }
+
+    /// Whether the pod is a member of the unit's gang.
+    func isOwn(_ pod: Int, in state: SolverState) -> Bool { self.subject == .group(state.groups.topGroupByPod[pod]) }
+
     /// The units of all pending pods.
-    static func all(_ state: inout SolverState, atSeconds now: Int64) -> [DemandUnit] {
+    static func all(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
         var sizes = PodSizes()
         var units: [DemandUnit] = []
         for index in state.demand() where state.groups.topGroupByPod[index] < 0 {
-            units.append(DemandUnit(subject: .pod(index), pods: [index], atSeconds: now, &state, &sizes))
+            units.append(DemandUnit(subject: .pod(index), pods: [index], rules, &state, &sizes))
         }
         for top in state.groups.topGroups {
             let members = state.groups.pods(below: top)
@@ -97,7 +109,7 @@ struct DemandUnit {
             let running = members.count { state.snapshot.pods[$0].node != nil }
             let isBegun = running > 0 && running < state.groups.groups[top].minMember
             units.append(
-                DemandUnit(subject: .group(top), pods: pending, isBegun: isBegun, atSeconds: now, &state, &sizes))
+                DemandUnit(subject: .group(top), pods: pending, isBegun: isBegun, rules, &state, &sizes))
         }
         return units
     }
@@ -106,8 +118,7 @@ struct DemandUnit {
 /// The parts of a pod's requests that decide the order of placement. Pods that the solver treats as interchangeable
 /// (the same shape) have the same size.
 private struct PodSize {
-    /// Approximate size of the requested devices: 1000 for a whole device, 100 for a slot without a declared share.
-    var thousandths = 0
+    let thousandths: Int
     var deviceMemoryMiB: Int64 = 0
     let cpuMillis: Int64
     let memoryBytes: Int64
@@ -116,13 +127,9 @@ private struct PodSize {
 
     init(_ pod: PodState) {
         for request in pod.deviceRequests {
-            switch request.kind {
-            case .whole, .mig: self.thousandths += request.count * 1000
-            case .slot, .fraction: self.thousandths += request.count * (request.thousandthsPerDevice ?? 100)
-            }
             self.deviceMemoryMiB = max(self.deviceMemoryMiB, request.memoryMiBPerDevice ?? 0)
         }
-        self.thousandths += pod.claimedDeviceCount * 1000
+        self.thousandths = pod.deviceThousandths
         self.cpuMillis = pod.requests[.cpu]
         self.memoryBytes = pod.requests[.memory]
         self.dependsOnOthers = pod.followsOtherPods

@@ -12,8 +12,8 @@ public struct Planner: Sendable {
 
     /// Places the pods that fit, explains the others, and checks the result with the verifier.
     ///
-    /// Pods are placed by priority, then size, then age (`DemandQueue`). Pods that depend on other pods (pod affinity)
-    /// are tried again until nothing changes.
+    /// Pods are placed by priority, then in the order of the queue's policy. Pods that depend on other pods (pod
+    /// affinity) are tried again until nothing changes.
     ///
     /// If the verifier rejects the result, the workloads that the violations name are set aside (`Plan.setAside`), and
     /// the others are planned again.
@@ -49,8 +49,11 @@ public struct Planner: Sendable {
         _ facts: SolverState, following fillPlan: KeptFillPlan?, atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
         let facts = Self.prepared(facts, following: fillPlan)
-        return try self.plan(
-            facts, atSeconds: now, verifiedBy: PlacementVerifier(snapshot: facts.snapshot).violations(in:))
+        let verifier = PlacementVerifier(snapshot: facts.snapshot)
+        return try self.plan(facts, atSeconds: now) { plan in
+            verifier.violations(in: plan)
+                + PlacementVerifier.violations(ofReservationsIn: plan, facts.snapshot, atSeconds: now)
+        }
     }
 
     static func prepared(_ facts: SolverState, following fillPlan: KeptFillPlan?) -> SolverState {
@@ -96,9 +99,9 @@ public struct Planner: Sendable {
     private func unverifiedPlan(
         _ facts: SolverState, without containment: Containment = Containment(), atSeconds now: Int64 = 0
     ) -> Plan {
-        var cycle = PlanningCycle(facts.snapshot, facts, self.configuration)
+        var cycle = PlanningCycle(facts.snapshot, facts, self.configuration, atSeconds: now)
         let before = ClusterFigures(cycle.state)
-        cycle.placeDemand(without: containment, atSeconds: now)
+        cycle.placeDemand(without: containment)
         var plan = cycle.makePlan(before: before)
         plan.setAside = containment.workloads(facts)
         return plan

@@ -14,7 +14,8 @@ extension PlanningCycle {
         for pod in self.state.demand() {
             self.state.observe(pod, in: &mix)
             // Members of gangs that did not fit are left out: they cannot be placed until the cluster changes.
-            if self.state.groups.topGroupByPod[pod] < 0 { self.state.observe(pod, in: &pending) }
+            guard self.state.groups.topGroupByPod[pod] < 0, !self.passedPods.contains(pod) else { continue }
+            self.state.observe(pod, in: &pending)
         }
         guard mix.devicePodCount >= DemandMix.leastEvidence else { return }
         self.state.planFill(pending: pending, expecting: mix)

@@ -58,7 +58,9 @@ extension PlanningCycle {
             case .group: EvictionRule(forGang: pods.map { self.snapshot.pods[$0] })
             }
         let mayEvict = rule.mayPreempt && self.preemption.lowestPriority.map(rule.outranks) ?? false
-        guard isNominated || mayEvict || self.reservations.hasTerminatingPods else { return false }
+        guard isNominated && self.reservations.hasLeavingPods || mayEvict || self.reservations.hasTerminatingPods else {
+            return false
+        }
         let key = RefusalKey(pods[0], &self.state)
         if !isNominated, case .pod = unit.subject, let fix = self.preemption.hopeless[key] {
             if let fix { self.explainer.setFix(fix, of: pods) }
@@ -125,10 +127,9 @@ extension PlanningCycle {
         self.preemption.victimGroups.formUnion(groups)
         self.preemption.candidates?.remove(groups: groups, pods: Set(evicted))
         self.preemption.budgets.spend(evicted)
-        var group: PodGroupKey?
-        if case .group(let top) = unit.subject { group = self.state.groups.groups[top].key }
         let preemption = Preemption(
-            group: group, reservations: reserved.map { self.assignment(of: $0) }, disruptions: self.disruptions(victims)
+            group: unit.group(in: self.state), reservations: reserved.map { self.assignment(of: $0) },
+            disruptions: self.disruptions(victims)
         )
         self.preemption.preemptions.append(preemption)
         if !victims.isEmpty {
@@ -164,18 +165,23 @@ extension PlanningCycle {
 
     /// Whether the gang must not preempt, because it loses members in this plan or is not blocked by a lack of
     /// capacity. For example, a gang that has its minimum may not evict pods for additional members.
-    private mutating func isAlreadySatisfied(_ unit: DemandUnit) -> Bool {
+    mutating func isAlreadySatisfied(_ unit: DemandUnit) -> Bool {
         guard case .group(let top) = unit.subject else { return false }
-        if self.preemption.victimGroups.contains(top) { return true }
+        if self.losesMembers(unit) { return true }
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
         if case .noRoom = self.state.placeGroup(top, PreemptionSearch.query) { return false }
         return true
     }
 
+    /// Whether this plan evicts members of the unit's gang.
+    func losesMembers(_ unit: DemandUnit) -> Bool {
+        if case .group(let top) = unit.subject { self.preemption.victimGroups.contains(top) } else { false }
+    }
+
     /// The pods that may be evicted now. A gang that got a member in this plan is left out.
     private mutating func victims() -> VictimUnits {
-        var candidates = self.preemption.candidates ?? VictimUnits(self.state)
+        var candidates = self.preemption.candidates ?? VictimUnits(self.state, self.rules)
         if self.preemption.seenPlacedCount != self.placedPods.count {
             self.preemption.seenPlacedCount = self.placedPods.count
             let groups = Set(self.placedPods.map { self.state.groups.topGroupByPod[$0] }.filter { $0 >= 0 })

@@ -13,15 +13,27 @@ struct PlanningCycle {
     /// the start, and after gangs, reservations or repacking have changed the free capacity.
     var fillPlanIsDue = true
     var explainer: Explainer
+    let rules: QueueRules
+    var memory = QueueMemory()
     var reservations: Reservations
+    var holds = NodeHolds()
+    /// Pending pods whose turn has not come. The fill plan keeps no places for them.
+    var passedPods: Set<Int> = []
+    private(set) var lowestPendingPriority = Int.max
     var preemption: PreemptionRecord
     var preemptionLimitReached = false
     var extraMembers = ExtraMembers()
     /// The state in which a gang with the key last found no room.
     private var refusedGangs: [GangKey: SolverState.Checkpoint] = [:]
 
-    /// - Parameter facts: The compiled snapshot, without any decisions.
-    init(_ snapshot: ClusterSnapshot, _ facts: SolverState, _ configuration: PlannerConfiguration) {
+    /// - Parameters:
+    ///   - facts: The compiled snapshot, without any decisions.
+    ///   - now: Seconds since 1970; 0 if unknown.
+    init(
+        _ snapshot: ClusterSnapshot, _ facts: SolverState, _ configuration: PlannerConfiguration,
+        atSeconds now: Int64 = 0
+    ) {
+        self.rules = QueueRules(configuration, atSeconds: now)
         self.state = facts
         self.state.compileShapesOfDemand()
         self.facts = self.state
@@ -36,14 +48,13 @@ struct PlanningCycle {
     /// Places the pending pods and gangs in order, and repeats while a round places any pod. Only two kinds are tried
     /// again: those that depend on other pods, and those whose claims made kube-scheduler's allocator fail on a device
     /// that has since been allocated.
-    ///
-    /// - Parameter now: Seconds since 1970.
-    mutating func placeDemand(without containment: Containment = Containment(), atSeconds now: Int64 = 0) {
-        var queue = DemandQueue(&self.state, atSeconds: now) { unit in
+    mutating func placeDemand(without containment: Containment = Containment()) {
+        var queue = DemandQueue(&self.state, self.rules) { unit in
             guard let explanation = containment.explanation(of: unit.subject) else { return true }
             self.explainer.note(unit.pods, explanation)
             return false
         }
+        self.lowestPendingPriority = queue.lowestPriority ?? .max
         var before: Int
         repeat {
             before = self.placedPods.count
@@ -67,16 +78,22 @@ struct PlanningCycle {
     }
 
     /// Tries each unit of one priority once. Returns those that found no node.
+    private mutating func placed(_ units: ArraySlice<DemandUnit>, priority: Int) -> [DemandUnit] {
+        if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
+        self.extraMembers.gangs = []
+        let hasRules = self.rules.reserves || self.rules.policy.order != .size
+        return hasRules ? self.placedInOrder(units) : self.preempting(self.packed(units))
+    }
+
+    /// Packs units of one priority, in their order. Returns those that found no node.
     ///
     /// That takes two passes, guided by the fill plan, which packs the single pods in advance. The first pass
     /// places nominated pods, gangs, and the pods that have a place in the fill plan. The second pass places the other
     /// pods where they disturb the fill plan least.
-    private mutating func placed(_ units: ArraySlice<DemandUnit>, priority: Int) -> [DemandUnit] {
-        if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
-        self.extraMembers.gangs = []
+    mutating func packed(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
         let others = units.filter { !self.placeChecked($0, keptPlacesOnly: true) }
         let waiting = others.filter { !self.placeChecked($0, keptPlacesOnly: false) }
-        return self.preempting(self.refilled(units, waiting: waiting))
+        return self.refilled(units, waiting: waiting)
     }
 
     /// Tries to place one pod or gang, and returns whether all of its pods have a node. In debug builds, also checks
@@ -156,8 +173,9 @@ struct PlanningCycle {
     // MARK: The plan
 
     mutating func makePlan(before: ClusterFigures) -> Plan {
-        self.reservations.withdraw(from: &self.state)
         var plan = Plan()
+        plan.reservations = self.heldReservations
+        self.reservations.withdraw(from: &self.state)
         plan.preemptions = self.preemption.preemptions
         var ranks = MemberRanks(self.state.groups)
         plan.assignments = self.assignments(&ranks)
@@ -167,6 +185,7 @@ struct PlanningCycle {
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count
         self.addFreeCapacity(to: &plan)
+        self.addQueue(to: &plan)
         return plan
     }
 

@@ -184,19 +184,19 @@ struct PreemptionSearch {
 
         /// The cost of evicting these units. If a whole gang is evicted, its members above the minimum count in
         /// `evictedPods`, not in `shrunkPods`.
-        private func cost(_ units: [VictimUnit], _ snapshot: ClusterSnapshot) -> DisruptionCost {
+        private func cost(_ units: [VictimUnit]) -> DisruptionCost {
             let gangs = Set(units.filter { $0.kind == .gang }.map(\.group))
             let sum = units.reduce(into: DisruptionCost()) { sum, unit in
                 let goesWithGang = unit.kind == .shrink && gangs.contains(unit.group)
-                sum.add(goesWithGang ? snapshot.cost(of: unit.pods, isShrink: false) : unit.cost)
+                sum.add(goesWithGang ? self.search.victims.cost(of: unit.pods, isShrink: false) : unit.cost)
             }
             return self.search.victims.addingJobs(sum, evicting: units.flatMap(\.pods))
         }
 
-        private mutating func offer(_ units: [VictimUnit], _ snapshot: ClusterSnapshot) {
+        private mutating func offer(_ units: [VictimUnit]) {
             let set = self.completed(units)
             guard self.search.budgets.allows(set.flatMap(\.pods)) else { return }
-            let cost = self.cost(set, snapshot)
+            let cost = self.cost(set)
             if self.best.map({ cost < $0.cost }) ?? true { self.best = (set, cost) }
         }
 
@@ -220,7 +220,7 @@ struct PreemptionSearch {
                     kept.append(rest.removeLast())
                 }
             }
-            self.offer(kept, state.snapshot)
+            self.offer(kept)
             return kept.count
         }
 
@@ -241,10 +241,10 @@ struct PreemptionSearch {
             let set = self.completed(with)
             // Adding units only raises the cost. If a set is not cheaper than the best, neither is any larger set that
             // contains it.
-            let isCheaper = self.best.map { self.cost(set, state.snapshot) < $0.cost } ?? true
+            let isCheaper = self.best.map { self.cost(set) < $0.cost } ?? true
             if isCheaper, self.search.budgets.allows(set.flatMap(\.pods)) {
                 if self.isEnough(with, region, &state) {
-                    self.offer(with, state.snapshot)
+                    self.offer(with)
                 } else if open.count > 1, self.isEnough(with + open.dropFirst(), region, &state) {
                     self.tryOut(with, open.dropFirst(), region, &state)
                 }

@@ -30,12 +30,14 @@ struct VictimUnits {
     private var isGone: [Bool] = []
     private let snapshot: ClusterSnapshot
     private let losses: JobLosses
+    private let rules: QueueRules
 
-    init(_ state: SolverState) {
+    init(_ state: SolverState, _ rules: QueueRules) {
+        self.rules = rules
         self.snapshot = state.snapshot
         self.losses = JobLosses(state.snapshot.pods)
         for pod in self.snapshot.pods.indices
-        where state.groups.topGroupByPod[pod] < 0 && self.snapshot.pods[pod].isEvictable {
+        where state.groups.topGroupByPod[pod] < 0 && self.isEvictable(pod) {
             self.add(.pod, [pod], group: -1)
         }
         for top in state.groups.topGroups { self.addGang(top, state) }
@@ -67,6 +69,10 @@ struct VictimUnits {
         }
     }
 
+    private func isEvictable(_ pod: Int) -> Bool {
+        self.snapshot.pods[pod].isEvictable && self.rules.endOfProtection(of: self.snapshot.pods[pod]) == nil
+    }
+
     private mutating func addGang(_ top: Int, _ state: SolverState) {
         let placed = state.groups.pods(below: top).filter {
             (state.node(of: $0) != nil || self.snapshot.pods[$0].node != nil) && !self.snapshot.pods[$0].isTerminating
@@ -76,7 +82,7 @@ struct VictimUnits {
         let above = self.membersAboveMinimum(top, state).prefix(self.spareCount(top, placed.count, state))
         let extra = Set(self.losses.spared(Array(above), in: self.snapshot))
         for pod in extra.sorted() { self.add(.shrink, [pod], group: top) }
-        guard placed.allSatisfy({ self.snapshot.pods[$0].isEvictable }) else { return }
+        guard placed.allSatisfy(self.isEvictable) else { return }
         self.add(.gang, placed.filter { !extra.contains($0) }, group: top)
     }
 
@@ -94,7 +100,7 @@ struct VictimUnits {
             self.snapshot.pods[$0].node != nil && !self.snapshot.pods[$0].isTerminating
         }
         let extra = max(0, placed.count - state.groups.groups[top].minMember)
-        return placed.reversed().filter { self.snapshot.pods[$0].isEvictable }.prefix(extra).map(\.self)
+        return placed.reversed().filter(self.isEvictable).prefix(extra).map(\.self)
     }
 
     private mutating func add(_ kind: Disruption.Kind, _ pods: [Int], group: Int) {
@@ -102,7 +108,7 @@ struct VictimUnits {
         self.units.append(
             VictimUnit(
                 kind: kind, group: group, pods: pods, priority: pods.map { self.snapshot.pods[$0].priority }.max() ?? 0,
-                cost: self.addingJobs(self.snapshot.cost(of: pods, isShrink: kind == .shrink), evicting: pods)))
+                cost: self.addingJobs(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods)))
     }
 
     /// Adds the effect of all these evictions together on the victims' Jobs.
@@ -125,10 +131,10 @@ extension JobLosses {
     }
 }
 
-extension ClusterSnapshot {
+extension VictimUnits {
     func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
         var cost = DisruptionCost()
-        for pod in pods.map({ self.pods[$0] }) {
+        for pod in pods.map({ self.snapshot.pods[$0] }) {
             var one = DisruptionCost()
             if isShrink {
                 one.shrunkPods = 1
@@ -137,7 +143,10 @@ extension ClusterSnapshot {
                 one.highestPriority = Int(pod.priority)
             }
             one.accelerators = pod.deviceCount
-            one.age = -pod.creationSeconds
+            let ranSeconds = pod.runningSinceSeconds > 0 ? max(0, self.rules.now - pod.runningSinceSeconds) : 0
+            let (lost, isOver) = ranSeconds.multipliedReportingOverflow(by: Int64(pod.deviceCount))
+            one.lostDeviceSeconds = isOver ? .max : lost
+            one.age = -pod.runningSinceSeconds
             cost.add(one)
         }
         return cost

@@ -56,3 +56,34 @@ struct GangKey: Hashable {
         }
     }
 }
+
+/// Workloads with equal keys fit in the same way.
+enum WorkloadKey: Hashable {
+    case pod(RefusalKey)
+    case gang(GangKey)
+
+    /// Nil for a gang that is unlike any other.
+    init?(_ unit: DemandUnit, _ state: inout SolverState) {
+        switch unit.subject {
+        case .pod(let pod): self = .pod(RefusalKey(pod, &state))
+        case .group(let top):
+            guard let key = GangKey(top, &state) else { return nil }
+            self = .gang(key)
+        }
+    }
+}
+
+/// Remembers the workloads for which a trial failed, and spares equal workloads that trial.
+struct RefusedWorkloads {
+    private var keys: Set<WorkloadKey> = []
+
+    /// Runs `trial`, unless it has failed for an equal workload. Returns whether it succeeded.
+    mutating func attempt(_ unit: DemandUnit, in state: inout SolverState, _ trial: (inout SolverState) -> Bool) -> Bool
+    {
+        let key = WorkloadKey(unit, &state)
+        if key.map(self.keys.contains) == true { return false }
+        if trial(&state) { return true }
+        if let key { self.keys.insert(key) }
+        return false
+    }
+}

@@ -32,7 +32,7 @@ package struct AnalysisRequest: Sendable {
         var loop = self.loop
         let changes = loop.updateSnapshot(self.time)
         let snapshot = loop.kept.snapshot
-        var configuration = loop.configuration.planner
+        var configuration = loop.plannerConfiguration
         // The placer has taken what fits, so there is no batch to pack. A dry run shows the batch as `berth plan` does.
         configuration.computesFillPlans = loop.configuration.isDryRun
         let hasSameNodes = changes.map { $0.nodes.isEmpty && $0.removedNodes.isEmpty } ?? false
@@ -68,6 +68,7 @@ extension ControlLoop {
     /// Carries out what still holds of the analysis, and publishes it.
     mutating func publish(_ analysis: Analysis, _ now: Instant) {
         let capacity = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
+        self.noteNewNodes(capacity, now)
         self.published = PublishedPlan(
             cycle: self.cycleCount, atMillis: analysis.time.millis, snapshot: analysis.snapshot,
             plan: self.addingStuckPods(self.correctingReasons(analysis.outcome.plan), analysis.snapshot),

@@ -8,15 +8,18 @@ package import SchedulingModel
 /// `status.nominatedNodeName`, where a restarted process finds it. A later plan places the preemptor as soon as it
 /// fits.
 extension ControlLoop {
-    /// Carries out the plan's preemptions: writes changed nominations, and evicts victims that are not already
-    /// terminating or being evicted.
+    /// Carries out the plan's preemptions: writes changed nominations, also those of its reservations, and evicts
+    /// victims that are not already terminating or being evicted.
     mutating func preempt(_ plan: Plan, _ now: Instant) {
         let configuration = self.configuration
         // Needed without preemption, too: an abandoned release may have left nominations.
-        guard configuration.planner.preempts || configuration.nominatesReleases || configuration.nominatesPlannedPods
+        guard
+            configuration.planner.preempts || configuration.nominatesReleases || configuration.nominatesPlannedPods
+                || configuration.planner.queue.reserveAfterSeconds != nil
         else { return }
         let own = plan.preemptions.filter(self.isCarriedOutByBerth)
-        self.nominate(own.flatMap(\.reservations) + self.plannedForOthers(plan), now)
+        let reserved = self.nominatedPlaces(of: plan.reservations)
+        self.nominate(own.flatMap(\.reservations) + reserved + self.plannedForOthers(plan), now)
         for preemption in own where !preemption.disruptions.isEmpty {
             guard let lead = preemption.reservations.first?.pod else { continue }
             self.preemptions.pause(preemption.reservations.map(\.pod), self.configuration, now)
@@ -125,6 +128,7 @@ extension ControlLoop {
         if let group = state.group, unsettled.contains(group) { state.isProtected = true }
         guard state.node == nil else { return state }
         if let node = self.preemptions.nominations[state.key] { state.nominatedNode = node }
+        if self.awaitingNewNodes.contains(state.key) { state.queueStanding = .awaitsNewNode }
         if self.preemptions.isPaused(state.key, now) { state.mayPreempt = false }
         return state
     }

@@ -1,58 +1,116 @@
+import SchedulingModel
+
 /// The workloads that did not fit, by form. They cost a cycle nothing until their form is due for another try.
 struct Backlog: Sendable {
-    private struct Entry: Comparable {
-        let creationSeconds: Int64
+    private struct Entry {
+        let ticket: QueueTicket
         let workload: Workload
 
-        static func < (lhs: Entry, rhs: Entry) -> Bool {
-            (lhs.creationSeconds, lhs.workload) < (rhs.creationSeconds, rhs.workload)
+        func isOlder(than other: Entry) -> Bool {
+            (self.ticket.sinceSeconds, self.workload) < (other.ticket.sinceSeconds, other.workload)
+        }
+
+        func precedes(_ other: Entry) -> Bool {
+            self.ticket.work != other.ticket.work ? self.ticket.work < other.ticket.work : self.isOlder(than: other)
         }
     }
 
-    /// Oldest first, never empty.
-    private var queues: [WorkloadForm: [Entry]] = [:]
+    /// The workloads of one form, in two orders. No list is empty.
+    private struct Queue {
+        var byAge: [Entry] = []
+        var byOwner: [String: [Entry]] = [:]
+
+        mutating func insert(_ entry: Entry) {
+            self.byAge.insert(entry, at: self.byAge.partitionPoint { $0.isOlder(than: entry) })
+            let position = self.byOwner[entry.ticket.owner]?.partitionPoint { $0.precedes(entry) } ?? 0
+            self.byOwner[entry.ticket.owner, default: []].insert(entry, at: position)
+        }
+
+        mutating func remove(_ entry: Entry) {
+            self.byAge.remove(at: self.byAge.partitionPoint { $0.isOlder(than: entry) })
+            let owner = entry.ticket.owner
+            guard let position = self.byOwner[owner]?.partitionPoint({ $0.precedes(entry) }) else { return }
+            self.byOwner[owner]?.remove(at: position)
+            if self.byOwner[owner]?.isEmpty == true { self.byOwner[owner] = nil }
+        }
+
+        /// Up to `count` workloads that have waited too long, and the `count` whose turn it is.
+        func next(_ count: Int, _ shares: OwnerShares, _ rules: QueueRules) -> [Entry] {
+            var next = Array(self.byAge.prefix(count).prefix { rules.isOverdue($0.ticket) })
+            let overdue = Set(next.map(\.workload))
+            shares.takeTurns(self.byOwner.values, limit: count, ticket: \.ticket) { entry in
+                if !overdue.contains(entry.workload) { next.append(entry) }
+                return true
+            }
+            return next
+        }
+    }
+
+    private var queues: [WorkloadForm: Queue] = [:]
     private var entries: [Workload: (form: WorkloadForm, entry: Entry)] = [:]
-    private var due: Set<WorkloadForm> = []
+    /// For each due form, how many of its pods the next plan tries. The number doubles until a workload is refused.
+    private var due: [WorkloadForm: Int] = [:]
+
+    private static let firstPodCount = 16
+    /// The most workloads that are tried for a reservation at once.
+    private static let candidateLimit = 16
 
     var forms: some Sequence<WorkloadForm> { self.queues.keys }
     var isEmpty: Bool { self.queues.isEmpty }
     var hasDueWorkloads: Bool { !self.due.isEmpty }
-    var highestDuePriority: Int32? { self.due.lazy.map(\.priority).max() }
 
     /// Adds a workload that has just been refused. The others of its form are then no longer due.
-    mutating func add(_ workload: Workload, as form: WorkloadForm, creationSeconds: Int64) {
+    mutating func add(_ workload: Workload, as form: WorkloadForm, with ticket: QueueTicket) {
         self.remove(workload)
-        let entry = Entry(creationSeconds: creationSeconds, workload: workload)
-        let position = self.position(of: entry, in: form)
-        self.queues[form, default: []].insert(entry, at: position)
+        let entry = Entry(ticket: ticket, workload: workload)
+        self.queues[form, default: Queue()].insert(entry)
         self.entries[workload] = (form, entry)
-        self.due.remove(form)
+        self.due[form] = nil
     }
 
     /// - Returns: Whether the workload was in the backlog.
     @discardableResult
     mutating func remove(_ workload: Workload) -> Bool {
         guard let (form, entry) = self.entries.removeValue(forKey: workload) else { return false }
-        let position = self.position(of: entry, in: form)
-        self.queues[form]?.remove(at: position)
-        if self.queues[form]?.isEmpty == true {
+        self.queues[form]?.remove(entry)
+        if self.queues[form]?.byAge.isEmpty == true {
             self.queues[form] = nil
-            self.due.remove(form)
+            self.due[form] = nil
         }
         return true
     }
 
-    mutating func makeDue(_ forms: [WorkloadForm]) { self.due.formUnion(forms) }
+    mutating func makeDue(_ forms: [WorkloadForm]) {
+        for form in forms where self.due[form] == nil { self.due[form] = Self.firstPodCount }
+    }
 
     /// Removes and returns due workloads with about `podLimit` pods in all, highest priority first. Within a priority
     /// the forms take turns, larger ones first, so that one refusal spares the rest of its form a trial.
-    mutating func takeDue(podLimit: Int) -> [Workload] {
-        let queues = self.due.compactMap { form in self.queues[form].map { (form: form, entries: $0.prefix(podLimit)) }
+    ///
+    /// - Parameter fittingCount: An upper bound on the number of workloads of a form that fit. No more are taken.
+    /// - Returns: Also the highest priority of the workloads that may fit and were left out.
+    mutating func takeDue(
+        podLimit: Int, _ shares: OwnerShares, _ rules: QueueRules, fittingCount: (WorkloadForm) -> Int
+    ) -> (taken: [Workload], priorityLeft: Int32?) {
+        var queues: [(form: WorkloadForm, entries: [Entry], hasMore: Bool)] = []
+        for (form, podCount) in self.due {
+            guard let queue = self.queues[form], case let fitting = fittingCount(form), fitting > 0 else {
+                self.due[form] = nil
+                continue
+            }
+            let entries = queue.next(min(fitting, max(1, podCount / form.podCount)), shares, rules)
+            queues.append((form, entries, entries.count < min(fitting, queue.byAge.count)))
+            self.due[form] = min(2 * podCount, podLimit)
         }
-        .sorted { ($1.form.podCount, $0.entries[0]) < ($0.form.podCount, $1.entries[0]) }
+        queues.sort { lhs, rhs in
+            lhs.form.podCount != rhs.form.podCount
+                ? lhs.form.podCount > rhs.form.podCount : lhs.entries[0].isOlder(than: rhs.entries[0])
+        }
         var taken: [Workload] = []
         var podsLeft = podLimit
-        for (_, queues) in Dictionary(grouping: queues, by: \.form.priority).sorted(by: { $0.key > $1.key }) {
+        var priorityLeft: Int32?
+        for (priority, queues) in Dictionary(grouping: queues, by: \.form.priority).sorted(by: { $0.key > $1.key }) {
+            let before = taken.count
             var (open, turn) = (queues, 0)
             while podsLeft > 0, !open.isEmpty {
                 for queue in open where podsLeft > 0 {
@@ -62,19 +120,38 @@ struct Backlog: Sendable {
                 turn += 1
                 open.removeAll { $0.entries.count <= turn }
             }
+            let offeredCount = queues.reduce(0) { $0 + $1.entries.count }
+            guard taken.count - before == offeredCount, !queues.contains(where: \.hasMore) else {
+                priorityLeft = priority
+                break
+            }
         }
+        for workload in taken { self.remove(workload) }
+        return (taken, priorityLeft)
+    }
+
+    /// Removes and returns the workloads that are next in line for a reservation: the oldest one for each priority and
+    /// kind of nodes. If that one can never fit, the analysis of the whole cluster finds the next.
+    mutating func takeReservationCandidates(_ rules: QueueRules) -> [Workload] {
+        var oldest: [WorkloadForm.NodeKind: Entry] = [:]
+        for (form, queue) in self.queues {
+            guard let entry = queue.byAge.first, let cause = rules.cause(for: entry.ticket),
+                cause != .priority || form.priority > 0
+            else { continue }
+            let kind = form.nodeKind
+            if oldest[kind].map(entry.isOlder(than:)) ?? true { oldest[kind] = entry }
+        }
+        let taken = oldest.sorted { lhs, rhs in
+            lhs.key.priority != rhs.key.priority
+                ? lhs.key.priority > rhs.key.priority : lhs.value.isOlder(than: rhs.value)
+        }.prefix(Self.candidateLimit).map(\.value.workload)
         for workload in taken { self.remove(workload) }
         return taken
     }
 
-    /// The number of entries of the form that are older.
-    private func position(of entry: Entry, in form: WorkloadForm) -> Int {
-        guard let queue = self.queues[form] else { return 0 }
-        var (low, high) = (0, queue.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if queue[middle] < entry { low = middle + 1 } else { high = middle }
-        }
-        return low
+    /// The next time at which the oldest workload of a form has waited too long.
+    func nextOverdueSeconds(_ rules: QueueRules) -> Int64? {
+        self.queues.values.lazy.compactMap { ($0.byAge.first?.ticket).flatMap(rules.overdueSeconds(of:)) }
+            .filter { $0 > rules.now }.min()
     }
 }

@@ -5,9 +5,9 @@ import SchedulingModel
 /// tried again only if a quick count says that it may fit now.
 struct CapacityGain: Sendable {
     /// Nodes that were added or changed, or on which a pod has left or begun to terminate.
-    private var nodes: Set<NodeName> = []
+    private(set) var nodes: Set<NodeName> = []
     /// Whether a change on one node may have opened others, as when a pod with anti-affinity leaves.
-    private var isEverywhere = false
+    private(set) var isEverywhere = false
     private var hasBindings = false
 
     var isEmpty: Bool { self.nodes.isEmpty && !self.isEverywhere && !self.hasBindings }
@@ -33,9 +33,10 @@ struct CapacityGain: Sendable {
     /// The forms that may fit because of these changes.
     ///
     /// - Complexity: O(*f* · *g* + *r* · *n*), *f* forms, *g* changed nodes, *r* distinct requests, *n* nodes.
-    func helped(among forms: some Sequence<WorkloadForm>, in state: SolverState) -> [WorkloadForm] {
+    func helped(
+        among forms: some Sequence<WorkloadForm>, in state: SolverState, _ free: inout FreeAmounts
+    ) -> [WorkloadForm] {
         let nodes = self.nodes.compactMap(state.snapshot.nodeIndex)
-        var free = FreeAmounts(state)
         return forms.filter { form in
             let isAffected =
                 switch form.dependence {
@@ -47,7 +48,7 @@ struct CapacityGain: Sendable {
                             && Self.allows(form, on: state.snapshot.nodes[node])
                     }
                 }
-            return (isAffected || self.isEverywhere) && free.podCount(form.leastRequests) >= form.leastPodCount
+            return (isAffected || self.isEverywhere) && free.workloadCount(form) > 0
         }
     }
 
@@ -58,7 +59,7 @@ struct CapacityGain: Sendable {
 }
 
 /// The amounts that are free on each node, or will be when the terminating pods are gone.
-private struct FreeAmounts {
+struct FreeAmounts {
     private let state: SolverState
     private let terminating: [Int]
     private var byResource: [ResourceName: [Int64]] = [:]
@@ -68,6 +69,9 @@ private struct FreeAmounts {
         self.state = state
         self.terminating = state.terminatingPods()
     }
+
+    /// An upper bound on the number of workloads of the form that fit in the cluster.
+    mutating func workloadCount(_ form: WorkloadForm) -> Int { self.podCount(form.leastRequests) / form.leastPodCount }
 
     /// An upper bound on the number of pods with these requests that fit on the node.
     mutating func podCount(_ requests: ResourceAmounts, on node: Int) -> Int {

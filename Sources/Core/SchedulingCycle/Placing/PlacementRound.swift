@@ -4,7 +4,7 @@ import SchedulingModel
 
 /// The verified decisions of one `PlanningCycle`, without reasons, reports or totals.
 struct PlacementRound {
-    /// Only `assignments`, `preemptions` and `setAside` are filled in.
+    /// Only `assignments`, `preemptions`, `reservations` and `setAside` are filled in.
     private(set) var plan = Plan()
     /// The node that each pod got, or that is reserved for it.
     private(set) var nodes: [PodKey: NodeName] = [:]
@@ -14,11 +14,19 @@ struct PlacementRound {
     /// A round that decides nothing.
     init() {}
 
-    init(_ facts: SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64) throws(RefusedPlan) {
-        let verify = { PlacementVerifier.violations(ofDecisionsIn: $0, facts.snapshot) }
+    init(
+        _ facts: SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64
+    ) throws(RefusedPlan) {
+        func verify(_ plan: Plan) -> [Violation] {
+            let violations = PlacementVerifier.violations(ofDecisionsIn: plan, facts.snapshot)
+            // Unchanged reservations were verified when they were made.
+            guard plan.reservations != memory.reservations else { return violations }
+            return violations + PlacementVerifier.violations(ofReservationsIn: plan, facts.snapshot, atSeconds: now)
+        }
         self.plan = try Planner.contained(facts, verifiedBy: verify) { containment in
-            var cycle = PlanningCycle(facts.snapshot, facts, configuration)
-            cycle.placeDemand(without: containment, atSeconds: now)
+            var cycle = PlanningCycle(facts.snapshot, facts, configuration, atSeconds: now)
+            cycle.memory = memory
+            cycle.placeDemand(without: containment)
             let snapshot = facts.snapshot
             self.nodes = [:]
             for pod in cycle.placedPods + cycle.reservations.pods {
@@ -27,6 +35,7 @@ struct PlacementRound {
             self.patientPods = cycle.reservations.patientPods.map { snapshot.pods[$0].key }
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks), preemptions: cycle.preemption.preemptions)
+            plan.reservations = cycle.heldReservations
             plan.setAside = containment.workloads(facts)
             return plan
         }

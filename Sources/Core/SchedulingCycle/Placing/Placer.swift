@@ -18,6 +18,8 @@ package struct Placer: Sendable {
     private var backlog = Backlog()
     private var gain = CapacityGain()
     private var fill = FillKeeper()
+    private var keeper = ReservationKeeper()
+    private var shares: OwnerShares
     private var active: Set<Workload> = []
     /// Whether workloads are active that are not in `state` yet.
     private var hasRetries = false
@@ -46,6 +48,7 @@ package struct Placer: Sendable {
         configuration.searchesFixes = false
         configuration.computesFillPlans = false
         self.configuration = configuration
+        self.shares = OwnerShares(configuration.queue)
     }
 
     // MARK: Changes
@@ -101,6 +104,8 @@ package struct Placer: Sendable {
             self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
         self.directory.replace(old, by: new)
         self.gain.note(from: old, to: new)
+        if let old { self.shares.count(old, sign: -1) }
+        if let new { self.shares.count(new, sign: 1) }
         for pod in [old, new] {
             guard let pod, pod.node == nil || pod.group != nil else { continue }
             self.activate(self.directory.workload(of: pod))
@@ -122,6 +127,7 @@ package struct Placer: Sendable {
 
     private mutating func activate(_ workload: Workload) {
         self.backlog.remove(workload)
+        self.keeper.noteChange(of: workload)
         self.active.insert(workload)
     }
 
@@ -158,10 +164,20 @@ package struct Placer: Sendable {
     package mutating func retry(_ pods: [PodKey]) {
         for pod in pods.compactMap({ self.directory[unbound: $0] }) {
             let workload = self.directory.workload(of: pod)
-            if self.backlog.remove(workload) {
+            if self.backlog.remove(workload) || self.keeper.noteChange(of: workload) {
                 self.active.insert(workload)
                 self.hasRetries = true
             }
+        }
+    }
+
+    /// Looks at the reservations that a plan of the whole cluster has made, if they are not the placer's own.
+    package mutating func reconsider(_ reservations: [Reservation]) {
+        let own = self.keeper.memory.reservations
+        for reservation in reservations
+        where !own.contains(where: { $0.workload == reservation.workload && $0.nodes == reservation.nodes }) {
+            self.keeper.note(Set(reservation.nodes))
+            self.retry(reservation.places.map(\.pod))
         }
     }
 
@@ -169,40 +185,66 @@ package struct Placer: Sendable {
 
     /// Whether `place` has workloads to try, even if the cluster does not change.
     package var hasWork: Bool {
-        self.hasRetries || self.backlog.hasDueWorkloads || !self.gain.isEmpty && !self.backlog.isEmpty
+        self.hasRetries || self.backlog.hasDueWorkloads
+            || (!self.gain.isEmpty || self.keeper.wantsCandidates) && !self.backlog.isEmpty
     }
 
-    /// Plans the active workloads. The plan has their assignments and preemptions, and those that were set aside.
+    /// When `place` must be called again because a workload has waited too long, in seconds since 1970.
+    package var nextOverdueSeconds: Int64? { self.keeper.nextOverdueSeconds }
+
+    /// Plans the active workloads. The plan has their assignments, preemptions and reservations, and those that were set
+    /// aside.
     ///
-    /// - Parameter now: Seconds since 1970; 0 if unknown.
+    /// - Parameters:
+    ///   - now: Seconds since 1970; 0 if unknown.
+    ///   - contestedNodes: See `PlannerConfiguration.contestedNodes`.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
-    package mutating func place(atSeconds now: Int64 = 0) throws(RefusedPlan) -> Plan {
-        if !self.gain.isEmpty, !self.backlog.isEmpty {
-            self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state))
-        }
-        self.gain = CapacityGain()
-        let due = self.backlog.takeDue(podLimit: Self.retriedPodLimit)
+    package mutating func place(
+        atSeconds now: Int64 = 0, contestedNodes: Set<NodeName> = []
+    ) throws(RefusedPlan) -> Plan {
+        var configuration = self.configuration
+        configuration.contestedNodes = contestedNodes
+        let rules = QueueRules(configuration, atSeconds: now)
+        let (due, priorityLeft) = self.takeDue(rules)
         self.active.formUnion(due)
-        let held = self.overtakingWorkloads
+        let held = priorityLeft.map(self.overtakingWorkloads(of:)) ?? []
         self.heldRounds = held.isEmpty ? 0 : self.heldRounds + 1
         self.active.subtract(held)
         if !due.isEmpty || !held.isEmpty || self.hasRetries { self.update(with: SnapshotChanges()) }
         self.hasRetries = !held.isEmpty
         var round = PlacementRound()
         defer {
-            self.settle(round)
+            self.settle(round, rules)
             self.active.formUnion(held)
         }
         guard !self.active.isEmpty else { return round.plan }
         self.trialCount += self.active.count
+        var memory = self.keeper.memory
+        memory.shares = self.shares
         round = try PlacementRound(
-            Planner.prepared(self.state, following: self.fill.plan), self.configuration, atSeconds: now)
+            Planner.prepared(self.state, following: self.fill.plan), configuration, memory, atSeconds: now)
         return round.plan
     }
 
-    /// The active workloads that have no capacity yet, and could take it from a due workload of higher priority.
-    private var overtakingWorkloads: [Workload] {
-        guard let priority = self.backlog.highestDuePriority, self.heldRounds < Self.heldRoundLimit else { return [] }
+    /// Removes the workloads from the backlog that the changes may have helped, or that may now reserve nodes.
+    ///
+    /// - Returns: Also the highest priority of the workloads that are left for the next plan.
+    private mutating func takeDue(_ rules: QueueRules) -> (taken: [Workload], priorityLeft: Int32?) {
+        defer { self.gain = CapacityGain() }
+        if !self.gain.nodes.isEmpty || self.gain.isEverywhere { self.keeper.note(self.gain.nodes) }
+        var due: (taken: [Workload], priorityLeft: Int32?) = ([], nil)
+        if self.backlog.hasDueWorkloads || !self.gain.isEmpty && !self.backlog.isEmpty {
+            var free = FreeAmounts(self.state)
+            self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state, &free))
+            due = self.backlog.takeDue(podLimit: Self.retriedPodLimit, self.shares, rules) { free.workloadCount($0) }
+        }
+        due.taken += self.keeper.takeCandidates(from: &self.backlog, rules)
+        return due
+    }
+
+    /// The active workloads that have no capacity yet, and could take it from a due workload of this priority.
+    private func overtakingWorkloads(of priority: Int32) -> [Workload] {
+        guard self.heldRounds < Self.heldRoundLimit else { return [] }
         return self.active.filter { workload in
             self.directory.unboundPods(of: workload).allSatisfy { pod in
                 pod.priority < priority && pod.nominatedNode == nil && self.plannedNodes[pod.key] == nil
@@ -211,7 +253,8 @@ package struct Placer: Sendable {
     }
 
     /// Moves the workloads that got no capacity to the backlog.
-    private mutating func settle(_ round: PlacementRound) {
+    private mutating func settle(_ round: PlacementRound, _ rules: QueueRules) {
+        self.keeper.settle(round.plan.reservations)
         for (key, node) in self.plannedNodes where round.nodes[key] != node {
             let pod = self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
             // The last plan may have refused other workloads because of this pod.
@@ -233,9 +276,11 @@ package struct Placer: Sendable {
                     || self.state.snapshot.podIndex(of: pod.key).map(self.state.mayBeKeptAway) ?? false
             }
             self.active.remove(workload)
+            let ticket = QueueTicket(pending, self.configuration.queue)
+            self.keeper.noteWaiting(ticket, rules)
             self.backlog.add(
                 workload, as: WorkloadForm(workload, pending: pending, isSpecial: isSpecial, self.directory),
-                creationSeconds: pending.reduce(.max) { min($0, $1.creationSeconds) })
+                with: ticket)
         }
     }
 

@@ -24,6 +24,10 @@ struct WorkloadForm: Hashable, Sendable {
     let constraints: ConstraintsBox?
     private let deviceRequests: [DeviceRequest]
     private let mayPreempt: Bool
+    private let standing: QueueStanding
+    /// The number of binary digits of the longest stated run time; 0 if a pod states none. A short workload may borrow
+    /// reserved nodes that a long one was refused. The analysis finds the few that this rounding hides.
+    private let runTimeClass: Int
     /// The gang's only group, without its name.
     private var group: PodGroup?
     /// The workload itself, if the other properties do not describe it fully.
@@ -51,12 +55,29 @@ struct WorkloadForm: Hashable, Sendable {
         self.constraints = areEqual ? first.boxedConstraints : nil
         self.deviceRequests = areEqual ? first.deviceRequests : []
         self.mayPreempt = areEqual && first.mayPreempt
+        self.standing = pods.first { $0.queueStanding != .waiting }?.queueStanding ?? .waiting
+        let longest = pods.reduce(0) { max($0, $1.runTime.statedSeconds ?? .max) }
+        self.runTimeClass = longest == .max ? 0 : longest.bitWidth - longest.leadingZeroBitCount
         guard isFlat, areEqual, !isSpecial, !first.looksAtOtherPods, groups.first?.exclusiveAxis == nil else {
             self.only = workload
             return
         }
         self.group = groups.first
         self.group?.key = PodGroupKey(namespace: "", name: "")
+    }
+
+    /// Workloads with equal kinds compete for the same nodes at the same priority.
+    struct NodeKind: Hashable {
+        let priority: Int32
+        fileprivate let constraints: ConstraintsBox?
+        fileprivate let resources: [ResourceName]
+        fileprivate let standing: QueueStanding
+    }
+
+    var nodeKind: NodeKind {
+        NodeKind(
+            priority: self.priority, constraints: self.constraints, resources: self.deviceRequests.map(\.resource),
+            standing: self.standing)
     }
 
     private static func leastRequests(of pods: [PodState]) -> ResourceAmounts {

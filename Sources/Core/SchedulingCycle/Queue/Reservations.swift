@@ -36,12 +36,42 @@ struct Reservations {
     /// Calls `body` on the expected future state: the leaving pods are gone, and the reserved pods run. All changes are
     /// rolled back.
     func looking<Result>(at state: inout SolverState, _ body: (inout SolverState) -> Result) -> Result {
+        self.trying(on: &state) { state in
+            for pod in self.leaving.sorted() { state.release(pod) }
+            return body(&state)
+        }
+    }
+
+    /// Calls `body` on the state in which the reserved pods run. All changes are rolled back.
+    func trying<Result>(on state: inout SolverState, _ body: (inout SolverState) -> Result) -> Result {
         state.expectLater(self.pods, false)
         defer { state.expectLater(self.pods, true) }
         let start = state.checkpoint
         defer { state.rollback(to: start) }
-        for pod in self.leaving.sorted() { state.release(pod) }
         return body(&state)
+    }
+
+    /// Calls `place` while the capacity of these reserved pods is free. Changes nothing if it returns no placed pods.
+    func lending(_ lent: [Int], in state: inout SolverState, _ place: (inout SolverState) -> [Int]) -> [Int] {
+        state.expectLater(lent, false)
+        defer { state.expectLater(lent, true) }
+        return state.placing(without: lent, place)
+    }
+
+    /// Whether a workload that does not fit now may fit later without further evictions.
+    var hasLeavingPods: Bool { !self.leaving.isEmpty }
+
+    /// Reserves these places, all or none, which are free once the `awaited` pods are gone.
+    mutating func reserve(
+        _ places: [(pod: Int, node: Int)], awaiting awaited: [Int], in state: inout SolverState
+    ) -> Bool {
+        !self.book(besides: awaited, in: &state) { state in
+            for (pod, node) in places {
+                guard state.node(of: pod) == nil, let candidate = state.fit(pod, on: node) else { return [] }
+                state.assume(pod, candidate)
+            }
+            return places.map(\.pod)
+        }.isEmpty
     }
 
     /// Reserves the capacity that the workload gets once the leaving pods and `victims` are gone.
@@ -51,7 +81,7 @@ struct Reservations {
         for subject: DemandUnit.Subject, evicting victims: [Int], in state: inout SolverState
     ) -> [Int] {
         defer { self.leaving.formUnion(victims) }
-        return self.book(besides: self.leaving.sorted() + victims, in: &state, subject.place(on:))
+        return self.book(besides: self.leaving.sorted() + victims, in: &state) { subject.place(on: &$0) }
     }
 
     /// Notes a workload that waits only for terminating pods. It gets its reservation when its priority is done.
@@ -96,16 +126,13 @@ struct Reservations {
         }
     }
 
-    /// Removes the `leaving` pods, calls `place`, and then restores them.
+    /// Reserves the places that `place` finds while the `leaving` pods are removed.
     private mutating func book(
         besides leaving: [Int], in state: inout SolverState, _ place: (inout SolverState) -> [Int]
     ) -> [Int] {
         state.expectLater(self.pods, false)
         defer { state.expectLater(self.pods, true) }
-        let places = leaving.compactMap { pod in state.candidate(of: pod).map { (pod: pod, place: $0) } }
-        for pod in leaving { state.release(pod) }
-        let booked = place(&state)
-        for (pod, place) in places { state.assume(pod, place) }
+        let booked = state.placing(without: leaving, place)
         self.pods += booked
         return booked
     }
@@ -117,16 +144,32 @@ struct Reservations {
     }
 }
 
+extension SolverState {
+    /// Removes the pods, calls `place`, and then restores them. Changes nothing if it returns no placed pods.
+    fileprivate mutating func placing(without pods: [Int], _ place: (inout SolverState) -> [Int]) -> [Int] {
+        let start = self.checkpoint
+        let places = pods.compactMap { pod in self.candidate(of: pod).map { (pod: pod, place: $0) } }
+        for pod in pods { self.release(pod) }
+        let placed = place(&self)
+        if placed.isEmpty {
+            self.rollback(to: start)
+        } else {
+            for (pod, place) in places { self.assume(pod, place) }
+        }
+        return placed
+    }
+}
+
 extension DemandUnit.Subject {
     /// Places the pod or gang on the nodes where it currently fits, and returns the pods that got a node.
-    fileprivate func place(on state: inout SolverState) -> [Int] {
+    func place(on state: inout SolverState, _ query: GangQuery = PreemptionSearch.query) -> [Int] {
         switch self {
         case .pod(let pod):
-            guard let candidate = state.bestNode(for: pod) else { return [] }
+            guard state.node(of: pod) == nil, let candidate = state.bestNode(for: pod) else { return [] }
             state.assume(pod, candidate)
             return [pod]
         case .group(let top):
-            if case .satisfied(let placed) = state.placeGroup(top, PreemptionSearch.query) { return placed }
+            if case .satisfied(let placed) = state.placeGroup(top, query) { return placed }
             return []
         }
     }

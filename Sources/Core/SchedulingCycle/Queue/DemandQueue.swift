@@ -7,15 +7,14 @@ import SchedulingModel
 struct DemandQueue {
     private var units: [DemandUnit]
 
-    /// - Parameters:
-    ///   - now: Seconds since 1970, from which the age of each unit is counted.
-    ///   - isAdmitted: Whether a unit takes part in the cycle.
-    init(_ state: inout SolverState, atSeconds now: Int64, isAdmitted: (DemandUnit) -> Bool) {
-        let units = DemandUnit.all(&state, atSeconds: now).filter(isAdmitted)
+    /// - Parameter isAdmitted: Whether a unit takes part in the cycle.
+    init(_ state: inout SolverState, _ rules: QueueRules, isAdmitted: (DemandUnit) -> Bool) {
+        let units = DemandUnit.all(&state, rules).filter(isAdmitted)
         self.units = units.indices.sorted { units[$0].precedes(units[$1]) }.map { units[$0] }
     }
 
     var isEmpty: Bool { self.units.isEmpty }
+    var lowestPriority: Int? { self.units.last?.priority }
 
     /// The units of each priority, highest first. The units of one priority are packed together.
     mutating func takeRound() -> [(priority: Int, units: ArraySlice<DemandUnit>)] {

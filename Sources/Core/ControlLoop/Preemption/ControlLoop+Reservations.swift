@@ -1,0 +1,65 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// Makes the plan's reservations hold against kube-scheduler, and keeps pods for which nodes are bought from reserving.
+///
+/// A reservation is a nomination of each waiting pod to its node. kube-scheduler counts a nominated pod as if it ran
+/// there, and a restarted process finds the nodes in the pods' status.
+extension ControlLoop {
+    /// The places of the plan's reservations whose pods are to be nominated.
+    ///
+    /// kube-scheduler binds no pod to capacity that is nominated, not even one that Berth has released to borrow it. So
+    /// the nominations to such a node are lifted until that pod is bound.
+    func nominatedPlaces(of reservations: [Reservation]) -> [Assignment] {
+        let places = reservations.flatMap(\.places)
+        guard !places.isEmpty else { return [] }
+        let placed = self.decisions.byPod.keys.compactMap { self.pods[$0] }
+        let pinned = Set(places.map(\.node)).flatMap(self.cluster.pods(on:))
+        let arriving = (placed + pinned).filter { $0.state.node == nil && ($0.mechanism == .gate || $0.isPinnedByUs) }
+        let arrivingByNode = Dictionary(grouping: arriving, by: self.place(of:))
+        let lifted = Dictionary(grouping: places, by: \.node).filter { node, places in
+            guard let arriving = arrivingByNode[node], var free = self.nodes[node]?.allocatable else { return false }
+            let holders = places.compactMap { self.pods[$0.pod] }
+            for pod in self.pods(on: node) + holders { free.subtract(pod.state.requests) }
+            return arriving.contains { pod in
+                holders.contains { $0.state.priority >= pod.state.priority }
+                    && pod.state.requests.entries.contains { free[$0.name] < 0 }
+            }
+        }
+        return places.filter { lifted[$0.node] == nil }
+    }
+
+    /// The nominated nodes that kube-scheduler would fill with other pods if their nominations were lifted.
+    var contestedNodes: Set<NodeName> {
+        guard self.configuration.planner.queue.reserveAfterSeconds != nil, !self.cluster.rivals.isEmpty else {
+            return []
+        }
+        return Set(self.preemptions.nominations.values).filter(self.isContested)
+    }
+
+    /// The planner's configuration for the present cluster.
+    var plannerConfiguration: PlannerConfiguration {
+        var configuration = self.configuration.planner
+        configuration.contestedNodes = self.contestedNodes
+        return configuration
+    }
+
+    /// Notes for which pods nodes are being bought, so that later plans reserve no nodes for them.
+    mutating func noteNewNodes(_ decision: CapacityDecision, _ now: Instant) {
+        let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: now).seconds)
+        let pods = Set(decision.newNodes.keys).union(decision.startingNodes.keys).filter { key in
+            self.pods[key].map { $0.state.node == nil && rules.mayReserve($0.state) } ?? false
+        }
+        guard pods != self.awaitingNewNodes else { return }
+        for pod in pods.symmetricDifference(self.awaitingNewNodes) { self.kept.noteChange(of: pod) }
+        self.awaitingNewNodes = pods
+        self.outbox.requestCycle()
+    }
+
+    /// When a workload has waited too long, or a pod may first be preempted.
+    var queueDeadlines: [Instant] {
+        [self.placer.nextOverdueSeconds, self.published?.plan.reviewSeconds].compactMap { seconds in
+            seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
+        }
+    }
+}

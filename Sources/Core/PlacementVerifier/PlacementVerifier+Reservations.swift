@@ -1,0 +1,53 @@
+package import SchedulingModel
+
+/// Rules for reservations: whom they are for, which pods they wait for, and who may borrow their capacity.
+extension PlacementVerifier {
+    /// Every rule that the plan's reservations break.
+    ///
+    /// - Parameter now: Seconds since 1970.
+    /// - Complexity: One quick pass over the pods, if the reservations concern only their own nodes and gangs.
+    package static func violations(
+        ofReservationsIn plan: Plan, _ snapshot: ClusterSnapshot, atSeconds now: Int64
+    ) -> [Violation] {
+        guard !plan.reservations.isEmpty else { return [] }
+        let places = plan.reservations.flatMap(\.places)
+        // The reservations of preemptors count too: a reserved pod may have affinity to a preemptor.
+        let preemptors = plan.preemptions.flatMap(\.reservations)
+        let verifier = PlacementVerifier(snapshot: snapshot.excerpt(for: places + plan.assignments + preemptors))
+        var served = Set((plan.assignments + preemptors).map(\.pod))
+        var violations = places.filter { !served.insert($0.pod).inserted }.map {
+            Violation(.reservedTwice, pod: $0.pod)
+        }
+        for reservation in plan.reservations { violations += verifier.violations(of: reservation, atSeconds: now) }
+        let gone = plan.reservations.flatMap { $0.awaitedPods + $0.borrowers } + plan.preemptions.flatMap(\.victims)
+        let named = Set(places.map(\.pod))
+        let groups = Set(plan.reservations.compactMap(\.group))
+        return violations
+            + verifier.roomViolations(of: preemptors + places, after: plan.assignments, without: Set(gone)).filter {
+                $0.pod.map(named.contains) ?? $0.group.map { groups.contains(verifier.forest.root(of: $0)) } ?? true
+            }
+    }
+
+    private func violations(of reservation: Reservation, atSeconds now: Int64) -> [Violation] {
+        let holders = self.pods(reservation.places.map(\.pod))
+        guard let holder = holders.first else { return [Violation(.reservedForNobody, group: reservation.group)] }
+        func canPreempt(_ pod: PodState) -> Bool {
+            !pod.isDaemonOrStaticPod && !pod.isProtected
+                && holders.allSatisfy { $0.mayPreempt && $0.priority > pod.priority }
+        }
+        var violations: [Violation] = []
+        if holders.contains(where: { $0.queueStanding == .awaitsNewNode }), reservation.cause != .moves {
+            violations.append(Violation(.reservedBesidesPurchase, pod: holder.key))
+        }
+        let awaited = self.pods(reservation.awaitedPods)
+        for pod in awaited where pod.runsForGood && !canPreempt(pod) {
+            violations.append(Violation(.awaitsPodThatStays(pod.key), pod: holder.key))
+        }
+        let lastEnd = awaited.compactMap { $0.runTime.expectedEnd(atSeconds: now) }.max()
+        for pod in self.pods(reservation.borrowers) where !canPreempt(pod) {
+            if let end = pod.runTime.expectedEnd(atSeconds: now), let lastEnd, end <= lastEnd { continue }
+            violations.append(Violation(.borrowerDelays(holder.key), pod: pod.key))
+        }
+        return violations
+    }
+}

@@ -1,0 +1,54 @@
+import SchedulingModel
+
+/// Carries the reservations from one round of a `Placer` to the next, and knows when other workloads may get one.
+struct ReservationKeeper: Sendable {
+    private(set) var memory = QueueMemory()
+    /// When a workload of the backlog will have waited too long. May be too early.
+    private(set) var nextOverdueSeconds: Int64?
+    /// Whether a workload of the backlog may get a reservation that it could not get before.
+    private(set) var wantsCandidates = false
+
+    /// Notes that capacity has become free on these nodes, or that they suit a reservation better for another reason.
+    mutating func note(_ nodes: Set<NodeName>) {
+        guard !self.memory.reservations.isEmpty else { return }
+        self.memory.changedNodes.formUnion(nodes)
+        self.memory.isSettled = false
+        // If the workload starts now, the next one must reserve before the others take the remaining capacity.
+        self.wantsCandidates = true
+    }
+
+    /// Notes that the pod, or another member of its gang, has changed or deserves a trial.
+    ///
+    /// - Returns: Whether its workload has a reservation.
+    @discardableResult
+    mutating func noteChange(of workload: Workload) -> Bool {
+        let isHolder = self.memory.reservations.contains { $0.workload == workload }
+        if isHolder { self.memory.isSettled = false }
+        return isHolder
+    }
+
+    mutating func noteWaiting(_ ticket: QueueTicket, _ rules: QueueRules) {
+        guard let time = rules.overdueSeconds(of: ticket), time > rules.now else { return }
+        self.nextOverdueSeconds = min(time, self.nextOverdueSeconds ?? time)
+    }
+
+    /// The workloads of the backlog that the next round must try for a reservation.
+    mutating func takeCandidates(from backlog: inout Backlog, _ rules: QueueRules) -> [Workload] {
+        guard self.wantsCandidates || self.nextOverdueSeconds.map({ $0 <= rules.now }) ?? false else { return [] }
+        self.wantsCandidates = false
+        let candidates = backlog.takeReservationCandidates(rules)
+        self.nextOverdueSeconds = backlog.nextOverdueSeconds(rules)
+        return candidates
+    }
+
+    /// Stores the reservations of a round.
+    mutating func settle(_ reservations: [Reservation]) {
+        let holders = Set(reservations.map(\.workload))
+        if !self.memory.reservations.allSatisfy({ holders.contains($0.workload) }) { self.wantsCandidates = true }
+        self.memory = QueueMemory(reservations: reservations, isSettled: true)
+    }
+}
+
+extension Reservation {
+    var workload: Workload? { self.group.map(Workload.gang) ?? self.places.first.map { .pod($0.pod) } }
+}

@@ -1,0 +1,84 @@
+import SchedulingModel
+
+/// The devices that each owner holds, and the fair order that follows from them.
+struct OwnerShares: Sendable {
+    private let policy: QueuePolicy
+    private var thousandthsByOwner: [String: Int] = [:]
+
+    init(_ policy: QueuePolicy, of pods: [PodState] = []) {
+        self.policy = policy
+        for pod in pods { self.count(pod, sign: 1) }
+    }
+
+    /// Adds or removes a pod. Only a pod that has a node and is not terminating counts.
+    mutating func count(_ pod: PodState, sign: Int) {
+        guard self.policy.order == .fair, pod.node != nil, !pod.isTerminating else { return }
+        self.add(sign * pod.deviceThousandths, to: self.policy.owner(of: pod))
+    }
+
+    mutating func add(_ thousandths: Int, to owner: String) {
+        guard thousandths != 0 else { return }
+        let sum = self.thousandthsByOwner[owner, default: 0] + thousandths
+        self.thousandthsByOwner[owner] = sum == 0 ? nil : sum
+    }
+
+    /// One owner's remaining workloads.
+    private struct Line<Item> {
+        var items: ArraySlice<Item>
+        var head: QueueTicket
+        var thousandths: Int
+        let weight: Double
+
+        func follows(_ other: Line) -> Bool {
+            let (own, others) = (Double(self.thousandths) / self.weight, Double(other.thousandths) / other.weight)
+            return (own, self.head.sinceSeconds, self.head.owner) > (others, other.head.sinceSeconds, other.head.owner)
+        }
+    }
+
+    /// Offers workloads to `starts`, always the first one of the owner with the smallest share. Between equal shares the
+    /// older workload wins, then the owner's name. A workload that starts adds to its owner's share for this call.
+    ///
+    /// - Parameters:
+    ///   - lines: Each owner's workloads, in their order.
+    ///   - limit: The call ends when this many have started.
+    /// - Complexity: O(*o* log *o*) for *o* owners, and O(log *o*) comparisons for each offered workload.
+    func takeTurns<Item>(
+        _ lines: some Sequence<[Item]>, limit: Int = .max, ticket: (Item) -> QueueTicket, starts: (Item) -> Bool
+    ) {
+        // The next owner is last.
+        var waiting = lines.compactMap { items -> Line<Item>? in
+            guard let head = items.first.map(ticket) else { return nil }
+            return Line(
+                items: items[...], head: head, thousandths: self.thousandthsByOwner[head.owner] ?? 0,
+                weight: self.policy.weights[head.owner] ?? 1)
+        }.sorted { $0.follows($1) }
+        var startCount = 0
+        while startCount < limit, var line = waiting.popLast(), let item = line.items.popFirst() {
+            if starts(item) {
+                line.thousandths += line.head.thousandths
+                startCount += 1
+            }
+            guard let next = line.items.first else { continue }
+            line.head = ticket(next)
+            waiting.insert(line, at: waiting.partitionPoint { $0.follows(line) })
+        }
+    }
+
+    /// `takeTurns` for units in any order. Units with equal tickets keep their order.
+    func takeTurns(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
+        let lines = Dictionary(grouping: units, by: \.ticket.owner).values
+        self.takeTurns(lines.map { $0.sorted { $0.ticket.precedes($1.ticket) } }, ticket: \.ticket, starts: starts)
+    }
+}
+
+extension Array {
+    /// The number of leading elements that satisfy `isBefore`, which no later element does. Found by binary search.
+    func partitionPoint(_ isBefore: (Element) -> Bool) -> Int {
+        var (low, high) = (0, self.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
+        }
+        return low
+    }
+}

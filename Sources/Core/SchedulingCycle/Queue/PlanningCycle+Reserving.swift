@@ -1,0 +1,137 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Reserves nodes for workloads that would otherwise lose each freed device to smaller or newer ones.
+extension PlanningCycle {
+    /// Places the workloads that go ahead of the order, or reserves nodes for them.
+    ///
+    /// - Returns: `refused` were tried and got nothing. `passed` were not tried, because an older workload has reserved
+    ///   nodes of the kind that they need; they take their normal turns.
+    mutating func placeOverdue(_ units: [DemandUnit]) -> (refused: [DemandUnit], passed: [DemandUnit]) {
+        func rank(_ unit: DemandUnit) -> (Int, Int64) {
+            (unit.isBegun ? 0 : unit.ticket.standing == .awaitsMoves ? 1 : 2, unit.ticket.sinceSeconds)
+        }
+        var (refused, passed): ([DemandUnit], [DemandUnit]) = ([], [])
+        for unit in units.sorted(by: { rank($0) < rank($1) }) {
+            let cause = self.rules.cause(for: unit.ticket)
+            if !unit.isNominated, self.holds.areAhead(of: unit, in: &self.state) {
+                passed.append(unit)
+                continue
+            }
+            if let cause, self.keepReservation(of: unit, becauseOf: cause) { continue }
+            if self.placeAlone(unit) { continue }
+            // Moves evict their own pods, and the gang must keep the nodes until their successors are placed.
+            if cause != .moves, self.preempting([unit]).isEmpty { continue }
+            if let cause, self.reserveNodes(for: unit, becauseOf: cause) { continue }
+            refused.append(unit)
+        }
+        return (refused, passed)
+    }
+
+    /// - Parameter units: Those of one priority that got no capacity, in the order of their turns.
+    mutating func reserveAgainstLowerPriorities(_ units: [DemandUnit]) {
+        let eligible = units.filter { self.rules.cause(for: $0.ticket) == .priority }
+        guard let priority = eligible.first?.priority else { return }
+        // Pods of the default priority can arrive at any time.
+        guard priority > min(0, self.lowestPendingPriority) || priority > Int(self.preemption.lowestPriority ?? .max)
+        else { return }
+        for unit in eligible where !self.keepReservation(of: unit, becauseOf: .priority) {
+            _ = self.reserveNodes(for: unit, becauseOf: .priority)
+        }
+    }
+
+    /// Whether the unit had a reservation in the last round, and nothing has changed for it. It then needs no trial.
+    func restsOnReservation(_ unit: DemandUnit) -> Bool {
+        self.memory.isSettled
+            && self.keptReservation(of: unit).map { $0.cause == self.rules.cause(for: unit.ticket) } ?? false
+    }
+
+    /// Books the unit's reservation of the last round again, without a search.
+    private mutating func keepReservation(of unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
+        guard self.restsOnReservation(unit), let kept = self.keptReservation(of: unit),
+            !self.holds.areAhead(of: unit, in: &self.state)
+        else { return false }
+        let places = kept.places.compactMap { place in
+            self.snapshot.podIndex(of: place.pod).flatMap { pod in
+                self.snapshot.nodeIndex(of: place.node).map { (pod, $0) }
+            }
+        }
+        let awaited = kept.awaitedPods.compactMap(self.snapshot.podIndex)
+        guard places.count == kept.places.count else { return false }
+        return self.hold(ReservationSearch.Result(places: places, awaited: awaited), for: unit, becauseOf: cause)
+    }
+
+    private func keptReservation(of unit: DemandUnit) -> Reservation? {
+        self.memory.reservations.first { reservation in
+            (reservation.places.first?.pod).flatMap(self.snapshot.podIndex).map(unit.pods.contains) ?? false
+        }
+    }
+
+    /// - Returns: Whether the unit, which does not fit now, got a reservation.
+    private mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
+        guard !self.holds.areAhead(of: unit, in: &self.state), !self.isAlreadySatisfied(unit) else { return false }
+        let kept = self.keptReservation(of: unit)?.nodes ?? []
+        let favoured = Set(
+            (kept + unit.pods.compactMap { self.snapshot.pods[$0].nominatedNode }).compactMap(self.snapshot.nodeIndex))
+        let search = ReservationSearch(
+            unit: unit, now: self.rules.now, favoured: favoured, reserved: Set(self.reservations.pods),
+            canEvict: self.evictionTest(for: unit))
+        let nodes = self.holds.openNodes(for: unit, in: &self.state)
+        var found: ReservationSearch.Result?
+        if !kept.isEmpty {
+            let near = favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
+            found = self.reservations.trying(on: &self.state) { search.run(on: nodes.filter(near.contains), &$0) }
+        }
+        if found == nil, !nodes.isEmpty, self.holds.searchesLeft > 0 {
+            var searchesLeft = self.holds.searchesLeft
+            _ = self.holds.hopeless.attempt(unit, in: &self.state) { [reservations = self.reservations] state in
+                searchesLeft -= 1
+                found = reservations.trying(on: &state) { search.run(on: nodes, &$0) }
+                return found != nil
+            }
+            self.holds.searchesLeft = searchesLeft
+        }
+        return found.map { self.hold($0, for: unit, becauseOf: cause) } ?? false
+    }
+
+    private mutating func hold(
+        _ found: ReservationSearch.Result, for unit: DemandUnit, becauseOf cause: Reservation.Cause
+    ) -> Bool {
+        guard self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state) else { return false }
+        let canEvict = self.evictionTest(for: unit)
+        let ends = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving && !canEvict($0) }
+            .compactMap { $0.runTime.expectedEnd(atSeconds: self.rules.now) }
+        self.holds.add(
+            NodeHolds.Hold(
+                unit: unit, cause: cause, pods: found.places.map(\.pod), awaited: found.awaited,
+                lendsUntilSeconds: ends.max()), in: &self.state)
+        self.fillPlanIsDue = true
+        return true
+    }
+
+    /// Whether the unit can evict a pod at any time after that pod has got a node.
+    func evictionTest(for unit: DemandUnit) -> (PodState) -> Bool {
+        let rule = EvictionRule(forGang: unit.pods.map { self.snapshot.pods[$0] })
+        guard self.configuration.preempts, rule.mayPreempt else { return { _ in false } }
+        return { [rules = self.rules, budgets = self.snapshot.budgets] pod in
+            guard rule.outranks(pod.priority), !pod.isDaemonOrStaticPod, !pod.isProtected, !pod.isTerminating else {
+                return false
+            }
+            let isYoung = pod.node == nil ? rules.policy.minRunSeconds > 0 : rules.endOfProtection(of: pod) != nil
+            return !isYoung && !budgets.contains { $0.covers(pod) }
+        }
+    }
+
+    /// The reservations for the plan. Call it while their pods are booked.
+    var heldReservations: [Reservation] {
+        self.holds.all.map { hold in
+            var reservation = Reservation(
+                group: hold.unit.group(in: self.state), cause: hold.cause,
+                places: hold.pods.map { self.assignment(of: $0) },
+                awaitedPods: hold.awaited.map { self.snapshot.pods[$0].key }.sorted())
+            reservation.borrowers = hold.borrowers.map { self.snapshot.pods[$0].key }
+            reservation.lendsUntilSeconds = hold.lendsUntilSeconds
+            return reservation
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package import SchedulingModel
+
+/// A `QueuePolicy` at one moment: which workloads have waited too long, and which may reserve nodes.
+package struct QueueRules: Sendable {
+    /// Without any rule if the time is unknown.
+    let policy: QueuePolicy
+    /// Seconds since 1970; 0 if unknown.
+    let now: Int64
+    private let preempts: Bool
+
+    package init(_ configuration: PlannerConfiguration, atSeconds now: Int64) {
+        self.policy = now > 0 ? configuration.queue : QueuePolicy()
+        self.now = now
+        self.preempts = configuration.preempts
+    }
+
+    var reserves: Bool { self.policy.reserveAfterSeconds != nil }
+
+    /// When the workload has waited too long. Nil if it never will: only workloads with devices reserve nodes.
+    func overdueSeconds(of ticket: QueueTicket) -> Int64? {
+        guard ticket.thousandths > 0, ticket.sinceSeconds < .max else { return nil }
+        return self.policy.reserveAfterSeconds.map(ticket.sinceSeconds.addingSaturated)
+    }
+
+    func isOverdue(_ ticket: QueueTicket) -> Bool { self.overdueSeconds(of: ticket).map { $0 <= self.now } ?? false }
+
+    /// Whether the workload goes ahead of the order of its priority.
+    func goesFirst(_ ticket: QueueTicket) -> Bool {
+        self.isOverdue(ticket) || self.reserves && ticket.standing == .awaitsMoves
+    }
+
+    /// Why the workload may reserve nodes if it does not fit. Nil if it may not.
+    ///
+    /// A workload that can preempt at any time needs no reservation against lower priorities.
+    func cause(for ticket: QueueTicket) -> Reservation.Cause? {
+        guard self.reserves, ticket.thousandths > 0, ticket.standing != .awaitsNewNode else { return nil }
+        if ticket.standing == .awaitsMoves { return .moves }
+        if self.isOverdue(ticket) { return .longWait }
+        return self.preempts && ticket.mayPreempt && self.policy.minRunSeconds == 0 ? nil : .priority
+    }
+
+    /// Whether the pending pod could reserve nodes if nothing were bought for it.
+    package func mayReserve(_ pod: PodState) -> Bool {
+        var pod = pod
+        if pod.queueStanding == .awaitsNewNode { pod.queueStanding = .waiting }
+        return self.cause(for: QueueTicket([pod], self.policy)) != nil
+    }
+
+    /// When the running pod may first be preempted. Nil if its run time no longer protects it.
+    func endOfProtection(of pod: PodState) -> Int64? {
+        guard self.policy.minRunSeconds > 0 else { return nil }
+        let end = pod.runningSinceSeconds.addingSaturated(self.policy.minRunSeconds)
+        return end > self.now ? end : nil
+    }
+}

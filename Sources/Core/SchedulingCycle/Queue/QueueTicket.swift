@@ -1,0 +1,58 @@
+import SchedulingModel
+
+/// The facts about a waiting workload that decide its turn within a priority. Tickets of one owner are ordered by
+/// `work`, then by age.
+struct QueueTicket: Hashable, Sendable {
+    /// Empty unless the order is `fair`.
+    let owner: String
+    /// The requested devices; 1000 for a whole one.
+    private(set) var thousandths = 0
+    /// Requested devices times the stated run time. 0 unless the order is `fair`.
+    private(set) var work = 0.0
+    /// Since when the oldest pod has waited. The largest value if that is unknown.
+    private(set) var sinceSeconds = Int64.max
+    private(set) var standing = QueueStanding.waiting
+    private(set) var mayPreempt = true
+
+    /// The run time of a workload that states none. Longer ones count as this too, so stating one is never a loss.
+    private static let longestRunSeconds: Int64 = 86_400
+
+    /// - Parameter pods: The pending pods. The one with the lowest key names the owner.
+    init(_ pods: some Collection<PodState>, _ policy: QueuePolicy) {
+        let isFair = policy.order == .fair
+        self.owner = isFair ? pods.min { $0.key < $1.key }.map(policy.owner(of:)) ?? "" : ""
+        var runSeconds: Int64 = 0
+        for pod in pods {
+            self.thousandths += pod.deviceThousandths
+            self.sinceSeconds = min(self.sinceSeconds, pod.waitingSinceSeconds ?? .max)
+            self.mayPreempt = self.mayPreempt && pod.mayPreempt
+            if pod.queueStanding == .awaitsMoves || self.standing == .waiting && pod.queueStanding == .awaitsNewNode {
+                self.standing = pod.queueStanding
+            }
+            runSeconds = max(runSeconds, min(pod.runTime.statedSeconds ?? .max, Self.longestRunSeconds))
+        }
+        if isFair { self.work = Double(self.thousandths) * Double(runSeconds) }
+    }
+
+    func precedes(_ other: QueueTicket) -> Bool { (self.work, self.sinceSeconds) < (other.work, other.sinceSeconds) }
+}
+
+extension RunTime {
+    /// The shorter of the limit and the estimate.
+    var statedSeconds: Int64? {
+        guard let limit = self.limitSeconds else { return self.estimateSeconds }
+        return min(limit, self.estimateSeconds ?? limit)
+    }
+}
+
+extension PodState {
+    /// Approximate size of the requested devices: 1000 for a whole device, 100 for a slot without a declared share.
+    var deviceThousandths: Int {
+        self.deviceRequests.reduce(self.claimedDeviceCount * 1000) { sum, request in
+            switch request.kind {
+            case .whole, .mig: sum + request.count * 1000
+            case .slot, .fraction: sum + request.count * (request.thousandthsPerDevice ?? 100)
+            }
+        }
+    }
+}
