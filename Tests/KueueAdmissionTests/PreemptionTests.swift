@@ -66,6 +66,18 @@ struct PreemptionTests {
         #expect(Self.shared(true, gpus: 2, weight: 0).outcome() == "waits for 2 a")
     }
 
+    @Test("with fair sharing a workload within its own quota goes first, although its queue borrows another flavor")
+    func ownQuotaFirst() {
+        var queues = Queues(sharesFairly: true)
+        queues.queue("own", ["a": 4, "b": 0], cohort: "c")
+        queues.queue("other", ["a": 0], cohort: "c") { $0.weight = 10 }
+        queues.queue("lender", ["b": 4], cohort: "c")
+        queues.run("borrower", in: "own", gpus: 4, flavor: "b")
+        queues.submit("rival", to: "other", gpus: 4)
+        queues.submit("new", to: "own", gpus: 4)
+        #expect(["new", "rival"].map(queues.outcome) == ["a", "waits for 4 a"])
+    }
+
     @Test("an answer is marked if it depends on fair sharing, and nothing shows whether that is on")
     func unknownFairSharing() {
         #expect(Self.shared(nil, gpus: 4).answer("new")?.caveats == [.fairSharing])

@@ -169,19 +169,21 @@ struct AdmissionCycles {
         return self.winner(below: tree.root(of: entries[0].queue), entries) ?? 0
     }
 
-    /// In each cohort, the entry wins whose side of the tree has the lowest share after its admission.
+    /// In each cohort, an entry wins whose side of the tree need not borrow for it, then the lowest share after admission.
     private func winner(below node: Int, _ entries: [Entry]) -> Int? {
         let tree = self.ledger.tree
         guard tree.nodes[node].queue == nil else { return entries.firstIndex { $0.queue == node } }
         let rivals = tree.nodes[node].children.compactMap { child in
             self.winner(below: child, entries).map { position in
                 var after = tree
-                after.add(entries[position].nomination.usage, to: entries[position].queue)
-                return (position: position, share: after.share(of: child))
+                let usage = entries[position].nomination.usage
+                after.add(usage, to: entries[position].queue)
+                let borrows = usage.keys.contains { after.borrows(child, $0) }
+                return (position: position, rank: (borrows ? 1 : 0, after.share(of: child)))
             }
         }
         return rivals.min {
-            $0.share != $1.share ? $0.share < $1.share : self.precedes(entries[$0.position], entries[$1.position])
+            $0.rank != $1.rank ? $0.rank < $1.rank : self.precedes(entries[$0.position], entries[$1.position])
         }?.position
     }
 
