@@ -12,6 +12,7 @@ import sys
 import tempfile
 import time
 
+import kueue_story
 from broken_nodes import BrokenNodePlays
 from deployed_controller import NAMESPACE
 from gang_story import GATE, JOBS, PODS
@@ -252,9 +253,14 @@ class Plays(BrokenNodePlays):
         self.kubelets.add([node(lost)])
         self.end([job])
 
+    def kueue(self):
+        """Nodes are reserved for a provisioning request until its pods come."""
+        kueue_story.play(self)
+
 
 PLAYS = ["bursts", "backlog", "kills", "pauses", "own_bindings", "preemption", "budget", "lost_node",
-           "bare_pods", "quota", "admission", "broken_kind", "server", "dead_kubelet", "reported_faults", "extender"]
+           "bare_pods", "quota", "admission", "broken_kind", "server", "dead_kubelet", "reported_faults", "kueue",
+           "extender"]
 
 
 def main():
