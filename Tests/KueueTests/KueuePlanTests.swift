@@ -55,6 +55,12 @@ struct KueuePlanTests {
         "{\(more)restartPolicy: Never, containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: \(gpus)}}}]}"
     }
 
+    private static let pools = """
+        apiVersion: berth.dev/v1alpha1
+        kind: BerthConfiguration
+        pools: [{name: p, instanceTypes: [p4d.24xlarge], zones: [us-east-1a], labels: {model: a100}}]
+        """
+
     private static let inQueue = "kueue.x-k8s.io/queue-name: team"
 
     private static func job(
@@ -112,14 +118,26 @@ struct KueuePlanTests {
 
     @Test("nodes are bought only for a Job with quota", arguments: [(12, 0), (16, 1)])
     func buying(quota: Int, purchases: Int) {
-        let pools = """
-            apiVersion: berth.dev/v1alpha1
-            kind: BerthConfiguration
-            pools: [{name: p, instanceTypes: [p4d.24xlarge], zones: [us-east-1a], labels: {model: a100}}]
-            """
-        let answer = Answer(Self.cluster(gpus: quota), Self.running, Self.job(), configuration: pools)
+        let answer = Answer(Self.cluster(gpus: quota), Self.running, Self.job(), configuration: Self.pools)
         #expect(answer.plan["purchases"]?.elements.count == purchases, "\(answer.response.standardError)")
         #expect(answer.verdicts == [purchases == 0 ? "WaitsForQuota" : "DoesNotFit"])
+    }
+
+    @Test(
+        "on a topology-aware flavor no pod starts unless all fit, and only Berth's check buys nodes", arguments: [0, 1])
+    func topology(checks: Int) throws {
+        var cluster = Self.cluster(gpus: 16).replacing("nodeLabels:", with: "topologyName: racks, nodeLabels:")
+        if checks == 1 {
+            let objects = try KueueWorld.manifest("components/kueue/admission-check").map(\.text)
+            cluster = cluster.replacing(
+                "namespaceSelector:",
+                with: "admissionChecksStrategy: {admissionChecks: [{name: berth}]}, namespaceSelector:")
+            cluster = ([cluster] + objects).joined(separator: "\n---\n")
+        }
+        let answer = Answer(cluster, Self.job(pods: 3), configuration: Self.pools)
+        #expect(answer.verdicts == ["DoesNotFit"])
+        #expect(answer.nodes == [])
+        #expect(answer.plan["purchases"]?.elements.count == checks)
     }
 
     @Test("the pods of Kueue's victims make way")

@@ -186,7 +186,11 @@ package struct PlanRun: Sendable {
         let waiting = snapshot.pods.count { $0.schedulingPhase == .pending }
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
-            let published = try self.oneTick(snapshot, pools, claims, settings, faults: faults, stranded: stranded)
+            var published = try self.oneTick(snapshot, pools, claims, settings, faults: faults, stranded: stranded)
+            if !pools.isEmpty, let fewer = snapshot.withoutUncreatedPods(of: cluster.queued, in: published.plan) {
+                let real = try self.oneTick(fewer, pools, claims, settings, faults: faults, stranded: stranded)
+                (published.purchases, published.newNodes) = (real.purchases, real.newNodes)
+            }
             var report = PlanReport(
                 published, settings: ReportSettings(settings, pools: pools), ignoredObjects: cluster.ignoredKinds)
             report.queued = cluster.queued.filter {

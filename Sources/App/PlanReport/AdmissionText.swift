@@ -25,9 +25,15 @@ struct AdmissionText {
         }
         let own = [self.answer.kueueReason, self.answer.kueueMessage].compactMap(\.self)
         if !own.isEmpty { details.append(("Kueue says", own.joined(separator: ": "))) }
-        details += self.answer.caveats.map { ("uncertain", Self.text(of: $0)) }
+        details += self.answer.caveats.map { (Self.uncertain, Self.text(of: $0)) }
+        if verdict == .doesNotFit, self.answer.gate == .topology {
+            details.append((Self.uncertain, "Kueue may try another flavor, or preempt workloads to free nodes"))
+        }
         return .init(answer: self.answer, verdict: verdict, message: message, details: details)
     }
+
+    /// The label of details that name what could change the answer.
+    static let uncertain = "uncertain"
 
     private var queue: String { "ClusterQueue \(self.answer.clusterQueue ?? "")" }
 
@@ -47,7 +53,8 @@ struct AdmissionText {
             means.append("Kueue preempts \(AmountText.list(admission.victims.map(\.name.description)))")
         }
         if !means.isEmpty { quota += "; " + means.joined(separator: ", and ") }
-        if self.answer.pods.isEmpty { return (.waitsForCheck, quota) }
+        let hasOpenCheck = self.answer.kueueMessage != nil && admission.victims.isEmpty
+        if self.answer.pods.isEmpty || hasOpenCheck && self.pendingCount == 0 { return (.waitsForCheck, quota) }
         guard self.pendingCount > 0 else {
             return (!admission.victims.isEmpty ? .preempts : admission.borrowed.isEmpty ? .starts : .borrows, quota)
         }
@@ -119,7 +126,7 @@ struct AdmissionText {
         }
     }
 
-    static func text(of caveat: AdmissionCaveat) -> String {
+    private static func text(of caveat: AdmissionCaveat) -> String {
         let map = "the ConfigMap kueue-manager-config"
         return switch caveat {
         case .fairSharing: "the answer is different if Kueue's fair sharing is on; add \(map) to the input"

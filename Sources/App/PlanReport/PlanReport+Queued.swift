@@ -106,7 +106,7 @@ extension PlanReport {
             .init("localQueue", .string(answer.localQueue)), .init("clusterQueue", .optional(answer.clusterQueue)),
             .init("verdict", .string(entry.verdict.rawValue)), .init("message", .string(entry.message)),
             .init("kueueReason", .optional(answer.kueueReason)), .init("kueueMessage", .optional(answer.kueueMessage)),
-            .init("uncertain", .strings(answer.caveats.map(AdmissionText.text(of:)))),
+            .init("uncertain", .strings(entry.details.filter { $0.label == AdmissionText.uncertain }.map(\.text))),
         ]
         switch answer.verdict {
         case .admitted(let admission): members += self.members(of: admission, pods: answer.pods)

@@ -131,6 +131,7 @@ struct QueuedJobs {
             guard var answer = forecast[existing.count + index] else { continue }
             answer.pods = pods.apply(answer.admission, to: workload.pods)
             kueue.addChecks(to: &answer)
+            if answer.gate != .none { pods.startTogether(answer.pods, as: answer.name.name) }
             let claimsDevices = workload.pods.contains { $0.first?.spec.resourceClaims.isEmpty == false }
             answer.caveats += kueue.caveats(ofQueue: answer.clusterQueue, claimsDevices: claimsDevices)
             answers.append(answer)

@@ -77,6 +77,16 @@ struct WorkloadPods {
         return self.apply(admission, to: pods)
     }
 
+    /// Makes pods a gang unless they are one, because Kueue starts none of them before all fit.
+    func startTogether(_ keys: [PodKey], as name: String) {
+        let pods = keys.map(self.importer.pod)
+        guard pods.count > 1, pods.allSatisfy({ $0.state?.group == nil }) else { return }
+        for var pod in pods.compactMap(\.wire) {
+            pod.setAnnotations([BerthKeys.podGroup: name, BerthKeys.groupSize: String(pods.count)])
+            self.importer.imagine(pod, as: pod.key)
+        }
+    }
+
     /// Gives the admitted pods their flavors, and removes the others.
     ///
     /// - Parameter podSets: The pods of each pod set.
