@@ -50,8 +50,8 @@ nodeClaims: false
 # Rights to create and delete ProvisioningRequests, for pools with `provider: {provisioningRequests: …}`.
 provisioningRequests: false
 
-# The AdmissionCheck `berth`, with which Kueue starts a workload only when it fits or its nodes are bought, and the rights to answer it. Needs Kueue,
-# see docs/guides/use-with-kueue.md.
+# The AdmissionCheck `berth`, with which Kueue starts a workload only when it fits or its nodes are bought, the rights to answer it, and Berth's gate
+# for the GPU pods that it admits. Needs Kueue, see docs/guides/use-with-kueue.md.
 kueue: false
 
 # A ServiceMonitor for the Prometheus operator, see docs/guides/monitor.md.

@@ -7,7 +7,7 @@ What adds the gate to new pods: the API version of MutatingAdmissionPolicy, "web
 Kubernetes 1.34 and 1.35 serve v1beta1 if it is turned on. A dry run would never remove the gate.
 */}}
 {{- define "berth.gating" -}}
-{{- if or .Values.dryRun (not (or .Values.packGPUs .Values.holdGangs)) -}}
+{{- if or .Values.dryRun (not (or .Values.packGPUs .Values.holdGangs .Values.kueue)) -}}
 {{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy" -}}
 admissionregistration.k8s.io/v1
 {{- else if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy" -}}
@@ -21,6 +21,7 @@ webhook
 {{- define "berth.gateConditions" -}}
 {{- $root := first . }}
 {{- $expressions := $root.Files.Get "files/gate-conditions.yaml" | fromYaml }}
+{{- with (last .).expression }}{{ $_ := set $expressions (last $).condition . }}{{ end }}
 {{- $schedulers := $root.Values.configuration.schedulerNames | default (list "default-scheduler" "berth" "berth-extended") | toJson }}
 {{- range list "is-for-a-scheduler-of-ours" (last .).condition "asks-for-a-gpu" "is-free-and-not-held" }}
 - name: {{ . }}

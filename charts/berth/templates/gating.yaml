@@ -2,6 +2,9 @@
 {{- $rules := list }}
 {{- if .Values.holdGangs }}
 {{- $rules = append $rules (dict "name" "hold-gangs" "condition" "is-gang-member") }}
+{{- else if .Values.kueue }}
+{{- $uses := "has(object.metadata.annotations) && object.metadata.annotations.exists(key, key == 'autoscaling.x-k8s.io/provisioning-class-name' && object.metadata.annotations[key] == 'berth.dev')" }}
+{{- $rules = append $rules (dict "name" "kueue" "condition" "uses-a-request-to-berth" "expression" $uses) }}
 {{- end }}
 {{- if .Values.packGPUs }}
 {{- $rules = append $rules (dict "name" "pack-gpus" "condition" "is-not-of-a-daemon-set" "namespaces" .Values.packNamespaces "excluded" .Values.packExcludedNamespaces) }}
