@@ -231,7 +231,9 @@ let package = Package(
         tests(
             "CapacityPlannerTests", imports: ["CapacityPlanner", "SchedulingCycle", "SchedulingModel", "TestSupport"],
             resources: [.copy("Instances")]),
-        tests("CapacityRequestsTests", imports: ["CapacityRequests", "ControlLoop", "SchedulingModel", "TestSupport"]),
+        tests(
+            "CapacityRequestsTests",
+            imports: ["CapacityPlanner", "CapacityRequests", "ControlLoop", "SchedulingModel", "TestSupport"]),
         tests(
             "CloudProvidersTests",
             imports: [

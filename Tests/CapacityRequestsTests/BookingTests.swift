@@ -111,6 +111,18 @@ struct BookingTests {
         #expect(world.status("train")?.nodes.map(\.rawValue).sorted() == (rack == "r1" ? ["n1", "spare"] : []))
     }
 
+    @Test("a reserved node with a fault is replaced")
+    func fault() throws {
+        var world = Self.provisioned(racks: ["r1", "r1", "r1"])
+        let name = try #require(world.status("train")?.nodes.first)
+        var node = try #require(world.nodes[name])
+        node.healthFacts.reports = [HealthReport(.fault, signal: "GpuUnhealthy", text: "GpuUnhealthy=True")]
+        world.change(name, to: node)
+        world.pass()
+        #expect(world.status("train")?.nodes.count == 2)
+        #expect(world.status("train")?.nodes.contains(name) == false)
+    }
+
     @Test("the host that Kueue chooses stands, also if another request has reserved it")
     func kueuesHosts() throws {
         var world = BookingWorld(racks: ["r1", "r1"])
@@ -123,6 +135,54 @@ struct BookingTests {
         world.pass(seconds: 5)
         #expect(world.node(of: "a") == other.rawValue)
         #expect(world.status("two")?.nodes == own)
+    }
+
+    @Test("nothing is bought for a request while the pods of Kueue's victims terminate")
+    func noPurchaseForVictims() {
+        var world = BookingWorld(racks: ["r1"], cloud: Cloud())
+        var victim = PodState.gpu("victim", count: 8, on: "n0")
+        victim.isTerminating = true
+        world.add(victim)
+        world.request("train", pods: 1)
+        world.pass(seconds: 30)
+        world.deletePod("victim")
+        world.pass()
+        #expect(world.status("train")?.phase == .provisioned)
+        #expect(world.cloud?.boughtCount == 0)
+    }
+
+    @Test("a request that is repeated is bought for once, and its nodes go when it is gone", arguments: 0..<20)
+    func buying(seed: UInt64) {
+        var random = SeededGenerator(seed: seed)
+        var world = BookingWorld(racks: [], cloud: Cloud())
+        let count = random.int(in: 1...3)
+        world.request("train", pods: count)
+        for _ in 0..<15 {
+            switch random.int(in: 0...4) {
+            case 0: world.request("train", pods: count)
+            case 1: world.restart()
+            case 2: world.lostWriteCount = 2
+            default: world.joinMachine()
+            }
+            world.pass(seconds: Int64(random.int(in: 1...8)))
+            #expect(world.status("train")?.phase.isFinal == false)
+        }
+        for _ in 0..<count { world.joinMachine() }
+        world.pass(seconds: 60)
+        #expect(world.status("train")?.phase == .provisioned)
+        if random.once(in: 2) {
+            world.addGroup("job", minMember: count)
+            for number in 0..<count {
+                world.add(.gpu("pod-\(number)", count: 8, group: "job"), using: "train")
+                world.pass(seconds: 3)
+            }
+            #expect(world.status("train")?.phase == .used)
+            for number in 0..<count { world.deletePod("pod-\(number)") }
+        }
+        world.deleteRequest("train")
+        world.pass(seconds: 500)
+        #expect(world.cloud?.boughtCount == count)
+        #expect(world.cloud?.machines.isEmpty == true)
     }
 
     @Test("with restarts, lost writes and repeated names, every node has one holder", arguments: 0..<40)

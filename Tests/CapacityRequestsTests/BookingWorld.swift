@@ -16,9 +16,12 @@ struct BookingWorld {
     private var version: UInt64 = 0
     /// The number of the next writes that do not arrive.
     var lostWriteCount = 0
+    /// Nil if no nodes are bought.
+    private(set) var cloud: Cloud?
 
     /// - Parameter racks: The rack of each node. The nodes have 8 GPUs, and are named `n0`, `n1` and so on.
-    init(racks: [String]) {
+    init(racks: [String], cloud: Cloud? = nil) {
+        self.cloud = cloud
         for (number, rack) in racks.enumerated() {
             self.nodes[NodeName("n\(number)")] = .gpu("n\(number)", count: 8, labels: ["rack": rack])
         }
@@ -26,12 +29,16 @@ struct BookingWorld {
     }
 
     mutating func restart() {
-        (self.loop, self.bookings) = (ControlLoop(), Bookings())
+        var configuration = ControlLoopConfiguration()
+        self.version += 1
+        configuration.tokenPrefix = "process-\(self.version)"
+        (self.loop, self.bookings) = (ControlLoop(configuration: configuration), Bookings())
         var changes = RequestChanges()
         (changes.changed, changes.consumers) = (Array(self.requests.values), self.consumers)
         self.bookings.take(changes, atMillis: self.now)
         let cluster = ObservedCluster(
-            nodes: Array(self.nodes.values), pods: Array(self.pods.values), groups: Array(self.groups.values))
+            nodes: Array(self.nodes.values), pods: Array(self.pods.values), groups: Array(self.groups.values),
+            pools: self.cloud == nil ? [] : [Cloud.pool], claims: self.cloud.map { Array($0.claims.values) } ?? [])
         self.apply([.observed(cluster), .leadershipGained])
     }
 
@@ -88,6 +95,12 @@ struct BookingWorld {
         self.apply([node.map(Event.nodeChanged) ?? .nodeRemoved(name)])
     }
 
+    /// Lets one bought machine register its node.
+    mutating func joinMachine() {
+        let missing = self.cloud?.machines.keys.filter { self.nodes[NodeName($0.rawValue)] == nil }.min()
+        if let node = missing.flatMap({ self.cloud?.node(of: $0) }) { self.change(node.name, to: node) }
+    }
+
     // MARK: Observations
 
     func status(_ name: String) -> RequestStatus? { self.requests[name]?.status }
@@ -122,7 +135,7 @@ struct BookingWorld {
         let translated = self.bookings.translate(events, for: self.loop, atMillis: self.now)
         let actions = self.bookings.divert(self.loop.apply(translated, atMillis: self.now), of: self.loop)
         if let published = self.loop.published, published.cycle != cycle {
-            self.bookings.note(published, buysNodes: false, atMillis: self.now) { $0.reason.rawValue }
+            self.bookings.note(published, buysNodes: self.cloud != nil, atMillis: self.now) { $0.reason.rawValue }
         }
         for write in self.bookings.takeWrites(atMillis: self.now) {
             self.bookings.finish(write, atMillis: self.now)
@@ -133,8 +146,25 @@ struct BookingWorld {
             request.status = write.status
             self.store(request)
         }
-        let results = actions.flatMap { self.perform($0) }
+        let results = actions.flatMap { self.perform($0) } + self.loop.takePoolActions().flatMap { self.perform($0) }
         if !results.isEmpty { self.apply(results) }
+    }
+
+    private mutating func perform(_ action: PoolAction) -> [Event] {
+        self.version += 1
+        let (result, shown) = self.cloud?.perform(action.kind, version: self.version) ?? (.succeeded, [])
+        var events = [.poolFinished(action.id, result)] + shown
+        if case .taint(let name, let taint, let isPresent) = action.kind, var node = self.nodes[name] {
+            node.taints = isPresent ? [taint] : []
+            self.nodes[name] = node
+            events.append(.nodeChanged(node))
+        }
+        if case .delete(_, let machines) = action.kind {
+            for name in machines.map({ NodeName($0.rawValue) }) where self.nodes.removeValue(forKey: name) != nil {
+                events.append(.nodeRemoved(name))
+            }
+        }
+        return events
     }
 
     private mutating func perform(_ action: Action) -> [Event] {

@@ -92,11 +92,12 @@ struct Booking: Sendable {
         self.check(node)
     }
 
-    /// Gives up the reservation if one of its nodes is gone, closed, or has other devices.
+    /// Gives up the reservation if one of its nodes is gone, closed, broken, or has other devices.
     mutating func check(_ node: (NodeName) -> NodeState?) {
         let isLost = self.places.contains { position, place in
             guard let now = node(place.node.name), self.request.standIns.indices.contains(position) else { return true }
-            return self.request.standIns[position].state.constraints.untoleratedTaint(of: now) != nil
+            let pod = self.request.standIns[position].state
+            return pod.constraints.untoleratedTaint(of: now) != nil || pod.excludingReport(of: now) != nil
                 || now.devicePools != place.node.devicePools || now.claimableDevices != place.node.claimableDevices
         }
         if isLost { self.loseNodes() }
