@@ -154,6 +154,14 @@ struct AdmissionTests {
         #expect(["old", "new"].map(queues.outcome) == ["waits for 8 a", "a"])
     }
 
+    @Test("a waiting workload is not called hopeless because the input lacks all queues")
+    func noQueues() {
+        var queues = Queues()
+        queues.submit("new", to: "q", gpus: 8) { $0.state = .refused }
+        #expect(queues.outcome() == "waits for")
+        #expect(queues.answer("new")?.caveats == [.missingObjects(kind: "LocalQueue")])
+    }
+
     @Test("a resource without quota stops a workload, unless the configuration excludes it")
     func uncovered() {
         var queues = Queues()

@@ -204,6 +204,13 @@ struct KueuePlanTests {
         #expect(answer.response.standardOutput.contains("Pending: 8 more needed"))
     }
 
+    @Test("explain says why the pods of an admitted Job do not fit")
+    func explainingPods() {
+        let answer = Answer(Self.cluster(gpus: 16), Self.running, Self.job(), explain: "job/new")
+        #expect(answer.response.standardOutput.contains("DoesNotFit"))
+        #expect(answer.response.standardOutput.contains("InsufficientGPUs"))
+    }
+
     @Test("the pod sets of a Workload with quota are planned for a kind that Berth does not know")
     func unknownKind() {
         let answer = Answer(Self.cluster(), Self.workload(of: "AppWrapper", "app", status: Self.admission))

@@ -78,7 +78,10 @@ struct AdmissionText {
         }
         let lacks = missing.map { "\(AmountText.list($0.amounts)) in the flavor \($0.flavor)" }
         if !lacks.isEmpty { return "\(self.queue) lacks \(lacks.joined(separator: ", or "))" }
-        guard let blocker = wait.blocker else { return "\(self.queue) has enough quota, but Kueue has not admitted it" }
+        guard let blocker = wait.blocker else {
+            let isKnown = self.answer.caveats.isEmpty
+            return (isKnown ? "\(self.queue) has enough quota, but " : "") + "Kueue has not admitted it"
+        }
         return wait.ahead.contains(blocker)
             ? "\(self.queue) is StrictFIFO, and \(blocker) has to start first"
             : "\(self.queue) would borrow quota that Kueue keeps for \(blocker)"

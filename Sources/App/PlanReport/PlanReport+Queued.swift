@@ -86,6 +86,12 @@ extension PlanReport {
             if let name = entry.answer.clusterQueue { columns.add("ClusterQueue", name) }
             if let name = entry.answer.workload { columns.add("Workload", name) }
             for (label, text) in entry.details { columns.add(label, text) }
+            // A gang of the same name has its own explanation.
+            let gang = PodGroupKey(namespace: entry.answer.name.namespace, name: entry.answer.name.name)
+            let pods = self.snapshot.group(gang) == nil ? Set(entry.answer.pods) : []
+            if let pending = self.plan.pending.first(where: { pods.contains($0.pod) }) {
+                columns.add("pods", self.sentence(for: pending))
+            }
             return style.text {
                 [$0.heading("\(entry.answer.name)"), entry.headline($0)] + columns.lines(indentation: 2)
             }

@@ -50,7 +50,7 @@ package struct AdmissionForecast {
         var cycles = self.cycles(self.system)
         if predicts { cycles.run() }
         var answers = self.waits(after: cycles)
-        for (index, obstacle) in self.obstacles { answers[index] = self.answer(index, .blocked(obstacle)) }
+        for (index, obstacle) in self.obstacles { answers[index] = self.answer(index, blockedBy: obstacle) }
         for (index, admission) in cycles.admissions { answers[index] = self.answer(index, .admitted(admission)) }
         guard predicts else { return answers }
         var fair: AdmissionCycles?
@@ -65,7 +65,7 @@ package struct AdmissionForecast {
             var caveats = self.caveats(of: answer)
             if let fair, !Self.isSame(fair.admissions[index], cycles.admissions[index]) { caveats.append(.fairSharing) }
             if cycles.isCutShort, case .waits = answer.verdict { caveats.append(.searchLimit) }
-            answers[index]?.caveats = caveats
+            answers[index]?.caveats += caveats
         }
         return answers
     }
@@ -122,6 +122,19 @@ package struct AdmissionForecast {
         return AdmissionAnswer(
             name: workload.name, localQueue: workload.localQueue,
             clusterQueue: self.localQueue(of: workload)?.clusterQueue, verdict: verdict)
+    }
+
+    /// If the input has no queues of a kind at all, they were probably not exported.
+    private func answer(_ index: Int, blockedBy obstacle: AdmissionObstacle) -> AdmissionAnswer {
+        var answer = self.answer(index, .blocked(obstacle))
+        if obstacle == .missingLocalQueue, self.system.localQueues.isEmpty {
+            answer.caveats = [.missingObjects(kind: "LocalQueue")]
+        } else if obstacle == .missingClusterQueue, self.system.clusterQueues.isEmpty {
+            answer.caveats = [.missingObjects(kind: "ClusterQueue")]
+        }
+        // Kueue's own reason then says more.
+        if !answer.caveats.isEmpty, case .refused = self.workloads[index].state { answer.verdict = .waits(.init()) }
+        return answer
     }
 
     private func waits(after cycles: AdmissionCycles) -> [Int: AdmissionAnswer] {
@@ -206,10 +219,6 @@ package struct AdmissionForecast {
             }
         case .blocked(.noFlavor(let rejections)):
             if !isKnown, case .uncovered? = rejections.first { caveats.append(.unreadSetting("resources")) }
-        case .blocked(.missingLocalQueue):
-            if self.system.localQueues.isEmpty { caveats.append(.missingObjects(kind: "LocalQueue")) }
-        case .blocked(.missingClusterQueue):
-            if self.system.clusterQueues.isEmpty { caveats.append(.missingObjects(kind: "ClusterQueue")) }
         case .blocked: break
         case .waits:
             if self.system.clusterQueues.values.contains(where: { !$0.unlistedUsage.isEmpty }) {

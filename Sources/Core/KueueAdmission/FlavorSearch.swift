@@ -88,7 +88,7 @@ struct FlavorSearch {
     private func assign(_ members: [Int], from starts: [Slot: Int], _ nomination: inout Nomination) -> Bool {
         let requests = members.map { self.requests(of: $0, count: nomination.podSets[$0].count) }
         let total = requests.reduce(into: [:]) { $0.merge($1, uniquingKeysWith: +) }
-        let uncovered = total.keys.filter { self.rules.groupIndex(of: $0) == nil }.sorted()
+        let uncovered = total.filter { $0.value > 0 && self.rules.groupIndex(of: $0.key) == nil }.keys.sorted()
         guard uncovered.isEmpty || self.system.settings.ignoresUndeclaredResources else {
             nomination.rejections = uncovered.map(FlavorRejection.uncovered)
             return false
