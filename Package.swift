@@ -233,7 +233,10 @@ let package = Package(
             resources: [.copy("Instances")]),
         tests(
             "CapacityRequestsTests",
-            imports: ["CapacityPlanner", "CapacityRequests", "ControlLoop", "SchedulingModel", "TestSupport"]),
+            imports: [
+                "CapacityPlanner", "CapacityRequests", "ControlLoop", "SchedulingCycle", "SchedulingModel",
+                "TestSupport",
+            ]),
         tests(
             "CloudProvidersTests",
             imports: [

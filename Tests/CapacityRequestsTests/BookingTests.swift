@@ -25,12 +25,12 @@ struct BookingTests {
     @Test("a waiting pod of higher priority never gets the nodes while the members arrive", arguments: [false, true])
     func handover(restarts: Bool) {
         var world = Self.provisioned()
-        world.add(.gpu("rival", count: 8, priority: 100))
+        world.add(.gpu("rival", count: 8, priority: 100, created: 1))
         world.addGroup("job", minMember: 2)
         for name in ["a", "b"] {
             if restarts { world.restart() }
             world.pass(seconds: 2)
-            world.add(.gpu(name, count: 8, created: 9, group: "job"), using: "train")
+            world.add(.gpu(name, count: 8, created: BookingWorld.epochSeconds, group: "job"), using: "train")
         }
         world.pass()
         #expect(Set(["a", "b", "rival"].map(world.node)) == ["n0", "n1", nil])
@@ -90,6 +90,23 @@ struct BookingTests {
         world.deletePod("victim")
         world.pass()
         #expect(world.status("train")?.nodes == [NodeName("n0")])
+    }
+
+    @Test("the request of a Workload that has waited long reserves nodes as they become free, and does not fail")
+    func longWait() {
+        var world = BookingWorld(racks: ["r1", "r1"])
+        for node in ["n0", "n1"] {
+            world.add(.gpu("on-\(node)", count: 8, on: node, created: BookingWorld.epochSeconds))
+        }
+        world.request("train", pods: 2, created: 1)
+        world.pass(seconds: 60)
+        world.deletePod("on-n0")
+        world.add(.gpu("newer", count: 8, created: BookingWorld.epochSeconds))
+        world.pass(seconds: 60)
+        world.deletePod("on-n1")
+        world.pass()
+        #expect(world.status("train")?.phase == .provisioned)
+        #expect(world.node(of: "newer") == nil)
     }
 
     @Test("a name that is used again is a new request")

@@ -1,10 +1,13 @@
 import CapacityRequests
 import ControlLoop
+import SchedulingCycle
 import SchedulingModel
 import TestSupport
 
 /// `Bookings` in front of a control loop, with an API server that stores requests and binds pods.
 struct BookingWorld {
+    static let epochSeconds: Int64 = 1_000_000
+
     private(set) var loop = ControlLoop()
     private var bookings = Bookings()
     private(set) var requests: [String: CapacityRequest] = [:]
@@ -30,6 +33,8 @@ struct BookingWorld {
 
     mutating func restart() {
         var configuration = ControlLoopConfiguration()
+        configuration.planner.queue = .standard
+        configuration.epochMillis = Self.epochSeconds * 1000
         self.version += 1
         configuration.tokenPrefix = "process-\(self.version)"
         (self.loop, self.bookings) = (ControlLoop(configuration: configuration), Bookings())
@@ -45,14 +50,18 @@ struct BookingWorld {
     // MARK: What Kueue and others do
 
     /// Creates a request for pods of 8 GPUs, or replaces the one with this name.
-    mutating func request(_ name: String, pods count: Int, priority: Int32 = 0, problem: String? = nil) {
+    mutating func request(
+        _ name: String, pods count: Int, priority: Int32 = 0, created: Int64 = 0, problem: String? = nil
+    ) {
         self.version += 1
         var request = CapacityRequest(key: .init(namespace: "ml", name: name), uid: "uid-\(self.version)")
         request.problem = problem
         request.labelsByDetail = ["domain": "rack"]
         request.standIns = (0..<count).map { number in
             let key = CapacityRequest.standIn(number, of: request.key)
-            return .init(.gpu(key.name, count: 8, priority: priority, group: name, rank: number), podSet: "main")
+            return .init(
+                .gpu(key.name, count: 8, priority: priority, created: created, group: name, rank: number),
+                podSet: "main")
         }
         self.store(request)
         self.addGroup(name, minMember: count)
