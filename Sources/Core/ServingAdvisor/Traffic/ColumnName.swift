@@ -6,6 +6,8 @@ struct ColumnName {
     let path: String
     /// The last part of `path`.
     let plain: String
+    /// The column's cell in a row of units, in lower case and without brackets; empty if there is none.
+    var unit = ""
 
     init(_ text: String) {
         self.text = text
@@ -17,11 +19,11 @@ struct ColumnName {
     /// Whether the path equals `other` or ends with it.
     func ends(with other: String) -> Bool { self.path == other || self.path.hasSuffix("." + other) }
 
-    /// The words of the name in lower case. Both `responseLatencyMs` and `response_latency (ms)` give response, latency
+    /// The words of the name and the unit in lower case. Both `responseLatencyMs` and `response_latency (ms)` give response, latency
     /// and ms.
     var words: [String] {
         var (words, word, last) = ([String](), "", Character(" "))
-        for character in self.text + " " {
+        for character in "\(self.text) \(self.unit) " {
             let isEnd = !(character.isLetter || character.isNumber) || (character.isUppercase && last.isLowercase)
             if isEnd, !word.isEmpty {
                 words.append(word)

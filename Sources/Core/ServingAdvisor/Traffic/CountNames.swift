@@ -49,7 +49,7 @@ struct CountNames {
         }
         let written = name.text.lowercased()
         if self.fields[field].rateWithUnit != nil || Self.rates.contains(name.plain) { return Meaning(meaning: .rate) }
-        if let (_, seconds) = Self.rateEndings.first(where: { written.hasSuffix($0.0) }) {
+        if let (_, seconds) = Self.rateEndings.first(where: { written.hasSuffix($0.0) || name.unit.hasSuffix($0.0) }) {
             return Meaning(meaning: .rate, seconds: seconds)
         }
         let isRate = name.words.contains { $0.hasPrefix("rate") } && !Self.requests.isDisjoint(with: name.words)

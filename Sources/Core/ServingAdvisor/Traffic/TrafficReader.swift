@@ -17,6 +17,7 @@ public struct TrafficReader {
     var lineNumber = 0
     /// The start of a line whose end has not been read yet.
     private var rest: [UInt8] = []
+    private var quotedCells = QuotedCells()
     /// Whether the current line has no line end. It may be incomplete if the file was cut off.
     var isEndless = false
     var names: [ColumnName] = []
@@ -54,7 +55,7 @@ public struct TrafficReader {
         var start = 0
         while let end = part.position(of: 0x0A, from: start) {
             if self.rest.isEmpty {
-                try self.read(part.part(start, end))
+                try self.take(part.part(start, end))
             } else {
                 self.rest.append(contentsOf: part.part(start, end))
                 try self.readRest()
@@ -73,6 +74,7 @@ public struct TrafficReader {
     public mutating func finish() throws(TrafficProblem) -> Traffic {
         self.isEndless = true
         if !self.rest.isEmpty { try self.readRest() }
+        try self.read(self.quotedCells.flush())
         if !self.other.isEmpty, let doubt { throw doubt }
         guard self.rowCount > 0 else {
             if let problem = self.preamble?.problem ?? self.badRows.first { throw problem }
@@ -96,12 +98,33 @@ public struct TrafficReader {
         let line = self.rest
         self.rest.removeAll(keepingCapacity: true)
         let result = line.withUnsafeBufferPointer { line -> Result<Void, TrafficProblem> in
-            do throws(TrafficProblem) { return .success(try self.read(line)) } catch { return .failure(error) }
+            do throws(TrafficProblem) { return .success(try self.take(line)) } catch { return .failure(error) }
         }
         try result.get()
     }
 
     // MARK: Lines
+
+    private mutating func take(_ line: Bytes) throws(TrafficProblem) {
+        guard let rows = self.quotedCells.rows(endingWith: line, in: self.splitter?.form) else {
+            return try self.read(line)
+        }
+        try self.read(rows)
+    }
+
+    private mutating func read(_ rows: [QuotedCells.Row]) throws(TrafficProblem) {
+        // Reading may replace the whole reader.
+        let waiting = self.quotedCells
+        defer { self.quotedCells = waiting }
+        for row in rows {
+            let result = row.bytes.withUnsafeBufferPointer { line -> Result<Void, TrafficProblem> in
+                do throws(TrafficProblem) { return .success(try self.read(line)) } catch { return .failure(error) }
+            }
+            try result.get()
+            self.lineNumber += row.lineCount - 1
+            if !self.other.isEmpty { self.other[0].lineNumber = self.lineNumber }
+        }
+    }
 
     private mutating func read(_ line: Bytes) throws(TrafficProblem) {
         do throws(TrafficProblem) { try self.readOne(line) } catch {
@@ -137,11 +160,18 @@ public struct TrafficReader {
             if line.count <= 1, line.first == UInt8(ascii: "[") || line.first == UInt8(ascii: "]") { return }
         }
         if line.isEmpty || line.first == UInt8(ascii: "#") { return self.readComment(line) }
+        if Self.isEmptyRow(line) { return }
+        if Self.isFence(line) {
+            // Text before the block is not its header.
+            if self.rowCount == 0 { (self.names, self.splitter, self.preamble) = ([], nil, nil) }
+            return
+        }
         // Excel may write the separator in the first line.
         if self.lineNumber == 1, line.count == 5, line.text.lowercased().hasPrefix("sep=") { return }
         if self.splitter == nil { self.splitter = RowSplitter(form: self.form(of: line)) }
         self.splitter?.split(line)
         guard let row = self.splitter else { return }
+        if self.layout == nil, self.takeUnits(row, offset: whole.prefix { $0 == 0x09 }.count) { return }
         if self.layout == nil, try !self.findLayout(row) { return }
         guard let layout else { return }
         let before = self.badRowCount
