@@ -12,6 +12,10 @@ public struct ClusterUsage: Hashable, Sendable {
         public var memoryMiBHoursHeld = 0.0
         /// Nil if the price of a node is unknown.
         public var dollars: Double? = 0
+        /// The cost of the hours that have a price.
+        public var dollarsAtLeast = 0.0
+        /// The hours on nodes that are gone, whose price is estimated from the GPU's model.
+        public var estimatedHours = 0.0
 
         public var use: Double { self.hours > 0 ? self.usedHours / self.hours : 0 }
         public var memoryUse: Double? {
@@ -22,13 +26,15 @@ public struct ClusterUsage: Hashable, Sendable {
             self.usedHours > 0 ? self.dollars.map { $0 / self.usedHours } : nil
         }
 
-        mutating func add(_ device: DeviceUsage, dollarsPerHour: Double?) {
+        mutating func add(_ device: DeviceUsage, dollarsPerHour: Double?, isEstimate: Bool) {
             self.hours += device.hours
             self.usedHours += device.usedHours
             if let memory = device.memoryMiB {
                 self.memoryMiBHours += device.memoryUsedMiB * device.hours
                 self.memoryMiBHoursHeld += memory * device.hours
             }
+            self.dollarsAtLeast += (dollarsPerHour ?? 0) * device.hours
+            if isEstimate { self.estimatedHours += device.hours }
             self.dollars = self.dollars.flatMap { sum in dollarsPerHour.map { sum + $0 * device.hours } }
         }
     }
@@ -59,31 +65,47 @@ public struct ClusterUsage: Hashable, Sendable {
     /// - Parameters:
     ///   - poolName: The pool of a node; nil if it is in none.
     ///   - dollarsPerHour: The price of a node; nil if unknown.
+    ///   - dollarsPerCardHour: The price of one GPU of a model; nil if unknown. Used for nodes that are gone, unless
+    ///     existing nodes have that model: then their average counts.
     public init(
         _ devices: [DeviceUsage], in snapshot: ClusterSnapshot, hours: Double, poolName: (NodeState) -> String?,
-        dollarsPerHour: (NodeState) -> Double?
+        dollarsPerHour: (NodeState) -> Double?, dollarsPerCardHour: (String) -> Double? = { _ in nil }
     ) {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let cardsByNode = Dictionary(grouping: devices, by: \.node).mapValues { Set($0.map(\.card)).count }
         var (namespaces, workloads, pools): ([String: Row], [String: Row], [String: Row]) = ([:], [:], [:])
         var running: [String: [String: Double]] = [:]
         self.total = Row(name: "")
-        for device in devices {
+        let located = devices.map { device in
             let pod = device.pod.flatMap { key in snapshot.podIndex(of: key).map { snapshot.pods[$0] } }
             let node =
                 pod?.node.flatMap { snapshot.nodeIndex(of: $0) }
                 ?? snapshot.nodeIndex(of: NodeName(device.node))
             let state = node.map { snapshot.nodes[$0] }
             let price = state.flatMap(dollarsPerHour).map { $0 / Double(max(1, cardsByNode[device.node] ?? 1)) }
-            self.total.add(device, dollarsPerHour: price)
+            return (device: device, pod: pod, state: state, price: price)
+        }
+        let estimates = Dictionary(grouping: located, by: \.device.model).reduce(into: [String: Double]()) {
+            all, entry in
+            guard let model = entry.key else { return }
+            let (existing, prices) = (entry.value.contains { $0.state != nil }, entry.value.compactMap(\.price))
+            all[model] =
+                existing
+                ? (prices.isEmpty ? nil : prices.reduce(0, +) / Double(prices.count)) : dollarsPerCardHour(model)
+        }
+        for (device, pod, state, known) in located {
+            let estimate = state == nil ? device.model.flatMap { estimates[$0] } : nil
+            let (price, isEstimate) = (known ?? estimate, estimate != nil)
+            self.total.add(device, dollarsPerHour: price, isEstimate: isEstimate)
             let pool = state.flatMap(poolName) ?? "-"
-            pools[pool, default: Row(name: pool)].add(device, dollarsPerHour: price)
+            pools[pool, default: Row(name: pool)].add(device, dollarsPerHour: price, isEstimate: isEstimate)
             // Skip pods that request no devices. Unless Prometheus renames the labels, an unused GPU has the labels of
             // the dcgm-exporter pod.
             guard let key = device.pod, pod.map({ $0.deviceCount > 0 }) ?? true else { continue }
-            namespaces[key.namespace, default: Row(name: key.namespace)].add(device, dollarsPerHour: price)
+            namespaces[key.namespace, default: Row(name: key.namespace)].add(
+                device, dollarsPerHour: price, isEstimate: isEstimate)
             let name = pod.flatMap(hierarchy.gang(of:))?.description ?? "\(key)"
-            workloads[name, default: Row(name: name)].add(device, dollarsPerHour: price)
+            workloads[name, default: Row(name: name)].add(device, dollarsPerHour: price, isEstimate: isEstimate)
             if let pod, pod.node != nil, !pod.isTerminating {
                 running[name, default: [:]][device.device] = device.share
             }

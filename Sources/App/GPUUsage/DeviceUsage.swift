@@ -20,6 +20,8 @@ public struct DeviceUsage: Hashable, Sendable {
     public var memoryUsedMiB: Double
     /// The device's memory; nil if the exporter does not report it.
     public var memoryMiB: Double?
+    /// The GPU's model, such as `NVIDIA A10G`; nil if the exporter does not report it.
+    public var model: String?
 }
 
 /// The labels of dcgm-exporter. They depend on its release and on how Prometheus scrapes it.

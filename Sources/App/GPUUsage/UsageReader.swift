@@ -91,7 +91,8 @@ public struct UsageReader: Sendable {
                 pod: labels.pod(use.labels), share: share, hours: time * share,
                 usedHours: time * share * min(1, max(0, use.percent / 100)),
                 memoryUsedMiB: memory ?? 0,
-                memoryMiB: memory.flatMap { used in memoryFree[use.labels].map { used + $0 } })
+                memoryMiB: memory.flatMap { used in memoryFree[use.labels].map { used + $0 } },
+                model: use.labels["modelName"])
         }
         .sorted { ($0.device, $0.pod?.description ?? "") < ($1.device, $1.pod?.description ?? "") }
     }

@@ -22,6 +22,12 @@ struct UsageReport {
                 [title, "GPU-HOURS", "USED", "MEMORY", "$", "$/USED GPU-HOUR"],
                 rows.sorted { ($1.hours, $0.name) < ($0.hours, $1.name) }.map(Self.cells))
         }
+        if total.estimatedHours > 0 {
+            lines += [
+                "",
+                "\(Self.number(total.estimatedHours)) GPU-hours were on nodes that are gone; they are priced by the GPU's model",
+            ]
+        }
         lines += [
             "",
             "Workloads with idle GPUs (in use less than \(NumberText.percent(ClusterUsage.idleShare)) of the time)",
@@ -39,10 +45,16 @@ struct UsageReport {
 
     private static func number(_ value: Double) -> String { NumberText.number(value, value < 10 ? 1 : 0) }
 
+    private static func dollars(_ row: ClusterUsage.Row) -> String {
+        guard row.dollars != nil || row.dollarsAtLeast > 0 else { return "-" }
+        let prefix = row.dollars == nil ? "at least " : row.estimatedHours > 0 ? "about " : ""
+        return prefix + NumberText.number(row.dollarsAtLeast, 2)
+    }
+
     private static func cells(_ row: ClusterUsage.Row) -> [String] {
         [
             row.name, self.number(row.hours), NumberText.percent(row.use),
-            row.memoryUse.map(NumberText.percent) ?? "-", row.dollars.map { NumberText.number($0, 2) } ?? "-",
+            row.memoryUse.map(NumberText.percent) ?? "-", self.dollars(row),
             row.dollarsPerUsedHour.map { NumberText.number($0, 2) } ?? "-",
         ]
     }
@@ -76,6 +88,8 @@ struct UsageReport {
             .init("gpuHours", .number(row.hours)), .init("usedGPUHours", .number(row.usedHours)),
             .init("memoryUse", row.memoryUse.map(ReportValue.number) ?? .null),
             .init("dollars", row.dollars.map(ReportValue.number) ?? .null),
+            .init("dollarsAtLeast", .number(row.dollarsAtLeast)),
+            .init("estimatedGPUHours", .number(row.estimatedHours)),
             .init("dollarsPerUsedGPUHour", row.dollarsPerUsedHour.map(ReportValue.number) ?? .null),
         ]
     }

@@ -64,7 +64,7 @@ package struct UsageRun {
             let prices = NodePrices(pools)
             let usage = ClusterUsage(
                 devices, in: cluster.snapshot, hours: hours, poolName: NodePrices.poolName,
-                dollarsPerHour: prices.dollarsPerHour)
+                dollarsPerHour: prices.dollarsPerHour, dollarsPerCardHour: prices.dollarsPerCardHour)
             let report = UsageReport(usage: usage)
             return CommandResponse(standardOutput: self.output == .json ? report.json : report.table, status: .success)
         } catch let error as KubernetesError {

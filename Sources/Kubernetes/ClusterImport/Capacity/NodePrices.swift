@@ -1,3 +1,4 @@
+import BerthSettings
 public import SchedulingModel
 
 /// The price and the pool of running nodes, found by their labels.
@@ -21,6 +22,23 @@ public struct NodePrices: Sendable {
             ?? self.prices.filter { $0.key.instanceType == type && $0.key.capacityType == terms }.values.max()
         let listed = InstanceCatalog.machines[type]?.prices
         return (own ?? listed?[terms] ?? listed?[.onDemand]).map { Double($0) / 1e6 }
+    }
+
+    /// Dollars per hour for one GPU of this model: the lowest price in the pools, or else on demand in the catalogue.
+    ///
+    /// - Parameter model: As the driver spells it, such as `NVIDIA A10G`.
+    package func dollarsPerCardHour(of model: String) -> Double? {
+        func plain(_ name: String) -> String { name.lowercased().filter { $0.isLetter || $0.isNumber } }
+        func lowest(_ prices: [(type: String, price: Int64?)]) -> Double? {
+            prices.compactMap { type, price -> Double? in
+                guard let price, DeviceMemoryTable.product(instanceType: type).map(plain) == plain(model),
+                    let count = InstanceCatalog.machines[type]?.deviceCount, count > 0
+                else { return nil }
+                return Double(price) / 1e6 / Double(count)
+            }.min()
+        }
+        return lowest(self.prices.map { ($0.key.instanceType, $0.value) })
+            ?? lowest(InstanceCatalog.machines.map { ($0.key, $0.value.prices[.onDemand]) })
     }
 
     public static func poolName(of node: NodeState) -> String? {
