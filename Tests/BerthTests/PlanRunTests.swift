@@ -21,6 +21,18 @@ struct PlanRunTests {
         #expect(response.standardOutput.contains(#""pod":"a","group":null,"rank":null,"node":"gpu-1""#))
     }
 
+    @Test("running pods with a copied annotation of devices get a warning", arguments: ["0,1", "2,3"])
+    func copiedDevices(second: String) {
+        let pods = zip(["a", "b"], ["0,1", second]).map { name, devices in
+            Manifest.pod(
+                name, gpus: "2", more: #""nodeName":"gpu-1","#,
+                annotations: #"{"berth.dev/devices":"nvidia.com/gpu=\#(devices)"}"#)
+        }
+        let text = Manifest.plan(Manifest.list([Manifest.node("gpu-1")] + pods)).standardOutput
+        #expect(
+            text.contains("ml/a and ml/b name the same devices, so the summary counts 2 too few") == (second == "0,1"))
+    }
+
     @Test("if some pods stay pending, the plan is printed and the run ends with 3")
     func somethingPending() {
         let response = Manifest.plan(Manifest.list(Self.world))

@@ -211,6 +211,7 @@ package struct PlanRun: Sendable {
             let doubts = (cluster.doubts + ofSettings).filter { $0.concerns(published.plan) }
             report.warnings += doubts.map(PlanWarning.init)
             report.warnOfUngatedClaims(settings, in: objects)
+            report.warnOfCopiedDevices()
             self.progress("writing the plan")
             var response = self.report(report)
             if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }
