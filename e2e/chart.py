@@ -241,6 +241,25 @@ class Plays:
             self.check_nothing_is_left()
             self.end_workloads()
 
+    def access(self) -> None:
+        """A new installation is closed and stays so, an earlier one stays open, and a dry run may not write."""
+        def upgrade(*arguments: str) -> tuple[bool, str]:
+            notes = self.release.helm("upgrade", "berth", "charts/berth", "--set", "dryRun=true", *arguments)
+            return "--authorize-pages" in self.release.helm("get", "manifest", "berth"), notes
+
+        self.release.install("charts/berth", "dryRun=true")
+        check("the pages of a new installation stay closed in an upgrade", upgrade()[0])
+        rules = self.plane.call("GET", "/apis/rbac.authorization.k8s.io/v1/clusterroles/berth")["rules"]
+        check("a dry run only reads", {verb for rule in rules for verb in rule["verbs"]} == {"get", "list", "watch"})
+        self.release.helm("uninstall", "berth")
+        if chart := self.released_chart(RELEASED_COMMITS[-1]):
+            self.release.install(chart, "dryRun=true")
+            is_closed, notes = upgrade()
+            check("open pages stay open, with a note", not is_closed and "pageAccess=authorized" in notes, notes)
+            check("one value closes them", upgrade("--set", "pageAccess=authorized")[0])
+            self.release.helm("uninstall", "berth")
+        self.check_nothing_is_left()
+
     def policy(self) -> None:
         """The same switch on a cluster with admission policies, where a release already had `holdGangs`."""
         self.plane.apiserver_command += [
@@ -281,7 +300,7 @@ def main() -> None:
         try:
             plane = RealPlane(name, apiserver_flags=["--service-cluster-ip-range", SERVICE_RANGE])
             plays = Plays(plane, berth)
-            for play in sys.argv[2:] or ["webhook", "upgrades", "policy"]:
+            for play in sys.argv[2:] or ["webhook", "upgrades", "access", "policy"]:
                 getattr(plays, play)()
         except BaseException:
             for log in pathlib.Path(name).glob("*.log"):
