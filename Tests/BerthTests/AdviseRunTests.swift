@@ -68,10 +68,43 @@ struct AdviseRunTests {
     @Test("the answers use the latency target of a language model, and say when half of it is missed")
     func languageModel() async throws {
         let rows = (0..<300).map { "\(1_700_000_000 + $0 * 2),\($0 % 10 == 0 ? 2000 : 300)\n" }
-        let text = try await self.respond("timestamp,GeneratedTokens\n" + rows.joined(), output: .table).standardOutput
+        let text = try await self.respond("timestamp,GeneratedTokens\n" + rows.joined(), output: .wide).standardOutput
         #expect(text.contains("People to run it") && !text.contains("Kubernetes misses the latency target"))
         let line = try #require(text.split(separator: "\n").first { $0.hasPrefix("  latencySeconds") })
         #expect(line.contains("matters") && line.contains("(misses the latency target)"))
+    }
+
+    /// Values that need not be assumed, because each assumption is simulated twice more.
+    private static let given = "secondsPerRequest: 0.1, cpu: 1, memory: 1Gi, startSeconds: 5, minReplicas: 1"
+
+    @Test("a few long answers do not make the assumed target impossible, and a given one that is impossible is named")
+    func longAnswers() async throws {
+        let rows = (0..<300).map { "\(1_700_000_000 + $0 * 2),\($0 % 10 == 0 ? 1000 : 10)\n" }
+        let traffic = "timestamp,GeneratedTokens\n" + rows.joined()
+        let model = "\(Self.given), secondsPerToken: 0.02, concurrency: 8, gpuMemory: 16Gi"
+        let text = try await self.respond(traffic, workload: "{\(model)}", output: .table).standardOutput
+        #expect(text.contains("the cheapest option that answers 99 %") && text.contains("is as fast as your GPU"))
+        let tight = try await self.respond(traffic, workload: "{\(model), latencySeconds: 5}", output: .table)
+            .standardOutput
+        #expect(tight.contains("The target is below the work itself: long requests take 20"))
+    }
+
+    @Test("the table begins with the recommendation, and has three options, the recommended one first")
+    func shortTable() async throws {
+        let text = try await self.respond(Self.traffic, workload: "{\(Self.given)}", output: .table).standardOutput
+        let sections = text.split(separator: "\n\n").map { $0.split(separator: "\n") }
+        #expect(sections.prefix(2).map { $0[0] } == ["Recommendation", "Best options"] && sections[1].count == 5)
+        #expect(sections[0][1].hasPrefix(sections[1][2].split(separator: "  ").prefix(1).map { "  \($0)," }.joined()))
+        #expect(text.contains("Assumed") && !text.contains("Decision criteria"))
+    }
+
+    @Test("nodes are combined only with a serverless platform of their cloud")
+    func oneCloud() async throws {
+        let rows = (0..<40).map { "\(1_700_000_000 + $0 * 60),\($0 % 7 == 0 ? 9000 : 1800)\n" }
+        let workload = "{\(Self.given), concurrency: 1, latencySeconds: 1}"
+        let text = try await self.respond("time,requests\n" + rows.joined(), workload: workload, output: .wide)
+            .standardOutput
+        #expect(text.contains("Kubernetes and AWS Lambda") && !text.contains("Kubernetes and Azure"))
     }
 
     @Test("the simulated berth.yaml has no findings and gives the same answer")
@@ -147,9 +180,9 @@ struct AdviseRunTests {
             response.status == .badInput && response.standardError.contains("expected at least a minute of requests"))
     }
 
-    @Test("the table answers the seven questions")
+    @Test("the wide table answers the seven questions")
     func table() async throws {
-        let text = try await self.respond(Self.traffic, output: .table).standardOutput
+        let text = try await self.respond(Self.traffic, output: .wide).standardOutput
         for question in [
             "GPU:", "Latency and cold starts:", "Variation", "Custom drivers:", "People", "Several", "Tenancy:",
         ] {

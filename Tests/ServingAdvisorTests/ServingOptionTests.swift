@@ -166,6 +166,15 @@ struct ServingOptionTests {
         #expect(!trial.isQuick(option))
     }
 
+    @Test("Flex Consumption charges a whole instance for at least a second")
+    func flexConsumption() {
+        let options = Self.trial(Self.constant(0.1, seconds: 600), Self.workload([.secondsPerRequest: 0.1])).options()
+        // 262,800 requests a month, of which 5 % arrive within a second of another, on instances of 2 GiB.
+        let expected = (262_800 * 0.9516 * 2 - 100_000) * 0.000026 + 12_800 * 0.4e-6
+        let dollars = options.first { $0.name == "Azure Functions Flex" }?.figures?.dollarsPerMonth ?? 0
+        #expect(abs(dollars - expected) < 0.05)
+    }
+
     @Test("a function app refuses more instances than its plan allows")
     func instanceLimit() {
         let options = Self.trial(Self.constant(1500, seconds: 600), Self.workload([.secondsPerRequest: 2])).options()

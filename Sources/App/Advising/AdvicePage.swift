@@ -14,7 +14,7 @@ struct AdvicePage {
             body += self.charts(advice) + Self.table(advice)
         }
         // The full text output follows below the summary.
-        body += "<details><summary>Everything, as text</summary><pre>\(Self.escaped(self.report.table))</pre></details>"
+        body += "<details><summary>Everything, as text</summary><pre>\(Self.escaped(self.report.wide))</pre></details>"
         return """
             <!doctype html>
             <html lang="en">

@@ -15,6 +15,7 @@ extension AdviceReport {
         return [
             .init("recommended", .optional(advice.chosen?.name)), .init("meetsLatency", .bool(advice.meetsLatency)),
             .init("recommendation", .string(self.recommendation(advice))),
+            .init("caveats", .strings(self.caveats(advice))), .init("today", self.todayValue(advice)),
             .init("turningPoints", .array(advice.turningPoints.map(Self.value))),
             .init(
                 "traffic",

@@ -13,13 +13,34 @@ struct AdviceReport {
     /// The workload values that the user did not give, grouped by the object, file or metrics they were read from.
     var sources: [ValueSource] = []
     var simulated: SimulatedPool?
+    /// The offering of `simulated`.
+    var offering: NodeOffering?
 
+    /// The recommendation, the three best options, and what they rest on.
     var table: String {
         var sections: [[String]] = []
         if let advice {
-            sections.append(self.trafficLines(advice.traffic))
+            let best = self.bestOptions(advice)
             sections.append(["Recommendation"] + self.recommendations(advice).map { "  " + $0 })
-            sections.append(["Options"] + Self.optionRows(advice) + self.unlikeGPUs(advice))
+            sections.append(
+                [best.isEmpty ? "Options" : "Best options"] + Self.rows(best.isEmpty ? advice.options : best))
+        }
+        if !self.training.jobs.isEmpty { sections.append(["Training"] + self.training.lines) }
+        if let advice {
+            sections.append(self.trafficLines(advice.traffic) + self.assumptionLines(advice))
+            sections.append([
+                "-o wide shows all \(advice.options.count) options, the effect of each assumption, and the nodes as berth.yaml."
+            ])
+        }
+        return SafeText.lines(Array(sections.joined(separator: [""])))
+    }
+
+    var wide: String {
+        var sections: [[String]] = []
+        if let advice {
+            sections.append(["Recommendation"] + self.recommendations(advice).map { "  " + $0 })
+            sections.append(["Options"] + Self.rows(advice.options) + self.unlikeGPUs(advice))
+            sections.append(self.trafficLines(advice.traffic))
         }
         if !self.training.jobs.isEmpty { sections.append(["Training"] + self.training.lines) }
         if let advice {
@@ -59,9 +80,11 @@ struct AdviceReport {
         return lines
     }
 
-    /// The recommendation for the service, then the rates at which it changes, then the total with training.
+    /// The recommendation for the service, today's setup, caveats, the rates at which the recommendation changes, and
+    /// the total with training.
     func recommendations(_ advice: Advice) -> [String] {
-        var lines = [self.recommendation(advice)] + Self.sentences(advice.turningPoints)
+        var lines = [self.recommendation(advice)] + self.today(advice) + self.caveats(advice)
+        lines += Self.sentences(advice.turningPoints)
         if !self.training.jobs.isEmpty, let cost = self.training.dollarsPerMonth, let chosen = advice.chosen,
             let serving = chosen.figures?.dollarsPerMonth
         {
@@ -101,9 +124,20 @@ struct AdviceReport {
 
     // MARK: Options
 
-    private static func optionRows(_ advice: Advice) -> [String] {
+    /// The recommended option, then the cheapest that meet the latency target, then the fastest: three in all.
+    private func bestOptions(_ advice: Advice) -> [ServingOption] {
+        let ranks = advice.options.enumerated().compactMap { index, option -> (Int, Double, Int)? in
+            guard let figures = option.figures else { return nil }
+            let p99 = figures.latency.quantile(0.99)
+            if index == advice.recommended { return (0, 0, index) }
+            return p99 <= self.workload[.latencySeconds] ? (1, figures.dollarsPerMonth, index) : (2, p99, index)
+        }
+        return ranks.sorted { $0 < $1 }.prefix(3).map { advice.options[$0.2] }
+    }
+
+    private static func rows(_ options: [ServingOption]) -> [String] {
         let header = ["OPTION", "$/MONTH", "$/MILLION", "P50", "P99", "COLD STARTS", "GPU USE", "NODES AT THE PEAK"]
-        let rows = advice.options.compactMap { option -> [String]? in
+        let rows = options.compactMap { option -> [String]? in
             guard let figures = option.figures else { return nil }
             let nodes = figures.nodes.map {
                 "\($0.peakNodes) \($0.offering.instanceType) for \($0.peakReplicas) replica\($0.peakReplicas == 1 ? "" : "s")"
@@ -117,8 +151,8 @@ struct AdviceReport {
                 nodes ?? "-",
             ]
         }
-        let lines = TextTable.lines(header, rows, lastIsText: true)
-        let refused = advice.options.compactMap { option -> String? in
+        let lines = rows.isEmpty ? [] : TextTable.lines(header, rows, lastIsText: true)
+        let refused = options.compactMap { option -> String? in
             guard case .cannotRun(let refusal) = option.outcome else { return nil }
             return "  \(option.name): not possible, \(Self.text(refusal))"
         }
@@ -148,11 +182,25 @@ struct AdviceReport {
         case .notSold: "the machine types of the pools have no known price for this capacity type"
         case .noMachineFits: "no machine type of the pools is large enough for a replica"
         case .noSteadyPart: "the traffic has no steady part that keeps a whole replica busy"
-        case .noPartner: "it needs both Kubernetes and a serverless platform, and one of them cannot run the workload"
+        case .noPartner: "it needs nodes and a serverless platform in one cloud that can both run the workload"
         }
     }
 
     // MARK: Assumptions
+
+    /// The assumed values, first those that change the recommendation if they are halved or doubled.
+    private func assumptionLines(_ advice: Advice) -> [String] {
+        [(false, "Assumed, and worth setting"), (true, "Assumed, without effect on the choice")].compactMap {
+            isStable, title in
+            let values = advice.assumptions.filter { Self.isStable($0, advice) == isStable }
+                .map { "\($0.value.rawValue) \(NumberText.number($0.assumed, 3))" }
+            return values.isEmpty ? nil : "\(title): \(values.joined(separator: ", "))"
+        }
+    }
+
+    private static func isStable(_ assumption: Assumption, _ advice: Advice) -> Bool {
+        assumption.changes.allSatisfy { $0.option == advice.chosen?.name && $0.meetsLatency == advice.meetsLatency }
+    }
 
     func sentence(_ assumption: Assumption, _ advice: Advice) -> String {
         let changes = assumption.changes.map { change in
@@ -162,11 +210,9 @@ struct AdviceReport {
                 ?? "no option can run it"
             return "with \(NumberText.number(change.value, 3)): \(outcome)"
         }
-        let isStable = assumption.changes.allSatisfy {
-            $0.option == advice.chosen?.name && $0.meetsLatency == advice.meetsLatency
-        }
         return "  \(assumption.value.rawValue) \(NumberText.number(assumption.assumed, 3))  "
-            + (isStable ? "same recommendation " : "matters: ") + changes.joined(separator: "; ")
+            + (Self.isStable(assumption, advice) ? "same recommendation " : "matters: ")
+            + changes.joined(separator: "; ")
     }
 }
 

@@ -61,6 +61,7 @@ package struct AdviseRun {
     private func text(of report: AdviceReport) -> String {
         switch self.output {
         case .table: report.table
+        case .wide: report.wide
         case .json: report.json
         case .html: AdvicePage(report: report).html
         }
@@ -102,7 +103,12 @@ package struct AdviseRun {
             )
         }
         var workload = given
-        let measured = loaded.measured.filter { given.given[$0.value] == nil }
+        var measured = loaded.measured
+        let assumed = ServingAdvisor(traffic: loaded.traffic, workload: given, pools: []).workload[.concurrency]
+        if let concurrency = loaded.running?.concurrency(assuming: assumed) {
+            measured.append((.concurrency, concurrency))
+        }
+        measured.removeAll { given.given[$0.value] != nil }
         for (value, amount) in measured { workload[value] = amount }
         let inProgress =
             rate * (workload[.secondsPerRequest] + workload[.secondsPerToken] * loaded.traffic.longestAnswer)
@@ -124,6 +130,7 @@ package struct AdviseRun {
         report.sources = reader.sources
         if !measured.isEmpty { report.sources.append(ValueSource(title: loaded.measuredBy, values: measured)) }
         report.simulated = advice.simulatedNodes.map { SimulatedPool(nodes: $0, settings: settings, pools: pools) }
+        report.offering = pools.flatMap(\.offerings).first { $0.key == advice.simulatedNodes?.offering }
         return (report, findings.map { "warning: \($0)" } + loaded.warnings)
     }
 
@@ -158,7 +165,7 @@ package struct AdviseRun {
 extension Advice {
     /// The nodes of the recommended option. If that option has no nodes, the nodes of the cheapest option that has
     /// some.
-    fileprivate var simulatedNodes: ServingNodes? {
+    var simulatedNodes: ServingNodes? {
         if let nodes = self.recommended.flatMap({ self.options[$0].figures?.nodes }) { return nodes }
         return self.options.compactMap(\.figures).filter { $0.nodes != nil }
             .min { $0.dollarsPerMonth < $1.dollarsPerMonth }?.nodes

@@ -46,7 +46,9 @@ package struct PrometheusTraffic {
         loaded.source = "\(source.title), from \(self.server)"
         if case .service(let service) = self.subject, let metric = source.metric {
             try await self.addTokens(metric, service, to: &recorded, times, step, window)
-            loaded.measured = await self.measured(metric, service)
+            let metrics = ServiceMetrics(
+                client: self.client, metric: metric, service: service, days: self.measuredDays, endSeconds: end)
+            (loaded.measured, loaded.running) = await metrics.read(rates: rates)
         }
         guard let traffic = recorded.traffic(), traffic.requestCount > 0 else {
             throw self.nothing(found: "no request in \(self.days) days (\(source.title))")
@@ -195,31 +197,4 @@ package struct PrometheusTraffic {
     }
 
     private var measuredDays: Int { min(7, self.days) }
-
-    /// Reads values such as the request time from the service's metrics. Missing values are assumed, and the advice
-    /// lists them.
-    private func measured(
-        _ metric: RequestMetric, _ service: ServiceName
-    ) async -> [(value: Workload.Value, amount: Double)] {
-        var measured: [(value: Workload.Value, amount: Double)] = []
-        if let time = metric.time, let mean = await self.mean(time, metric, service) {
-            measured.append((.secondsPerRequest, mean))
-        }
-        for time in metric.tokens?.times ?? [] {
-            guard let mean = await self.mean(time, metric, service) else { continue }
-            measured.append((.secondsPerToken, mean))
-            break
-        }
-        return measured
-    }
-
-    private func mean(_ time: RequestMetric.Time, _ metric: RequestMetric, _ service: ServiceName) async -> Double? {
-        let total = { (name: String) in
-            let parts = metric.series(of: name, service).map { "increase(\($0)[\(self.measuredDays)d])" }
-            return "sum(\(parts.joined(separator: " or ")))"
-        }
-        let answer = try? await self.client.instant("\(total(time.sum)) / \(total(time.count))", at: self.endSeconds)
-        guard let value = answer?.first?.samples.first?.value, value > 0 else { return nil }
-        return value / time.perSecond
-    }
 }

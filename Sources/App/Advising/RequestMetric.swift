@@ -7,6 +7,8 @@ struct RequestMetric {
         var count: String
         /// The number of the metric's units per second.
         var perSecond = 1.0
+        /// Metrics for the part of this time that requests spend in a queue, tried in order.
+        var queues: [Time] = []
     }
 
     /// Metrics about the output tokens of a language model.
@@ -23,6 +25,13 @@ struct RequestMetric {
     var selectors: [String]
     var time: Time?
     var tokens: Tokens?
+    /// A metric with the time without any queue, which is preferred to `time`.
+    var workTime: Time?
+    /// Gauges of the requests that a replica processes, and of those in its queue.
+    var gauges: (running: String, waiting: String)?
+
+    /// Whether each replica exports series of its own.
+    var isOfReplicas: Bool { self.selectors == Self.ofPods }
 
     /// PromQL expressions for the series of a counter that belong to a service.
     func series(of counter: String, _ service: ServiceName) -> [String] {
@@ -43,16 +52,23 @@ struct RequestMetric {
     /// The first metric that has series for the service is used. More informative ones come first.
     static let all: [RequestMetric] = [
         RequestMetric(
-            name: "vllm:request_success_total", selectors: ofPods, time: histogram("vllm:time_to_first_token_seconds"),
+            name: "vllm:request_success_total", selectors: ofPods,
+            time: Time(
+                sum: "vllm:time_to_first_token_seconds_sum", count: "vllm:time_to_first_token_seconds_count",
+                queues: [histogram("vllm:request_queue_time_seconds"), histogram("vllm:time_in_queue_requests")]),
             tokens: Tokens(
                 counter: "vllm:generation_tokens_total", lengths: "vllm:request_generation_tokens_bucket",
                 times: ["vllm:inter_token_latency_seconds", "vllm:time_per_output_token_seconds"].map {
                     histogram($0)
-                })),
+                }), workTime: histogram("vllm:request_prefill_time_seconds"),
+            gauges: ("vllm:num_requests_running", "vllm:num_requests_waiting")),
         RequestMetric(
             name: "nv_inference_request_success", selectors: ofPods,
             time: Time(
-                sum: "nv_inference_request_duration_us", count: "nv_inference_request_success", perSecond: 1e6)),
+                sum: "nv_inference_request_duration_us", count: "nv_inference_request_success", perSecond: 1e6,
+                queues: [
+                    Time(sum: "nv_inference_queue_duration_us", count: "nv_inference_request_success", perSecond: 1e6)
+                ])),
         RequestMetric(
             name: "istio_requests_total",
             selectors: [

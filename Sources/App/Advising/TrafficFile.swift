@@ -21,6 +21,8 @@ struct LoadedTraffic {
     var warnings: [String] = []
     /// Measured values of the service, such as its request time.
     var measured: [(value: Workload.Value, amount: Double)] = []
+    /// Nil unless Prometheus shows the replicas.
+    var running: RunningService?
     var measuredBy = "its metrics"
     /// The Prometheus metric and server that the traffic was read from. Nil for a file.
     var source: String?

@@ -19,6 +19,8 @@ public struct ServingAdvisor: Sendable {
         self.traffic = traffic
         var workload = workload
         workload.tokensPerRequest = traffic.tokensPerRequest
+        let answers = traffic.tokenQuantiles
+        workload.tokensOfLongAnswer = answers.isEmpty ? 0 : answers[answers.count * 995 / 1000]
         self.workload = workload
         self.pools = pools
         self.seed = seed

@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Combines a fixed number of replicas on Kubernetes for the steady part of the traffic with a serverless platform for
-/// the rest.
+/// Combines a fixed number of replicas on Kubernetes for the steady part of the traffic with a serverless platform of
+/// the same cloud for the rest.
 extension ServingTrial {
     private struct Split {
         let packing: ReplicaPacking
@@ -20,8 +20,9 @@ extension ServingTrial {
             ServingOption(name: "Both", kind: .both, outcome: .cannotRun(reason))
         }
         let costs = serverless.reduce(into: [:]) { $0[$1.name] = $1.figures?.dollarsPerMonth }
-        let limit = 2 * (costs.values.min() ?? 0)
-        let platforms = ServerlessPlatform.all.filter { platform in costs[platform.name].map { $0 <= limit } ?? false }
+        let near = ServerlessPlatform.all.filter { platform in self.packings.contains { $0.mayBeIn(platform.cloud) } }
+        let limit = 2 * (near.compactMap { costs[$0.name] }.min() ?? 0)
+        let platforms = near.filter { platform in costs[platform.name].map { $0 <= limit } ?? false }
         guard !platforms.isEmpty else { return refused(.noPartner) }
         let perReplica = ReplicaTimeline.targetUse * self.workload[.concurrency] * Double(self.modelCount)
         let busy = self.load.work.indices.map { self.load.inFlight($0) / perReplica }.sorted()
@@ -42,15 +43,15 @@ extension ServingTrial {
 
     private func splits(replicas: Int, perReplica: Double, _ platforms: [ServerlessPlatform]) -> [Split] {
         let all = replicas * self.modelCount
-        guard let packing = self.cheapest([.onDemand, .spot], demand: [all: 1]), packing.mostReplicas >= all else {
-            return []
-        }
-        let price = packing.pricePerHour(for: all) / 1e6
         let steady = self.load.work.indices.map { step in
             min(1, Double(replicas) * perReplica / max(self.load.inFlight(step), 1e-9))
         }
         let rest = self.load.scaled(by: steady.map { 1 - $0 })
         return platforms.compactMap { platform in
+            guard let packing = self.cheapest([.onDemand, .spot], demand: [all: 1], in: platform.cloud),
+                packing.mostReplicas >= all
+            else { return nil }
+            let price = packing.pricePerHour(for: all) / 1e6
             let instances = self.instances(platform, rest, ready: platform.minReady)
             guard instances.needed.max() ?? 0 <= platform.maxInstances ?? .max else { return nil }
             let peaks = self.dollars(platform, rest, instances)

@@ -66,8 +66,12 @@ extension ServingTrial {
     /// The cheapest offering for `demand`, which maps a replica count to the number of steps that need it. Among
     /// offerings within 1 % of the lowest cost, the smallest nodes win, because they follow the load best; then the
     /// first key. If no pool allows enough nodes, returns the offering that comes closest.
-    func cheapest(_ terms: [CapacityType], demand: [Int: Int]) -> ReplicaPacking? {
-        let sold = self.packings.filter { terms.contains($0.offering.key.capacityType) }
+    ///
+    /// - Parameter cloud: Nil for any cloud.
+    func cheapest(_ terms: [CapacityType], demand: [Int: Int], in cloud: ServingCloud? = nil) -> ReplicaPacking? {
+        let sold = self.packings.filter {
+            terms.contains($0.offering.key.capacityType) && cloud.map($0.mayBeIn) ?? true
+        }
         let needed = min(demand.keys.max() ?? 0, sold.map(\.mostReplicas).max() ?? 0)
         let costs = sold.filter { $0.mostReplicas >= needed }.map { packing in
             (packing, demand.reduce(0.0) { $0 + packing.pricePerHour(for: $1.key) * Double($1.value) })

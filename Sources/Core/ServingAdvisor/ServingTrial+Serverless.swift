@@ -4,6 +4,7 @@ private struct InstanceRuns {
     struct Key: Hashable {
         var rules: InstanceQueue.Rules
         var roundedToSeconds: Double
+        var leastActiveSeconds: Double
     }
 
     var times: [Key: InstanceTimes] = [:]
@@ -71,7 +72,8 @@ extension ServingTrial {
 
     private func instances(_ platform: ServerlessPlatform, ready: Int, _ runs: inout InstanceRuns) -> InstanceTimes {
         let key = InstanceRuns.Key(
-            rules: self.rules(platform, ready: ready), roundedToSeconds: platform.roundedToSeconds)
+            rules: self.rules(platform, ready: ready), roundedToSeconds: platform.roundedToSeconds,
+            leastActiveSeconds: platform.leastActiveSeconds)
         if let known = runs.times[key] { return known }
         let instances = self.instances(platform, self.load, ready: ready)
         runs.times[key] = instances

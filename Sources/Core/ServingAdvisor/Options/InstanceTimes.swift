@@ -45,7 +45,9 @@ struct InstanceTimes {
             let busy =
                 concurrency == 1
                 ? inFlight : Double(needed) * (1 - Self.exponential(-inFlight / Double(max(1, needed))))
-            self.activeSeconds += busy * seconds
+            let charged = load.requests[step] / seconds * platform.leastActiveSeconds / Double(max(1, needed))
+            let least = charged > 0 ? Double(needed) * (1 - Self.exponential(-min(charged, 50))) : 0
+            self.activeSeconds += max(busy, least) * seconds
         }
         (self.counts, self.needed) = (counts, required)
     }

@@ -13,6 +13,11 @@ struct ReplicaPacking {
 
     var mostReplicas: Int { self.mostNodes * self.replicasPerNode }
 
+    /// False if the machine is known to be of another cloud.
+    func mayBeIn(_ cloud: ServingCloud) -> Bool {
+        ServingCloud(instanceType: self.offering.key.instanceType) ?? cloud == cloud
+    }
+
     func nodes(for replicas: Int) -> Int { (replicas + self.replicasPerNode - 1) / self.replicasPerNode }
 
     /// One packing for each offering whose pool allows enough nodes for one replica of every model, sorted by offering

@@ -38,6 +38,8 @@ extension ServerlessCatalog {
         gcp cloud-run gpu-RTX-PRO-6000 - GPU-second 1 - - - - -
         azure functions-consumption executions - executions 1000000 0.2 1000000 sample-region 2024-07-01 infracost
         azure functions-consumption duration - GB-second 1 0.000016 400000 sample-region 2024-07-01 infracost
+        azure functions-flex executions - executions 1000000 0.4 250000 eastus 2026-10 third-party
+        azure functions-flex duration - GB-second 1 0.000026 100000 eastus 2026-10 third-party
         azure functions-premium vcpu - vCPU-month 1 126.29 - sample-region 2024-07-01 infracost
         azure functions-premium memory - GB-month 1 8.98 - sample-region 2024-07-01 infracost
         azure container-apps cpu-active - vCPU-second 1 0.000024 180000 sample-region undated comparison

@@ -24,6 +24,7 @@ struct ServerlessPlatform: Sendable {
     }
 
     let name: String
+    let cloud: ServingCloud
     let billing: Billing
     let requests: Meter
     /// Nil if the platform cannot keep instances ready, or if the price is unknown.
@@ -41,11 +42,15 @@ struct ServerlessPlatform: Sendable {
     var minMemoryMiB = 0.0
     /// The memory per core, if cores and memory cannot be chosen separately; otherwise 0.
     var memoryMiBPerCPU = 0.0
+    /// The only sizes of instances, ascending; empty if any size can be bought.
+    var memorySizesMiB: [Double] = []
     var maxConcurrency = Double.infinity
     /// The largest number of instances of one service; nil if there is no fixed limit.
     var maxInstances: Int?
     /// Request times are rounded up to a multiple of this.
     var roundedToSeconds = 0.0
+    /// The least time that is charged when an idle instance gets a request.
+    var leastActiveSeconds = 0.0
     /// How long an idle instance is kept.
     let idleSeconds: Int
     /// The time that the platform adds to the workload's own start time.
@@ -53,7 +58,8 @@ struct ServerlessPlatform: Sendable {
 
     /// The smallest instance that can run the workload.
     func instance(for workload: Workload) -> (cpu: Double, memoryMiB: Double, concurrency: Int) {
-        let memory = max(workload[.memory], self.minMemoryMiB, workload[.cpu] * self.memoryMiBPerCPU)
+        let least = max(workload[.memory], self.minMemoryMiB, workload[.cpu] * self.memoryMiBPerCPU)
+        let memory = self.memorySizesMiB.first { $0 >= least } ?? least
         let cpu = self.memoryMiBPerCPU > 0 ? memory / self.memoryMiBPerCPU : max(workload[.cpu], self.minCPU)
         return (cpu, memory, Int(min(workload[.concurrency], self.maxConcurrency)))
     }

@@ -50,6 +50,9 @@ public struct Workload: Hashable, Sendable {
     public var isSingleTenant = false
     /// The average number of output tokens per request; nil unless the service is a language model.
     var tokensPerRequest: Double?
+    /// The output tokens of a long answer: the 99.5th percentile, because the 99th of a sample may be somewhat higher
+    /// than that of all requests.
+    var tokensOfLongAnswer = 0.0
     var countsTokens: Bool { self.tokensPerRequest != nil }
 
     public init() {}
@@ -68,6 +71,11 @@ public struct Workload: Hashable, Sendable {
         }
     }
 
+    /// How long a request with a long answer takes if it does not wait.
+    package var longRequestSeconds: Double {
+        self[.secondsPerRequest] + self[.secondsPerToken] * self.tokensOfLongAnswer
+    }
+
     public var needsGPU: Bool { self[.gpuMemory] > 0 }
     public var gpuCount: Int { self.needsGPU ? max(1, Int(self[.gpus])) : 0 }
 
@@ -84,7 +92,9 @@ public struct Workload: Hashable, Sendable {
         case .concurrency: self.countsTokens ? 8 : 1
         case .startSeconds: hasGPU ? 60 : 5
         case .latencySeconds:
-            max(1, 5 * (self[.secondsPerRequest] + self[.secondsPerToken] * (self.tokensPerRequest ?? 0)))
+            max(
+                1, 5 * (self[.secondsPerRequest] + self[.secondsPerToken] * (self.tokensPerRequest ?? 0)),
+                1.5 * self.longRequestSeconds)
         case .minReplicas, .models: 1
         }
     }

@@ -1,0 +1,97 @@
+import PrometheusClient
+import ServingAdvisor
+
+/// Reads from Prometheus how long a service's requests take, and how it runs today. What is missing is assumed, and the
+/// advice lists it.
+struct ServiceMetrics {
+    let client: PrometheusClient
+    let metric: RequestMetric
+    let service: ServiceName
+    let days: Int
+    let endSeconds: Int64
+
+    private static let stepSeconds: Int64 = 300
+    /// A shorter average wait is the overhead of a queue that is empty.
+    private static let leastQueueSeconds = 0.1
+
+    /// - Parameter rates: The requests per second, by time.
+    func read(
+        rates: [Int64: Double]
+    ) async -> (values: [(value: Workload.Value, amount: Double)], running: RunningService?) {
+        let queue = await self.mean(self.metric.time?.queues ?? []) ?? 0
+        var perRequest = await self.mean([self.metric.workTime].compactMap(\.self))
+        if perRequest == nil, let whole = await self.mean([self.metric.time].compactMap(\.self)) {
+            perRequest = max(0, whole - queue)
+        }
+        let perToken = await self.mean(self.metric.tokens?.times ?? [])
+        var values: [(value: Workload.Value, amount: Double)] = []
+        if let perRequest { values.append((.secondsPerRequest, perRequest)) }
+        if let perToken { values.append((.secondsPerToken, perToken)) }
+
+        let replicas = await self.replicas()
+        guard let peak = replicas.values.max(), peak >= 1, peak < 1e9 else { return (values, nil) }
+        // Steps without series, after the first replica, had no replica.
+        let stepCount = (self.endSeconds - (replicas.keys.min() ?? 0)) / Self.stepSeconds + 1
+        var running = RunningService(
+            averageReplicas: replicas.values.reduce(0, +) / Double(max(1, stepCount)), peakReplicas: Int(peak))
+        if let gauges = self.metric.gauges {
+            running.busiestReplica = await self.largest("max_over_time(", of: gauges.running)
+            let waiting = await self.largest("quantile_over_time(0.99, ", of: gauges.waiting) ?? 0
+            running.hasQueues = waiting >= 1 || queue > Self.leastQueueSeconds
+        } else if let perRequest {
+            // Little's law: the requests in progress are their rate times their duration.
+            running.busiestReplica = replicas.map { (rates[$0.key] ?? 0) * perRequest / max(1, $0.value) }.max()
+        }
+        running.card = await self.card()
+        return (values, running)
+    }
+
+    private func value(_ expression: String) async -> Double? {
+        let value = try? await self.client.instant(expression, at: self.endSeconds).first?.samples.first?.value
+        return value.flatMap { $0 > 0 && $0.isFinite ? $0 : nil }
+    }
+
+    /// The series of a metric, each inside a function of the whole period.
+    ///
+    /// - Parameter call: The function's name, its opening parenthesis and any first argument.
+    private func over(_ call: String, _ name: String) -> String {
+        self.metric.series(of: name, self.service).map { "\(call)\($0)[\(self.days)d])" }.joined(separator: " or ")
+    }
+
+    private func largest(_ call: String, of gauge: String) async -> Double? {
+        await self.value("max(\(self.over(call, gauge)))")
+    }
+
+    /// The average in seconds of the first of these times that is measured.
+    private func mean(_ times: [RequestMetric.Time]) async -> Double? {
+        for time in times {
+            let (sum, count) = (self.over("increase(", time.sum), self.over("increase(", time.count))
+            if let mean = await self.value("sum(\(sum)) / sum(\(count))") { return mean / time.perSecond }
+        }
+        return nil
+    }
+
+    /// The number of replicas by time; empty if the metric is not that of the replicas themselves.
+    private func replicas() async -> [Int64: Double] {
+        guard self.metric.isOfReplicas else { return [:] }
+        let series =
+            self.metric.series(of: self.metric.gauges?.running ?? self.metric.name, self.service)
+            + (self.metric.gauges == nil ? [] : self.metric.series(of: self.metric.name, self.service))
+        let end = self.endSeconds / Self.stepSeconds * Self.stepSeconds
+        let counts = try? await self.client.range(
+            "count(count by (pod, kubernetes_pod_name, instance) (\(series.joined(separator: " or "))))",
+            over: (end - Int64(self.days) * 86_400 + Self.stepSeconds)...end, step: Self.stepSeconds)
+        return (counts ?? []).flatMap(\.samples).reduce(into: [:]) { $0[$1.seconds] = $1.value }
+    }
+
+    /// The GPU model that most replicas have had, according to dcgm-exporter.
+    private func card() async -> String? {
+        let series = ["", "exported_"].map { prefix in
+            let labels = self.service.filled(into: #"\#(prefix)namespace="NAMESPACE",\#(prefix)pod=~"PODS""#)
+            return "count_over_time(DCGM_FI_DEV_GPU_UTIL{\(labels)}[\(self.days)d])"
+        }
+        let models = try? await self.client.instant(
+            "topk(1, sum by (modelName) (\(series.joined(separator: " or "))))", at: self.endSeconds)
+        return models?.first?.labels["modelName"]
+    }
+}
