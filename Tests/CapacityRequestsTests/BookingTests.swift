@@ -193,6 +193,8 @@ struct BookingTests {
                 world.add(.gpu("pod-\(number)", count: 8, group: "job"), using: "train")
                 world.pass(seconds: 3)
             }
+            // The last write may be lost twice.
+            world.pass(seconds: 10)
             #expect(world.status("train")?.phase == .used)
             for number in 0..<count { world.deletePod("pod-\(number)") }
         }
