@@ -30,7 +30,8 @@ def ask(story: Story, name: str, count: int) -> None:
         "metadata": {"name": template}, "template": {"spec": {"containers": CONTAINERS}}})
     story.plane.call("POST", REQUESTS, {
         "apiVersion": "autoscaling.x-k8s.io/v1", "kind": "ProvisioningRequest", "metadata": {"name": name},
-        "spec": {"provisioningClassName": "berth.dev", "podSets": [{"count": count, "podTemplateRef": {"name": template}}]}})
+        "spec": {"provisioningClassName": "berth.dev",
+                 "podSets": [{"count": count, "podTemplateRef": {"name": template}}]}})
 
 
 def reason(story: Story, request: str, condition: str) -> str | None:

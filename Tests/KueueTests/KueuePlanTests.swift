@@ -10,9 +10,9 @@ struct KueuePlanTests {
         let response: CommandResponse
         let plan: JSONTree
 
-        init(_ objects: String..., explain: String? = nil, configuration: String? = nil) {
+        init(_ objects: String..., output: PlanFormat = .json, explain: String? = nil, configuration: String? = nil) {
             let file = InputFile(name: "in.yaml", bytes: Array(objects.joined(separator: "\n---\n").utf8))
-            self.response = PlanRun(request: .init(output: .json, explain: explain)).respond(
+            self.response = PlanRun(request: .init(output: output, explain: explain)).respond(
                 to: [file], configuration: configuration.map { InputFile(name: "berth.yaml", bytes: Array($0.utf8)) })
             self.plan = JSONTree(parsing: self.response.standardOutput) ?? .null
         }
@@ -147,6 +147,13 @@ struct KueuePlanTests {
         #expect(answer.verdicts == ["Preempts"])
         #expect(answer.values("queued", "message").first?.hasSuffix("Kueue preempts Job ml/old") == true)
         #expect(answer.nodes == ["a100", "a100"])
+    }
+
+    @Test("the first line of the table says that Kueue preempts")
+    func headline() {
+        let job = Self.job(labels: "\(Self.inQueue), kueue.x-k8s.io/priority-class: high")
+        let table = Answer(Self.cluster(), Self.running, job, output: .table).response.standardOutput
+        #expect(table.hasPrefix("All 2 pods fit. Kueue preempts 1 workload.\n"))
     }
 
     @Test(

@@ -35,6 +35,12 @@ extension PlanReport {
     /// The number of workloads that have no pods in the plan, because Kueue does not let them start.
     package var heldByKueueCount: Int { self.queued.count(where: \.pods.isEmpty) }
 
+    var kueueVictimCount: Int {
+        self.queued.reduce(0) { count, answer in
+            if case .admitted(let admission) = answer.verdict { count + admission.victims.count } else { count }
+        }
+    }
+
     // MARK: Text
 
     /// The most entries that the table shows.

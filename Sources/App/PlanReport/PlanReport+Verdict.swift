@@ -18,6 +18,9 @@ extension PlanReport {
                 : "Nothing to place: no pod is pending."
         }
         var sentence = ([Self.fit(placed, of: placed + pending)] + self.outcomes()).joined(separator: "; ") + "."
+        if self.kueueVictimCount > 0 {
+            sentence += " Kueue preempts \(AmountText.count(self.kueueVictimCount, "workload"))."
+        }
         if held > 0 { sentence += " \(kueue)." }
         if isIncomplete {
             sentence = "Incomplete plan, see the warnings. " + sentence

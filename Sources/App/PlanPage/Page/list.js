@@ -160,7 +160,7 @@ class ListView {
         ),
       );
     }
-    sections.push(this.#waiting(page), this.#queued(page), this.#starting(page));
+    sections.push(this.#waiting(page), this.#starting(page), this.#queued(page));
     this.container.replaceChildren(...sections.filter(Boolean));
     if (focused) [...this.container.querySelectorAll('[data-key]')].find(button => button.dataset.key === focused)?.focus();
   }
@@ -203,7 +203,7 @@ class ListView {
         entries.slice(0, 200).map(entry =>
           element(
             'li',
-            {},
+            { style: 'margin-bottom:8px' },
             element('b', {}, `${entry.namespace}/${entry.name}`),
             ` in ${entry.localQueue}. ${inWords(entry.verdict)}: ${entry.message}.`,
             entry.kueueMessage ? ` Kueue says: ${entry.kueueMessage}.` : null,
