@@ -40,6 +40,19 @@ struct BookingTests {
         #expect(world.loop.pod(PodKey(namespace: "ml", name: "a"))?.state.priority == 0)
     }
 
+    @Test("pods that are more or larger than their request do not go before other work", arguments: [8, 16])
+    func beyondRequest(gpus: Int) {
+        var world = BookingWorld(racks: ["r1"])
+        world.request("train", pods: 1)
+        world.pass()
+        world.add(.gpu("rival", count: 8, priority: 100))
+        for name in ["a", "b", "c"] { world.add(.gpu(name, count: gpus), using: "train") }
+        let priorities = ["a", "b", "c"].map { world.loop.pod(PodKey(namespace: "ml", name: $0))?.state.priority }
+        #expect(priorities.count { $0 != 0 } == (gpus == 8 ? 1 : 0))
+        world.pass()
+        #expect(world.status("train")?.phase == .used)
+    }
+
     @Test("a pod that starts before the others takes one place, and the rest stays reserved")
     func oneByOne() {
         var world = Self.provisioned()

@@ -119,6 +119,35 @@ struct ProvisioningClassTests {
         #expect(try await world.cloud.machines(of: "gpus").isEmpty)
     }
 
+    @Test("a pod on a node from cluster-autoscaler names that request, and is still known to use Kueue's")
+    func twoRequests() throws {
+        var pool = PoolSettings(name: "gpus", instanceTypes: ["a3"], zones: ["z"])
+        pool.provider = .provisioningRequests(.init(provisioningClass: .atomic, namespace: "default"))
+        var configuration = BerthConfiguration()
+        configuration.pools = [pool]
+        let objects = ManifestReader.read(
+            """
+            {apiVersion: v1, kind: Node, metadata: {name: node, labels: {berth.dev/pool: gpus, berth.dev/launch: launch}}}
+            ---
+            {apiVersion: v1, kind: Pod, spec: {schedulingGates: [{name: gate}]}, metadata: {name: p, annotations:
+             {\(ProvisioningClass.requestAnnotation): train, \(ProvisioningClass.classAnnotation): berth.dev}}}
+            """, file: "test"
+        ).objects
+        let patch = try #require(
+            ReleasePatch(
+                objects[1], gate: "gate",
+                assignment: Assignment(pod: PodKey(namespace: "", name: "p"), node: NodeName("node")),
+                provisioned: ProvisionedNode(objects[0], configuration)))
+        var pod = JSONTree(objects[1].value)
+        for operation in patch.operations.elements {
+            guard let path = operation["path"]?.string, path.hasPrefix("/metadata/annotations/") else { continue }
+            pod[path: path.split(separator: "/").map { $0.replacing("~1", with: "/") }.map(String.init)] =
+                operation["value"]
+        }
+        #expect(pod[path: ["metadata", "annotations", ProvisioningClass.requestAnnotation]] == "launch")
+        #expect(try ProvisioningClass.request(usedBy: JSONDocument.parse(pod.text).root) == "train")
+    }
+
     @Test("the chart creates the same objects as the component")
     func chart() throws {
         func text(_ path: String) throws -> String {

@@ -7,6 +7,12 @@ import KubernetesClient
 import KueueAdmission
 import SchedulingModel
 
+/// The workloads that wait in Kueue. They are read again only after one of Kueue's objects or a namespace has changed.
+struct QueuedWork {
+    fileprivate var revision: UInt64 = 0
+    fileprivate var known: (revision: UInt64, answers: [AdmissionAnswer]) = (0, [])
+}
+
 /// Watches and answers the ProvisioningRequests of Berth's class. `Bookings` decides what the answers are.
 extension Controller {
     private static let requestPlural = "provisioningrequests"
@@ -29,11 +35,22 @@ extension Controller {
     /// Passes on what the last import found about Kueue.
     func noteKueue(_ changes: ClusterCache.Changes) {
         self.bookings.take(self.observer.takeRequestChanges(), atMillis: self.nowMillis)
-        guard [changes.objects, changes.removed].joined().contains(where: \.isOfKueue) else { return }
+        guard self.paths.contains(where: { $0.apiVersion.hasPrefix(KueueCluster.group) }),
+            [changes.objects, changes.removed].joined().contains(where: \.concernsQueues)
+        else { return }
+        self.queuedWork.revision += 1
         // The report of an analysis lists the workloads that wait in Kueue.
         self.loop.requestAnalysis()
         let isConfigured = changes.objects.contains { $0.kind == "ProvisioningRequestConfig" }
         if isConfigured, self.observer.answersRequests, self.requestPath == nil { self.discoveryPause?.cancel() }
+    }
+
+    func queuedWorkloads() async -> [AdmissionAnswer] {
+        let (revision, cache, paths) = (self.queuedWork.revision, self.cache, self.paths)
+        guard self.queuedWork.known.revision != revision else { return self.queuedWork.known.answers }
+        let answers = await self.analysisThread.run { cache.queuedWorkloads(in: paths) }
+        self.queuedWork.known = (revision, answers)
+        return answers
     }
 
     func writeRequestStatuses() {
@@ -76,7 +93,7 @@ extension Controller {
 
 extension ClusterCache {
     /// The workloads that wait in Kueue's queues. Slow for a long backlog.
-    func queuedWorkloads(in paths: [ResourcePath]) -> [AdmissionAnswer] {
+    fileprivate func queuedWorkloads(in paths: [ResourcePath]) -> [AdmissionAnswer] {
         let own = paths.filter { $0.apiVersion.hasPrefix(KueueCluster.group + "/") }.flatMap(self.objects)
         guard !own.isEmpty else { return [] }
         return KueueCluster.waitingWorkloads(
@@ -85,5 +102,5 @@ extension ClusterCache {
 }
 
 extension ManifestObject {
-    fileprivate var isOfKueue: Bool { self.apiVersion != "v1" && self.apiVersion.hasPrefix(KueueCluster.group) }
+    fileprivate var concernsQueues: Bool { self.kind == "Namespace" || self.apiVersion.hasPrefix(KueueCluster.group) }
 }

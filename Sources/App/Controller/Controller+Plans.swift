@@ -12,12 +12,12 @@ extension Controller {
         self.noteVerdict(of: published)
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
-        let (cache, paths) = (self.cache, self.paths)
+        let (cache, queued) = (self.cache, await self.queuedWorkloads())
         let (configuration, isDryRun) = (self.configuration, self.options.isDryRun)
         let report = await self.analysisThread.run {
             metrics.show(published.plan)
             var report = PlanReport(published, settings: settings)
-            report.queued = cache.queuedWorkloads(in: paths)
+            report.queued = queued
             if isDryRun { report.estimatePacking(settings) }
             report.warnOfUngatedClaims(configuration) { cache.object(.pods, $0) }
             return report

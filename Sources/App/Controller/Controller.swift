@@ -24,6 +24,7 @@ public actor Controller {
 
     var loop: ControlLoop
     var bookings: Bookings
+    var queuedWork = QueuedWork()
     private(set) var cache = ClusterCache(paths: [])
     let observer: ClusterObserver
     private let began = ContinuousClock.now

@@ -23,10 +23,12 @@ struct ReleasePatch {
             (DeviceAnnotation.key, DeviceAnnotation(assignment.devices)?.text),
         ]
         // Kueue's annotations stay, unless cluster-autoscaler needs the name of its own request.
-        if provisioned?.request != nil || !ProvisioningClass.isUsed(by: pod.value) {
+        let used = ProvisioningClass.request(usedBy: pod.value)
+        if provisioned?.request != nil || used == nil {
             let name = provisioned?.request == nil ? nil : provisioned?.provisioningClass.rawValue
             annotations += [
                 (ProvisioningClass.requestAnnotation, provisioned?.request), (ProvisioningClass.classAnnotation, name),
+                (ProvisioningClass.savedRequestAnnotation, used),
             ]
         }
         operations += Self.annotations(pod.value, annotations)

@@ -35,6 +35,8 @@ struct Booking: Sendable {
 
     /// The UIDs of the pods for which stand-ins have made way.
     private var successors: Set<String> = []
+    /// The devices of the successors that go before other work, by UID. Together they stay within the request.
+    private var entitled: [String: Int] = [:]
     /// Pods of an earlier request with the same name.
     private var formerPods: Set<String> = []
     /// The pods that wait for the rest of their gang, and when the last of them arrived.
@@ -75,7 +77,7 @@ struct Booking: Sendable {
     /// Makes the stored status the own one, with the nodes that it names.
     mutating func adopt(_ node: (NodeName) -> NodeState?, _ now: Int64) {
         self.loseNodes()
-        (self.successors, self.formerPods, self.gathering) = ([], [], nil)
+        (self.successors, self.entitled, self.formerPods, self.gathering) = ([], [:], [], nil)
         self.status = self.request.status
         self.provisionedMillis = self.status.phase == .provisioned ? self.provisionedMillis ?? now : nil
         self.prospect = (.undecided, now)
@@ -171,7 +173,7 @@ struct Booking: Sendable {
         if self.isReserved, self.successors.isEmpty { self.noteReserved(now) }
         let isDone =
             self.places.isEmpty && !self.successors.isEmpty && self.gathering == nil
-            && consumers.allSatisfy { $0.isPlaced || !self.successors.contains($0.pod.uid) }
+            && consumers.allSatisfy { $0.isPlaced || self.entitled[$0.pod.uid] == nil }
         let isLate = self.provisionedMillis.map { now >= $0 + times.expiryMillis } ?? false
         if isDone || isLate && !self.successors.isEmpty {
             self.report(.used, RequestStatus.usedReason, "the pods have taken over the reserved nodes")
@@ -231,10 +233,17 @@ struct Booking: Sendable {
         let waits = !members.isEmpty && !isWhole && now < since + times.gatheringMillis
         self.gathering = waits ? (members.count, since) : nil
         var hosts: Set<String> = []
+        var devicesLeft =
+            self.request.standIns.reduce(0) { $0 + $1.state.deviceCount } - self.entitled.values.reduce(0, +)
         for consumer in arrived where !waits || consumer.isPlaced || consumer.pod.state.group == nil {
             self.successors.insert(consumer.pod.uid)
             let host = consumer.pod.state.constraints.nodeSelector[Self.hostLabel]
-            if let host { hosts.insert(host) }
+            // Any user can write the annotations that name a request.
+            if self.entitled.count < self.request.standIns.count, consumer.pod.state.deviceCount <= devicesLeft {
+                self.entitled[consumer.pod.uid] = consumer.pod.state.deviceCount
+                devicesLeft -= consumer.pod.state.deviceCount
+                if let host { hosts.insert(host) }
+            }
             if let position = self.standIn(for: consumer, on: host) { self.places[position] = nil }
         }
         return hosts
@@ -255,10 +264,10 @@ struct Booking: Sendable {
         guard self.status.phase == .provisioned, !consumer.isPlaced, pod.state.schedulingPhase == .pending else {
             return pod
         }
-        if self.successors.contains(pod.uid) {
+        if self.entitled[pod.uid] != nil {
             pod.state.priority = max(pod.state.priority, Self.successorPriority)
             pod.state.mayPreempt = false
-        } else if !self.formerPods.contains(pod.uid) {
+        } else if !self.successors.contains(pod.uid), !self.formerPods.contains(pod.uid) {
             // It neither competes with its own stand-ins, nor causes a second purchase.
             pod.state.schedulingPhase = .awaitingMembers
         }

@@ -43,6 +43,8 @@ metadata:
   name: berth
 spec:
   provisioningClassName: berth.dev
+  # Other pods start without a request, so that the autoscaler of their nodes sees them.
+  managedResources: [nvidia.com/gpu, amd.com/gpu, google.com/tpu, aws.amazon.com/neuron, aws.amazon.com/neuroncore, habana.ai/gaudi]
   # A workload keeps its quota during Kueue's back-off. So that is short, and Berth sets the pace of retries.
   retryStrategy: {backoffLimitCount: 1000000, backoffBaseSeconds: 1, backoffMaxSeconds: 1}
 {{- end }}

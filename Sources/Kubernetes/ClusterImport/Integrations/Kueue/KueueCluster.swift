@@ -12,8 +12,8 @@ package struct KueueCluster {
     private(set) var findings: [Finding] = []
     private var queues: [String: WireClusterQueue] = [:]
     private var checks: [String: ManifestObject] = [:]
-    /// The ProvisioningRequestConfigs that name Berth's class.
-    private var ownConfigs: Set<String> = []
+    /// The ProvisioningRequestConfigs that name Berth's class, with their `managedResources`.
+    private var ownConfigs: [String: [ResourceName]] = [:]
     /// Settings of Kueue that Berth's rules do not follow.
     private var unsupportedSettings: [String] = []
 
@@ -62,7 +62,9 @@ package struct KueueCluster {
                 object.read(WireLocalQueue.self, into: &self.findings)?.queue
         case .workloadPriorityClass: self.priorities[name] = Int32(clamping: object.value["value"]?.integer ?? 0)
         case .admissionCheck: self.checks[name] = object
-        case .provisioningConfig: if ProvisioningClass.isNamed(by: object) { self.ownConfigs.insert(name) }
+        case .provisioningConfig:
+            let managed = object.value["spec"]?["managedResources"]?.elements.compactMap(\.string) ?? []
+            if ProvisioningClass.isNamed(by: object) { self.ownConfigs[name] = managed.map { ResourceName($0) } }
         case .kueueWorkload:
             // Finished Workloads are often the majority, so they are not decoded.
             guard object.conditionStatus("Finished") != "True" else { return }
@@ -159,20 +161,21 @@ package struct KueueCluster {
         answer.workload = workload.metadata.uid == nil ? nil : workload.metadata.name
         answer.createdSeconds = workload.metadata.creationSeconds
         (answer.kueueReason, answer.kueueMessage) = workload.reason
-        if !workload.has("Admitted") { self.addChecks(to: &answer) }
+        if !workload.has("Admitted") { self.addChecks(to: &answer, of: workload.queued) }
         return answer
     }
 
     /// Adds what else has to happen before a workload with quota starts.
-    func addChecks(to answer: inout AdmissionAnswer) {
+    func addChecks(to answer: inout AdmissionAnswer, of workload: QueuedWorkload) {
         guard case .admitted(let admission) = answer.verdict else { return }
         let flavors = Set(admission.podSets.flatMap(\.flavors))
         if flavors.contains(where: { self.flavors[$0]?.topologyName != nil }) { answer.gate = .topology }
         for check in answer.clusterQueue.flatMap({ self.queues[$0] })?.checks ?? []
         where check.flavors.isEmpty || !flavors.isDisjoint(with: check.flavors) {
             let config = self.checks[check.name]?.value["spec"]?["parameters"]?["name"]?.string
-            if config.map(self.ownConfigs.contains) == true {
-                answer.gate = .provisioning(check: check.name)
+            if let managed = config.flatMap({ self.ownConfigs[$0] }) {
+                let isUsed = workload.podSets.contains { set in managed.contains { set.requests[$0] > 0 } }
+                if managed.isEmpty || isUsed { answer.gate = .provisioning(check: check.name) }
             } else {
                 answer.caveats.append(.admissionCheck(check.name))
             }

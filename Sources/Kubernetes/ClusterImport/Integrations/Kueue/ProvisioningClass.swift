@@ -8,6 +8,8 @@ package enum ProvisioningClass {
     /// The pod annotations that name the request which the pod uses, and its class.
     package static let requestAnnotation = "autoscaling.x-k8s.io/consume-provisioning-request"
     package static let classAnnotation = "autoscaling.x-k8s.io/provisioning-class-name"
+    /// Keeps the name of Kueue's request if the two annotations have to name a request to cluster-autoscaler.
+    package static let savedRequestAnnotation = "berth.dev/provisioning-request"
 
     /// The detail with the node of each stand-in, separated by commas.
     private static let nodesDetail = "reservedNodes"
@@ -19,9 +21,11 @@ package enum ProvisioningClass {
         object.value["spec"]?["provisioningClassName"]?.string == self.name
     }
 
-    /// Whether the pod uses a request of this class.
-    package static func isUsed(by pod: JSONValue) -> Bool {
-        pod["metadata"]?["annotations"]?[self.classAnnotation]?.string == self.name
+    /// The name of the request of this class that the pod uses; nil if it uses none.
+    package static func request(usedBy pod: JSONValue) -> String? {
+        guard let annotations = pod["metadata"]?["annotations"] else { return nil }
+        let isOurs = annotations[self.classAnnotation]?.string == self.name
+        return annotations[isOurs ? self.requestAnnotation : self.savedRequestAnnotation]?.string
     }
 
     package static func status(of request: ManifestObject) -> RequestStatus {

@@ -130,7 +130,7 @@ struct QueuedJobs {
         for (index, workload) in new.enumerated() {
             guard var answer = forecast[existing.count + index] else { continue }
             answer.pods = pods.apply(answer.admission, to: workload.pods)
-            kueue.addChecks(to: &answer)
+            kueue.addChecks(to: &answer, of: workload.queued)
             if answer.gate != .none { pods.startTogether(answer.pods, as: answer.name.name) }
             let claimsDevices = workload.pods.contains { $0.first?.spec.resourceClaims.isEmpty == false }
             answer.caveats += kueue.caveats(ofQueue: answer.clusterQueue, claimsDevices: claimsDevices)

@@ -65,9 +65,7 @@ package struct RequestImporter {
 
     private static func consumer(_ pod: ManifestObject) -> RequestChanges.Consumer? {
         let metadata = pod.value["metadata"]
-        guard ProvisioningClass.isUsed(by: pod.value),
-            let name = metadata?["annotations"]?[ProvisioningClass.requestAnnotation]?.string
-        else { return nil }
+        guard let name = ProvisioningClass.request(usedBy: pod.value) else { return nil }
         return .init(
             uid: pod.uid, request: Key(namespace: pod.key.namespace, name: name),
             podSet: metadata?["labels"]?[KueueKeys.podSet]?.string)
