@@ -22,6 +22,8 @@ from simulated_kubelets import MERGE, Kubelets, node
 
 RELEASED_COMMITS = ("43bcad1", "a945453a")
 GATE = "berth.dev/placement"
+# Of this release, and of earlier ones.
+TAINT_PREFIXES = ("status-taint.cluster-autoscaler.kubernetes.io/berth-", "berth.dev/")
 NODES = [f"gpu-{index}" for index in range(6)]
 PODS = "/api/v1/namespaces/default/pods"
 JOBS = "/apis/batch/v1/namespaces/default/jobs"
@@ -199,7 +201,8 @@ class Plays:
         expect("without the controller, a new GPU pod goes to kube-scheduler", lambda: self.nodes("late"))
         waiting = self.pods("waits")[0]["metadata"]["name"]
         self.plane.call("PATCH", f"{PODS}/{waiting}/status", {"status": {"nominatedNodeName": NODES[0]}}, MERGE)
-        for name, key in zip(NODES[1:], ["berth.dev/giving-back", "berth.dev/interruption"] * 2, strict=False):
+        keys = [prefix + name for prefix in TAINT_PREFIXES for name in ("giving-back", "interruption")]
+        for name, key in zip(NODES[1:], keys, strict=False):
             taints = [{"key": key, "effect": "NoSchedule"}]
             self.plane.call("PATCH", f"/api/v1/nodes/{name}", {"spec": {"taints": taints}}, MERGE)
         self.plane.call("POST", f"/api/v1/namespaces/{NAMESPACE}/configmaps", {
@@ -215,7 +218,7 @@ class Plays:
         check("helm uninstall names the bought machine", machine in text, text)
         expect("no pod is stuck", lambda: len(self.nodes("waits")) == 4 and len(self.nodes("")) == len(self.pods()))
         text = json.dumps([one["spec"] for one in self.plane.call("GET", "/api/v1/nodes")["items"]])
-        check("no node has a taint of Berth", "berth.dev" not in text, text)
+        check("no node has a taint of Berth", "berth" not in text, text)
         self.check_nothing_is_left()
         self.plane.call("DELETE", f"/api/v1/namespaces/{NAMESPACE}/configmaps/launch")
         self.end_workloads()

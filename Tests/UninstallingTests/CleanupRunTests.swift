@@ -75,9 +75,13 @@ struct CleanupRunTests {
     func nodes() async throws {
         try await self.taintedNode()
         try await self.create("{metadata: {name: n2, annotations: {karpenter.sh/do-not-disrupt: 'true'}}}", in: "nodes")
+        let keys = ["giving-back", "interruption"].map { "status-taint.cluster-autoscaler.kubernetes.io/berth-\($0)" }
+        let taints = keys.map { "{key: \($0), effect: NoSchedule}" }.joined(separator: ", ")
+        try await self.create("{metadata: {name: n3}, spec: {taints: [\(taints)]}}", in: "nodes")
         self.transport.add(.answer(409), to: "PATCH", "/nodes/n1")
         #expect(try await self.run().status == .success)
         #expect(try await self.read(.node("n1"), "spec", "taints")?.elements.map { $0["key"] } == ["nvidia.com/gpu"])
+        #expect(try await self.read(.node("n3"), "spec", "taints")?.elements ?? [] == [])
         #expect(try await self.read(.node("n1"), "metadata", "annotations") == ["a": "b"])
         #expect(try await self.read(.node("n2"), "metadata", "annotations", "karpenter.sh/do-not-disrupt") == "true")
     }

@@ -13,6 +13,8 @@ package struct PackingTrial {
 
     package init(_ snapshot: ClusterSnapshot, configuration: PlannerConfiguration) {
         var configuration = configuration
+        configuration.explains = false
+        configuration.recountsEachStep = false
         configuration.searchesFixes = false
         configuration.provesBound = false
         configuration.preempts = false

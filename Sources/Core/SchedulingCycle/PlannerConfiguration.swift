@@ -29,6 +29,8 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var preemptionStepLimit = 40_000
     /// Whether to find out why pods stay pending. Only `Placer` does without.
     var explains = true
+    /// Whether a debug build recounts the solver's state after each placement, which takes quadratic time.
+    var recountsEachStep = true
     /// Whether a plan computes fill plans and repacks nodes for its own pending pods. If not, it follows the fill plan
     /// that it is given, or packs by best fit.
     package var computesFillPlans = true

@@ -101,7 +101,9 @@ struct PlanningCycle {
     mutating func placeChecked(_ unit: DemandUnit, keptPlacesOnly: Bool) -> Bool {
         #if DEBUG
         let before = self.placedPods.count
-        defer { if self.placedPods.count > before { self.state.checkInvariants() } }
+        defer {
+            if self.placedPods.count > before, self.configuration.recountsEachStep { self.state.checkInvariants() }
+        }
         #endif
         switch unit.subject {
         case .pod(let pod):
