@@ -39,7 +39,8 @@ struct PackingTests {
         let type = "node.kubernetes.io/instance-type: p5.48xlarge"
         let objects = (0..<5).map { Self.node($0, labels: type) } + (0..<4).map { Self.running(on: $0) }
         #expect(
-            Self.plan(objects, Manifest.table).contains("would need 1 of their 4 nodes and save 165.12 USD per hour"))
+            Self.plan(objects, Manifest.table).contains(
+                "would need 1 of their 4 nodes; the others cost 165.12 USD per hour"))
         #expect(Self.plan(objects).contains(#""nodesNeeded": 1"#))
     }
 

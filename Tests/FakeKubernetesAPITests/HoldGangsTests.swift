@@ -99,11 +99,24 @@ struct HoldGangsTests {
             (Self.pod(spec: "schedulingGates: [{name: kueue.x-k8s.io/admission}]"), true),
             (Self.pod().replacing("name: p,", with: "ownerReferences: [{kind: ReplicaSet}],"), true),
             (Self.pod().replacing("name: p,", with: "ownerReferences: [{kind: DaemonSet}],"), false),
-            (Self.pod(limits: "cpu: 1"), false), (Self.pod(spec: "nodeName: n1"), false),
+            (Self.pod(limits: "squat.ai/uinput: '1'"), false), (Self.pod(limits: "cpu: 1"), false),
+            (Self.pod(spec: "nodeName: n1"), false),
             (Self.pod().replacing("default-scheduler", with: "volcano"), false),
         ])
     func packed(_ pod: String, isGated: Bool) throws {
         #expect(try Self.isHeld(pod, by: "pack-gpus/webhook.yaml") == isGated)
+    }
+
+    @Test(
+        "the accelerators of every vendor that Berth knows count",
+        arguments: [
+            "gpu.intel.com/xe", "npu.intel.com/accel", "amd.com/cpx_nps4", "amd.com/spx_nps1", "furiosa.ai/rngd",
+            "rebellions.ai/ATOM", "tenstorrent.com/n300", "enflame.com/gcu", "qualcomm.com/qaic",
+            "microsoft.com/directx",
+            "habana.ai/gaudi", "hygon.com/dcunum", "cambricon.com/mlu370", "example.com/npu", "aliyun.com/gpu-mem",
+        ])
+    func vendors(resource: String) throws {
+        #expect(try Self.isHeld(Self.pod(labels: "ray.io/cluster: g", limits: "\(resource): '1'")))
     }
 
     @Test("the chart has the same conditions, with the configured scheduler names and gate")

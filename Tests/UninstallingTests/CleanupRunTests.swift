@@ -44,9 +44,9 @@ struct CleanupRunTests {
     }
 
     private func run(
-        isDryRun: Bool = false, meanwhile: @escaping @Sendable () async -> Void = {}
+        isDryRun: Bool = false, namespace: String = "default", meanwhile: @escaping @Sendable () async -> Void = {}
     ) async throws -> CommandResponse {
-        var run = CleanupRun(namespace: "default", gate: "berth.dev/placement", isDryRun: isDryRun)
+        var run = CleanupRun(namespace: namespace, gate: "berth.dev/placement", isDryRun: isDryRun)
         run.waitForRenewal = meanwhile
         return try await run.respond(from: self.client)
     }
@@ -84,6 +84,19 @@ struct CleanupRunTests {
         #expect(try await self.read(.node("n3"), "spec", "taints")?.elements ?? [] == [])
         #expect(try await self.read(.node("n1"), "metadata", "annotations") == ["a": "b"])
         #expect(try await self.read(.node("n2"), "metadata", "annotations", "karpenter.sh/do-not-disrupt") == "true")
+    }
+
+    @Test("a node that runs a GPU pod loses its taints, but stays protected and is named")
+    func busyNode() async throws {
+        try await self.taintedNode()
+        try await self.create(
+            """
+            {metadata: {name: a}, spec: {nodeName: n1,
+             containers: [{name: c, image: i, resources: {limits: {nvidia.com/gpu: '1'}}}]}}
+            """, in: "pods")
+        #expect(try await self.run().standardOutput.hasSuffix("Run berth cleanup again later:\n  n1\n"))
+        #expect(try await self.read(.node("n1"), "spec", "taints")?.elements.count == 1)
+        #expect(try await self.read(.node("n1"), "metadata", "annotations", "karpenter.sh/do-not-disrupt") == "true")
     }
 
     @Test("a dry run writes nothing, and names the changes, the pods that need Berth and the bought machines")
@@ -135,16 +148,17 @@ struct CleanupRunTests {
         #expect(response.standardOutput == "pod default/b: removed gate\n")
     }
 
-    @Test("only a lease that is still renewed stops the command", arguments: [true, false])
+    @Test("only a lease that is still renewed stops the command, in whatever namespace", arguments: [true, false])
     func lease(isRenewed: Bool) async throws {
         try await self.pod("a", spec: Self.gated)
         try await self.client.create(
             Self.tree("{metadata: {name: berth-controller}, spec: {holderIdentity: one}}"), in: Self.leases)
-        let response = try await self.run { [client] in
+        let response = try await self.run(namespace: "mistyped") { [client] in
             var lease = Self.leases
             lease.name = "berth-controller"
             if isRenewed { _ = try? await client.patch(lease, .merge, ["spec": ["leaseDurationSeconds": 15]]) }
         }
+        #expect(response.standardError.contains("in the namespace default"))
         #expect(response.status == (isRenewed ? .unavailable : .success))
         let gates = try await self.read(.pod("default", "a"), "spec", "schedulingGates")?.elements ?? []
         #expect(gates.isEmpty != isRenewed)

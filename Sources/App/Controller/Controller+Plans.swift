@@ -13,12 +13,12 @@ extension Controller {
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
-        let (configuration, isDryRun) = (self.configuration, self.options.isDryRun)
+        let (configuration, isDryRun, earlier) = (self.configuration, self.options.isDryRun, self.report)
         let report = await self.analysisThread.run {
             metrics.show(published.plan)
             var report = PlanReport(published, settings: settings)
             report.queued = queued
-            if isDryRun { report.estimatePacking(settings) }
+            if isDryRun { report.estimatePacking(settings, after: earlier) }
             report.warnOfUngatedClaims(configuration) { cache.object(.pods, $0) }
             return report
         }

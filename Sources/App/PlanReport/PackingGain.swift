@@ -18,8 +18,9 @@ package struct PackingGain: Hashable, Sendable {
     private var neededNodeCount: Int { self.nodeCountInUse - self.freedNodes.count }
 
     var text: String {
-        let price = self.freedPricePerHourMicroUSD.map { " and save \(PurchaseReport.text($0)) USD per hour" } ?? ""
-        return "placed by Berth (chart value packGPUs), the running GPU pods would need \(self.neededNodeCount) of "
+        let price =
+            self.freedPricePerHourMicroUSD.map { "; the others cost \(PurchaseReport.text($0)) USD per hour" } ?? ""
+        return "packed as with the chart's packGPUs, the running GPU pods would need \(self.neededNodeCount) of "
             + "their \(self.nodeCountInUse) nodes\(price)"
     }
 

@@ -6,7 +6,7 @@ import KubernetesClient
 
 /// Runs `berth cleanup`: removes what would hold pods and nodes back once Berth is gone. Repeating it is safe.
 package struct CleanupRun: Sendable {
-    /// The namespace of the lease and the launch claims.
+    /// The namespace of the launch claims.
     private let namespace: String
     private let gate: String
     private let isDryRun: Bool
@@ -34,66 +34,72 @@ package struct CleanupRun: Sendable {
 
     /// Changes nothing unless everything could be read. A failed change does not stop the others.
     func respond(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
-        if !self.isDryRun, try await self.isControllerRunning(client) {
+        let leases = try await Self.leases(client)
+        if !self.isDryRun, let namespace = try await self.namespaceOfRunningController(leases, client) {
             return .failed(
                 .unavailable,
                 [
-                    "error: a controller in the namespace \(self.namespace) still renews its lease, so nothing was "
+                    "error: a controller in the namespace \(namespace) still renews its lease, so nothing was "
                         + "changed; uninstall it, or make it a dry run"
                 ])
         }
         let nodes = try await client.list(.nodes).objects.sorted { $0.key < $1.key }
-        let pods = try await client.list(.pods, ListSelection(fieldSelector: "spec.nodeName=")).objects
-            .sorted { $0.key < $1.key }
+        let pods = try await client.list(.pods).objects.sorted { $0.key < $1.key }
+        let busy = Set(pods.compactMap(\.nodeOfGPUWork))
         let claims = try await client.list(
             LaunchClaimObject.collection(self.namespace), ListSelection(labelSelector: LaunchClaimObject.label)
         ).objects.sorted { $0.key < $1.key }
 
         // Nodes come first, so that the pods find them without taints.
-        var results = await self.perform(nodes.compactMap(Removal.init(node:)), client)
-        results += await self.perform(pods.compactMap { Removal(pod: $0, gate: self.gate) }, client)
+        var results = await self.perform(nodes.compactMap { Removal(node: $0, busy: busy) }, busy, client)
+        results += await self.perform(pods.compactMap { Removal(pod: $0, gate: self.gate) }, busy, client)
         let verb = self.isDryRun ? "would remove" : "removed"
         var lines = results.filter { $0.error == nil }.map {
             "\($0.removal.title): \(verb) \($0.removal.parts.joined(separator: ", "))"
         }
         if results.isEmpty { lines = ["No pod or node has a gate, nomination or taint of Berth."] }
-        lines += Remains.pods(pods) + Remains.machines(claims, nodes: nodes)
+        lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
         let errors = results.compactMap { result in result.error.map { "error: \(result.removal.title): \($0)\n" } }
+        let warnings = leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
+            "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there\n"
+        }
         return CommandResponse(
-            standardOutput: lines.map { $0 + "\n" }.joined(), standardError: errors.joined(),
+            standardOutput: lines.map { $0 + "\n" }.joined(), standardError: (warnings + errors).joined(),
             status: errors.isEmpty ? .success : .unavailable)
     }
 
-    /// A running controller would write its taints again, and would see its gangs start in part.
-    private func isControllerRunning(_ client: KubernetesClient) async throws(KubernetesError) -> Bool {
-        guard let before = try await self.versionOfHeldLease(client) else { return false }
-        await self.waitForRenewal()
-        return try await self.versionOfHeldLease(client).map { $0 != before } ?? false
+    /// The leases of controllers in any namespace, because the user may have named the wrong one.
+    private static func leases(_ client: KubernetesClient) async throws(KubernetesError) -> [ManifestObject] {
+        try await client.list(
+            ResourcePath(apiVersion: "coordination.k8s.io/v1", plural: "leases"),
+            ListSelection(fieldSelector: "metadata.name=berth-controller")
+        ).objects.sorted { $0.key < $1.key }
     }
 
-    private func versionOfHeldLease(_ client: KubernetesClient) async throws(KubernetesError) -> String? {
-        let path = ResourcePath(
-            apiVersion: "coordination.k8s.io/v1", plural: "leases", namespace: self.namespace, name: "berth-controller")
-        do throws(KubernetesError) {
-            let lease = try await client.get(path).root
-            let isHeld = lease["spec"]?["holderIdentity"]?.string?.isEmpty == false
-            return isHeld ? lease["metadata"]?["resourceVersion"]?.string : nil
-        } catch {
-            guard error.status?.code == 404 else { throw error }
-            return nil
+    /// A running controller would write its taints again, and would see its gangs start in part.
+    private func namespaceOfRunningController(
+        _ before: [ManifestObject], _ client: KubernetesClient
+    ) async throws(KubernetesError) -> String? {
+        func isHeld(_ lease: ManifestObject) -> Bool {
+            lease.value["spec"]?["holderIdentity"]?.string?.isEmpty == false
         }
+        guard before.contains(where: isHeld) else { return nil }
+        await self.waitForRenewal()
+        let versions = Set(before.map(\.resourceVersion))
+        return try await Self.leases(client).first { isHeld($0) && !versions.contains($0.resourceVersion) }?.key
+            .namespace
     }
 
     /// - Returns: The results, in the order of `removals`.
     private func perform(
-        _ removals: [Removal], _ client: KubernetesClient
+        _ removals: [Removal], _ busy: Set<String>, _ client: KubernetesClient
     ) async -> [(removal: Removal, error: KubernetesError?)] {
         guard !self.isDryRun else { return removals.map { ($0, nil) } }
         return await withTaskGroup(of: (Int, KubernetesError?).self) { group in
             var errors = [KubernetesError?](repeating: nil, count: removals.count)
             for (index, removal) in removals.enumerated() {
                 if index >= Self.parallelCalls, let (done, error) = await group.next() { errors[done] = error }
-                group.addTask { (index, await Self.perform(removal, client)) }
+                group.addTask { (index, await Self.perform(removal, busy, client)) }
             }
             for await (done, error) in group { errors[done] = error }
             return zip(removals, errors).map { ($0, $1) }
@@ -102,7 +108,7 @@ package struct CleanupRun: Sendable {
 
     /// - Returns: Nil if the object no longer has what was to be removed, or no longer exists.
     private static func perform(
-        _ removal: Removal, _ client: KubernetesClient, attempt: Int = 1
+        _ removal: Removal, _ busy: Set<String>, _ client: KubernetesClient, attempt: Int = 1
     ) async -> KubernetesError? {
         var failure: KubernetesError?
         // A pod loses its gate even if its status cannot be written.
@@ -116,8 +122,8 @@ package struct CleanupRun: Sendable {
                 let node = ManifestObject(
                     apiVersion: "v1", kind: "Node", value: try await client.get(removal.path).root,
                     origin: ManifestOrigin(file: removal.path.target))
-                guard let newest = Removal(node: node) else { return nil }
-                return await Self.perform(newest, client, attempt: attempt + 1)
+                guard let newest = Removal(node: node, busy: busy) else { return nil }
+                return await Self.perform(newest, busy, client, attempt: attempt + 1)
             } catch { failure = error }
         }
         return failure?.status?.code == 404 ? nil : failure

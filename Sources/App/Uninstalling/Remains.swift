@@ -18,6 +18,14 @@ enum Remains {
         return lines.isEmpty ? [] : ["", "These pods may not start without Berth:"] + lines
     }
 
+    /// The nodes that stay protected from other autoscalers.
+    static func protectedNodes(_ nodes: [ManifestObject], busy: Set<String>) -> [String] {
+        let lines = nodes.filter { $0.isProtectedByUs && busy.contains($0.key.name) }.map { "  \($0.key.name)" }
+        let heading =
+            "These nodes run GPU pods, and stay protected from other autoscalers. Run berth cleanup again later:"
+        return lines.isEmpty ? [] : ["", heading] + lines
+    }
+
     /// The machines that the launch claims name.
     static func machines(_ claims: [ManifestObject], nodes: [ManifestObject]) -> [String] {
         var nodeNames: [MachineID: String] = [:]

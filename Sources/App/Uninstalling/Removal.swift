@@ -62,7 +62,9 @@ struct Removal {
     }
 
     /// Nil if there is nothing to remove. The patch replaces all taints, so it fails if the node has changed.
-    init?(node: ManifestObject) {
+    ///
+    /// - Parameter busy: The nodes that keep their protection, because Karpenter would evict their pods to save cost.
+    init?(node: ManifestObject, busy: Set<String>) {
         self.title = "node \(node.key.name)"
         self.path = .node(node.key.name)
         var body: JSONTree = ["metadata": ["resourceVersion": .string(node.resourceVersion)]]
@@ -71,8 +73,7 @@ struct Removal {
         if !self.parts.isEmpty {
             body["spec"] = ["taints": .array(taints.filter { !Self.taintKeys.contains($0["key"]?.string ?? "") })]
         }
-        // Without these annotations, Karpenter or cluster-autoscaler removes the node once it is empty.
-        if node.value["metadata"]?["annotations"]?[DisruptionOwner.annotation]?.string == "true" {
+        if node.isProtectedByUs, !busy.contains(node.key.name) {
             self.parts.append("protection from other autoscalers")
             body[path: ["metadata", "annotations"]] = .object(DisruptionMarks.ofOwnedNode.map { .init($0, .null) })
         }
@@ -85,8 +86,25 @@ extension ManifestObject {
     /// Whether the pod has no node, and has neither ended nor been deleted.
     var isWaitingForNode: Bool {
         (self.value["spec"]?["nodeName"]?.string ?? "").isEmpty && self.value["metadata"]?["deletionTimestamp"] == nil
-            && !["Succeeded", "Failed"].contains(self.value["status"]?["phase"]?.string)
+            && !self.hasEnded
     }
+
+    /// Whether Berth keeps Karpenter and cluster-autoscaler from removing the node.
+    var isProtectedByUs: Bool { self.value["metadata"]?["annotations"]?[DisruptionOwner.annotation]?.string == "true" }
+
+    /// The pod's node, if the pod has not ended, requests or claims devices, and is not of a DaemonSet.
+    var nodeOfGPUWork: String? {
+        let spec = self.value["spec"].map(JSONTree.init) ?? [:]
+        let owners = self.value["metadata"]?["ownerReferences"].map { JSONTree($0).elements } ?? []
+        let containers = (spec["containers"]?.elements ?? []) + (spec["initContainers"]?.elements ?? [])
+        let limits = containers.flatMap { $0[path: ["resources", "limits"]]?.members ?? [] }
+        guard !self.hasEnded, !owners.contains(where: { $0["kind"]?.string == "DaemonSet" }),
+            spec["resourceClaims"] != nil || limits.contains(where: { ResourceName($0.key).isAccelerator })
+        else { return nil }
+        return spec["nodeName"]?.string
+    }
+
+    private var hasEnded: Bool { ["Succeeded", "Failed"].contains(self.value["status"]?["phase"]?.string) }
 
     /// The node that Berth pinned the pod to.
     var ownPin: NodeName? {

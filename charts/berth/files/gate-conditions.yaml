@@ -24,7 +24,8 @@ asks-for-a-gpu: >-
   has(object.spec.resourceClaims) ||
   (object.spec.containers + (has(object.spec.initContainers) ? object.spec.initContainers : [])).exists(container,
   has(container.resources) && has(container.resources.limits) && container.resources.limits.exists(name,
-  name.matches('(?i)/.*(gpu|mig-|neuron|tpu|gaudi|npu|xpu|i915|ascend|mlu|dcu)')
+  (name.matches('(?i)/.*(gpu|mig-|neuron|[nt]pu([^t]|$)|gaudi|xpu|i915|ascend|mlu|dcu|gcu|qaic|directx)')
+  || name.matches('^([gn]pu[.]intel[.]com/|furiosa[.]ai/|rebellions[.]ai/|tenstorrent[.]com/|amd[.]com/[cs]px_)'))
   && quantity(container.resources.limits[name]).isGreaterThan(quantity('0'))))
 is-free-and-not-held: >-
   !has(object.spec.nodeName) && !(has(object.spec.schedulingGates)

@@ -30,6 +30,11 @@ rules:
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
+  # Whether a controller still runs.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames: [berth-controller]
+    verbs: [list]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -42,11 +47,6 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [list]
-  # Whether a controller still runs.
-  - apiGroups: [coordination.k8s.io]
-    resources: [leases]
-    resourceNames: [berth-controller]
-    verbs: [get]
 {{- range list "ClusterRole" "Role" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

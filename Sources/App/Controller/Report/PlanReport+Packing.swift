@@ -6,8 +6,16 @@ import SchedulingModel
 extension PlanReport {
     /// Adds what packing the running GPU pods would gain.
     ///
+    /// - Parameter earlier: A report with an estimate, which is kept if nodes and running pods have not changed.
     /// - Complexity: A few plans of all running GPU pods.
-    package mutating func estimatePacking(_ settings: ReportSettings) {
+    package mutating func estimatePacking(_ settings: ReportSettings, after earlier: PlanReport? = nil) {
+        if let earlier, earlier.snapshot.nodes == self.snapshot.nodes,
+            earlier.snapshot.pods.lazy.filter({ $0.node != nil })
+                .elementsEqual(self.snapshot.pods.lazy.filter { $0.node != nil })
+        {
+            self.packing = earlier.packing
+            return
+        }
         let trial = PackingTrial(self.snapshot, configuration: settings.planner)
         let freed = trial.freedNodes()
         guard !freed.isEmpty else { return }

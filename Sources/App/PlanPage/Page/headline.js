@@ -50,8 +50,8 @@ function outlook({ starting, free, useless, waiting }) {
 function packingGain(packing) {
   if (!packing) return '';
   const { nodesInUse, nodesNeeded, freedPricePerHourUSD: price } = packing;
-  const saving = price == null ? '' : `, and cost ${dollars(price)} an hour less`;
-  return ` Packed, the running pods would need ${number(nodesNeeded)} of their ${number(nodesInUse)} nodes${saving}.`;
+  const cost = price == null ? '' : `; the others cost ${dollars(price)} an hour`;
+  return ` Packed, the running pods would need ${number(nodesNeeded)} of their ${number(nodesInUse)} nodes${cost}.`;
 }
 
 /** Draws the segments to scale with labels below. If the labels do not fit, they become a list with colour samples. */

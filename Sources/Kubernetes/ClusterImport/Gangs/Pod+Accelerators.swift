@@ -1,4 +1,5 @@
 import KubernetesAPI
+import SchedulingModel
 
 extension PodSpec {
     /// Whether any container requests a GPU or another accelerator, judged by the resource's name.
@@ -13,6 +14,7 @@ extension PodSpec {
     /// True for `nvidia.com/gpu`, `nvidia.com/mig-1g.5gb`, `amd.com/gpu`, `aws.amazon.com/neuron`, `google.com/tpu` and
     /// others.
     private static func isAccelerator(_ resource: String) -> Bool {
+        if ResourceName(resource).isAccelerator { return true }
         guard let slash = resource.firstIndex(of: "/") else { return false }
         let name = resource[resource.index(after: slash)...].lowercased()
         return ["gpu", "mig-", "neuron", "tpu", "gaudi", "npu", "xpu", "i915", "ascend", "mlu", "dcu"].contains {
