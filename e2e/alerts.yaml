@@ -74,6 +74,21 @@ tests:
               summary: The verifier refused a plan of Berth
               description: The workloads that it refused stay pending. This is a bug of Berth; its log has the evidence.
 
+  - name: a long wait
+    interval: 1m
+    input_series:
+      - {series: 'berth_queue_longest_wait_seconds{namespace="ml"}', values: '172500+60x30'}
+    alert_rule_test:
+      - alertname: WorkloadWaitsLong
+        eval_time: 10m
+      - alertname: WorkloadWaitsLong
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: ml}
+            exp_annotations:
+              summary: A workload in ml has waited for GPUs for more than two days
+              description: berth queue shows who is ahead of it, and which nodes it has reserved.
+
   - name: a right is missing
     interval: 1m
     input_series:

@@ -13,9 +13,9 @@ import tempfile
 import time
 
 import kueue_story
-from broken_nodes import BrokenNodePlays
 from deployed_controller import NAMESPACE
 from gang_story import GATE, JOBS, PODS
+from queue_plays import QueuePlays
 from real_plane import RealPlane
 from simulated_kubelets import MERGE, node
 
@@ -23,7 +23,7 @@ from simulated_kubelets import MERGE, node
 REPLACING_SECONDS = 40
 
 
-class Plays(BrokenNodePlays):
+class Plays(QueuePlays):
     def storm(self, name, disturb=lambda: None, gangs=10, **options):
         """Gangs for more nodes than there are, in bursts of ordinary pods."""
         jobs = []
@@ -260,7 +260,7 @@ class Plays(BrokenNodePlays):
 
 PLAYS = ["bursts", "backlog", "kills", "pauses", "own_bindings", "preemption", "budget", "lost_node",
            "bare_pods", "quota", "admission", "broken_kind", "server", "dead_kubelet", "reported_faults", "kueue",
-           "extender"]
+           "stream", "extender"]
 
 
 def main():

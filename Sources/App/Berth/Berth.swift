@@ -9,7 +9,8 @@ struct Berth: AsyncParsableCommand {
         abstract: "Places GPU pods and gangs in a Kubernetes cluster, and explains why pods stay pending.",
         version: "0.1.0-dev",
         subcommands: [
-            PlanCommand.self, ExplainCommand.self, PoolsCommand.self, ControllerCommand.self, SimulateCommand.self,
+            PlanCommand.self, ExplainCommand.self, QueueCommand.self, PoolsCommand.self, ControllerCommand.self,
+            SimulateCommand.self,
             AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self, NamesCommand.self,
         ])
 

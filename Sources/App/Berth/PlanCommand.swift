@@ -82,7 +82,7 @@ struct PlanCommand: AsyncParsableCommand {
     @Flag(help: "Exit with 65 if the input causes any warning or error.")
     var strict = false
 
-    private static func seconds(_ text: String) throws -> Int64 {
+    static func seconds(_ text: String) throws -> Int64 {
         guard let seconds = RFC3339.seconds(text) else {
             throw ValidationError("--at: found \(text), expected a time such as 2026-12-01T08:00:00Z")
         }

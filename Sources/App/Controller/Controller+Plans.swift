@@ -16,6 +16,7 @@ extension Controller {
         let (configuration, isDryRun, earlier) = (self.configuration, self.options.isDryRun, self.report)
         let report = await self.analysisThread.run {
             metrics.show(published.plan)
+            metrics.showQueue(of: published.plan, atSeconds: published.wallSeconds)
             var report = PlanReport(published, settings: settings)
             report.queued = queued
             if isDryRun { report.estimatePacking(settings, after: earlier) }
@@ -66,6 +67,25 @@ extension Controller {
 }
 
 extension Metrics {
+    fileprivate func showQueue(of plan: Plan, atSeconds now: Int64) {
+        var longest: [[String]: Double] = [:]
+        var counts: [[String]: Double] = [["latest"]: 0, ["estimate"]: 0, ["unknown"]: 0]
+        for entry in plan.queue {
+            switch entry.start {
+            case .latest: counts[["latest"], default: 0] += 1
+            case .estimate: counts[["estimate"], default: 0] += 1
+            case .unknown: counts[["unknown"], default: 0] += 1
+            }
+            guard entry.position != nil, let since = entry.waitingSinceSeconds, let pod = entry.pods.first else {
+                continue
+            }
+            longest[[pod.namespace]] = max(longest[[pod.namespace]] ?? 0, Double(now - since))
+        }
+        self.replace(.longestWait, by: longest)
+        self.replace(.waiting, by: counts)
+        self.set(.reservedNodes, to: Double(Set(plan.reservations.flatMap(\.nodes)).count))
+    }
+
     fileprivate func show(_ plan: Plan) {
         var pending: [ReasonCode: Double] = [:]
         for pod in plan.pending { pending[pod.reason, default: 0] += 1 }

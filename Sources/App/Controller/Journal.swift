@@ -67,6 +67,7 @@ public struct Journal: Sendable {
         case .evict(_, .preempted(let preemptor)): line["preemptor"] = .string("\(preemptor)")
         case .evict(_, .interrupted(let node)): line["interruptedNode"] = .string(node.rawValue)
         case .evict(_, .consolidated(let node)): line["emptiedNode"] = .string(node.rawValue)
+        case .evict(_, .moved(let gang)): line["waitingGang"] = .string(gang.description)
         case .evict(_, .gangMoves(let gang, let node)):
             line["interruptedNode"] = .string(node.rawValue)
             line["movedGang"] = .string(gang.description)

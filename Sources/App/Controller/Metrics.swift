@@ -140,6 +140,14 @@ extension Metrics.Family {
         "Requests to the API server by verb and HTTP status; the status is error if there was no response")
     static let pending = Self(
         "berth_pending_pods", .gauge, labels: ["reason"], "Pending pods by the dominant reason in the newest plan")
+    static let longestWait = Self(
+        "berth_queue_longest_wait_seconds", .gauge, labels: ["namespace"],
+        "Longest wait of a workload that can start once capacity is free, at the newest plan")
+    static let waiting = Self(
+        "berth_queue_workloads", .gauge, labels: ["start"],
+        "Waiting workloads by what is known about their start: latest, estimate, unknown")
+    static let reservedNodes = Self(
+        "berth_reserved_nodes", .gauge, "Nodes with capacity that is reserved for a waiting workload")
     static let placementTime = Self(
         "berth_time_to_placement_seconds", .histogram, labels: ["door"], bounds: Metrics.waitBounds,
         "Time from a pod's creation until Berth releases or binds it")

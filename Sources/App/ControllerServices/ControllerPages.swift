@@ -62,6 +62,11 @@ struct ControllerPages: Sendable {
         case "/plan":
             guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
             return .json(Array(report.json().utf8))
+        case "/queue", "/queue.json":
+            guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+            let namespace = URLComponents(string: request.target)?.queryItems?.first { $0.name == "namespace" }?.value
+            return request.path == "/queue"
+                ? .text(report.queueTable(in: namespace)) : .json(Array(report.queueJSON(in: namespace).utf8))
         default:
             let prefix = "/explain/"
             guard let target = URLComponents(string: request.target), target.path.hasPrefix(prefix) else {

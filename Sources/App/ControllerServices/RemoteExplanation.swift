@@ -4,7 +4,7 @@ package import HTTPTransport
 import KubernetesClient
 import Primitives
 
-/// The client of the route `/explain` of `ControllerPages`.
+/// The client of the routes `/explain` and `/queue` of `ControllerPages`.
 package enum RemoteExplanation {
     /// Asks the controller about a pod, gang or node. Nodes have no namespace.
     ///
@@ -13,8 +13,26 @@ package enum RemoteExplanation {
         _ transport: any HTTPTransport, _ subject: String, in namespace: String? = nil, at address: String,
         authorization: () async throws -> String? = { nil }
     ) async -> CommandResponse {
+        await self.get(Self.target(subject, in: namespace), transport, at: address, authorization)
+    }
+
+    /// Asks the controller for its queue.
+    package static func askForQueue(
+        _ transport: any HTTPTransport, in namespace: String?, asJSON: Bool, at address: String,
+        authorization: () async throws -> String?
+    ) async -> CommandResponse {
+        var target = URLComponents()
+        target.path = asJSON ? "/queue.json" : "/queue"
+        target.queryItems = namespace.map { [URLQueryItem(name: "namespace", value: $0)] }
+        return await self.get(target.string ?? target.path, transport, at: address, authorization)
+    }
+
+    private static func get(
+        _ target: String, _ transport: any HTTPTransport, at address: String,
+        _ authorization: () async throws -> String?
+    ) async -> CommandResponse {
         do {
-            var request = HTTPRequest(target: Self.target(subject, in: namespace))
+            var request = HTTPRequest(target: target)
             var reply = try await transport.send(request)
             if reply.status == 401, reply.headers["WWW-Authenticate"] == PageAccess.challenge,
                 let header = try await authorization()

@@ -26,6 +26,14 @@ package struct PlanRun: Sendable {
         var style = TableStyle()
         /// The time for which to plan, in seconds since 1970. Deadlines and schedules depend on it.
         var atSeconds: Int64 = 0
+        /// Whether to print the queue in place of the plan, and of which namespace; nil for all.
+        fileprivate var listsQueue = false
+        fileprivate var queueNamespace: String?
+
+        /// Asks for the output of `berth queue`.
+        package mutating func listQueue(in namespace: String?) {
+            (self.listsQueue, self.queueNamespace) = (true, namespace)
+        }
 
         package init(
             output: PlanFormat = .table, explain: String? = nil, explainNamespace: String? = nil, title: String? = nil,
@@ -273,7 +281,10 @@ package struct PlanRun: Sendable {
         changes.pods = snapshot.pods.filter { $0.queueStanding != .awaitsNewNode && published.newNodes[$0.key] != nil }
         let holders = Set(published.plan.reservations.flatMap(\.places).map(\.pod))
         guard changes.pods.contains(where: { holders.contains($0.key) }) else { return published }
-        for index in changes.pods.indices { changes.pods[index].queueStanding = .awaitsNewNode }
+        for index in changes.pods.indices {
+            changes.pods[index].creationSeconds = changes.pods[index].waitingSinceSeconds ?? 0
+            changes.pods[index].queueStanding = .awaitsNewNode
+        }
         var next = snapshot
         next.apply(changes)
         return try self.oneTick(next, pools, claims, settings, faults: faults, stranded: stranded)
@@ -288,6 +299,14 @@ package struct PlanRun: Sendable {
     }
 
     private func report(_ report: PlanReport) -> CommandResponse {
+        if self.request.listsQueue {
+            let namespace = self.request.queueNamespace
+            let isJSON = self.request.output == .json
+            return CommandResponse(
+                standardOutput: isJSON
+                    ? report.queueJSON(in: namespace) : report.queueTable(in: namespace, style: self.request.style),
+                status: .success)
+        }
         let status =
             report.plan.pending.isEmpty && report.heldByKueueCount == 0 ? ExitStatus.success : .somethingPending
         if let node = self.request.explain.flatMap(report.nodeName) {

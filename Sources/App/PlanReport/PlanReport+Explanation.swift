@@ -101,7 +101,7 @@ extension PlanReport {
         } else if let fix = pending.fix {
             lines += ["", "\(style.good("Fix")) (\(fix.kindName))"]
             lines.append("  \(self.reasons.fixMessage(pending) ?? "")")
-        } else {
+        } else if pending.reason != .nodesReserved {
             lines += ["", "No small change was found that would help"]
         }
         if let unserved = self.purchases?.unserved(pending.pod) {
@@ -109,7 +109,7 @@ extension PlanReport {
             if let obstacle = unserved.obstacle { lines.append("  \(obstacle)") }
             if let shortfall = unserved.shortfall { lines.append("  \(self.text(of: shortfall, pending))") }
         }
-        return lines
+        return lines + self.queueLines(for: pending.pod)
     }
 
     private func domainTable(_ evidence: Evidence) -> [String] {

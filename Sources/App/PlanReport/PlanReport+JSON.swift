@@ -21,6 +21,7 @@ extension PlanReport {
             .init("summary", self.summaryValue()),
         ]
         members += self.queuedMembers
+        members += self.queueMembers
         if let packing { members.append(.init("packing", packing.value)) }
         let openings = self.openings()
         if !openings.isEmpty { members.append(.init("openings", .array(openings))) }

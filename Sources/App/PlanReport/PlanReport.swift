@@ -28,8 +28,13 @@ public struct PlanReport: Sendable {
     public var unbound: Set<PodKey> = []
     /// Started gangs that broken nodes affect.
     package var impairedGangs: [ImpairedGang] = []
+    /// The time of the plan, in seconds since 1970.
+    package var atSeconds: Int64 = 0
 
     let reasons: ReasonText
+    /// For each waiting pod, the position of its workload in `plan.queue`.
+    let queuePositions: [PodKey: Int]
+    let reservedNodeByPod: [PodKey: NodeName]
     private let hierarchy: GroupHierarchy
     private let placements: [PodGroupKey: GroupPlacement]
 
@@ -38,6 +43,11 @@ public struct PlanReport: Sendable {
         self.snapshot = snapshot
         self.ignoredObjects = ignoredObjects
         self.reasons = ReasonText(snapshot: snapshot, pending: plan.pending)
+        self.queuePositions = Dictionary(
+            plan.queue.indices.flatMap { entry in plan.queue[entry].pods.map { ($0, entry) } }
+        ) { $1 }
+        let reserved = plan.reservations.flatMap(\.places) + plan.preemptions.flatMap(\.reservations)
+        self.reservedNodeByPod = Dictionary(reserved.map { ($0.pod, $0.node) }) { $1 }
         self.hierarchy = GroupHierarchy(snapshot.groups)
         self.placements = Dictionary(plan.groups.map { ($0.group, $0) }, uniquingKeysWith: { first, _ in first })
     }

@@ -79,6 +79,8 @@ public enum EvictionReason: Hashable, Sendable {
     case consolidated(NodeName)
     /// The pod's gang has members on that interrupted node, and is restarted as a whole.
     case gangMoves(PodGroupKey, from: NodeName)
+    /// The pod fits on another node, and this waiting gang can start once it is there.
+    case moved(for: PodGroupKey)
 }
 
 extension EvictionReason {
@@ -86,7 +88,8 @@ extension EvictionReason {
     public var isInterruption: Bool {
         switch self {
         case .interrupted, .gangMoves: true
-        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated: false
+        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated, .moved:
+            false
         }
     }
 }

@@ -40,6 +40,7 @@ public struct ControlLoop: Sendable {
     var purchasing = Purchasing()
     var consolidation = Consolidation()
     var cleanups = Cleanups()
+    var moves = MovesForGangs()
     private var cycleDueMillis: Instant?
     /// When the last cycle ran.
     private(set) var cycleMillis = Instant.min

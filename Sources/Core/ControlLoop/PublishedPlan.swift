@@ -35,6 +35,8 @@ public struct PublishedPlan: Sendable {
     public var purchaseViolations: [Violation] = []
     /// The fill plan that guided the placements, if it was computed beforehand.
     package var fillPlan: KeptFillPlan?
+    /// `atMillis` in seconds since 1970.
+    package var wallSeconds: Int64 = 0
     /// One record for each action that this cycle requested.
     public var decisions: [DecisionRecord]
 

@@ -28,8 +28,15 @@ struct EvictionRule {
     func outranks(_ priority: Int32) -> Bool { priority < self.lowestPriority }
 
     /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
-    func mayMove(_ pod: PodState) -> Bool {
-        !pod.isTerminating && !pod.refusesDisruption && pod.priority <= self.movablePriority
+    func mayMove(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
+        pod.isEvictable && !pod.refusesDisruption && pod.priority <= self.movablePriority
+            && Self.mayMoveTogether([pod], under: budgets)
+    }
+
+    /// Whether the budgets allow evicting all these pods, and their Jobs replace them.
+    static func mayMoveTogether(_ pods: [PodState], under budgets: [DisruptionBudget]) -> Bool {
+        budgets.allSatisfy { pods.count(where: $0.covers) <= max(0, $0.disruptionsAllowed) }
+            && JobLosses(pods).endedJobs(byEvicting: pods).isEmpty
     }
 
     /// The fix that evicts these pods.

@@ -132,9 +132,10 @@ extension FixSearch {
     }
 
     /// A fix that moves other pods to other nodes so that the gang fits.
-    private mutating func groupMove(_ top: Int) -> Fix? {
-        let rule = self.rule(forGroup: top)
-        guard let needed = self.releaseOnNearNodes(top, limit: 2 * Self.moveLimit, where: rule.mayMove) else {
+    mutating func groupMove(_ top: Int) -> Fix? {
+        let (rule, budgets) = (self.rule(forGroup: top), self.snapshot.budgets)
+        let mayMove = { rule.mayMove($0, under: budgets) }
+        guard let needed = self.releaseOnNearNodes(top, limit: 2 * Self.moveLimit, where: mayMove) else {
             return nil
         }
         let fix = self.moveBeside(top, needed)

@@ -249,7 +249,7 @@ struct FixSearch {
         let rule = EvictionRule(for: self.snapshot.pods[pod])
         var moves: [(pods: [Int], node: Int)] = []
         for node in nodes {
-            let movable = self.victims(on: node) { rule.mayMove(self.snapshot.pods[$0]) }
+            let movable = self.victims(on: node) { rule.mayMove(self.snapshot.pods[$0], under: self.snapshot.budgets) }
             guard let needed = self.smallestRelease(movable, lettingIn: pod, on: node) else { continue }
             if needed.count <= Self.moveLimit { moves.append((needed, node)) }
         }
@@ -278,6 +278,9 @@ struct FixSearch {
     ///
     /// - Parameter isAllowed: Whether pods may move to a node. A pod never moves to its original node.
     mutating func moves(_ released: [Int], where isAllowed: (Int) -> Bool = { _ in true }) -> Fix? {
+        guard EvictionRule.mayMoveTogether(released.map { self.snapshot.pods[$0] }, under: self.snapshot.budgets) else {
+            return nil
+        }
         var targets: [PodKey: NodeName] = [:]
         let sizes = released.map {
             (devices: self.deviceCount($0), cpu: self.snapshot.pods[$0].requests[.cpu], pod: $0)

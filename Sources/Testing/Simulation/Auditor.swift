@@ -26,6 +26,8 @@ struct Auditor {
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]
     var refusals = RefusalRecord()
+    /// Since when each possible fault of the queue has lasted.
+    var queueDoubts: [String: Int64] = [:]
     /// The times of recent calls, by process and object.
     var callTimes: [String: [Int64]] = [:]
     private var allocatable: [NodeName: [(atMillis: Int64, amounts: ResourceAmounts)]] = [:]

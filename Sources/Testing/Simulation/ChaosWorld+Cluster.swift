@@ -58,6 +58,7 @@ extension ChaosWorld {
         let others = self.store.pods(on: name).filter(\.isRunning).map(\.state)
         if node.takes(pod.state, beside: others) {
             self.store.update(key) { $0.isRunning = true }
+            self.startRun(of: key, uid: uid)
         } else {
             self.count("kubelet refuses")
             self.note("the kubelet of \(name) refuses \(key)")
@@ -67,7 +68,9 @@ extension ChaosWorld {
 
     mutating func reconcile(_ index: Int) {
         let workload = self.workloads[index]
-        guard !workload.isDeleted, !self.isBackingOff(index) else { return }
+        guard !workload.isDeleted, !self.isBackingOff(index), !self.isHealing || workload.runSeconds == nil else {
+            return
+        }
         for ordinal in 0..<workload.podCount where self.store.pods[workload.podKey(ordinal)] == nil {
             self.workloads[index].createdSeconds = self.now / 1000
             self.store.create(

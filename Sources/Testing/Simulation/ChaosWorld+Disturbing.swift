@@ -66,6 +66,7 @@ extension ChaosWorld {
         }
         workload.refusesDisruption = self.workloads.count % 5 == 3
         workload.job = SimulatedJob.any(number: self.workloads.count)
+        if self.hasQueue { self.addRunTime(to: &workload) }
         self.note(
             "\(workload.name): \(podCount) pods of \(workload.devicesPerPod)\(workload.sharesDevices ? " shared" : ""), min \(workload.minMember ?? 0), \(workload.mechanismText)"
         )

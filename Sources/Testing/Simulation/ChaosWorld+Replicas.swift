@@ -171,6 +171,7 @@ extension ChaosWorld {
         configuration.planner.searchesFixes = false
         configuration.planner.provesBound = false
         configuration.planner.preempts = true
+        if self.hasQueue { configuration.planner.queue = Self.queuePolicy }
         configuration.nominatesReleases = self.nominatesReleases
         configuration.tokenPrefix = "r\(index)g\(self.replicas[index].generation)"
         configuration.purchaseDelayMillis = 500

@@ -71,6 +71,8 @@ struct ChaosWorld {
     let nodesFallShort: Bool
     let hasDaemonSets: Bool
     let hasBrokenHardware: Bool
+    /// Whether pods have run times, and Berth orders its queue and reserves nodes.
+    let hasQueue: Bool
     var generator: SeededGenerator
     var now: Int64 = 0
     var queue = EventQueue<Step>()
@@ -113,6 +115,7 @@ struct ChaosWorld {
         self.nodesFallShort = options.nodesFallShort ?? (seed % 3 == 0)
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
         self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
+        self.hasQueue = options.hasQueue ?? (seed % 11 == 10)
         self.generator = SeededGenerator(seed: seed)
     }
 
@@ -140,6 +143,7 @@ struct ChaosWorld {
             self.wakeAutoscaler()
             self.auditor.checkWaitingClaims(self)
             if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
+            if self.hasQueue { self.auditor.checkQueue(self) }
             if let finding = self.auditor.finding { return finding }
         }
         return self.auditor.finalFinding(of: self)

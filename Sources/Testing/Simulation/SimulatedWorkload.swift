@@ -39,6 +39,10 @@ struct SimulatedWorkload {
     var job: SimulatedJob?
     var isDeleted = false
     var createdSeconds: Int64 = 0
+    /// How long each pod runs; nil if it runs for good.
+    var runSeconds: Int64?
+    /// Whether `runSeconds` is a limit that Berth can read.
+    var statesRunTime = false
 
     var group: PodGroupKey? { self.minMember.map { _ in PodGroupKey(namespace: "ml", name: self.name) } }
 
@@ -78,6 +82,8 @@ struct SimulatedWorkload {
             deviceRequests: self.devicesPerPod > 0 ? [devices] : [],
             group: self.group)
         pod.refusesDisruption = self.refusesDisruption
+        pod.runTime = RunTime(
+            limitSeconds: self.statesRunTime ? self.runSeconds : nil, isService: self.runSeconds == nil)
         pod.jobRetries = self.job?.retries(of: self.name)
         if self.needsPort { pod.constraints.hostPorts = [Self.port] }
         if !self.nodeSelector.isEmpty { pod.constraints.nodeSelector = self.nodeSelector }

@@ -58,6 +58,13 @@ groups:
         annotations:
           summary: More than a fifth of the GPUs is free, and pods have waited for an hour
           description: The page of the controller shows what each of them waits for.
+      - alert: WorkloadWaitsLong
+        expr: max by (namespace) (berth_queue_longest_wait_seconds) > 2 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A workload in {{ $labels.namespace }} has waited for GPUs for more than two days
+          description: berth queue shows who is ahead of it, and which nodes it has reserved.
       - alert: GangStalled
         expr: max by (gang, faulty_node) (berth_impaired_gang_gpus{reason="GangStalled"})
         for: 2m

@@ -34,6 +34,7 @@ extension PlanReport {
         self.impairedGangs = published.impairedGangs
         self.warnings = self.healthWarnings
         self.newNodes = published.newNodes
+        self.atSeconds = published.wallSeconds
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes
         self.unbound = published.unbound

@@ -42,6 +42,7 @@ extension EvictionReason {
         case .preempted(let preemptor): "evicted for pod \(preemptor), which has a higher priority"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
+        case .moved(let gang): "moved so that gang \(gang) can start; the pod's replacement fits on another node"
         case .gangMoves(let gang, let node):
             "\(cause(node)); gang \(gang) has pods there and starts again as a whole"
         }

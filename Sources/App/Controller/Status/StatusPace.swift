@@ -15,6 +15,8 @@ struct StatusPace {
         var newNode: OfferingKey?
         var startingNode: NodeName?
         var unserved: UnservedPod?
+        var position: Int?
+        var reservedNode: NodeName?
 
         var promisesStart: Bool { if case .waitForTermination? = self.fix { true } else { false } }
     }
@@ -50,15 +52,21 @@ struct StatusPace {
     ///   - newNode: The offering that is being bought for the pod.
     ///   - startingNode: The node that was bought for the pod and has joined, but is not ready yet.
     ///   - unserved: Why no node is bought for the pod.
+    ///   - position: The pod's position in the queue.
     mutating func isDue(
         _ uid: String, _ pending: PendingPod, newNode: OfferingKey? = nil, startingNode: NodeName? = nil,
-        unserved: UnservedPod? = nil, at now: Int64
+        unserved: UnservedPod? = nil, position: Int? = nil, reservedNode: NodeName? = nil, at now: Int64
     ) -> Bool {
         self.seen.insert(uid)
         let reported = Reported(
-            reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved)
+            reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved,
+            position: position, reservedNode: reservedNode)
         var wait = self.waits[uid] ?? Wait(sinceMillis: now, dueMillis: now + Self.firstMillis)
         if wait.reported?.promisesStart == true, !reported.promisesStart {
+            wait.dueMillis = min(wait.dueMillis, now + Self.firstMillis)
+        }
+        // A reservation comes after hours of waiting, when the next report would be hours away.
+        if let last = wait.reported, (last.reservedNode == nil) != (reservedNode == nil) {
             wait.dueMillis = min(wait.dueMillis, now + Self.firstMillis)
         }
         let isDue = wait.reported != reported && wait.dueMillis <= now && self.reportsLeft > 0

@@ -104,9 +104,12 @@ struct StatusUpdates {
     ) {
         let isDue = self.pace.isDue(
             subject.object.uid, pending, newNode: report.newNodes[pending.pod],
-            startingNode: report.startingNodes[pending.pod], unserved: report.purchases?.unserved(pending.pod), at: now)
+            startingNode: report.startingNodes[pending.pod], unserved: report.purchases?.unserved(pending.pod),
+            position: report.queueEntry(of: pending.pod)?.position, reservedNode: report.reservedNode(of: pending.pod),
+            at: now)
         guard isDue else { return }
-        var update = StatusUpdate(subject, reason: pending.reason.rawValue, text: report.sentence(for: pending))
+        let text = report.sentence(for: pending) + (report.queueSentences(for: pending.pod).map { ". \($0)" } ?? "")
+        var update = StatusUpdate(subject, reason: pending.reason.rawValue, text: text)
         update.isForOtherPools = report.isForOtherPools(pending.pod)
         updates.append(update)
     }

@@ -18,6 +18,11 @@ class Cluster {
       unhealthy.health = `${inWords(state).toLowerCase()}: ${cause}`;
       if (state !== 'Degraded') unhealthy.closed = inWords(state).toLowerCase();
     }
+    for (const { name, nodes } of plan.reservations ?? []) {
+      for (const reserved of nodes.map(node => this.nodesByName.get(node))) if (reserved) reserved.reservedFor = name;
+    }
+    // Each waiting gang and single pod, by name.
+    this.queue = new Map((plan.queue ?? []).map(entry => [entry.name, entry]));
     this.groupsByName = new Map(plan.groups.map(group => [group.name, group]));
     // For each pending pod, the nodes on which its fix would let it run.
     this.openedNodes = new Map((plan.openings ?? []).flatMap(({ pods, nodes }) => pods.map(pod => [pod, nodes])));
@@ -149,6 +154,11 @@ function waitingItems(cluster) {
     const pods = new Set(item.pods);
     // A single pod is shown by its own name, because other pods of the workload may wait for other reasons.
     item.name = item.entry.group || item.pods.length > 1 ? item.workload : item.pods[0];
+    // Of several pods, the one whose turn comes first.
+    item.turn = (item.entry.group ? [item.entry.group] : item.pods)
+      .map(name => cluster.queue.get(name))
+      .filter(Boolean)
+      .sort((a, b) => (a.position ?? Infinity) - (b.position ?? Infinity) || 0)[0];
     // If other pods free capacity, that may be enough for only one of these pods.
     item.fixIsForOne =
       !item.entry.group &&

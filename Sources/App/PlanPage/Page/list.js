@@ -23,6 +23,7 @@ const REASONS = {
   TooFewMembers: 'Members are missing',
   SiblingsUnplaced: 'Waits for the rest of its gang',
   InvalidRequest: 'Its request is not valid',
+  NodesReserved: 'The free GPUs are reserved',
 };
 const NODES_BY_REASON = {
   InsufficientGPUs: 'with too few free GPUs',
@@ -95,7 +96,21 @@ function fixText(fix) {
 
 /** The fix for an item. If others have to free capacity, that may help only one of its pods. */
 const itemFixText = ({ entry, pods, fixIsForOne }) =>
-  `${fixText(entry.fix)}${fixIsForOne ? ` for one of ${number(pods.length)}` : ''}`;
+  entry.reason === 'NodesReserved'
+    ? 'Wait for its turn'
+    : `${fixText(entry.fix)}${fixIsForOne ? ` for one of ${number(pods.length)}` : ''}`;
+
+/** The workload's place in the queue, and when it starts. */
+function turnText({ position, ahead, waitingSince, reservedNodes, start }) {
+  if (!position) return [];
+  const since = waitingSince ? ` Waiting since ${clock(Date.parse(waitingSince) / 1000)}.` : '';
+  const reserved = reservedNodes.length ? ` It has reserved ${count(reservedNodes.length, 'node')}.` : '';
+  return [
+    element('h3', {}, 'When it starts'),
+    element('p', {}, element('strong', {}, start.message.replace(/^./, letter => letter.toUpperCase())), '.'),
+    element('p', {}, `Position ${number(position)}${ahead.length ? `, behind ${ahead.at(-1)}` : ''}.${since}${reserved}`),
+  ];
+}
 
 /** The part of the fix that its short form and the map do not show. */
 function fixRemark(fix) {
@@ -314,6 +329,7 @@ class ListView {
       );
     // If some members fit, the node counts assume that those members are placed, and would contradict the map.
     if (byReason.length && !best?.fittingMembers) lines.push(element('p', {}, `${byReason.join(', ')}.`));
+    if (item.turn) lines.push(...turnText(item.turn));
     lines.push(element('h3', {}, 'What would help'));
     for (const purchase of purchases) {
       const onDemand =

@@ -64,8 +64,9 @@ function markWaiting(marks, item, cluster) {
     marks.fitting = new Set(opened);
     marks.fittingText = 'would fit with the change';
   }
+  nodes(item.turn?.reservedNodes).forEach(node => marks.nodes.add(node));
   // Otherwise highlight the node type to add, or the node that comes closest.
-  if (!marks.fitting.size && !marks.removed.size) nodes([fix?.like ?? evidence.bestNode]).forEach(node => marks.nodes.add(node));
+  if (!marks.fitting.size && !marks.removed.size && !marks.nodes.size) nodes([fix?.like ?? evidence.bestNode]).forEach(node => marks.nodes.add(node));
 }
 
 /** All highlighted nodes. */

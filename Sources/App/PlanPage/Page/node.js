@@ -52,6 +52,7 @@ class NodePainter {
       if (node.closed) pen.hatch(x, y, rowWidth, cellHeight, colours.need);
       pen.box(x - 1, y - 1, rowWidth + 2, cellHeight + 2, { line: colours.need });
     }
+    if (node.reservedFor) pen.box(x - 1, y - 1, rowWidth + 2, cellHeight + 2, { line: colours.plan, dash: [4, 3] });
     if (marks.nodes.has(node)) pen.box(x - 2, y - 2, rowWidth + 4, cellHeight + 4, { line: colours.ink });
   }
 
@@ -178,6 +179,7 @@ function cellText(node, cell) {
     );
   }
   if (holders.length > 6) lines.push(element('div', {}, `and ${holders.length - 6} more`));
+  if (node.reservedFor) lines.push(element('div', {}, `The node is reserved for ${node.reservedFor}`));
   if (node.health) lines.push(element('div', {}, `The node is ${node.health.replace(/^maintenance/, 'in maintenance')}`));
   const device = cell.pool.mig ? `MIG slice ${cell.pool.mig}` : `GPU ${cell.device}`;
   const memory = cell.pool.memoryMiB ? `, ${number(cell.pool.memoryMiB / 1024)} GiB` : '';

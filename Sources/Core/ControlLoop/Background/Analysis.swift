@@ -76,6 +76,7 @@ extension ControlLoop {
             purchases: capacity.purchases, newNodes: capacity.newNodes, keptNodes: capacity.keptNodes,
             startingNodes: capacity.startingNodes, unbound: analysis.unbound, purchaseViolations: capacity.violations,
             decisions: [])
+        self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }

@@ -70,6 +70,7 @@ extension ControlLoop {
         let settling = Set(self.decisions.byPod.keys).union(self.pinned.holds.keys).union(
             self.cluster.terminatingSince.keys)
         facts.pods = settling.union(self.decisions.refusals.keys).union(self.preemptions.pods)
+        if self.moves.deadline.map({ now < $0 }) == true { facts.pods.formUnion(self.moves.awaiting) }
         if self.configuration.planner.preempts {
             let deciding = settling.compactMap { self.pods[$0] }
                 .filter { $0.state.node == nil && self.place(of: $0) != nil }

@@ -56,10 +56,10 @@ extension ControlLoop {
         self.outbox.requestCycle()
     }
 
-    /// When a workload has waited too long, or a pod may first be preempted.
+    /// When a workload has waited too long, a pod may first be preempted, or a gang stops waiting for moves.
     var queueDeadlines: [Instant] {
         [self.placer.nextOverdueSeconds, self.published?.plan.reviewSeconds].compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
-        }
+        } + [self.moves.deadline].compactMap(\.self)
     }
 }

@@ -17,6 +17,7 @@ extension ControlLoop {
         var decision = CapacityDecision()
         do throws(RefusedPlan) {
             decision = try draft.survey(plan, snapshot, isNews: isNews)
+            draft.add(self.moves.survey(plan, snapshot, bought: decision, draft.view))
         } catch {
             decision.violations = error.violations
         }
@@ -65,7 +66,7 @@ private struct Draft {
 
     var view: ClusterView { self.loop.view }
 
-    private mutating func add(_ proposals: [Proposal]) {
+    mutating func add(_ proposals: [Proposal]) {
         for proposal in proposals {
             self.steps.append(self.view.step(for: proposal))
             self.loop.accept(proposal)

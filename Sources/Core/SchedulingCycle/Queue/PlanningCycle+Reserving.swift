@@ -73,25 +73,36 @@ extension PlanningCycle {
         let kept = self.keptReservation(of: unit)?.nodes ?? []
         let favoured = Set(
             (kept + unit.pods.compactMap { self.snapshot.pods[$0].nominatedNode }).compactMap(self.snapshot.nodeIndex))
-        let search = ReservationSearch(
+        var search = ReservationSearch(
             unit: unit, now: self.rules.now, favoured: favoured, reserved: Set(self.reservations.pods),
             canEvict: self.evictionTest(for: unit))
         let nodes = self.holds.openNodes(for: unit, in: &self.state)
-        var found: ReservationSearch.Result?
-        if !kept.isEmpty {
-            let near = favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
-            found = self.reservations.trying(on: &self.state) { search.run(on: nodes.filter(near.contains), &$0) }
+        let near = kept.isEmpty ? [] : favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
+        guard var found = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return false }
+        let awaited = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving }
+        if !awaited.isEmpty, awaited.allSatisfy(search.canEvict) {
+            // The search for victims has just failed, so these pods cannot be evicted after all. They must end.
+            search.canEvict = { _ in false }
+            guard let patient = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return false }
+            found = patient
         }
-        if found == nil, !nodes.isEmpty, self.holds.searchesLeft > 0 {
-            var searchesLeft = self.holds.searchesLeft
-            _ = self.holds.hopeless.attempt(unit, in: &self.state) { [reservations = self.reservations] state in
-                searchesLeft -= 1
-                found = reservations.trying(on: &state) { search.run(on: nodes, &$0) }
-                return found != nil
-            }
-            self.holds.searchesLeft = searchesLeft
+        return self.hold(found, for: unit, becauseOf: cause)
+    }
+
+    /// Searches the few `near` nodes, and all `nodes` only if these are not enough.
+    private mutating func run(
+        _ search: ReservationSearch, first near: [Int], then nodes: [Int]
+    ) -> ReservationSearch.Result? {
+        var found = near.isEmpty ? nil : self.reservations.trying(on: &self.state) { search.run(on: near, &$0) }
+        guard found == nil, !nodes.isEmpty, self.holds.searchesLeft > 0 else { return found }
+        var searchesLeft = self.holds.searchesLeft
+        _ = self.holds.hopeless.attempt(search.unit, in: &self.state) { [reservations = self.reservations] state in
+            searchesLeft -= 1
+            found = reservations.trying(on: &state) { search.run(on: nodes, &$0) }
+            return found != nil
         }
-        return found.map { self.hold($0, for: unit, becauseOf: cause) } ?? false
+        self.holds.searchesLeft = searchesLeft
+        return found
     }
 
     private mutating func hold(
@@ -117,7 +128,7 @@ extension PlanningCycle {
             guard rule.outranks(pod.priority), !pod.isDaemonOrStaticPod, !pod.isProtected, !pod.isTerminating else {
                 return false
             }
-            let isYoung = pod.node == nil ? rules.policy.minRunSeconds > 0 : rules.endOfProtection(of: pod) != nil
+            let isYoung = pod.node == nil ? rules.policy.minRunSeconds > 0 : rules.isYoung(pod)
             return !isYoung && !budgets.contains { $0.covers(pod) }
         }
     }

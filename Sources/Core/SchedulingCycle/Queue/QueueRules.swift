@@ -46,6 +46,9 @@ package struct QueueRules: Sendable {
         return self.cause(for: QueueTicket([pod], self.policy)) != nil
     }
 
+    /// Whether the pod has not had its minimum run time.
+    package func isYoung(_ pod: PodState) -> Bool { self.endOfProtection(of: pod) != nil }
+
     /// When the running pod may first be preempted. Nil if its run time no longer protects it.
     func endOfProtection(of pod: PodState) -> Int64? {
         guard self.policy.minRunSeconds > 0 else { return nil }

@@ -21,7 +21,7 @@ struct ReservationSearch {
     /// Pods that are booked for other waiting workloads.
     let reserved: Set<Int>
     /// Whether the workload can evict the pod whenever it wants.
-    let canEvict: (PodState) -> Bool
+    var canEvict: (PodState) -> Bool
 
     /// The time that each pod without a stated run time adds to its node.
     private static let unknownSeconds: Int64 = 6 * 3600

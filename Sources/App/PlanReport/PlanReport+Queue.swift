@@ -1,0 +1,185 @@
+import KueueAdmission
+package import SchedulingModel
+
+/// The queue: how long each workload has waited, who is ahead of it, what it has reserved, and when it starts.
+extension PlanReport {
+    /// The most workloads that the table of a plan shows.
+    private static let queueRowLimit = 10
+
+    package func queueEntry(of pod: PodKey) -> QueueEntry? { self.queuePositions[pod].map { self.plan.queue[$0] } }
+
+    /// The node that is reserved for the pod, or that it gets by preemption.
+    package func reservedNode(of pod: PodKey) -> NodeName? { self.reservedNodeByPod[pod] }
+
+    private func reservedNodes(of entry: QueueEntry) -> [NodeName] {
+        Set(entry.pods.compactMap(self.reservedNode)).sorted()
+    }
+
+    /// A purchase may have been decided after the queue was worked out.
+    private func start(of entry: QueueEntry) -> ExpectedStart {
+        entry.pods.contains { self.newNodes[$0] != nil || self.startingNodes[$0] != nil }
+            ? .unknown(.awaitsNewNode) : entry.start
+    }
+
+    private func waitedSeconds(_ entry: QueueEntry) -> Int64? {
+        entry.waitingSinceSeconds.map { WaitText.rounded(self.atSeconds.subtractingSaturated($0)) }
+    }
+
+    /// `3, behind a/x and b/y`. Nil for a workload without a position.
+    private func positionText(of entry: QueueEntry) -> String? {
+        guard let position = entry.position else { return nil }
+        guard position > 1 else { return "1" }
+        let others = position - 1 - entry.ahead.count
+        let names = entry.ahead.map { self.plan.queue[$0].name }
+        return "\(position), behind " + AmountText.list(others > 0 ? names + ["\(others) more"] : names)
+    }
+
+    private func reservedText(of entry: QueueEntry) -> String? {
+        let nodes = self.reservedNodes(of: entry)
+        return nodes.isEmpty ? nil : AmountText.list(NameFolding.fold(nodes.map(\.rawValue)))
+    }
+
+    // MARK: Text
+
+    /// Sentences for the pod's condition, with times that stay true. Nil if the pod does not wait for its turn.
+    package func queueSentences(for pod: PodKey) -> String? {
+        guard let entry = self.queueEntry(of: pod), let position = self.positionText(of: entry) else { return nil }
+        let start = self.start(of: entry)
+        guard start != .unknown(.awaitsNewNode) else { return nil }
+        return [
+            entry.waitingSinceSeconds.map { "Waiting since \(WaitText.time($0))" },
+            "Position in the queue: \(position)",
+            self.reservedText(of: entry).map { "Reserved: \($0)" },
+            "Expected start: \(WaitText.start(start, atSeconds: nil))",
+        ].compactMap(\.self).joined(separator: ". ")
+    }
+
+    /// The part of an explanation that says when the pod starts.
+    func queueLines(for pod: PodKey) -> [String] {
+        guard let entry = self.queueEntry(of: pod) else { return [] }
+        var columns = AlignedColumns()
+        columns.add("owner", entry.owner)
+        if let waited = self.waitedSeconds(entry) { columns.add("waited", WaitText.duration(waited)) }
+        if let position = self.positionText(of: entry) { columns.add("position", position) }
+        if let nodes = self.reservedText(of: entry) { columns.add("reserved", nodes) }
+        columns.add("start", WaitText.start(self.start(of: entry), atSeconds: self.atSeconds))
+        return ["", "In the queue"] + columns.lines(indentation: 2)
+    }
+
+    /// The workloads that have an expected start or a reservation. Those that are not submitted yet are always shown,
+    /// because the plan was asked about them.
+    func queueSection(_ style: TableStyle) -> [String] {
+        let entries = self.plan.queue.filter { entry in
+            guard case .unknown = self.start(of: entry) else { return true }
+            return self.plan.reservations.contains {
+                entry.group != nil ? $0.group == entry.group : $0.places.first?.pod == entry.pods.first
+            }
+        }
+        guard !entries.isEmpty else { return [] }
+        let asked = entries.indices.filter { entries[$0].waitingSinceSeconds == nil }.prefix(Self.queueRowLimit)
+        let shown = Set(entries.indices.prefix(Self.queueRowLimit - asked.count)).union(asked).sorted()
+        let rest =
+            entries.count > shown.count ? ["  and \(entries.count - shown.count) more; berth queue lists all"] : []
+        return [style.heading("Queue")] + self.rows(of: shown.map { entries[$0] }).lines(indentation: 2) + rest
+    }
+
+    /// The output of `berth queue`.
+    ///
+    /// - Parameter namespace: Shows only its workloads. Their positions count those of all namespaces.
+    package func queueTable(in namespace: String? = nil, style: TableStyle = TableStyle()) -> String {
+        let report = self.showingQueued(in: namespace)
+        let entries = self.queueEntries(in: namespace)
+        let rows = entries.isEmpty ? [] : self.rows(of: entries).lines(indentation: 0)
+        let nothing = "No workload waits for GPUs" + (namespace.map { " in namespace \($0)" } ?? "")
+        return style.text(ofSections: { style in
+            [
+                self.warningSection(style), rows.isEmpty && report.queued.isEmpty ? [nothing] : rows,
+                report.queuedSection(style),
+            ]
+        })
+    }
+
+    private func queueEntries(in namespace: String?) -> [QueueEntry] {
+        self.plan.queue.filter { namespace == nil || $0.pods.first?.namespace == namespace }
+    }
+
+    private func showingQueued(in namespace: String?) -> PlanReport {
+        var report = self
+        report.queued.removeAll { namespace != nil && $0.name.namespace != namespace }
+        return report
+    }
+
+    private func rows(of entries: [QueueEntry]) -> AlignedColumns {
+        var columns = AlignedColumns()
+        columns.add("POSITION", "WORKLOAD", "OWNER", "PRIORITY", "GPUS", "WAITED", "RESERVED", "START")
+        for entry in entries {
+            columns.add(
+                entry.position.map(String.init) ?? "-", entry.name, entry.owner, String(entry.priority),
+                String(entry.deviceCount), self.waitedSeconds(entry).map { WaitText.duration($0) } ?? "-",
+                self.reservedText(of: entry) ?? "-", WaitText.start(self.start(of: entry), atSeconds: self.atSeconds))
+        }
+        return columns
+    }
+
+    // MARK: JSON
+
+    /// The output of `berth queue -o json`.
+    package func queueJSON(in namespace: String? = nil) -> String {
+        let members: [ReportValue.Member] = [
+            .init("apiVersion", .string("berth.dev/v1alpha1")), .init("kind", .string("Queue")),
+            .init("warnings", .array(self.warnings.map(\.value))),
+            .init("queue", .array(self.queueEntries(in: namespace).map(self.value(of:)))),
+        ]
+        return ReportValue.object(members + self.showingQueued(in: namespace).queuedMembers).text(lineDepth: 2) + "\n"
+    }
+
+    var queueMembers: [ReportValue.Member] {
+        var members: [ReportValue.Member] = []
+        if !self.plan.queue.isEmpty { members.append(.init("queue", .array(self.plan.queue.map(self.value(of:))))) }
+        if !self.plan.reservations.isEmpty {
+            members.append(.init("reservations", .array(self.plan.reservations.map(Self.value(of:)))))
+        }
+        return members
+    }
+
+    private func value(of entry: QueueEntry) -> ReportValue {
+        .object([
+            .init("name", .string(entry.name)), .init("group", .optional(entry.group?.description)),
+            .init("owner", .string(entry.owner)), .init("priority", .integer(Int64(entry.priority))),
+            .init("gpus", .integer(entry.deviceCount)),
+            .init("waitingSince", .optional(entry.waitingSinceSeconds.map(WaitText.time))),
+            .init("waitedSeconds", .optional(self.waitedSeconds(entry))),
+            .init("position", .optional(entry.position.map(Int64.init))),
+            .init("ahead", .strings(entry.ahead.map { self.plan.queue[$0].name })),
+            .init("reservedNodes", .strings(self.reservedNodes(of: entry).map(\.rawValue))),
+            .init("start", self.value(of: self.start(of: entry))),
+        ])
+    }
+
+    private func value(of start: ExpectedStart) -> ReportValue {
+        let members: [ReportValue.Member] =
+            switch start {
+            case .latest(let seconds): [.init("kind", .string("Latest")), .init("by", .string(WaitText.time(seconds)))]
+            case .estimate(let earliest, let latest):
+                [
+                    .init("kind", .string("Estimate")),
+                    .init("minSeconds", .integer(WaitText.rounded(earliest - self.atSeconds))),
+                    .init("maxSeconds", .integer(WaitText.rounded(latest - self.atSeconds, up: true))),
+                ]
+            case .unknown(let obstacle):
+                [.init("kind", .string("Unknown")), .init("reason", .string(obstacle.rawValue))]
+            }
+        return .object(members + [.init("message", .string(WaitText.start(start, atSeconds: self.atSeconds)))])
+    }
+
+    private static func value(of reservation: Reservation) -> ReportValue {
+        .object([
+            .init("name", .optional(reservation.group?.description ?? reservation.places.first?.pod.description)),
+            .init("cause", .string(reservation.cause.rawValue)),
+            .init("nodes", .strings(reservation.nodes.map(\.rawValue))),
+            .init("awaitedPods", .strings(reservation.awaitedPods.map(\.description))),
+            .init("borrowers", .strings(reservation.borrowers.map(\.description))),
+            .init("lendsUntil", .optional(reservation.lendsUntilSeconds.map(WaitText.time))),
+        ])
+    }
+}

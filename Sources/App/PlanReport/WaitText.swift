@@ -1,0 +1,44 @@
+import Primitives
+import SchedulingModel
+
+/// Formats waits and expected starts.
+enum WaitText {
+    /// Rounds down to whole minutes below two hours, to hours below two days, and to days above. Two plans of one
+    /// cluster then mostly print the same.
+    static func rounded(_ seconds: Int64, up: Bool = false) -> Int64 {
+        let seconds = min(max(0, seconds), 1 << 40)
+        let unit: Int64 = seconds < 7200 ? 60 : seconds < 172_800 ? 3600 : 86_400
+        return (seconds + (up ? unit - 1 : 0)) / unit * unit
+    }
+
+    /// As kubectl prints ages: `5m`, `3h`, `2d`.
+    static func duration(_ seconds: Int64, up: Bool = false) -> String {
+        let seconds = Self.rounded(seconds, up: up)
+        return seconds < 7200 ? "\(seconds / 60)m" : seconds < 172_800 ? "\(seconds / 3600)h" : "\(seconds / 86_400)d"
+    }
+
+    /// - Parameter now: Nil for a text that is read later. It then has times in place of durations.
+    static func start(_ start: ExpectedStart, atSeconds now: Int64?) -> String {
+        switch start {
+        case .latest(let seconds): return "by \(Self.time(seconds)) at the latest"
+        case .unknown(let obstacle): return "unknown: \(Self.words(for: obstacle))"
+        case .estimate(let earliest, let latest):
+            guard let now else { return "between \(Self.time(earliest)) and \(Self.time(latest)) (estimate)" }
+            let end = Self.duration(latest - now, up: true)
+            return (earliest - now < 60 ? "within \(end)" : "in \(Self.duration(earliest - now)) to \(end)")
+                + " (estimate)"
+        }
+    }
+
+    static func time(_ seconds: Int64) -> String { UTCCalendar.text(secondsSince1970: seconds) }
+
+    private static func words(for obstacle: ExpectedStart.Obstacle) -> String {
+        switch obstacle {
+        case .doesNotFit: "it would not start even on empty nodes"
+        case .heldForGood: "services or notebooks hold the capacity that it needs"
+        case .awaitsNewNode: "it waits for a new node"
+        case .awaitsTermination: "it waits for pods to terminate"
+        case .noRunTimes: "no running pod has a start time or a run time"
+        }
+    }
+}

@@ -1,0 +1,111 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// Moves a few running pods to other nodes if that lets a waiting gang start. It acts for one gang at a time.
+///
+/// The gang reserves the freed nodes from the moment of the eviction, so the pods' successors go elsewhere.
+struct MovesForGangs: Sendable {
+    /// A pod that was moved. Its successor has another name, but the same namespace and requests.
+    private struct Moved: Sendable {
+        let namespace: String
+        let requests: ResourceAmounts
+        let time: Instant
+    }
+
+    /// The pending pods of the gang for which pods are being moved.
+    private(set) var awaiting: Set<PodKey> = []
+    /// When the gang stops reserving the nodes, if it has not started by then.
+    private(set) var deadline: Instant?
+    private var moved: [Moved] = []
+    /// When pods were last moved for each gang.
+    private var served: [PodGroupKey: Instant] = [:]
+
+    /// The most gangs that one survey looks at.
+    private static let gangLimit = 4
+    /// A pod that was created this long before a move may be a successor, because clocks differ.
+    private static let clockErrorMillis: Int64 = 5000
+
+    func isAwaitingMoves(_ pod: PodKey, _ now: Instant) -> Bool {
+        self.deadline.map { now < $0 } == true && self.awaiting.contains(pod)
+    }
+
+    /// Notes the eviction of a pod for the gang.
+    mutating func noteMove(of pod: PodState, for gang: PodGroupKey, _ view: ClusterView) {
+        let oldest = view.now - view.configuration.restMillis
+        self.moved =
+            self.moved.filter { $0.time > oldest } + [
+                Moved(namespace: pod.key.namespace, requests: pod.requests, time: view.now)
+            ]
+        self.served = self.served.filter { $0.value > oldest }
+        self.served[gang] = view.now
+        self.awaiting = Set(
+            Self.leaves(of: gang, view).flatMap(view.cluster.members).filter { $0.state.node == nil }.map(\.state.key))
+        self.deadline = view.now + view.configuration.leavingMillis
+    }
+
+    /// Proposes the evictions for the first gang of the queue that a move helps.
+    ///
+    /// - Parameter bought: What this survey has decided to buy. A gang for which nodes are bought moves no pods.
+    func survey(_ plan: Plan, _ snapshot: ClusterSnapshot, bought: CapacityDecision, _ view: ClusterView) -> [Proposal]
+    {
+        guard view.configuration.planner.queue.movesPods, !view.decisions.isEvicting, plan.assignments.isEmpty,
+            plan.preemptions.isEmpty, !plan.pending.contains(where: { self.isAwaitingMoves($0.pod, view.now) }),
+            view.templates.pools.isEmpty || bought.purchases != nil
+        else { return [] }
+        let gangs = plan.queue.lazy.filter { self.deservesMoves($0, in: plan, bought, view) }.prefix(Self.gangLimit)
+        guard !gangs.isEmpty else { return [] }
+        let rules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
+        let pods = snapshot.pods.map { state in
+            var state = state
+            if state.node != nil, rules.isYoung(state) || !self.mayMove(state, view) { state.refusesDisruption = true }
+            return state
+        }
+        var search = MoveSearch(
+            ClusterSnapshot(
+                nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
+                budgets: snapshot.budgets))
+        for entry in gangs {
+            guard let gang = entry.group, let move = search.moves(for: gang) else { continue }
+            let touched = Set(move.to + move.pods.compactMap { view.pods[$0]?.state.node })
+            guard plan.reservations.allSatisfy({ $0.group == gang || touched.isDisjoint(with: $0.nodes) }),
+                view.budgetsAllow(move.pods), view.areReplaced(move.pods).allSatisfy(\.self)
+            else { continue }
+            let reasons = Dictionary(move.pods.map { ($0, EvictionReason.moved(for: gang)) }) { $1 }
+            return [.evict(reasons, groups: Self.leaves(of: gang, view), waiting: entry.pods)]
+        }
+        return []
+    }
+
+    /// Whether the entry is a gang that Berth places, and that would get the freed nodes.
+    private func deservesMoves(
+        _ entry: QueueEntry, in plan: Plan, _ bought: CapacityDecision, _ view: ClusterView
+    ) -> Bool {
+        guard let gang = entry.group, entry.start != .unknown(.doesNotFit),
+            self.served[gang].map({ view.now >= $0 + view.configuration.restMillis }) ?? true
+        else { return false }
+        let higher = plan.queue.prefix { $0.priority > entry.priority }
+        return higher.allSatisfy { $0.position == nil }
+            && entry.pods.allSatisfy { key in
+                view.pods[key].map { $0.mechanism != .scheduler } == true && bought.newNodes[key] == nil
+                    && bought.startingNodes[key] == nil
+            }
+    }
+
+    /// Whether the pod gets a successor that Berth places, and is not itself the successor of a recent move.
+    private func mayMove(_ state: PodState, _ view: ClusterView) -> Bool {
+        guard let pod = view.pods[state.key], pod.isRecreated, pod.state.node != nil,
+            pod.mechanism == .binding || pod.isPinnedByUs
+        else { return false }
+        let created = view.configuration.instant(at: WallTime(seconds: state.creationSeconds))
+        return !self.moved.contains { moved in
+            moved.namespace == state.key.namespace && moved.requests == state.requests
+                && created >= moved.time - Self.clockErrorMillis
+                && view.now < moved.time + view.configuration.restMillis
+        }
+    }
+
+    private static func leaves(of gang: PodGroupKey, _ view: ClusterView) -> [PodGroupKey] {
+        let hierarchy = GroupHierarchy(view.groups.values)
+        return hierarchy.groups.map(\.key).filter { hierarchy.gang(of: $0) == gang }
+    }
+}

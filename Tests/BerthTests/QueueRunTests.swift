@@ -1,0 +1,81 @@
+import Foundation
+import Testing
+
+@testable import CommandIO
+@testable import Inspection
+
+@Suite("berth queue, and when a workload will start")
+struct QueueRunTests {
+    /// 2026-01-03T00:00:00Z.
+    private static let now: Int64 = 1_767_398_400
+
+    private static func pod(
+        _ name: String, in namespace: String, gpus: Int, created: String?, _ spec: String = "", status: String = ""
+    ) -> String {
+        """
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: \(name), namespace: \(namespace)\(created.map { ", creationTimestamp: '\($0)'" } ?? "")}
+        spec: {containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: \(gpus)}}}], \(spec)}
+        status: {\(status)}
+        """
+    }
+
+    private static let cluster = [
+        "apiVersion: v1\nkind: Node\nmetadata: {name: n1}\nstatus: {allocatable: {cpu: 64, pods: 110, nvidia.com/gpu: 8}}",
+        Self.pod(
+            "runs", in: "a", gpus: 4, created: "2026-01-02T22:00:00Z", "nodeName: n1, activeDeadlineSeconds: 7200",
+            status: "phase: Running, startTime: '2026-01-02T23:00:00Z'"),
+        Self.pod("large", in: "a", gpus: 8, created: "2026-01-01T00:00:00Z"),
+        Self.pod("small", in: "b", gpus: 1, created: "2026-01-02T23:30:00Z"),
+    ]
+
+    private func respond(_ more: [String] = [], _ edit: (inout PlanRun.Request) -> Void) -> CommandResponse {
+        var request = PlanRun.Request(atSeconds: Self.now)
+        edit(&request)
+        let text = (Self.cluster + more).joined(separator: "\n---\n")
+        return PlanRun(request: request).respond(to: [InputFile(name: "cluster.yaml", bytes: Array(text.utf8))])
+    }
+
+    @Test("lists each workload with its wait, its reserved nodes and its start")
+    func table() {
+        let response = self.respond { $0.listQueue(in: nil) }
+        #expect(
+            response.standardOutput.hasSuffix(
+                """
+                POSITION  WORKLOAD  OWNER  PRIORITY  GPUS  WAITED  RESERVED  START
+                1         a/large   a      0         8     2d      n1        by 2026-01-03T01:00:00Z at the latest
+                2         b/small   b      0         1     30m     -         within 5h (estimate)
+
+                """), "\(response.standardOutput)")
+        #expect(response.status == .success)
+    }
+
+    @Test("a namespace's list as JSON still counts the others")
+    func json() throws {
+        let response = self.respond { request in
+            request.output = .json
+            request.listQueue(in: "b")
+        }
+        let document = try JSONSerialization.jsonObject(with: Data(response.standardOutput.utf8)) as? [String: Any]
+        let queue = try #require(document?["queue"] as? [[String: Any]])
+        #expect(queue.map { $0["position"] as? Int } == [2])
+        #expect(queue[0]["ahead"] as? [String] == ["a/large"] && queue[0]["waitedSeconds"] as? Int == 1800)
+    }
+
+    @Test("an explanation names the reservation that is in the way, and who is ahead")
+    func explanation() {
+        let text = self.respond { $0.explain = "b/small" }.standardOutput
+        #expect(
+            text.contains("NodesReserved\n  the free capacity of n1 is reserved for a/large, which has waited too long")
+        )
+        #expect(text.contains("position  2, behind a/large"))
+    }
+
+    @Test("a plan says when a workload would start that is not submitted yet")
+    func beforeSubmission() {
+        let text = self.respond([Self.pod("new", in: "a", gpus: 2, created: nil)]) { _ in }.standardOutput
+        let row = text.split(separator: "\n").last { $0.contains("a/new") }
+        #expect(row?.hasPrefix("  3 ") == true && row?.hasSuffix("(estimate)") == true, "\(text)")
+    }
+}

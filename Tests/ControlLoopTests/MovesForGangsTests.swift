@@ -1,0 +1,109 @@
+import ControlLoop
+import SchedulingCycle
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Moving pods so that a gang starts")
+struct MovesForGangsTests {
+    private static let epoch: Int64 = 1_000_000
+
+    private static func pod(
+        _ name: String, _ count: Int, on node: String? = nil, group: String? = nil, created: Int64 = Self.epoch - 600
+    ) -> ObservedPod {
+        ObservedPod(
+            state: .gpu(name, count: count, on: node, created: created, group: group), uid: name, version: 1,
+            mechanism: .binding, isRecreated: true)
+    }
+
+    private static func gang(_ name: String) -> PodGroup {
+        PodGroup(key: PodGroupKey(namespace: "ml", name: name), minMember: 1)
+    }
+
+    /// `small` on node `a` is all that keeps the gang from starting, and it fits beside `fixed` on node `b`.
+    private static func world(movesPods: Bool = true, _ edit: (inout ObservedPod) -> Void = { _ in }) -> CapacityWorld {
+        var configuration = CapacityWorld.configuration()
+        (configuration.worksInBackground, configuration.planner.queue) = (true, .standard)
+        configuration.planner.queue.movesPods = movesPods
+        var (small, fixed) = (Self.pod("small", 2, on: "a"), Self.pod("fixed", 4, on: "b"))
+        fixed.isRecreated = false
+        edit(&small)
+        return CapacityWorld(
+            nodes: [.gpu("a", count: 8), .gpu("b", count: 8)], pods: [small, fixed, Self.pod("g-0", 8, group: "g")],
+            groups: [Self.gang("g")], pool: CapacityWorld.pool(maxNodes: 0), preempts: true,
+            configuration: configuration)
+    }
+
+    /// Runs an analysis, and returns the evictions and bindings since the last call.
+    private static func analyse(_ world: inout CapacityWorld) -> [String] {
+        if let request = world.loop.takeAnalysisRequest(atMillis: world.now) { world.loop.receive(request.run()) }
+        world.apply(.tick)
+        return exchange(&world.actions, with: []).compactMap { action in
+            switch action.kind {
+            case .evict(let target, .moved(let gang)): "move \(target.key.name) for \(gang.name)"
+            case .bind(let target, let place): "bind \(target.key.name) \(place.node)"
+            case .evict, .release, .read: "\(action.kind)"
+            case .nominate: nil
+            }
+        }
+    }
+
+    @Test("moves a pod, keeps its node from its successor, and does not move the successor")
+    func moves() {
+        var world = Self.world()
+        #expect(Self.analyse(&world) == ["move small for g"])
+        var successor = Self.pod("successor", 2, created: Self.epoch)
+        world.apply(.podChanged(successor))
+        #expect(Self.analyse(&world) == ["bind successor b"])
+        world.apply(.podRemoved(PodKey(namespace: "ml", name: "small"), uid: "small"))
+        #expect(Self.analyse(&world) == ["bind g-0 a"])
+
+        // Now a move of the successor back to node `a` would let the next gang start on `b`.
+        (successor.state.schedulingPhase, successor.version) = (.bound(NodeName("b")), 2)
+        var rest = Self.pod("rest", 4, on: "a")
+        rest.isRecreated = false
+        world.apply(
+            ["g-0", "fixed"].map { .podRemoved(PodKey(namespace: "ml", name: $0), uid: $0) } + [
+                .podChanged(successor), .podChanged(rest), .groupChanged(Self.gang("next")),
+                .podChanged(Self.pod("next-0", 8, group: "next")),
+            ])
+        #expect(Self.analyse(&world).isEmpty)
+        world.now += world.loop.configuration.restMillis
+        world.apply(.podChanged(Self.pod("news", 0, on: "a")))
+        #expect(Self.analyse(&world) == ["move successor for next"])
+    }
+
+    @Test("moves nothing unless it is turned on")
+    func off() {
+        var world = Self.world(movesPods: false)
+        #expect(Self.analyse(&world).isEmpty)
+    }
+
+    @Test(
+        "leaves a pod alone that must not be moved",
+        arguments: ["annotation", "no controller", "other scheduler", "last retry", "higher priority", "budget"])
+    func protected(by cause: String) {
+        var world = Self.world { pod in
+            switch cause {
+            case "annotation": pod.state.refusesDisruption = true
+            case "no controller": pod.isRecreated = false
+            case "other scheduler": pod.mechanism = .scheduler
+            case "last retry": pod.state.jobRetries = JobRetries(job: "j", evictionsLeft: 0, lossCount: 0)
+            case "higher priority": pod.state.priority = 1
+            default: break
+            }
+        }
+        if cause == "budget" {
+            world.apply(
+                .budgetsChanged([
+                    DisruptionBudget(namespace: "ml", name: "b", selector: LabelSelector([]), disruptionsAllowed: 0)
+                ]))
+        }
+        #expect(Self.analyse(&world).isEmpty)
+        if ["annotation", "last retry", "budget"].contains(cause),
+            case .movePods? = world.loop.published?.plan.pending.first?.fix
+        {
+            Issue.record("a move is suggested that would not work")
+        }
+    }
+}
