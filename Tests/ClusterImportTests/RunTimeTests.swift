@@ -67,6 +67,9 @@ struct RunTimeTests {
         #expect(Self.runTime(ownedBy: "apps/v1", "ReplicaSet")?.isService == true)
         #expect(Self.runTime(ownedBy: "apps/v1", "StatefulSet")?.isService == true)
         #expect(Self.runTime(ownedBy: "batch/v1", "Job")?.isService == false)
+        let cluster = Self.object(
+            "ray.io/v1", "RayCluster", metadata: "annotations: {berth.dev/run-time: 1h}", "spec: {}")
+        #expect(Self.runTime(ownedBy: "ray.io/v1", "RayCluster", cluster) == RunTime(isService: true))
     }
 
     @Test("the queue's settings are read, and unusable ones keep their defaults")

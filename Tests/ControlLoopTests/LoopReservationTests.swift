@@ -90,6 +90,13 @@ struct LoopReservationTests {
         #expect(Self.settle(&world).isEmpty)
     }
 
+    @Test("an older pod that kube-scheduler places does not keep a gated pod from reserving")
+    func foreignPod() {
+        var world = Self.world(Self.pod("ordinary", 8, waited: 2 * Self.patience, by: .scheduler))
+        world.apply(.podChanged(Self.pod("large", 8, waited: Self.patience)))
+        #expect(Self.settle(&world) == ["nominate large a"])
+    }
+
     @Test("ends the reservation when a node is bought for the pod")
     func bought() throws {
         var world = Self.world(Self.pod("large", 8, waited: Self.patience), maxNodes: 1)

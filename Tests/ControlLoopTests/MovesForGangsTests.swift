@@ -26,7 +26,7 @@ struct MovesForGangsTests {
         (configuration.worksInBackground, configuration.planner.queue) = (true, .standard)
         configuration.planner.queue.movesPods = movesPods
         var (small, fixed) = (Self.pod("small", 2, on: "a"), Self.pod("fixed", 4, on: "b"))
-        fixed.isRecreated = false
+        fixed.state.refusesDisruption = true
         edit(&small)
         return CapacityWorld(
             nodes: [.gpu("a", count: 8), .gpu("b", count: 8)], pods: [small, fixed, Self.pod("g-0", 8, group: "g")],

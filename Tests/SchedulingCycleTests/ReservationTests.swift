@@ -52,6 +52,15 @@ struct ReservationTests {
         #expect(["never", "blocked"].map { plan.entry($0)?.start } == [.unknown(.doesNotFit), .unknown(.heldForGood)])
     }
 
+    @Test("a pod that has run for weeks is not expected to end before two young ones")
+    func oldPod() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        cluster.run("old", 1, on: "n0") { $0.runTime.startSeconds = 1 }
+        for number in 0..<2 { cluster.run("young\(number)", 4, on: "n1") }
+        cluster.gang("g", nodes: 1, hours: 48)
+        #expect(try cluster.plan().reservedNodes == [["n1"]])
+    }
+
     @Test("one workload reserves on each kind of nodes")
     func hardware() throws {
         var cluster = QueuedCluster(nodes: 4)

@@ -13,9 +13,11 @@ extension ControllerPages {
             return nil
         }
         let question = Self.question(in: request)
-        switch await access.verdict(on: request, about: question?.namespace) {
+        let queued = Self.namespace(ofQueue: request)
+        switch await access.verdict(on: request, about: queued ?? question?.namespace) {
         case .everything: return nil
         case .refused(let answer): return answer
+        case .namespace where queued != nil: return await self.queue(request, isConfined: true)
         case .namespace(let namespace): return await self.explain(question?.name ?? "", in: namespace, isConfined: true)
         }
     }

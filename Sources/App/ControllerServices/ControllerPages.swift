@@ -62,11 +62,7 @@ struct ControllerPages: Sendable {
         case "/plan":
             guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
             return .json(Array(report.json().utf8))
-        case "/queue", "/queue.json":
-            guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
-            let namespace = URLComponents(string: request.target)?.queryItems?.first { $0.name == "namespace" }?.value
-            return request.path == "/queue"
-                ? .text(report.queueTable(in: namespace)) : .json(Array(report.queueJSON(in: namespace).utf8))
+        case "/queue", "/queue.json": return await self.queue(request)
         default:
             let prefix = "/explain/"
             guard let target = URLComponents(string: request.target), target.path.hasPrefix(prefix) else {
@@ -75,6 +71,22 @@ struct ControllerPages: Sendable {
             let namespace = target.queryItems?.first { $0.name == "namespace" }?.value
             return await self.explain(String(target.path.dropFirst(prefix.count)), in: namespace)
         }
+    }
+
+    /// - Parameter isConfined: Whether the client may read only the namespace that the request names.
+    func queue(_ request: ServedRequest, isConfined: Bool = false) async -> ServedAnswer {
+        guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+        if isConfined { report.warnings = [] }
+        let namespace = Self.namespace(ofQueue: request)
+        guard request.path == "/queue" else { return .json(Array(report.queueJSON(in: namespace).utf8)) }
+        return .text(report.queueTable(in: namespace))
+    }
+
+    /// The namespace whose queue the request asks for; nil for all namespaces, and for other requests.
+    static func namespace(ofQueue request: ServedRequest) -> String? {
+        guard ["/queue", "/queue.json"].contains(request.path) else { return nil }
+        let namespace = URLComponents(string: request.target)?.queryItems?.first { $0.name == "namespace" }?.value
+        return namespace == "" ? nil : namespace
     }
 
     // MARK: The page

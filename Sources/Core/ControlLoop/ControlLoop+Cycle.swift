@@ -23,7 +23,9 @@ extension ControlLoop {
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
             let seconds = self.configuration.wallTime(at: now).seconds
-            outcome = PlanOutcome(try self.placer.place(atSeconds: seconds, contestedNodes: self.contestedNodes))
+            outcome = PlanOutcome(
+                try self.placer.place(
+                    atSeconds: seconds, contestedNodes: self.contestedNodes, foreignPods: self.foreignPods))
         } catch {
             outcome = PlanOutcome(error)
         }

@@ -24,6 +24,8 @@ public struct PlannerConfiguration: Hashable, Sendable {
     package var queue = QueuePolicy()
     /// Reserved nodes that another scheduler would fill if their nominations were lifted. They are not lent.
     package var contestedNodes: Set<NodeName> = []
+    /// Pods whose nomination Berth may not write. They reserve no nodes, because that would not hold.
+    package var foreignPods: Set<PodKey> = []
     /// The step limit of all searches for victims in one plan. A step is one trial placement; a gang counts as twenty.
     /// One search may use at most an eighth of the remaining steps. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000

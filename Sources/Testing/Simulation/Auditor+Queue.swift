@@ -19,7 +19,9 @@ extension Auditor {
             if case .unknown = entry.start { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
             guard !hasStarted, held.isDisjoint(with: entry.pods),
-                entry.pods.allSatisfy({ leader.pod($0)?.state.node == nil })
+                entry.pods.allSatisfy({
+                    leader.pod($0).map { $0.state.node == nil && $0.mechanism != .scheduler } ?? false
+                })
             else { continue }
             doubts.append("\(entry.name) is first and waits past its bound without a reservation")
         }

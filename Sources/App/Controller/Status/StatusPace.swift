@@ -17,6 +17,7 @@ struct StatusPace {
         var unserved: UnservedPod?
         var position: Int?
         var reservedNode: NodeName?
+        var start: ExpectedStart?
 
         var promisesStart: Bool { if case .waitForTermination? = self.fix { true } else { false } }
     }
@@ -53,17 +54,26 @@ struct StatusPace {
     ///   - startingNode: The node that was bought for the pod and has joined, but is not ready yet.
     ///   - unserved: Why no node is bought for the pod.
     ///   - position: The pod's position in the queue.
+    ///   - start: The pod's expected start, and the time of the plan that says so.
     mutating func isDue(
         _ uid: String, _ pending: PendingPod, newNode: OfferingKey? = nil, startingNode: NodeName? = nil,
-        unserved: UnservedPod? = nil, position: Int? = nil, reservedNode: NodeName? = nil, at now: Int64
+        unserved: UnservedPod? = nil, position: Int? = nil, reservedNode: NodeName? = nil,
+        start: (expected: ExpectedStart, atSeconds: Int64)? = nil, at now: Int64
     ) -> Bool {
         self.seen.insert(uid)
-        let reported = Reported(
+        var reported = Reported(
             reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved,
             position: position, reservedNode: reservedNode)
         var wait = self.waits[uid] ?? Wait(sinceMillis: now, dueMillis: now + Self.firstMillis)
         if wait.reported?.promisesStart == true, !reported.promisesStart {
             wait.dueMillis = min(wait.dueMillis, now + Self.firstMillis)
+        }
+        reported.start = start?.expected
+        // Each plan estimates a little differently, so an estimate is only replaced when it has passed.
+        if let start, case .estimate = start.expected, case .estimate(_, let end)? = wait.reported?.start,
+            end >= start.atSeconds
+        {
+            reported.start = wait.reported?.start
         }
         // A reservation comes after hours of waiting, when the next report would be hours away.
         if let last = wait.reported, (last.reservedNode == nil) != (reservedNode == nil) {

@@ -66,9 +66,7 @@ struct MovesForGangs: Sendable {
                 budgets: snapshot.budgets))
         for entry in gangs {
             guard let gang = entry.group, let move = search.moves(for: gang) else { continue }
-            let touched = Set(move.to + move.pods.compactMap { view.pods[$0]?.state.node })
-            guard plan.reservations.allSatisfy({ $0.group == gang || touched.isDisjoint(with: $0.nodes) }),
-                view.budgetsAllow(move.pods), view.areReplaced(move.pods).allSatisfy(\.self)
+            guard view.budgetsAllow(move.pods), view.areReplaced(move.pods).allSatisfy(\.self)
             else { continue }
             let reasons = Dictionary(move.pods.map { ($0, EvictionReason.moved(for: gang)) }) { $1 }
             return [.evict(reasons, groups: Self.leaves(of: gang, view), waiting: entry.pods)]
@@ -83,6 +81,8 @@ struct MovesForGangs: Sendable {
         guard let gang = entry.group, entry.start != .unknown(.doesNotFit),
             self.served[gang].map({ view.now >= $0 + view.configuration.restMillis }) ?? true
         else { return false }
+        // The gang would take the place of a workload that has reserved nodes.
+        guard plan.reservations.allSatisfy({ $0.group == gang }) else { return false }
         let higher = plan.queue.prefix { $0.priority > entry.priority }
         return higher.allSatisfy { $0.position == nil }
             && entry.pods.allSatisfy { key in

@@ -198,12 +198,13 @@ package struct Placer: Sendable {
     /// - Parameters:
     ///   - now: Seconds since 1970; 0 if unknown.
     ///   - contestedNodes: See `PlannerConfiguration.contestedNodes`.
+    ///   - foreignPods: See `PlannerConfiguration.foreignPods`.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
     package mutating func place(
-        atSeconds now: Int64 = 0, contestedNodes: Set<NodeName> = []
+        atSeconds now: Int64 = 0, contestedNodes: Set<NodeName> = [], foreignPods: Set<PodKey> = []
     ) throws(RefusedPlan) -> Plan {
         var configuration = self.configuration
-        configuration.contestedNodes = contestedNodes
+        (configuration.contestedNodes, configuration.foreignPods) = (contestedNodes, foreignPods)
         let rules = QueueRules(configuration, atSeconds: now)
         let (due, priorityLeft) = self.takeDue(rules)
         self.active.formUnion(due)

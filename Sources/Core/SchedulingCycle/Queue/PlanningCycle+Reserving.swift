@@ -69,7 +69,10 @@ extension PlanningCycle {
 
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
     private mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
-        guard !self.holds.areAhead(of: unit, in: &self.state), !self.isAlreadySatisfied(unit) else { return false }
+        let isForeign = unit.pods.contains { self.configuration.foreignPods.contains(self.snapshot.pods[$0].key) }
+        guard !isForeign, !self.holds.areAhead(of: unit, in: &self.state), !self.isAlreadySatisfied(unit) else {
+            return false
+        }
         let kept = self.keptReservation(of: unit)?.nodes ?? []
         let favoured = Set(
             (kept + unit.pods.compactMap { self.snapshot.pods[$0].nominatedNode }).compactMap(self.snapshot.nodeIndex))

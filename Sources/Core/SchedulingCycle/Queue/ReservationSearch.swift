@@ -5,7 +5,7 @@ import SchedulingModel
 ///
 /// Each pod that can end gets the time by which it and the earlier pods of its node are expected to be gone. The search
 /// removes pods in the order of these times until the workload fits. Without stated run times that picks the nodes on
-/// which the fewest pods must end. Reserved nodes only get closer to that, so a reservation moves only to gain time.
+/// which the fewest pods must end. A reservation moves only if other nodes are expected to be free sooner.
 struct ReservationSearch {
     struct Result {
         /// In the order of placement.
@@ -23,8 +23,11 @@ struct ReservationSearch {
     /// Whether the workload can evict the pod whenever it wants.
     var canEvict: (PodState) -> Bool
 
-    /// The time that each pod without a stated run time adds to its node.
-    private static let unknownSeconds: Int64 = 6 * 3600
+    /// The time that a pod without a stated run time adds to its node. Pods that have run for days tend to go on.
+    private func assumedSeconds(of pod: PodState) -> Int64 {
+        let hasRun = pod.node != nil && pod.runningSinceSeconds > 0
+        return max(6 * 3600, hasRun ? (self.now - pod.runningSinceSeconds) / 4 : 0)
+    }
 
     /// - Parameter nodes: The nodes whose pods may be awaited. Capacity that is free counts on every node.
     /// - Returns: Nil if the workload does not fit even after all these pods have ended.
@@ -65,23 +68,25 @@ struct ReservationSearch {
     private func endingPods(on nodes: [Int], _ state: SolverState) -> [Ending] {
         var ending: [Ending] = []
         for node in nodes.sorted() {
-            let pods = state.pods(on: node).compactMap { pod -> (pod: Int, size: Int, seconds: Int64?)? in
+            let pods = state.pods(on: node).compactMap {
+                pod -> (pod: Int, size: Int, seconds: Int64, isStated: Bool)? in
                 let running = state.snapshot.pods[pod]
+                let size = running.deviceThousandths
                 guard !self.reserved.contains(pod), !self.unit.isOwn(pod, in: state) else { return nil }
-                if running.isLeaving || self.canEvict(running) { return (pod, running.deviceThousandths, 0) }
+                if running.isLeaving || self.canEvict(running) { return (pod, size, 0, true) }
                 guard !running.runsForGood else { return nil }
-                return (
-                    pod, running.deviceThousandths,
-                    running.runTime.expectedEnd(atSeconds: self.now).map { $0 - self.now }
-                )
+                guard let end = running.runTime.expectedEnd(atSeconds: self.now) else {
+                    return (pod, size, self.assumedSeconds(of: running), false)
+                }
+                return (pod, size, end - self.now, true)
             }.sorted { lhs, rhs in
-                (lhs.size == 0 ? 1 : 0, lhs.seconds ?? Self.unknownSeconds, rhs.size, lhs.pod)
-                    < (rhs.size == 0 ? 1 : 0, rhs.seconds ?? Self.unknownSeconds, lhs.size, rhs.pod)
+                if (lhs.size == 0) != (rhs.size == 0) { return rhs.size == 0 }
+                return (lhs.seconds, rhs.size, lhs.pod) < (rhs.seconds, lhs.size, rhs.pod)
             }
             let (isNew, busyness) = (self.favoured.contains(node) ? 0 : 1, -state.deviceCounts(on: node).idle)
             var (stated, unknown): (Int64, Int64) = (0, 0)
-            for (pod, size, seconds) in pods {
-                if let seconds { stated = max(stated, seconds) } else { unknown += Self.unknownSeconds }
+            for (pod, size, seconds, isStated) in pods {
+                if isStated { stated = max(stated, seconds) } else { unknown = unknown.addingSaturated(seconds) }
                 let rank = (size == 0 ? 1 : 0, stated.addingSaturated(unknown), isNew, busyness)
                 ending.append(Ending(pod: pod, node: node, rank: rank))
             }

@@ -12,7 +12,10 @@ extension Integration {
                 declaration: { $0.ray($1) })
         ],
         members: MemberRule(.groupIndex, indexLabel: RayKeys.hostIndex),
-        runTimes: [.rayJob: { RunTime(activeDeadline: $0["spec"], since: $0["status"]) }], serviceKinds: [.rayService],
+        runTimes: [
+            .rayJob: { RunTime(activeDeadline: $0["spec"], since: $0["status"]) },
+            .rayCluster: { RunTime(isService: $0["metadata"]?["ownerReferences"] == nil) },
+        ], serviceKinds: [.rayService],
         controllerNames: ["ray.io/kuberay-operator"])
 }
 
