@@ -215,6 +215,19 @@ tests:
               summary: ml/notebook holds GPUs and does not use them
               description: 4 GPUs were at work for less than 5 % of each of the last hours.
 
+  - name: a limit in dollars holds pods back
+    interval: 1m
+    input_series:
+      - {series: 'berth_pods_held_by_spend_limit{limit="pool",pool="h100"}', values: '4x30'}
+    alert_rule_test:
+      - alertname: SpendLimitHoldsWork
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, limit: pool, pool: h100}
+            exp_annotations:
+              summary: Pods wait because Berth may not spend more
+              description: 4 pods need nodes that would exceed the pool limit in dollars.
+
   - name: an on-demand machine disappears
     interval: 1m
     input_series:

@@ -80,7 +80,7 @@ struct PoolPurchaseTests {
     @Test("a discovered pool learns from the nodes that Karpenter bought that their GPUs are shared")
     func peers() throws {
         let node = """
-            {apiVersion: v1, kind: Node, status: {allocatable: {cpu: 8, memory: 29Gi, pods: 110, nvidia.com/gpu: 4}}, metadata: {name: n,
+            {apiVersion: v1, kind: Node, status: {allocatable: {cpu: 8, memory: 29Gi, pods: 110, nvidia.com/gpu: 4}}, metadata: {name: shared,
               labels: {karpenter.sh/nodepool: gpu, node.kubernetes.io/instance-type: g5.2xlarge, topology.kubernetes.io/zone: us-east-1a,
                 nvidia.com/gpu.replicas: "4", nvidia.com/gpu.count: "1", nvidia.com/gpu.sharing-strategy: time-slicing}}}
             """

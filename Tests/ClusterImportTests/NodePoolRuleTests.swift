@@ -180,7 +180,7 @@ struct NodePoolRuleTests {
     @Test("a taint of an earlier release is read as today's")
     func formerTaint() {
         let node =
-            "{apiVersion: v1, kind: Node, metadata: {name: n}, spec: {taints: [{key: berth.dev/giving-back, effect: NoSchedule}]}, "
+            "{apiVersion: v1, kind: Node, metadata: {name: old}, spec: {taints: [{key: berth.dev/giving-back, effect: NoSchedule}]}, "
             + "status: {allocatable: {pods: 1}}}"
         let cluster = ClusterImporter(configuration: BerthConfiguration())
             .importCluster(ManifestReader.read(node, file: "f").objects)

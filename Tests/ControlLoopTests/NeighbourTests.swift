@@ -108,9 +108,11 @@ struct NeighbourTests {
         first.write()
         first.launch(.launched([MachineID("m1")]))
         first.write()
+        var claim = try #require(first.written["t-1"])
+        claim.version = 5
         var world = CapacityWorld(
             nodes: [CapacityWorld.node("m1")], pods: [Self.pod("p", on: "m1", .scheduler)], pool: pool,
-            claims: [try #require(first.written["t-1"])],
+            claims: [claim],
             machines: [.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "t-1")],
             configuration: Self.restarted)
         world.pass(0)
@@ -124,6 +126,60 @@ struct NeighbourTests {
             world.briefs.sorted() == [
                 "mark p by 1007170000", "record u-1 1 in a launching []", "taint m1 berth.dev/interruption",
             ])
+    }
+
+    /// A node `m1` with one pod, whose claim ends an hour after the start of the world.
+    private static func ending(_ pod: ObservedPod, _ pool: NodePool) -> CapacityWorld {
+        var claim = LaunchClaim(
+            token: "old", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        claim.endMillis = 1_003_600_000
+        return CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: [pod], pool: pool, claims: [claim],
+            machines: [.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "old")])
+    }
+
+    @Test("at expireAfter a protected pod is left to Karpenter", arguments: [false, true])
+    func protectedAtExpiry(isProtected: Bool) {
+        let pod = Self.pod("p", on: "m1", .scheduler) { $0.refusesDisruption = isProtected }
+        var world = Self.ending(pod, Self.pool { $0.launchesFailLate = true })
+        world.pass(3_000_000)
+        world.pass(590_000)
+        let isEvicted = world.actions.contains { if case .evict = $0.kind { true } else { false } }
+        #expect(isEvicted != isProtected)
+    }
+
+    @Test("an extended Capacity Block does not end its machines at the former time")
+    func extendedBlock() {
+        let pool = Self.pool { $0.offerings[0].endSeconds = 1_090_000 }
+        var world = Self.ending(Self.pod("p", on: "m1", .scheduler), pool)
+        world.pass(3_500_000)
+        world.write()
+        #expect(world.written["old"]?.endMillis == 1_090_000_000)
+        #expect(world.briefs.isEmpty)
+    }
+
+    @Test("no money is kept for work that could never start beside a service", arguments: [false, true])
+    func moneyBesideService(isService: Bool) {
+        let pool = Self.pool { $0.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 2_000_000)] }
+        let gang = PodGroupKey(namespace: "ml", name: "g")
+        let members = ["g0", "g1"].map { name in
+            Self.pod(name) { state in
+                state.group = gang
+                state.priority = 9
+            }
+        }
+        let running = Self.pod("s", on: "m1", .scheduler) { $0.runTime.isService = isService }
+        let world = CapacityWorld.bought(
+            1, pods: members + [running, Self.pod("small")], groups: [PodGroup(key: gang, minMember: 2)], pool: pool)
+        #expect(world.briefs.count == (isService ? 1 : 0))
+    }
+
+    @Test("Berth buys for an ordinary pod that selects its pool, which no autoscaler can serve")
+    func selectsPool() {
+        let pool = Self.pool { $0.offerings[0].template.labels[NodePool.label] = "gpus" }
+        let pod = Self.pod("p", .scheduler) { $0.constraints.nodeSelector = [NodePool.label: "gpus"] }
+        #expect(CapacityWorld(pods: [pod], pool: pool).briefs == ["record t-1 1 in a launching []"])
     }
 
     private static var restarted: ControlLoopConfiguration {

@@ -179,6 +179,30 @@ struct AuditorEndTests {
         #expect(world.auditor.finding == "t makes 3 machines of at most 2 in gpus at 1")
     }
 
+    @Test("machines above a limit in dollars")
+    func tooExpensive() {
+        var pool = Self.pool()
+        pool.offerings[0].pricePerHourMicroUSD = 7
+        pool.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 6)]
+        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        world.cloud = SimulatedCloud(pools: [pool])
+        world.cloud.setCapacity(1, of: Self.spot)
+        _ = world.store.record(Self.claim(["m0"]))
+        _ = world.cloud.make(Self.spot, of: "gpus", token: "t", atMillis: 0)
+        let before = world
+        world.auditor.checkLaunch("t", of: "gpus", before, atMillis: 1)
+        #expect(world.auditor.finding == "t raises the price of gpus to 7, above 6, at 1")
+    }
+
+    @Test("a taint that cluster-autoscaler would copy")
+    func copiedTaint() {
+        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        world.auditor.checkTaint(.scaleDown, on: Self.n0, atMillis: 1)
+        #expect(world.auditor.finding == nil)
+        world.auditor.checkTaint(Taint(key: "berth.dev/giving-back", effect: .noSchedule), on: Self.n0, atMillis: 1)
+        #expect(world.auditor.finding?.contains("would copy") == true)
+    }
+
     @Test("an order that is left at Karpenter or cluster-autoscaler, and a node that the autoscaler may remove")
     func orders() {
         let ending = Self.bought(.karpenter) { world in

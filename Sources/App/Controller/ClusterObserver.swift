@@ -142,6 +142,7 @@ final class ClusterObserver {
         self.declaredPools = self.isDryRun ? built.pools : built.pools.filter { bought.contains($0.name) }
         if let left = self.monthLeftMicroUSD {
             for index in self.declaredPools.indices {
+                self.declaredPools[index].spendLimits.removeAll { $0.scope == .month }
                 self.declaredPools[index].spendLimits.append(SpendLimit(.month, maxPerHourMicroUSD: left))
             }
         }

@@ -24,9 +24,11 @@ final class ConfiguredBuying: Sendable {
         let capacity = settings.capacity
         let isLimited =
             settings.findsPools
-            ? capacity.maxPerHourMicroUSD ?? capacity.maxPerMonthMicroUSD != nil
+            ? capacity.maxPerHourMicroUSD != nil
             : settings.pools.filter { $0.provider != nil }.allSatisfy(settings.limitsSpending)
-        if !isLimited { journal.log(.warning, "purchases have no limit in dollars; set capacity.maxUSDPerHour", []) }
+        if !isLimited {
+            journal.log(.warning, "purchases have no limit in dollars per hour; set capacity.maxUSDPerHour", [])
+        }
         let fence = LeadershipFence()
         self.client = client.fenced(by: fence)
         self.written = Mutex(settings)

@@ -88,10 +88,15 @@ struct AvailableOfferings {
         self.taken[offering, default: 0] += count
     }
 
-    /// Keeps the rest of a limit on spending for the work that waits for it. Nothing is kept for work that exceeds the
-    /// whole limit, because it would wait for ever.
-    mutating func keepMoney(for full: FullPool) {
-        guard let limit = full.spendLimit, full.neededPerHourMicroUSD <= limit.maxPerHourMicroUSD else { return }
+    /// Keeps the rest of a limit on spending for the work that waits for it. Nothing is kept for work that would wait
+    /// for ever, because it exceeds the limit together with the machines that stay.
+    ///
+    /// - Parameter staying: By pool, the price of the machines that are not expected to end.
+    mutating func keepMoney(for full: FullPool, staying: [String: Int64]) {
+        guard let limit = full.spendLimit else { return }
+        let least = staying.filter { limit.scope != .pool || $0.key == full.name }.values
+            .reduce(full.neededPerHourMicroUSD) { $0.addingSaturated($1) }
+        guard least <= limit.maxPerHourMicroUSD else { return }
         self.pools.changeSpendLimits(ofPoolAt: self.pools.firstIndex { $0.name == full.name }) {
             if $0.scope == limit.scope { $0.isKeptForOthers = true }
         }

@@ -16,6 +16,8 @@ public struct CapacityPlanner: Sendable {
     package var sparesAccelerators = false
     /// The pods for which Karpenter or cluster-autoscaler buys. The pools beside that autoscaler buy nothing for them.
     package var seenByAutoscaler: Set<PodKey> = []
+    /// By pool: the price of the machines that are not expected to end, in millionths of a dollar per hour.
+    package var stayingPerHourMicroUSD: [String: Int64] = [:]
 
     public init(
         interruptions: InterruptionModel = InterruptionModel(),
@@ -95,7 +97,7 @@ public struct CapacityPlanner: Sendable {
                 trial.withheld.formUnion(part.pods)
             }
             for pool in refusals.poolsShortOfMoney(for: wave.pods.filter { trial.isPending($0) }) {
-                available.keepMoney(for: pool)
+                available.keepMoney(for: pool, staying: self.stayingPerHourMicroUSD)
             }
         }
         trial.attributeNodes(to: demand.gangs)

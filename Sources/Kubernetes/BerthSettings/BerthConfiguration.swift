@@ -110,9 +110,9 @@ public struct BerthConfiguration: Hashable, Sendable {
 }
 
 extension BerthConfiguration {
-    /// Whether any limit in dollars applies to the pool's purchases.
+    /// Whether an hourly limit applies to the pool's purchases. The month's limit alone allows its whole sum per hour.
     package func limitsSpending(of pool: PoolSettings) -> Bool {
-        pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD ?? self.capacity.maxPerMonthMicroUSD != nil
+        pool.maxPerHourMicroUSD ?? self.capacity.maxPerHourMicroUSD != nil
     }
 
     /// Names of levels that every cluster has.

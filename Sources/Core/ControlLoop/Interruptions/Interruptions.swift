@@ -83,7 +83,7 @@ struct Interruptions: Sendable {
     private mutating func evict(from name: NodeName, besides evicted: inout Set<PodKey>, _ view: ClusterView) {
         let staying = view.cluster.pods(on: name).filter {
             $0.state.node == name && !$0.state.isDaemonOrStaticPod && !view.isLeaving($0)
-                && !evicted.contains($0.state.key)
+                && !evicted.contains($0.state.key) && !($0.state.refusesDisruption && view.isExpiring(name))
         }
         guard !staying.isEmpty else { return }
         self.markPods(view)

@@ -22,11 +22,16 @@ extension NodeLaunches {
     /// The notices that are due, sorted by launch.
     ///
     /// - Complexity: O(1) unless one is due.
-    mutating func takeEndNotices(_ now: Instant) -> [InterruptionNotice] {
+    mutating func takeEndNotices(_ view: PoolView) -> [InterruptionNotice] {
+        let now = view.now
         guard now >= self.nextEndNotice else { return [] }
         self.nextEndNotice = .max
         var notices: [InterruptionNotice] = []
-        for (token, launch) in self.byToken.sorted(by: { $0.key < $1.key }) {
+        for (token, var launch) in self.byToken.sorted(by: { $0.key < $1.key }) {
+            if self.noticeTime(of: launch) <= now, let end = Self.extendedEnd(of: launch.claim, view) {
+                launch.claim.endMillis = end
+                self.table[token] = launch
+            }
             guard self.noticeTime(of: launch) <= now else {
                 self.scheduleEnd(of: launch)
                 continue
@@ -38,6 +43,20 @@ extension NodeLaunches {
         }
         return notices
     }
+
+    /// The claim's new end if its Capacity Block has been extended; otherwise nil.
+    private static func extendedEnd(of claim: LaunchClaim, _ view: PoolView) -> Int64? {
+        guard let known = claim.endMillis,
+            let block = view.templates.offering(claim.offering, in: claim.pool)?.endSeconds
+        else { return nil }
+        let life = view.templates.pool(named: claim.pool)?.nodeLifeSeconds.map { WallTime(seconds: $0).millis }
+        // The machines are older than `sinceMillis`, by at most the time that their launch took.
+        let byAge = life.map { claim.sinceMillis.addingSaturated($0).subtractingSaturated(Self.longestLaunchMillis) }
+        let end = min(WallTime(seconds: block).millis, byAge ?? .max)
+        return end > known ? end : nil
+    }
+
+    private static let longestLaunchMillis: Int64 = 300_000
 
     /// Early enough for a replacement to join. A short-lived machine is used for two thirds of its life, or its
     /// replacement would be replaced at once too.

@@ -4,9 +4,10 @@ import SchedulingModel
 /// What Berth leaves to Karpenter and cluster-autoscaler.
 extension ClusterView {
     /// Whether another autoscaler would buy a node for the pod if it were pending. Both autoscalers ignore pods with a
-    /// scheduling gate and pods that no kube-scheduler has tried.
+    /// scheduling gate and pods that no kube-scheduler has tried, and neither can give a node Berth's pool label.
     private func isOrdinary(_ pod: ObservedPod) -> Bool {
         self.configuration.leavesPodsToAutoscaler && pod.mechanism == .scheduler && pod.pinnedNode == nil
+            && pod.state.constraints.nodeSelector[NodePool.label] == nil
     }
 
     /// The pods for which another autoscaler buys. Running pods on interrupted nodes are not among them: Berth buys
@@ -20,6 +21,15 @@ extension ClusterView {
     func isLeftToAutoscaler(_ pod: ObservedPod) -> Bool {
         self.isOrdinary(pod) && pod.state.group == nil && !pod.state.justifiesAccelerators
             && !self.templates.pools.isEmpty && self.templates.pools.allSatisfy(\.isBesideAutoscaler)
+    }
+
+    /// Whether the node's known end is Karpenter's `expireAfter`, and near. Karpenter then waits for protected pods for as
+    /// long as the claim's `terminationGracePeriod` allows, so Berth does not evict them.
+    func isExpiring(_ name: NodeName) -> Bool {
+        guard let claim = self.nodes[name].flatMap(self.claim), let end = claim.endMillis else { return false }
+        return self.templates.pool(named: claim.pool)?.launchesFailLate == true
+            && self.offering(of: claim)?.endSeconds == nil
+            && !self.isFarAway(self.configuration.instant(at: WallTime(millis: end)))
     }
 
     /// Nodes that Berth has given up and that may be used again, because cluster-autoscaler has not removed them yet.

@@ -89,7 +89,28 @@ struct Purchasing: Sendable {
         var planner = CapacityPlanner(interruptions: view.configuration.interruptions, configuration: view.lookingAhead)
         planner.sparesAccelerators = true
         planner.seenByAutoscaler = view.podsSeenByAutoscaler(among: pending)
+        if view.templates.pools.contains(where: { !$0.spendLimits.isEmpty }) {
+            planner.stayingPerHourMicroUSD = Self.stayingPrices(view)
+        }
         return planner
+    }
+
+    /// By pool: the price of the machines that run a service, or of the pool's minimum if that is more.
+    private static func stayingPrices(_ view: ClusterView) -> [String: Int64] {
+        var prices: [String: Int64] = [:]
+        for claim in view.launches.all.map(\.claim) {
+            let count = claim.machines.compactMap { view.cluster.nodeByMachine[$0.id] }.count { node in
+                view.cluster.pods(on: node).contains { $0.state.runsForGood && !$0.state.isDaemonOrStaticPod }
+            }
+            let price = view.price(of: claim).multipliedSaturated(by: Int64(count))
+            prices[claim.pool] = price.addingSaturated(prices[claim.pool] ?? 0)
+        }
+        for pool in view.templates.pools {
+            let cheapest = pool.offerings.map(\.pricePerHourMicroUSD).min() ?? 0
+            let kept = cheapest.multipliedSaturated(by: Int64(max(pool.minNodes, pool.warmNodes)))
+            prices[pool.name] = max(kept, prices[pool.name] ?? 0)
+        }
+        return prices
     }
 
     /// The earliest time at which a pod must stop waiting for spot capacity to meet its deadline.

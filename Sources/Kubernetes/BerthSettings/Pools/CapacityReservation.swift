@@ -10,7 +10,7 @@ package struct CapacityReservation: Hashable, Sendable {
     package var count: Int?
     /// The end of a Capacity Block, in seconds since 1970. Nil for a reservation whose machines outlive it.
     package var blockEndSeconds: Int64?
-    /// For EC2 fleets: the launch template that targets this reservation; nil for the pool's.
+    /// For EC2 fleets: the launch template that targets this reservation.
     package var launchTemplateID: String?
 
     /// EC2 terminates a block's machines 30 minutes before its end, and Karpenter drains them 10 minutes before that.
@@ -54,10 +54,11 @@ extension PoolSettings {
             fields.report("capacityTypes", expected: "a list with reserved, because the pool has reservations")
         }
         guard case .ec2Fleet? = self.provider else { return }
-        // A fleet launches on demand what a reservation cannot hold, and Berth would take those machines as paid for.
-        if self.reservations.contains(where: { $0.count == nil }) {
-            fields.report("reservations", expected: "a count in each entry, which ec2Fleet requires")
-            self.reservations.removeAll { $0.count == nil }
+        // Without such a template, a fleet launches on demand what the reservation cannot hold. Berth would take those
+        // machines as paid for.
+        if self.reservations.contains(where: { $0.launchTemplateID == nil }) {
+            fields.report("reservations", expected: "in each entry, a launchTemplateID that targets the reservation")
+            self.reservations.removeAll { $0.launchTemplateID == nil }
         }
         if Set(self.reservations.map { [$0.instanceType, $0.zone] }).count < self.reservations.count {
             fields.report("reservations", expected: "one entry for each instance type and zone; use one pool for each")

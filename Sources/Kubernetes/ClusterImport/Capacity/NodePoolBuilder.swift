@@ -60,6 +60,8 @@ public struct NodePoolBuilder: Sendable {
             pool.spendLimits = [
                 settings.maxPerHourMicroUSD.map { SpendLimit(.pool, maxPerHourMicroUSD: $0) },
                 self.configuration.capacity.maxPerHourMicroUSD.map { SpendLimit(.total, maxPerHourMicroUSD: $0) },
+                // The controller replaces the amount by what is left of it.
+                self.configuration.capacity.maxPerMonthMicroUSD.map { SpendLimit(.month, maxPerHourMicroUSD: $0) },
             ].compactMap(\.self)
             pool.limits = settings.limits
             pool.limitGroup = settings.limitGroup
@@ -95,7 +97,8 @@ public struct NodePoolBuilder: Sendable {
             group.merge(requests.nodeSelector) { $1 }
         case .nodeClaims(let claims):
             pool.launchesFailLate = true
-            pool.isBesideAutoscaler = true
+            // Karpenter may be unable to buy the machines of a pool that is not one of its own NodePools.
+            pool.isBesideAutoscaler = claims.checksNodePoolLimits
             pool.attachesEFAOnRequest = settings.allocatable[.efa] == 0
             // Another NodePool only lends its name to the claims, and its nodes may be of another node class.
             if claims.checksNodePoolLimits { group["karpenter.sh/nodepool"] = claims.nodePool }
@@ -137,8 +140,10 @@ public struct NodePoolBuilder: Sendable {
                 offering.isPriceEstimated = own == nil && capacityType == .spot && machine.isSpotPriceEstimated
                 let counts = reservations.compactMap(\.count)
                 if !counts.isEmpty, counts.count == reservations.count { offering.reservedCount = counts.reduce(0, +) }
-                offering.endSeconds = reservations.compactMap(\.blockEndSeconds).min()?
-                    .subtractingSaturated(CapacityReservation.blockLeadSeconds)
+                // Karpenter chooses among the reservations, so a machine's end is known only if all end together.
+                if Set(reservations.map(\.blockEndSeconds)).count == 1, let end = reservations[0].blockEndSeconds {
+                    offering.endSeconds = end.subtractingSaturated(CapacityReservation.blockLeadSeconds)
+                }
                 return offering
             }
         }

@@ -112,7 +112,7 @@ public struct EC2FleetProvider: NodePoolProvider {
         if isBlock {
             // EC2 refuses these options for a Capacity Block. `grow` undoes a launch with too few machines.
             parameters.removeAll { $0.key.hasPrefix(options) }
-        } else if request.offering.capacityType == .reserved {
+        } else if request.offering.capacityType == .reserved, reservation == nil {
             // Open capacity reservations of the account are used first. Machines beyond them would be bought on demand.
             parameters.append(
                 ("\(options).CapacityReservationOptions.UsageStrategy", "use-capacity-reservations-first"))
