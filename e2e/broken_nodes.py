@@ -46,7 +46,8 @@ class BrokenNodePlays(Story):
         self.expect_on_page("/metrics", f'gang="default/{trapped}",reason="GangStalled",faulty_node="{dead[0]}"}} 24')
         self.expect_on_page(f"/explain/default/{trapped}", f"kubectl taint node {dead[0]} node.kubernetes.io/out-of")
         self.expect_on_page("/page.json", stuck)
-        self.expect("the example has its successor", lambda: len(self.nodes_of(example)) == 3 and self.is_running(example))
+        self.expect("the example has its successor",
+                    lambda: len(self.nodes_of(example)) == 3 and self.is_running(example))
 
         # Five nodes are free, and the stalled gang holds three.
         waiting = self.job("waiting", 8)
@@ -72,7 +73,8 @@ class BrokenNodePlays(Story):
         self.expect_on_page("/explain/node/sick-2", "KernelDeadlock=True")
         everywhere = self.job("everywhere", 13, seconds=None)
         self.expect("a gang that needs a faulty node waits, and names it", lambda: any(
-            "node sick-0 reports AcceleratedHardwareReady=False" in self.placed(pod) for pod in self.members(everywhere)))
+            "node sick-0 reports AcceleratedHardwareReady=False" in self.placed(pod)
+            for pod in self.members(everywhere)))
         self.end([everywhere])
         gang = self.job("careful", 3, seconds=None)
         self.expect("a smaller gang runs", lambda: self.is_running(gang))

@@ -92,6 +92,19 @@ struct HealthImportTests {
         #expect(configuration == BerthConfiguration())
     }
 
+    @Test("a gang asks for spare nodes with a number", arguments: [("2", 2, false), ("two", 0, true), ("-1", 0, true)])
+    func spares(text: String, count: Int, hasProblem: Bool) {
+        let pod = """
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: p, annotations: {berth.dev/pod-group: g, berth.dev/spare-nodes: '\(text)'}}
+            spec: {containers: [{name: c, image: i}]}
+            """
+        let objects = ManifestReader.read(Array(pod.utf8), file: "p").objects
+        let gang = ClusterImporter(configuration: BerthConfiguration()).importCluster(objects).snapshot.groups.first
+        #expect(gang?.spareNodes == count && (gang?.problem != nil) == hasProblem)
+    }
+
     @Test("the stored memory is read back, without the lines that make no sense")
     func memory() {
         let faults = [

@@ -174,6 +174,16 @@ struct NodeHealthTests {
         #expect(world.evictedPods == evicted)
     }
 
+    @Test("a gang that came after a node lost a GPU is not reported")
+    func afterLostDevice() {
+        var world = Self.world([Self.node("m1"), Self.node("m2")])
+        world.apply(.nodeChanged(Self.node("m1", .lostDevices)))
+        var members = Self.members
+        members[0].state.creationSeconds = 1_000_001
+        world.apply(members.map(Event.podChanged))
+        #expect(world.impairment.isEmpty)
+    }
+
     // MARK: Repair
 
     @Test("a fault evicts no pod by default")
@@ -194,6 +204,22 @@ struct NodeHealthTests {
         #expect(marks.map(\.byMillis) == [1_000_330_000, 1_000_330_000])
         world.pass(270_000)
         #expect(world.evictedPods == ["g-0"])
+    }
+
+    @Test("a machine that stays keeps its pods without devices, its hardware tests, and pods that come later")
+    func repairInPlace() {
+        var (plain, test, late) = (Self.pod("plain", on: "m1"), Self.pod("test", on: "m1"), Self.pod("late", on: "m1"))
+        plain.state.deviceRequests = []
+        test.state.constraints.tolerations = [.faults]
+        late.state.creationSeconds = 1_000_100
+        var world = Self.world([Self.node("m1", .fault)], pods: [Self.pod("early", on: "m1"), plain, test]) {
+            $0.repairs = true
+        }
+        world.pass(60_000)
+        world.pass(40_000)
+        world.apply(.podChanged(late))
+        world.pass(230_000)
+        #expect(world.evictedPods == ["early"])
     }
 
     @Test("a repair ends if the fault goes away, or if the agent turns out to be broken", arguments: [true, false])

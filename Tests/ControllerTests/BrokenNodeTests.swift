@@ -48,6 +48,7 @@ struct BrokenNodeTests {
             let report = try #require(await first.report)
             #expect(report.explanation(of: .group(PodGroupKey(namespace: "default", name: "g"))).contains(message))
             #expect(report.json().contains(message) && report.table().contains(message))
+            #expect(report.table().contains("Broken nodes stall 1 gang"))
         }
         try await self.set("a")
         try await self.cluster.withController(self.cluster.controller("two")) {

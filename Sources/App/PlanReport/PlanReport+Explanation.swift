@@ -164,6 +164,12 @@ extension PlanReport {
         if let axis = group.exclusiveAxis {
             columns.add("exclusive", "one gang per \(self.snapshot.topology.name(of: axis))")
         }
+        if group.spareNodes > 0 {
+            let nodes = self.snapshot.nodes.filter { $0.taints.contains(.spare(of: group.key)) }.map(\.name)
+            columns.add(
+                "spare nodes", "\(group.spareNodes) wanted; kept: \(nodes.isEmpty ? "none" : Self.list(ofNodes: nodes))"
+            )
+        }
         if let problem = group.problem { columns.add("problem", problem) }
         return columns.lines(indentation: 2)
     }

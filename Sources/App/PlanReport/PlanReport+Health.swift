@@ -30,6 +30,8 @@ extension PlanReport {
         }
     }
 
+    static func list(ofNodes names: [NodeName]) -> String { AmountText.list(NameFolding.fold(names.map(\.rawValue))) }
+
     // MARK: Gangs
 
     /// What has happened to the gang, with the node.
@@ -44,8 +46,8 @@ extension PlanReport {
             case .stuckTerminating: "pod \(pod) stays Terminating on \(whose)"
             case .gone: "pod \(pod) was lost on \(health?.state == .healthy ? "node \(node)" : whose)"
             }
-        let others = Set(gang.members.map(\.node)).subtracting([node]).map(\.rawValue).sorted()
-        let also = others.isEmpty ? "" : "; also affected: \(NameFolding.text(others))"
+        let others = Set(gang.members.map(\.node)).subtracting([node]).sorted()
+        let also = others.isEmpty ? "" : "; also affected: \(Self.list(ofNodes: others))"
         let count = "gang \(gang.gang) has \(AmountText.count(gang.running.count, "working member"))"
         let held = gang.heldDevices > 0 ? "; the others hold \(AmountText.count(gang.heldDevices, "GPU"))" : ""
         return switch gang.state {
@@ -92,6 +94,13 @@ extension PlanReport {
 
     // MARK: Table and JSON
 
+    /// A line below the verdict, because a stalled gang may have no pending pod.
+    func stalledGangLines(_ style: TableStyle) -> [String] {
+        let count = self.impairedGangs.count { $0.state == .stalled }
+        guard count > 0 else { return [] }
+        return [style.warning("Broken nodes stall \(AmountText.count(count, "gang")), see Health below.")]
+    }
+
     func healthSection(_ style: TableStyle) -> [String] {
         var lines: [String] = []
         for gang in self.impairedGangs {
@@ -103,7 +112,7 @@ extension PlanReport {
             var columns = AlignedColumns()
             columns.add("NODES", "STATE", "CAUSE")
             for (key, nodes) in alike.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-                columns.add(NameFolding.text(nodes.map(\.name.rawValue)), key[0], key[1])
+                columns.add(Self.list(ofNodes: nodes.map(\.name)), key[0], key[1])
             }
             lines += columns.lines(indentation: 2)
         }

@@ -36,6 +36,7 @@ extension PlanReport {
             columns.add("reports", report.text + (report.isDoubted ? " (doubted: too many nodes report it)" : ""))
         }
         if node.hasAccelerators { columns.add("GPU pods", Self.use(of: node)) }
+        for taint in node.taints where taint.key == Taint.spareKey { columns.add("spare of", "gang \(taint.value)") }
         if node.healthFacts.isDueForRepair { columns.add("repair", "Berth moves the node's pods away") }
         return columns.lines(indentation: 2)
     }
@@ -73,7 +74,7 @@ extension PlanReport {
         for pod in pods {
             columns.add(
                 pod.key.description + (pod.isTerminating ? " (terminating)" : ""), String(pod.deviceCount),
-                self.topLevelGroup(of: pod.key)?.description ?? "-")
+                self.gang(ofMember: pod.key)?.description ?? "-")
         }
         return title + columns.lines(indentation: 2)
     }

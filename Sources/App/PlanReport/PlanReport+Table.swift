@@ -6,7 +6,8 @@ extension PlanReport {
 
     private func sections(_ style: TableStyle) -> [[String]] {
         [
-            [self.verdict(style)], self.warningSection(style), self.queuedSection(style), self.gangSection(style),
+            [self.verdict(style)] + self.stalledGangLines(style),
+            self.warningSection(style), self.queuedSection(style), self.gangSection(style),
             self.singlesSection(style), self.pendingSection(style), self.queueSection(style),
             self.preemptionSection(style), self.purchases?.section(style) ?? [], self.healthSection(style),
             self.summarySection(style),

@@ -7,17 +7,19 @@ extension ReasonText {
     /// because a shortage alone would hide the broken hardware.
     func brokenHardware(_ pending: PendingPod) -> String {
         let reasons: [ReasonCode] = [.nodeUnhealthy, .insufficientGPUs, .insufficientDevices, .topologyDomainTooSmall]
-        guard !self.unhealthyNodes.isEmpty, reasons.contains(pending.reason),
+        guard !self.unhealthyNodes.isEmpty, reasons.contains(pending.reason) || pending.reason == .untoleratedTaint,
             let pod = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0] })
         else { return "" }
         let constraints = pod.constraints
         var named: [String] = []
         for node in self.unhealthyNodes where !node.healthFacts.reports.isEmpty {
+            // Berth taints a node that is due for repair. Any other taint would exclude the pod without the fault, too.
+            let isOpen = pending.reason != .untoleratedTaint && constraints.untoleratedTaint(of: node) == nil
+            guard isOpen || node.healthFacts.isDueForRepair else { continue }
             let lost = node.healthFacts.reports.first { report in
                 report.kind == .lostDevices && pod.deviceRequests.contains { $0.resource.rawValue == report.signal }
             }
             guard let report = pod.excludingReport(of: node) ?? lost, constraints.selects(node),
-                constraints.untoleratedTaint(of: node) == nil,
                 pod.claimsDevices || pod.deviceRequests.allSatisfy({ node.pool(for: $0.resource) != nil })
             else { continue }
             guard named.count < Self.namedUnhealthyNodes else { return named.joined() + "; more nodes are unhealthy" }

@@ -6,6 +6,10 @@ extension ControlLoop {
     /// One scheduling cycle: takes a snapshot, plans, and verifies the plan. A leader also requests the actions.
     mutating func runCycle(_ now: Instant) {
         if self.isLeader { self.markInterruptedPods() }
+        // Otherwise the analysis revises the spares. The first cycle must not give them away before that.
+        if !self.configuration.worksInBackground || self.cycleCount == 0 {
+            self.spares = self.spares.revised(self.view)
+        }
         let changes = self.updateSnapshot(now)
         self.cycleCount += 1
         if self.configuration.worksInBackground {

@@ -24,6 +24,7 @@ public struct ControlLoop: Sendable {
     var cluster = ObservedState()
     var templates = PoolTemplates()
     var health: HealthTracker
+    var spares = Spares()
     var impairedGangs = ImpairedGangs()
     var outbox: Outbox
     var decisions: PodDecisions

@@ -27,6 +27,8 @@ public struct PodGroup: Hashable, Sendable {
     package var hasFixedSize = false
     /// Whether preemption must evict all members or none, even those above the minimum.
     package var isEvictedWhole = false
+    /// For a top-level group: how many further nodes of its domain are kept for the successors of lost members.
+    package var spareNodes = 0
     /// The number of members that the owner wants; nil if not declared.
     public var desiredMembers: Int?
     /// Required constraints must all hold. Preferred ones are tried in order.

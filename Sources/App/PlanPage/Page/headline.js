@@ -158,7 +158,7 @@ function drawBroken(cluster, list, select) {
         ': ',
         entries.slice(0, BROKEN_NAMED).map(({ node }, index) => [index ? ', ' : null, link(node)]),
         more(entries),
-        ` (${entries[0].cause})`,
+        ` — ${entries[0].cause}`,
       ),
     );
   const otherGangs = more(gangs) ? [element('li', {}, `…${more(gangs)} gangs`)] : [];

@@ -17,6 +17,7 @@ package struct Analysis: Sendable {
     /// Pods with a node in the snapshot that are not bound yet.
     let unbound: Set<PodKey>
     var impairedGangs: [ImpairedGang] = []
+    var spares = Spares()
 }
 
 /// The computation of an `Analysis`. It holds its own copy of the loop, so it can run on any thread.
@@ -30,6 +31,7 @@ package struct AnalysisRequest: Sendable {
     /// - Complexity: At least one plan of the whole cluster.
     package func run() -> Analysis {
         var loop = self.loop
+        loop.spares = loop.spares.revised(loop.view)
         let changes = loop.updateSnapshot(self.time)
         let snapshot = loop.kept.snapshot
         var configuration = loop.plannerConfiguration
@@ -62,6 +64,7 @@ extension ControlLoop {
         var analysis = Analysis(
             time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
         analysis.impairedGangs = self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view)
+        analysis.spares = self.spares
         return analysis
     }
 
@@ -78,6 +81,7 @@ extension ControlLoop {
             decisions: [])
         self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
+        if exchange(&self.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }
 }

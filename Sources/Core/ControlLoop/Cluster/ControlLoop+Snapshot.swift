@@ -44,13 +44,18 @@ extension ControlLoop {
         let unsettled = before.unsettledGroups.union(decided.unsettledGroups)
         var pods = self.kept.changedPods.union(before.pods).union(decided.pods)
         pods.formUnion(unsettled.flatMap(self.cluster.members).map(\.state.key))
+        pods.formUnion(decided.spares.affectedPods(since: before.spares, in: self.cluster))
         for key in pods {
             let before = snapshot.podIndex(of: key).map { snapshot.pods[$0] }
             let state = self.pods[key].flatMap { self.fact($0, decided, now) }
             guard state != before else { continue }
             if let state { changes.pods.append(state) } else { changes.removedPods.append(key) }
         }
-        for name in self.kept.changedNodes.union(before.closedNodes).union(decided.closedNodes) {
+        var nodes = self.kept.changedNodes.union(before.closedNodes).union(decided.closedNodes)
+        if before.spares != decided.spares {
+            nodes.formUnion(Array(before.spares.gangByNode.keys) + decided.spares.gangByNode.keys)
+        }
+        for name in nodes {
             let before = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] }
             let state = self.nodes[name].map { Self.state($0, decided) }
             guard state != before else { continue }
@@ -78,12 +83,14 @@ extension ControlLoop {
         }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
+        facts.spares = self.spares
         return facts
     }
 
     private static func state(_ node: NodeState, _ decided: DecidedFacts) -> NodeState {
-        guard decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }
         var node = node
+        if let gang = decided.spares.gangByNode[node.name] { node.taints.append(.spare(of: gang)) }
+        guard decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }
         node.taints.append(.scaleDown)
         return node
     }
@@ -117,6 +124,7 @@ extension ControlLoop {
         if state.schedulingPhase == .pending, let group = state.group, decided.gatheringGroups.contains(group) {
             state.schedulingPhase = .awaitingMembers
         }
+        decided.spares.admit(&state)
         return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
     }
 

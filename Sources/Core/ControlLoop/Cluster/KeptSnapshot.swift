@@ -55,4 +55,5 @@ struct DecidedFacts {
     /// Nodes that are being scaled down or are interrupted. They get no new pods, even before the watch shows their
     /// taint.
     var closedNodes: Set<NodeName> = []
+    var spares = Spares()
 }

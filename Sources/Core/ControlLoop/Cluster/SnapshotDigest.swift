@@ -183,6 +183,7 @@ struct SnapshotDigest {
         self.mix(group.parent?.description ?? "-")
         self.mix(UInt64(bitPattern: Int64(group.minMember)))
         if group.minPods > 0 { self.mix(UInt64(group.minPods)) }
+        if group.spareNodes > 0 { self.mix("spares \(group.spareNodes)") }
         for constraint in group.topology { self.mix("\(constraint)") }
         if let axis = group.exclusiveAxis { self.mix("\(axis)") }
         self.mix(group.problem ?? "-")

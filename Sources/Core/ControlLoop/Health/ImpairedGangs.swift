@@ -54,7 +54,10 @@ struct ImpairedGangs: Sendable {
     private static func fate(of pod: ObservedPod, on node: NodeState, _ view: ClusterView) -> ImpairedGang.Member.Fate?
     {
         if node.isDown { return pod.state.isTerminating ? .stuckTerminating : .onDownNode }
-        return pod.state.usesDevices && !view.isLeaving(pod) ? .onFaultyNode : nil
+        // A pod that came after the node had lost a device cannot hold that device.
+        let isLater =
+            node.closingReport == nil && node.health.sinceSeconds.map { pod.state.creationSeconds > $0 } ?? false
+        return pod.state.usesDevices && !view.isLeaving(pod) && !isLater ? .onFaultyNode : nil
     }
 
     /// Nil if the gang has recovered from its losses.

@@ -1,12 +1,6 @@
 import SchedulingModel
 
 extension InterruptedNodes {
-    /// The report because of which the node's pods are moved; nil if the node has a notice for another reason, or none.
-    func fault(on name: NodeName, _ cluster: ObservedState) -> String? {
-        guard self.notices[name]?.sources.contains(NodeSignal.faultSource) == true else { return nil }
-        return cluster.nodes[name]?.closingReport?.text
-    }
-
     /// A checkpoint mark for every pod on a node that will or may be interrupted, and for the other members of those
     /// pods' gangs, on any node.
     func marks(_ view: ClusterView) -> [Command] {

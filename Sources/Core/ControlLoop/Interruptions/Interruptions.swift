@@ -84,6 +84,7 @@ struct Interruptions: Sendable {
         let staying = view.cluster.pods(on: name).filter {
             $0.state.node == name && !$0.state.isDaemonOrStaticPod && !view.isLeaving($0)
                 && !evicted.contains($0.state.key) && !($0.state.refusesDisruption && view.isExpiring(name))
+                && self.nodes.mustLeave($0, view)
         }
         guard !staying.isEmpty else { return }
         self.markPods(view)
@@ -438,13 +439,7 @@ struct Interruptions: Sendable {
             node.taints.contains(where: { $0.key == Taint.interruptionKey && $0.isHard }), let machine = node.machine,
             let token = view.launches.token(of: machine), !view.isInUse(name)
         else { return }
-        // Unless the cloud takes the machine anyway: deleting it would lose a reservation or disturb a repair.
-        if notice.sources.isSubset(of: [NodeSignal.faultSource, Taint.interruptionKey]),
-            view.claim(of: node)?.offering.capacityType == .reserved
-                || node.healthFacts.reports.contains(where: { $0.kind == .repairing || $0.kind == .maintenance })
-        {
-            return
-        }
+        guard !notice.mayBeForFault || view.replacesFaultyMachine(of: node) else { return }
         self.commands.append(.delete(machine, token: token))
     }
 

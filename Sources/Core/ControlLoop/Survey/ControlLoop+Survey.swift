@@ -96,7 +96,8 @@ private struct Draft {
         let minimums = PoolMinimums(outlook, self.view)
         self.add(self.loop.purchasing.reviewLaunches(outlook, minimums, self.view))
         let placed = plan.assignments.map(\.node) + plan.preemptions.flatMap(\.reservations).map(\.node)
-        let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed + plan.reservations.flatMap(\.nodes)))
+        let promised = Set(self.loop.spares.gangByNode.keys).union(plan.reservations.flatMap(\.nodes))
+        let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))
         self.add(try idle.drain(snapshot, self.view))
 
@@ -114,7 +115,7 @@ private struct Draft {
         for case .buy(let purchase, _) in kept { purchases = (purchases ?? PurchasePlan()).adding([purchase]) }
 
         // 5. Move pods off under-used nodes.
-        let reserved = outlook.nodesForInterruptedPods(self.view).union(plan.reservations.flatMap(\.nodes))
+        let reserved = outlook.nodesForInterruptedPods(self.view).union(promised)
         let isBuying = purchases?.purchases.isEmpty == false
         self.add(try self.loop.consolidation.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
 

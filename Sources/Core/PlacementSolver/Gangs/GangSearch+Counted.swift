@@ -16,7 +16,10 @@ extension GangSearch {
         let mostOnNode = capacity.max() ?? 0
         for axis in self.axisOrder(group, state) where axis != .host || mostOnNode >= wanted {
             guard let cells = self.cells(of: group, on: axis, within: required, &state) else { continue }
-            guard let cell = self.bestCell(of: cells, for: wanted, capacity, &state) else { continue }
+            // A domain that also has capacity for the gang's spare nodes comes first.
+            let spare = min(state.groups.groups[group].spareNodes, wanted) * Int(mostOnNode)
+            let withSpares = spare > 0 ? self.bestCell(of: cells, for: wanted + spare, capacity, &state) : nil
+            guard let cell = withSpares ?? self.bestCell(of: cells, for: wanted, capacity, &state) else { continue }
             let start = state.checkpoint
             if leaf.fill(count: wanted, cell: cell, cells, capacity, &state) {
                 state.claimExclusive(group)

@@ -18,6 +18,7 @@ struct GangNode {
     var serves = false
     var hasFixedSize = false
     var isEvictedWhole = false
+    var spareNodes = 0
     var children: [GangNode] = []
     /// Sorted by key.
     var members: [Member] = []

@@ -35,6 +35,7 @@ struct GangTreeBuilder {
         if root.isFinished { return nil }
         root.collapse()
         root.makeRanksUnique()
+        root.spareNodes = Self.largest(BerthKeys.spareNodes, entries.map(\.pod)) ?? 0
         // The workload decides, also if another convention declares the gang.
         let member = entries[0].pod
         let rule = (self.conventions.workloadClaim(of: member)?.identity ?? self.identity).source.rule
@@ -119,10 +120,10 @@ struct GangTreeBuilder {
         pods.lazy.compactMap { $0.metadata.annotations[annotation].flatMap(Int.init(index:)) }.max()
     }
 
-    /// The problem if a pod's `min-member` or `group-size` annotation is not a number. Such a gang must not start with
-    /// a guessed size.
+    /// The problem if a pod's `min-member`, `group-size` or `spare-nodes` annotation is not a number. Such a gang must
+    /// not start with a guessed size.
     private static func problem(ofNumbersOn pods: [Pod]) -> String? {
-        for key in [BerthKeys.minMember, BerthKeys.groupSize] {
+        for key in [BerthKeys.minMember, BerthKeys.groupSize, BerthKeys.spareNodes] {
             let texts = pods.lazy.compactMap { $0.metadata.annotations[key] }
             if let text = texts.first(where: { Int(index: $0) == nil }) {
                 return "\(key): found \"\(text.prefix(80))\", expected a whole number"

@@ -176,6 +176,7 @@ private struct GangResolution {
         group.minPods = node.minPods
         group.serves = node.serves
         group.hasFixedSize = node.hasFixedSize
+        group.spareNodes = node.spareNodes
         group.isEvictedWhole = node.isEvictedWhole
         self.groups.append(group)
         for member in node.members { self.memberships[member.pod.key] = (key, member.rank) }

@@ -21,6 +21,7 @@ enum BerthKeys {
     static let podGroup = "berth.dev/pod-group"
     static let minMember = "berth.dev/min-member"
     static let groupSize = "berth.dev/group-size"
+    static let spareNodes = "berth.dev/spare-nodes"
     static let topologyRequired = "berth.dev/topology-required"
     static let topologyPreferred = "berth.dev/topology-preferred"
 }
