@@ -134,6 +134,35 @@ struct NodeHealthTests {
         #expect(world.loop.step([], atMillis: 120_000).faultStoreCall == nil)
     }
 
+    @Test("a fault while a new node gets its drivers counts only if it outlasts the start", arguments: [false, true])
+    func starting(lasts: Bool) {
+        var node = Self.node("a", .fault)
+        node.creationSeconds = 1_000_000
+        var bare = node
+        (bare.devicePools, bare.unreportedDevices) = ([], .nvidiaGPU)
+        var world = Self.world([bare]) { $0.repairs = true }
+        world.pass(120_000)
+        world.apply(.nodeChanged(node))
+        world.pass(120_000)
+        #expect(world.node("a")?.health.state == .faulty && world.node("a")?.healthFacts.isDueForRepair == false)
+        if !lasts { node.healthFacts.reports = [] }
+        world.apply(.nodeChanged(node))
+        world.pass(360_000)
+        #expect(world.node("a")?.healthFacts.faults.count == (lasts ? 1 : 0))
+    }
+
+    @Test("a new machine that reports a fault does not cause another purchase at once")
+    func faultyPurchase() {
+        var world = CapacityWorld(pods: [Self.pod("p")])
+        world.write()
+        world.launch(.launched([MachineID("m1")]))
+        world.write()
+        world.apply(.nodeChanged(Self.node("m1", .fault)))
+        world.pass(60_000)
+        world.write()
+        #expect(world.written.values.map { $0.machines.map(\.phase) } == [[.expected]])
+    }
+
     // MARK: Gangs
 
     private static let members = [pod("g-0", on: "m1", group: "g"), pod("g-1", on: "m2", group: "g")]
@@ -231,6 +260,24 @@ struct NodeHealthTests {
         world.pass(60_000)
         world.apply(
             isAgentBroken ? others.map { .nodeChanged(Self.node($0, .fault)) } : [.nodeChanged(Self.node("m1"))])
+        for _ in 0..<10 { world.pass(60_000) }
+        #expect(world.evictedPods.isEmpty)
+    }
+
+    @Test("a new leader continues a repair only if the fault is still there", arguments: [true, false])
+    func restoredRepair(isFaulty: Bool) {
+        var node = Self.node("m1", isFaulty ? .fault : nil)
+        node.taints = [Taint(key: Taint.interruptionKey, value: "fault-1000040", effect: .noSchedule)]
+        var world = Self.world([node, Self.node("m2")], pods: Self.members) { $0.repairs = true }
+        world.pass(30_000)
+        #expect(world.evictedPods == (isFaulty ? ["g-0"] : []))
+    }
+
+    @Test("no repair begins if all nodes of a very small cluster report the fault")
+    func allNodesFaulty() {
+        var world = Self.world([Self.node("m1", .fault), Self.node("m2", .fault)], pods: Self.members) {
+            $0.repairs = true
+        }
         for _ in 0..<10 { world.pass(60_000) }
         #expect(world.evictedPods.isEmpty)
     }

@@ -50,8 +50,8 @@ struct SpareTests {
     }
 
     @Test(
-        "only work that the gang can preempt uses a spare",
-        arguments: [(Int32(9), true, ["p to b3"]), (10, true, []), (9, false, [])])
+        "only work that the gang can preempt, or of higher priority, uses a spare",
+        arguments: [(Int32(9), true, ["p to b3"]), (10, true, []), (9, false, []), (11, true, ["p to b3"])])
     func borrowing(priority: Int32, preempts: Bool, actions: [String]) {
         let world = Self.world(pods: Self.members + [Self.pod("p", priority: priority)], preempts: preempts)
         #expect(Self.actions(world) == actions)
@@ -82,6 +82,13 @@ struct SpareTests {
         #expect(Self.spares(world) == ["b3"] && Self.actions(world).isEmpty)
         world.apply(Self.members.map { .podRemoved($0.state.key, uid: $0.uid) })
         #expect(Self.spares(world).isEmpty)
+    }
+
+    @Test("a node that is nominated to a waiting pod does not become a spare")
+    func promised() {
+        var nominee = Self.pod("p")
+        nominee.state.nominatedNode = NodeName("b3")
+        #expect(Self.actions(Self.world(pods: Self.members + [nominee])) == ["p to b3"])
     }
 
     @Test("a gang starts in a domain that also has room for its spare")

@@ -120,8 +120,10 @@ package struct PlanRun: Sendable {
         self.progress("importing \(objects.count) objects")
         let claims = objects.compactMap(LaunchClaimObject.claim)
         var others = claims.isEmpty ? objects : objects.filter { LaunchClaimObject.claim($0) == nil }
-        let faults = objects.first(where: FaultMemoryObject.isMemory).map { FaultMemoryObject.memory($0.value) }
-        if faults != nil { others.removeAll(where: FaultMemoryObject.isMemory) }
+        // Among several memories, the controller's cannot be told from others.
+        let memories = objects.filter(FaultMemoryObject.isMemory)
+        let faults = memories.count == 1 ? FaultMemoryObject.memory(memories[0].value) : nil
+        if !memories.isEmpty { others.removeAll(where: FaultMemoryObject.isMemory) }
         let found = settings.findsPools ? FoundPool.all(in: objects, settings) : []
         let omissions = settings.findsPools ? FoundPool.omissions(in: objects, settings) : []
         var settings = settings

@@ -30,7 +30,8 @@ extension ControlLoop {
                 }
             }
             if let notice = self.interrupted.notices[name] {
-                let wanted = Taint.interruption(atSeconds: self.configuration.wallTime(at: notice.takenMillis).seconds)
+                let seconds = self.configuration.wallTime(at: notice.takenMillis).seconds
+                let wanted = notice.isForRepair ? Taint.repair(atSeconds: seconds) : .interruption(atSeconds: seconds)
                 if !node.taints.contains(wanted) { self.askTaint(name, wanted, isPresent: true, now) }
             } else if let announcement = self.interrupted.announced.byNode[name] {
                 let wanted = announcement.taint(self.configuration)

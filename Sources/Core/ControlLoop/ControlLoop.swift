@@ -25,6 +25,8 @@ public struct ControlLoop: Sendable {
     var templates = PoolTemplates()
     var health: HealthTracker
     var spares = Spares()
+    /// The nodes that the last analysis reserved for waiting work.
+    var reservedNodes: Set<NodeName> = []
     var impairedGangs = ImpairedGangs()
     var outbox: Outbox
     var decisions: PodDecisions

@@ -55,7 +55,10 @@ struct HealthUpdates {
             guard let pod = Self.pod(key, cache), pod.value["spec"]?["nodeName"] != nil else { return }
             wanted[key] = Condition(pod: key, uid: pod.uid, state: state, message: message)
         }
-        for key in flagged.union(self.conditions.filter { $0.value.state != nil }.keys) {
+        let impaired = flagged.union(self.conditions.filter { $0.value.state != nil }.keys)
+        let incomplete = impaired.isEmpty ? [] : Self.membersBelowMinimum(report.snapshot)
+        // A new process does not know the node of a member that is gone. The earlier condition still names it.
+        for key in impaired.subtracting(incomplete) {
             want(key, nil, "no broken node affects the gang")
         }
         for gang in report.impairedGangs {
@@ -101,6 +104,13 @@ struct HealthUpdates {
                     owner?["apiVersion"]?.string, owner?["kind"]?.string, owner?["name"]?.string, owner?["uid"]?.string),
             ].compactMap(\.self)
         }
+    }
+
+    /// The bound pods whose group has fewer bound pods than its minimum.
+    private static func membersBelowMinimum(_ snapshot: ClusterSnapshot) -> [PodKey] {
+        let members = Dictionary(grouping: snapshot.pods.filter { $0.node != nil && $0.group != nil }, by: \.group)
+        return members.filter { key, pods in pods.count < key.flatMap(snapshot.group)?.minMember ?? 0 }
+            .values.joined().map(\.key)
     }
 
     private static func pod(_ key: PodKey, _ cache: ClusterCache) -> ManifestObject? {

@@ -31,7 +31,7 @@ package struct AnalysisRequest: Sendable {
     /// - Complexity: At least one plan of the whole cluster.
     package func run() -> Analysis {
         var loop = self.loop
-        loop.spares = loop.spares.revised(loop.view)
+        loop.reviseSpares()
         let changes = loop.updateSnapshot(self.time)
         let snapshot = loop.kept.snapshot
         var configuration = loop.plannerConfiguration
@@ -82,6 +82,7 @@ extension ControlLoop {
         self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
         if exchange(&self.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
+        self.reservedNodes = Set(analysis.outcome.plan.reservations.flatMap(\.nodes))
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }
 }

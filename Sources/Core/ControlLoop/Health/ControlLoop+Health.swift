@@ -24,6 +24,12 @@ extension ControlLoop {
         return isNews
     }
 
+    mutating func reviseSpares() {
+        let nominated = self.cluster.nominees.compactMap { self.pods[$0]?.state.nominatedNode }
+        let promised = self.reservedNodes.union(nominated).union(self.preemptions.nominations.values)
+        self.spares = self.spares.revised(besides: promised, self.view)
+    }
+
     /// A full list with the health of its nodes completed.
     mutating func judging(_ cluster: ObservedCluster, _ now: Instant) -> ObservedCluster {
         var cluster = cluster

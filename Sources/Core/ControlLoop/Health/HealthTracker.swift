@@ -11,6 +11,8 @@ struct HealthTracker: Sendable {
     /// Nodes that are down or have a report.
     private(set) var unhealthyNodes: Set<NodeName> = []
 
+    /// New nodes whose drivers are still being installed. Agents report faults during that time.
+    private var startingNodes: Set<NodeName> = []
     private var acceleratorNodes: Set<NodeName> = []
     /// The accelerator nodes that have each signal of a failure.
     private var nodesBySignal: [String: Set<NodeName>] = [:]
@@ -49,15 +51,16 @@ struct HealthTracker: Sendable {
     mutating func judge(_ node: NodeState, known: NodeState?, isFirstList: Bool = false, _ now: Instant) -> NodeState {
         var node = node
         if let known, known.providerID != node.providerID { self.remove(known, now) }
-        self.count(node)
+        self.reviews[node.name] = nil
+        let isStarting = self.noteStart(of: node, now)
+        self.count(node, isStarting: isStarting)
         node.healthFacts = HealthFacts(
             reports: node.healthFacts.reports.map { report in
                 var report = report
                 report.isDoubted = report.kind.isFailure && self.doubted.contains(report.signal)
                 return report
             })
-        self.reviews[node.name] = nil
-        guard self.acceleratorNodes.contains(node.name) else { return node }
+        guard self.acceleratorNodes.contains(node.name), !isStarting else { return node }
         if self.policy.remembersFaults { self.remember(&node, isFirstList: isFirstList, now) }
         if self.policy.repairs { node.healthFacts.isDueForRepair = self.decideRepair(of: node, now) }
         return node
@@ -65,6 +68,7 @@ struct HealthTracker: Sendable {
 
     mutating func remove(_ node: NodeState, _ now: Instant) {
         self.unhealthyNodes.remove(node.name)
+        self.startingNodes.remove(node.name)
         self.acceleratorNodes.remove(node.name)
         self.note([], of: node.name)
         (self.faultySince[node.name], self.reviews[node.name]) = (nil, nil)
@@ -97,7 +101,23 @@ struct HealthTracker: Sendable {
         return [self.reviews.isEmpty ? nil : self.firstReview, call].compactMap(\.self).min()
     }
 
-    private mutating func count(_ node: NodeState) {
+    /// A new node without devices is starting until it has devices and no fault, or until it should have joined.
+    private mutating func noteStart(of node: NodeState, _ now: Instant) -> Bool {
+        let created = self.configuration.instant(at: WallTime(seconds: node.creationSeconds))
+        let end = created + self.configuration.joinMillis
+        let hasDevices = !node.devicePools.isEmpty || node.claimableDevices != nil
+        let hasFault = node.healthFacts.reports.contains(where: \.kind.isFailure)
+        guard node.creationSeconds > 0, now < end, !hasDevices || hasFault && self.startingNodes.contains(node.name)
+        else {
+            self.startingNodes.remove(node.name)
+            return false
+        }
+        self.startingNodes.insert(node.name)
+        if hasFault { self.review(node.name, at: end) }
+        return true
+    }
+
+    private mutating func count(_ node: NodeState, isStarting: Bool) {
         if node.isDown || !node.healthFacts.reports.isEmpty {
             self.unhealthyNodes.insert(node.name)
         } else {
@@ -105,7 +125,8 @@ struct HealthTracker: Sendable {
         }
         // A node stays an accelerator node while its driver publishes nothing.
         if node.hasAccelerators { self.acceleratorNodes.insert(node.name) }
-        self.note(self.acceleratorNodes.contains(node.name) ? Self.failureSignals(of: node) : [], of: node.name)
+        let counts = self.acceleratorNodes.contains(node.name) && !isStarting
+        self.note(counts ? Self.failureSignals(of: node) : [], of: node.name)
     }
 
     private mutating func note(_ signals: [String], of name: NodeName) {
@@ -181,11 +202,13 @@ struct HealthTracker: Sendable {
     // MARK: Repair
 
     private mutating func decideRepair(of node: NodeState, _ now: Instant) -> Bool {
-        guard node.closingReport?.kind.isFailure == true, !node.refusesDisruption else {
+        guard let report = node.closingReport, report.kind.isFailure, !node.refusesDisruption else {
             self.faultySince[node.name] = nil
             self.dueForRepair.remove(node.name)
             return false
         }
+        // An earlier leader may have begun the repair.
+        if node.taints.contains(where: \.isOfRepair) { self.dueForRepair.insert(node.name) }
         if self.dueForRepair.contains(node.name) { return true }
         let since = self.faultySince[node.name] ?? now
         self.faultySince[node.name] = since
@@ -193,6 +216,10 @@ struct HealthTracker: Sendable {
         var start = since + Self.repairDelayMillis
         if self.repairStarts.count >= self.limit, let oldest = self.repairStarts.first {
             start = max(start, oldest + Self.hourMillis)
+        }
+        // A very small cluster never reaches the limit, but a fault on all of its nodes is just as doubtful.
+        if self.acceleratorNodes.count > 1, self.nodesBySignal[report.signal]?.count == self.acceleratorNodes.count {
+            start = max(start, now + Self.repairDelayMillis)
         }
         guard start <= now else {
             self.review(node.name, at: start)

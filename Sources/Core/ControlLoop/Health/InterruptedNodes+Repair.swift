@@ -12,7 +12,7 @@ extension InterruptedNodes {
     /// devices are. Evicting later pods could go on for ever, and would hit the tools that test and repair the node.
     func mustLeave(_ pod: ObservedPod, _ view: ClusterView) -> Bool {
         guard let node = pod.state.node.flatMap({ view.nodes[$0] }), let notice = self.notices[node.name],
-            notice.mayBeForFault, node.closingReport != nil, !view.replacesFaultyMachine(of: node)
+            notice.isForRepair, !view.replacesFaultyMachine(of: node)
         else { return true }
         var state = pod.state
         if pod.isPinnedByUs { state.dropPin() }
@@ -22,8 +22,19 @@ extension InterruptedNodes {
 }
 
 extension InterruptedNodes.Notice {
-    /// False if the cloud is known to take the machine. A notice that was restored from Berth's taint has no source.
-    var mayBeForFault: Bool { self.sources.isSubset(of: [NodeSignal.faultSource, Taint.interruptionKey]) }
+    /// Whether a fault is the only reason for the notice.
+    var isForRepair: Bool { self.sources == [NodeSignal.faultSource] }
+}
+
+extension Taint {
+    static let repairPrefix = "fault-"
+
+    /// The interruption taint of a node that is due for repair. Its value lets the next leader know the reason.
+    static func repair(atSeconds seconds: Int64) -> Taint {
+        Taint(key: Self.interruptionKey, value: "\(Self.repairPrefix)\(seconds)", effect: .noSchedule)
+    }
+
+    var isOfRepair: Bool { self.key == Self.interruptionKey && self.value.hasPrefix(Self.repairPrefix) }
 }
 
 extension ClusterView {

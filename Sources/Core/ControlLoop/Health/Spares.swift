@@ -5,19 +5,19 @@ import SchedulingModel
 /// The nodes that are kept as spares for running gangs.
 ///
 /// In the snapshot, a spare has `Taint.spare`. The gang's members tolerate it, and so do the pods that they can preempt.
-/// So a successor finds its node free, or frees it by an ordinary preemption. The choice follows from the cluster, so
-/// nothing has to be stored.
+/// So a successor finds its node free, or frees it by an ordinary preemption. Pods of higher priority tolerate it too.
+/// The choice follows from the cluster, so nothing has to be stored.
 struct Spares: Hashable, Sendable {
     private struct Claim: Hashable {
         var gang: PodGroupKey
         /// The top-level group and all groups below it.
         var groups: Set<PodGroupKey>
-        /// Pods of a lower priority may use the spares. Nil if the gang cannot preempt.
-        var preemptsBelow: Int32?
+        var priority: Int32
+        var mayPreempt: Bool
 
         func admits(_ pod: PodState) -> Bool {
             !pod.usesDevices || pod.isDaemonOrStaticPod || pod.group.map(self.groups.contains) ?? false
-                || !pod.isProtected && self.preemptsBelow.map { pod.priority < $0 } ?? false
+                || pod.priority > self.priority || pod.priority < self.priority && self.mayPreempt && !pod.isProtected
         }
     }
 
@@ -47,8 +47,9 @@ struct Spares: Hashable, Sendable {
 
     /// The spares for the cluster as it is now. Gangs of higher priority choose first.
     ///
+    /// - Parameter promised: Nodes that are reserved for waiting work. They do not become spares.
     /// - Complexity: O(groups), plus O(nodes) for each running gang that asks for spares.
-    func revised(_ view: ClusterView) -> Spares {
+    func revised(besides promised: Set<NodeName>, _ view: ClusterView) -> Spares {
         guard view.groups.values.contains(where: { $0.spareNodes > 0 }) else { return Spares() }
         let hierarchy = GroupHierarchy(view.groups.values)
         let groupsByGang = Dictionary(grouping: view.groups.keys, by: hierarchy.gang(of:))
@@ -63,7 +64,8 @@ struct Spares: Hashable, Sendable {
             let key = request.gang.key
             let nodes = view.nodes.values.filter { node in
                 !unavailable.contains(node.name) && request.isInDomain(node) && node.faultRisk != .unhealthy
-                    && self.gangByNode[node.name].map { $0 == key || !asking.contains($0) } ?? true
+                    && self.gangByNode[node.name].map { $0 == key || !asking.contains($0) } ?? !promised.contains(
+                        node.name)
             }
             let chosen = self.best(of: request.suitable(nodes, view), for: request, view)
             guard !chosen.isEmpty else { continue }
@@ -80,7 +82,9 @@ struct Spares: Hashable, Sendable {
     private func best(of nodes: [NodeState], for request: Request, _ view: ClusterView) -> [NodeName] {
         let ranks = nodes.map { node in
             let pods = view.pods(on: node.name).map(\.state)
-            let kept = pods.filter { !request.claim.admits($0) }.reduce(0) { $0 + $1.deviceCount }
+            let kept = pods.filter { !request.claim.admits($0) || $0.priority > request.claim.priority }.reduce(0) {
+                $0 + $1.deviceCount
+            }
             return (
                 min(kept, 1), self.gangByNode[node.name] == request.gang.key ? 0 : 1, kept, node.faultRisk,
                 pods.reduce(0) { $0 + $1.deviceCount }, node.name
@@ -110,7 +114,7 @@ struct Spares: Hashable, Sendable {
             else { return nil }
             let mayPreempt = view.configuration.planner.preempts && example.mayPreempt
             self.gang = gang
-            self.claim = Claim(gang: gang.key, groups: groups, preemptsBelow: mayPreempt ? example.priority : nil)
+            self.claim = Claim(gang: gang.key, groups: groups, priority: example.priority, mayPreempt: mayPreempt)
             self.example = example
             self.nodes = nodes
             self.domains = gang.topology.compactMap { constraint in

@@ -76,7 +76,8 @@ extension Taint {
     var interruption: (atSeconds: Int64, comesBack: Bool)? {
         guard self.key == Self.interruptionKey else { return nil }
         let comesBack = self.value.hasPrefix(Self.pausePrefix)
-        let text = comesBack ? self.value.dropFirst(Self.pausePrefix.count) : self.value[...]
+        let text = self.value.dropFirst(
+            comesBack ? Self.pausePrefix.count : self.isOfRepair ? Self.repairPrefix.count : 0)
         return Int64(text).map { ($0, comesBack) }
     }
 }

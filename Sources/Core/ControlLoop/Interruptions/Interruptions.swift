@@ -309,7 +309,8 @@ struct Interruptions: Sendable {
             // A `PreferNoSchedule` taint means that the earlier leader had not started to act on the notice.
             self.announce(.init(atMillis: time, comesBack: comesBack, source: Self.cloud), of: node.name, view)
         } else {
-            self.beginTaking(node.name, atMillis: time, from: taint.key, view)
+            self.beginTaking(
+                node.name, atMillis: time, from: taint.isOfRepair ? NodeSignal.faultSource : taint.key, view)
         }
     }
 
@@ -345,10 +346,9 @@ struct Interruptions: Sendable {
             return
         }
         if self.nodes.notices[name] == nil, let claim = view.nodes[name].flatMap(view.claim) {
-            if source != Taint.interruptionKey, source != NodeSignal.faultSource {
-                self.commands.append(.countInterruption(claim))
-            }
-            if time - view.now > Self.longestSpotNoticeMillis, let machine = view.nodes[name]?.machine {
+            let isFault = source == NodeSignal.faultSource
+            if source != Taint.interruptionKey, !isFault { self.commands.append(.countInterruption(claim)) }
+            if isFault || time - view.now > Self.longestSpotNoticeMillis, let machine = view.nodes[name]?.machine {
                 self.commands.append(.noteRetiring(machine, token: claim.token))
             } else {
                 self.commands.append(.backOff(claim))
@@ -439,7 +439,7 @@ struct Interruptions: Sendable {
             node.taints.contains(where: { $0.key == Taint.interruptionKey && $0.isHard }), let machine = node.machine,
             let token = view.launches.token(of: machine), !view.isInUse(name)
         else { return }
-        guard !notice.mayBeForFault || view.replacesFaultyMachine(of: node) else { return }
+        guard !notice.isForRepair || view.replacesFaultyMachine(of: node) else { return }
         self.commands.append(.delete(machine, token: token))
     }
 

@@ -102,7 +102,7 @@ struct FutureCluster {
     /// - Terminating pods are gone, unless they are overdue or take longer to terminate than a new machine takes to
     ///   boot.
     /// - If a gang moves off an interrupted node, all its members are pending again, even newly placed ones.
-    /// - Displaced pods are left out if no controller recreates them.
+    /// - Displaced pods are left out if no controller recreates them, and so are pods that stay during a repair.
     private static func later(
         _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, staying: Set<PodKey>, moving: Set<PodGroupKey>,
         _ view: ClusterView
@@ -121,6 +121,7 @@ struct FutureCluster {
                 && (hierarchy.gang(of: state).map(moving.contains) ?? false)
             guard isMoving || lost.contains(state.key) else { return state }
             guard view.pods[state.key]?.isRecreated != false else { return nil }
+            if !isMoving, let pod = view.pods[state.key], !view.interrupted.mustLeave(pod, view) { return nil }
             var pod = state
             pod.startAgain()
             return pod

@@ -13,9 +13,9 @@ extension PoolTemplates {
         return !node.taints.contains { $0.isOfStart(besides: template) }
     }
 
-    /// Whether the node is ready and has all devices of its type.
+    /// Whether the node is ready, reports no fault, and has all devices of its type.
     func hasDevices(_ node: NodeState, _ key: OfferingKey, in pool: String) -> Bool {
-        if node.isDown { return false }
+        if node.isDown || node.closingReport != nil { return false }
         // Drivers publish devices some minutes after the node has joined.
         if let expected = self.offering(key, in: pool)?.template.claimableDevices, !node.publishes(expected) {
             return false
@@ -54,11 +54,11 @@ extension PoolTemplates {
         return shortfall
     }
 
-    /// Whether a ready node still lacks expected labels, or has all its devices but also a start-up taint. Some node
-    /// agents add their labels or taints only after the node has been usable for a moment.
+    /// Whether a ready node reports a fault, still lacks expected labels, or has all its devices but also a
+    /// start-up taint. Some node agents add these only after the node has been usable for a moment.
     func isIncomplete(_ node: NodeState, _ offering: NodeOffering) -> Bool {
         if node.isDown { return false }
-        return offering.template.labels.contains { node.labels[$0.key] == nil }
+        return node.closingReport != nil || offering.template.labels.contains { node.labels[$0.key] == nil }
             || self.hasDevices(node, offering.key, in: offering.pool)
                 && !self.isUsable(node, offering.key, in: offering.pool)
     }
