@@ -17,7 +17,7 @@ struct RollingUpdateTests {
         """
     }
 
-    /// The number of running and of pending pods after the manifest is applied. There are two running pods with 2 GPUs
+    /// The number of running and of pending pods after the manifest is rolled out. There are two running pods with 2 GPUs
     /// each.
     private func counts(_ kind: String, _ spec: String) -> [Int] {
         let names = kind == "Deployment" ? ["w-h1-a", "w-h1-b"] : ["w-0", "w-1"]
@@ -55,7 +55,7 @@ struct RollingUpdateTests {
             ("as it was", "replicas: 2, \(template(gpus: 2))", [2, 0]),
             ("more replicas", "replicas: 3, \(template(gpus: 2))", [2, 1]),
             ("fewer replicas", "replicas: 1, \(template(gpus: 2))", [1, 0]),
-            ("another image, and none may be missing", "replicas: 2, \(template(gpus: 2, image: "b"))", [1, 2]),
+            ("another image, and none may be missing", "replicas: 2, \(template(gpus: 2, image: "b"))", [0, 2]),
             (
                 "more GPUs, and one may be missing",
                 "replicas: 2, strategy: {rollingUpdate: {maxUnavailable: 1}}, \(template(gpus: 4))", [0, 2]

@@ -68,9 +68,9 @@ struct WorkloadKindsTests {
     }
 
     @Test(
-        "an MPI launcher is created at the start, unless it waits for its workers",
-        arguments: [("AtStartup", ["ml/m-launcher", "ml/m-worker-0"]), ("WaitForWorkersReady", ["ml/m-worker-0"])])
-    func launcher(policy: String, pods: [String]) {
+        "an MPI launcher is planned, also if it waits for its workers",
+        arguments: ["AtStartup", "WaitForWorkersReady"])
+    func launcher(policy: String) {
         let world = GangWorld(
             """
             apiVersion: kubeflow.org/v2beta1
@@ -80,7 +80,7 @@ struct WorkloadKindsTests {
               launcherCreationPolicy: \(policy)
               mpiReplicaSpecs: {Launcher: {replicas: 1, template: {spec: {}}}, Worker: {replicas: 1, template: {spec: {}}}}
             """)
-        #expect(world.podNames == pods)
+        #expect(world.podNames == ["ml/m-launcher", "ml/m-worker-0"])
     }
 
     @Test("a running training job gets its missing replicas, with their ranks")

@@ -132,6 +132,13 @@ package struct PlanRun: Sendable {
             others.removeAll(where: FoundPool.isSource)
         }
         var cluster = ClusterImporter(configuration: settings).importCluster(others, listed: listed)
+        let steps = RolloutSteps(cluster.snapshot, cluster.rollouts, canAddNodes: !settings.pools.isEmpty)
+        cluster.snapshot = steps.snapshot
+        for stall in steps.stalls {
+            cluster.noteStall(
+                of: stall.rollout, updatedCount: stall.updatedCount, oldPods: stall.oldPods,
+                uncreatedPodCount: stall.uncreatedPodCount)
+        }
         cluster.doubts = doubts + cluster.doubts + [self.doubtOfNamespace(cluster, objects)].compactMap(\.self)
         findings += cluster.findings
         if self.request.isStrict, !findings.isEmpty { return Self.refused(findings) }

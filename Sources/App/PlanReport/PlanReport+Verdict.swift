@@ -21,6 +21,9 @@ extension PlanReport {
         if self.kueueVictimCount > 0 {
             sentence += " Kueue preempts \(AmountText.count(self.kueueVictimCount, "workload"))."
         }
+        if self.plan.pending.contains(where: { if case .changeRollout? = $0.fix { true } else { false } }) {
+            sentence += " A rollout blocks itself."
+        }
         if held > 0 { sentence += " \(kueue)." }
         if isIncomplete {
             sentence = "Incomplete plan, see the warnings. " + sentence
@@ -50,7 +53,7 @@ extension PlanReport {
                 afterEvictions += 1
             } else if self.startingNodes[pending.pod] != nil || self.newNodes[pending.pod] != nil {
                 soon += 1
-            } else if case .waitForRollout? = pending.fix {
+            } else if pending.waitsForRollout {
                 soon += 1
             } else {
                 staying += 1

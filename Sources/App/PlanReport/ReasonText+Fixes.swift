@@ -48,7 +48,7 @@ extension ReasonText {
         switch fix {
         case .waitForTermination(let pods, let nodes):
             return "wait for \(Self.list(pods)) to terminate on \(Self.list(nodes)); then it fits"
-        case .waitForRollout: return "wait: the rollout stops more old pods as new ones become ready; then it fits"
+        case .waitForRollout: return "wait for the rollout to stop more old pods as new ones become ready; then it fits"
         case .changeRollout(_, let field?, let count):
             return "set \(field) to \(count), so that old pods stop before the new ones are ready"
         case .changeRollout(let workload, nil, _):

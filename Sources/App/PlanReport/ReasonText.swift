@@ -84,7 +84,7 @@ struct ReasonText: Sendable {
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
     private static func rolloutCause(_ pending: PendingPod) -> String {
-        switch pending.fix {
+        switch pending.reason == .siblingsUnplaced ? nil : pending.fix {
         case .waitForRollout(let workload)?: "the rollout of \(workload) is in progress: "
         case .changeRollout(let workload, _, _)?: "the rollout of \(workload) blocks itself: "
         default: ""
@@ -94,7 +94,8 @@ struct ReasonText: Sendable {
     /// A suffix for the pod's reason that says how many members of its gang fit. Empty unless the gang is short of
     /// members because one pod fits on no node.
     private func gangShortage(_ pending: PendingPod) -> String {
-        guard pending.group != nil, pending.reason.concernsOnePod, let best = pending.evidence.domains.first,
+        guard pending.group != nil, pending.reason.concernsOnePod, Self.rolloutCause(pending).isEmpty,
+            let best = pending.evidence.domains.first,
             best.fittingMembers < best.neededMembers
         else { return "" }
         let level = self.levelName(of: best.domain)

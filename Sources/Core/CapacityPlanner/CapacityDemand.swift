@@ -41,7 +41,9 @@ struct CapacityDemand {
             if let index = snapshot.podIndex(of: pod.pod) { self.isPending[index] = true }
             if let group = pod.group {
                 byGang[group, default: []].append(pod)
-            } else if Self.isForLackOfNodes(pod.reason), let index = snapshot.podIndex(of: pod.pod) {
+            } else if Self.isForLackOfNodes(pod.reason), !pod.waitsForRollout,
+                let index = snapshot.podIndex(of: pod.pod)
+            {
                 self.singles.append(index)
             } else {
                 self.notForLackOfNodes.insert(pod.pod)

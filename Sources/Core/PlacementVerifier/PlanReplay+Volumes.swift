@@ -60,24 +60,35 @@ extension PlanReplay {
             if case .takesOne(_, let storageClass) = use { storageClass } else { nil }
         }
         if classes.isEmpty { return [] }
-        var deal = VolumeDeal()
-        for other in self.snapshot.pods.indices {
-            guard let place = self.nodeOfPod[other] else { continue }
-            for choices in self.choices(of: other, on: place) { _ = deal.serve(choices) }
+        let placed = self.snapshot.pods.indices.flatMap { other in
+            self.nodeOfPod[other].map { self.choices(of: other, on: $0) } ?? []
         }
-        return zip(classes, self.choices(of: pod, on: node)).compactMap { storageClass, choices in
-            deal.serve(choices) ? nil : .noFreeVolume(storageClass: storageClass)
+        let own = self.choices(of: pod, on: node)
+        // A claim that several pods use needs one volume that all of them reach.
+        var common: [String: [String]] = [:]
+        for case (let claim?, let volumes) in placed + own {
+            common[claim] = common[claim]?.filter(volumes.contains) ?? volumes
+        }
+        var deal = VolumeDeal()
+        var served = Set(own.compactMap(\.sharedClaim))
+        for (claim, volumes) in placed where claim.map({ served.insert($0).inserted }) ?? true {
+            _ = deal.serve(claim.flatMap { common[$0] } ?? volumes)
+        }
+        return zip(classes, own).compactMap { storageClass, choice in
+            deal.serve(choice.sharedClaim.flatMap { common[$0] } ?? choice.volumes)
+                ? nil : .noFreeVolume(storageClass: storageClass)
         }
     }
 
     /// For each claim that takes a free volume, the volumes that the node can reach.
-    private func choices(of pod: Int, on node: Int) -> [[String]] {
+    private func choices(of pod: Int, on node: Int) -> [(sharedClaim: String?, volumes: [String])] {
         let state = self.snapshot.nodes[node]
         return self.volumeUses(of: pod).compactMap { use in
             guard case .takesOne(let volumes, _) = use else { return nil }
-            return volumes.filter { volume in
+            let reached = volumes.filter { volume in
                 !volume.nodes.contains { !$0.matches(name: state.name, labels: state.labels) }
-            }.map(\.name)
+            }
+            return (use.sharedClaim, reached.map(\.name))
         }
     }
 }

@@ -36,6 +36,8 @@ struct DemandUnit {
         var memoryBytes: Int64 = 0
         /// The age of the oldest pod.
         var ageSeconds = Int64.min
+        /// The position of a pod without a gang in the order in which its controller creates pods.
+        var ordinal = 0
         /// The lowest pod index, which sorts like the name because pods are sorted by key.
         var pod = Int.max
 
@@ -48,6 +50,7 @@ struct DemandUnit {
             self.cpuMillis = max(self.cpuMillis, size.cpuMillis)
             self.memoryBytes = max(self.memoryBytes, size.memoryBytes)
             self.ageSeconds = max(self.ageSeconds, now.subtractingSaturated(pods[pod].creationSeconds))
+            if pods[pod].group == nil { self.ordinal = pods[pod].rank ?? 0 }
             self.pod = min(self.pod, pod)
         }
 
@@ -61,7 +64,7 @@ struct DemandUnit {
             if self.cpuMillis != other.cpuMillis { return self.cpuMillis > other.cpuMillis }
             if self.memoryBytes != other.memoryBytes { return self.memoryBytes > other.memoryBytes }
             if self.ageSeconds != other.ageSeconds { return self.ageSeconds > other.ageSeconds }
-            return self.pod < other.pod
+            return (self.ordinal, self.pod) < (other.ordinal, other.pod)
         }
     }
 

@@ -183,6 +183,7 @@ struct PlanningCycle {
         plan.assignments = self.assignments(&ranks)
         plan.groups = self.groupPlacements(&ranks)
         self.explainer.markClaimFixes(after: self.state)
+        self.explainRollouts()
         plan.pending = self.explainer.pendingPods()
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count

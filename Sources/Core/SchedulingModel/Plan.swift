@@ -155,6 +155,11 @@ public struct PendingPod: Hashable, Sendable {
     /// If `fix` relaxes a constraint, the nodes on which the pod then fits; at most `Plan.listedNodeLimit`.
     public var fixNodes: [NodeName] = []
 
+    /// Whether the pod gets its capacity when its own workload's rollout goes on.
+    package var waitsForRollout: Bool {
+        if case .waitForRollout? = self.fix { true } else { false }
+    }
+
     public init(
         pod: PodKey, group: PodGroupKey? = nil, reason: ReasonCode, evidence: Evidence = Evidence(), fix: Fix? = nil,
         fixTakesPlannedRoom: Bool = false

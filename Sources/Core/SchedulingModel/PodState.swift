@@ -121,7 +121,8 @@ public struct PodState: Hashable, Sendable {
         get { self.storage.fields.group }
         set { self.ownStorage().fields.group = newValue }
     }
-    /// The pod's position in the group's ring.
+    /// The pod's position in the group's ring. For a pod without a group, its position in the order in which its
+    /// controller will create pods, if that order is fixed.
     public var rank: Int? {
         get { self.storage.fields.rank }
         set { self.ownStorage().fields.rank = newValue }

@@ -11,6 +11,11 @@ public enum VolumeUse: Hashable, Sendable {
     /// A claim that will bind to the first of these volumes that the node can reach and that no other claim uses.
     case takesOne(of: [FreeVolume], storageClass: String)
 
+    /// The claim that takes a free volume for several pods; nil for all other uses.
+    package var sharedClaim: String? {
+        if case .takesOne(let volumes, _) = self { volumes.first?.sharedClaim } else { nil }
+    }
+
     /// Whether the use on one node affects pods on other nodes.
     public var isDecidedClusterWide: Bool {
         switch self {
@@ -25,6 +30,8 @@ public struct FreeVolume: Hashable, Sendable {
     public var name: String
     /// The node must match all of these.
     public var nodes: [NodeSelector]
+    /// `namespace/name` of the claim that wants the volume, if several pods use that claim. They all get one volume.
+    package var sharedClaim: String?
 
     public init(name: String, nodes: [NodeSelector]) {
         self.name = name

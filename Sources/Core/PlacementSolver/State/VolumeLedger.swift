@@ -16,6 +16,10 @@ struct VolumeLedger: Sendable, Equatable {
     /// The number of pods for each `ReadWriteOncePod` claim in use. Existing pods may violate the limit of one.
     private var podsByClaim: [String: Int] = [:]
     private var takenVolumes: Set<String> = []
+    /// The volume that each shared claim has taken.
+    private var volumeBySharedClaim: [String: String] = [:]
+    /// The number of pods that use each of these volumes.
+    private var podsBySharedVolume: [String: Int] = [:]
 
     // MARK: Looking
 
@@ -78,9 +82,10 @@ struct VolumeLedger: Sendable, Equatable {
                 chosen.append(nil)
                 continue
             }
+            let own = volumes.first?.sharedClaim.flatMap { self.volumeBySharedClaim[$0] }
             let volume = volumes.first { volume in
-                !self.takenVolumes.contains(volume.name) && !chosen.contains(volume.name)
-                    && volume.isReachable(from: node)
+                let isFree = !self.takenVolumes.contains(volume.name) && !chosen.contains(volume.name)
+                return (own.map { $0 == volume.name } ?? isFree) && volume.isReachable(from: node)
             }
             guard let volume else { return (chosen, .noFreeVolume(storageClass: storageClass)) }
             chosen.append(volume.name)
@@ -96,6 +101,10 @@ struct VolumeLedger: Sendable, Equatable {
             let volume = taken.indices.contains(position) ? taken[position] : nil
             self.countsByNode[node, default: [:]][Mount(use: use, taken: volume), default: 0] += 1
             if let volume { self.takenVolumes.insert(volume) }
+            if let volume, let claim = use.sharedClaim {
+                self.volumeBySharedClaim[claim] = volume
+                self.podsBySharedVolume[volume, default: 0] += 1
+            }
             if case .onePod(let claim) = use { self.podsByClaim[claim, default: 0] += 1 }
         }
     }
@@ -120,7 +129,12 @@ struct VolumeLedger: Sendable, Equatable {
         guard let count = self.countsByNode[node]?[mount] else { return }
         self.countsByNode[node]?[mount] = count > 1 ? count - 1 : nil
         if self.countsByNode[node]?.isEmpty ?? false { self.countsByNode[node] = nil }
-        if let volume = mount.taken { self.takenVolumes.remove(volume) }
+        if let volume = mount.taken {
+            let others = self.podsBySharedVolume[volume, default: 1] - 1
+            self.podsBySharedVolume[volume] = others > 0 ? others : nil
+            if others == 0 { self.takenVolumes.remove(volume) }
+            if others == 0, let claim = mount.use.sharedClaim { self.volumeBySharedClaim[claim] = nil }
+        }
         if case .onePod(let claim) = mount.use {
             let pods = self.podsByClaim[claim] ?? 0
             self.podsByClaim[claim] = pods > 1 ? pods - 1 : nil

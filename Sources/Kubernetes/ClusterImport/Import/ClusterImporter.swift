@@ -23,7 +23,7 @@ public struct ClusterImporter: Sendable {
         let inventory = ObjectInventory(input)
         let importer = IncrementalImporter(configuration: self.configuration, besides: offers)
         if let listed { importer.setListed(listed) }
-        let update = RollingUpdate(inventory.objects, changed: inventory.declaredWorkloads)
+        let update = AppliedChanges(inventory.objects, declared: inventory.declaredWorkloads)
         var (objects, standInDoubts) = (update.objects, [InputDoubt]())
         for integration in Integration.all { standInDoubts += integration.removeStandIns(&objects) }
         var jobs = QueuedJobs(inventory)
@@ -33,6 +33,14 @@ public struct ClusterImporter: Sendable {
         var cluster = importer.cluster
         cluster.queued = queued
         cluster.snapshot = NamedNodeReview.reviewed(cluster.snapshot, inventory.objects)
+        if !update.rollouts.isEmpty {
+            let before = IncrementalImporter(configuration: self.configuration, besides: offers)
+            before.load(
+                inventory.objects.map { object in
+                    ObjectKey(object).flatMap { inventory.declaredWorkloads[$0] ?? nil } ?? object
+                })
+            cluster.rollouts = update.declaredRollouts(importer, cluster.snapshot, before: before.cluster.snapshot)
+        }
         var further = inventory.findings + inventory.lost + (jobs.kueue?.findings ?? [])
         var nameless: [Finding] = []
         for object in inventory.nameless {
@@ -51,12 +59,15 @@ public struct ClusterImporter: Sendable {
         cluster.ignoredKinds = inventory.ignoredKinds
         cluster.doubts =
             update.doubts + standInDoubts
-            + self.doubts(inventory, importer, jobs, lost: nameless + importer.lostObjects(cluster.findings))
+            + self.doubts(
+                inventory, importer, jobs, running: update.running,
+                lost: nameless + importer.lostObjects(cluster.findings))
         return cluster
     }
 
     private func doubts(
-        _ inventory: ObjectInventory, _ importer: IncrementalImporter, _ jobs: QueuedJobs, lost: [Finding]
+        _ inventory: ObjectInventory, _ importer: IncrementalImporter, _ jobs: QueuedJobs, running: Set<WorkloadID>,
+        lost: [Finding]
     ) -> [InputDoubt] {
         var doubts = jobs.doubts
         if let lost = InputDoubt.unreadable(inventory.lost + lost) { doubts.append(lost) }
@@ -80,7 +91,7 @@ public struct ClusterImporter: Sendable {
         doubts +=
             UnplannedWorkloads(
                 known: jobs.explained(inventory.objects), others: jobs.explained(inventory.others),
-                hooks: inventory.laterHooks
+                hooks: inventory.laterHooks, running: running
             ).doubts
         return doubts + importer.unplannedPods()
     }
@@ -119,7 +130,7 @@ extension IncrementalImporter {
     /// One warning for all pods whose volume claims cannot be checked, because the input has no PersistentVolumeClaim.
     private func unjudgedClaims(_ pods: [TrackedPod]) -> [Finding] {
         let index = VolumeIndex(objects: self.objects)
-        if index.knowsClaims { return self.unjudgedVolumes(pods, index) }
+        if index.knowsClaims { return self.unjudgedVolumes(pods, index) + self.unjudgedClasses(pods, index) }
         let waiting = pods.filter { pod in
             pod.state?.node == nil && pod.wire?.spec.volumes.contains(where: \.needsClaim) ?? false
         }
@@ -148,6 +159,22 @@ extension IncrementalImporter {
                 found: "claim \(claim), which needs an existing volume, but no PersistentVolume in the input",
                 expected: "volumes too; without them, one is assumed to be available on each node")
         ]
+    }
+
+    /// One warning for all pods with an unbound claim, if the input has no StorageClass.
+    private func unjudgedClasses(_ pods: [TrackedPod], _ index: VolumeIndex) -> [Finding] {
+        guard self.objects.saysNothing(about: .storageClass) else { return [] }
+        for pod in pods where pod.state?.node == nil {
+            guard let claim = pod.wire.flatMap({ index.unboundClaim(of: $0, namespace: pod.key.namespace) }) else {
+                continue
+            }
+            return [
+                self.warning(
+                    about: pod, found: "claim \(claim), which is not bound, and no StorageClass in the input",
+                    expected: "storage classes too; without them, the claim is assumed to get a volume")
+            ]
+        }
+        return []
     }
 
     private func warning(about pod: TrackedPod, found: String, expected: String) -> Finding {

@@ -13,6 +13,8 @@ public struct ImportedCluster: Sendable {
     public var surroundings = NodeSurroundings()
     /// Facts about the input that can make the plan wrong.
     public var doubts: [InputDoubt] = []
+    /// The rollouts that changed manifests would start. `snapshot` shows the state after them.
+    package var rollouts: [DeclaredRollout] = []
     /// What Kueue does with the workloads that have not started. The snapshot already shows the result.
     package var queued: [AdmissionAnswer] = []
 

@@ -27,6 +27,10 @@ public struct InputDoubt: Hashable, Sendable {
         case unplannedWorkloads = "UnplannedWorkloads"
         /// Running pods that are not counted, because a changed workload replaces them.
         case replacedPods = "ReplacedPods"
+        /// A rollout that cannot complete, so that old pods keep running.
+        case stalledRollout = "StalledRollout"
+        /// Manifests that change a running workload in a way that Berth cannot plan.
+        case unplannedChanges = "UnplannedChanges"
         /// Pods that are held by another scheduler or another scheduling gate.
         case unplannedPods = "UnplannedPods"
         /// Nodes are bought from pools that Berth derived from the cluster's objects.
@@ -43,6 +47,8 @@ public struct InputDoubt: Hashable, Sendable {
     /// Whether the plan lacks something that was requested, or is based on wrong facts. False for a notice about
     /// something that the user may have intended.
     public let isLoss: Bool
+    /// The workload that replaces the pods, for `replacedPods`.
+    var workload: String?
 
     public init(_ code: Code, _ message: String, objects: [String] = [], isLoss: Bool = false) {
         self.code = code

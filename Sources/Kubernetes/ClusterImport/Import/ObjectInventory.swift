@@ -16,8 +16,8 @@ struct ObjectInventory {
     private(set) var findings: [Finding] = []
     /// Names for which there are several different manifests and no existing object.
     private(set) var conflicts: [String] = []
-    /// Workloads that have a manifest, whether or not they also exist in the cluster.
-    private(set) var declaredWorkloads: Set<ObjectKey> = []
+    /// Workloads that have a manifest, each with the exported object that the manifest changes, if there is one.
+    private(set) var declaredWorkloads: [ObjectKey: ManifestObject?] = [:]
     /// Manifests of a Helm chart that are not applied at installation, such as hooks for tests.
     private(set) var laterHooks: [ManifestObject] = []
     /// Cluster-wide objects with the same name and different UIDs.
@@ -46,8 +46,9 @@ struct ObjectInventory {
         let copies = CopiedObjects(self.objects)
         self.objects = copies.objects
         self.findings += copies.findings
-        self.declaredWorkloads.formUnion(
-            self.objects.filter(\.isReplaceable).filter(\.uid.isEmpty).compactMap(ObjectKey.init))
+        for object in self.objects where object.isWorkload && object.uid.isEmpty {
+            if let key = ObjectKey(object) { self.declaredWorkloads[key] = .some(nil) }
+        }
         self.nameGenerated(besides: Set(places.keys))
     }
 
@@ -115,7 +116,7 @@ struct ObjectInventory {
                         expected: "the current value; the existing \(existing.kind) is planned unchanged"))
                 return existing
             }
-            if existing.isReplaceable, let key = ObjectKey(existing) { self.declaredWorkloads.insert(key) }
+            if existing.isWorkload, let key = ObjectKey(existing) { self.declaredWorkloads[key] = existing }
             return existing.applying(wanted) ?? existing
         }
         return self.newest(all)
@@ -233,8 +234,7 @@ extension ManifestObject {
             apiVersion: self.apiVersion, kind: self.kind, value: document.root, origin: manifest.origin)
     }
 
-    /// Whether the object is a workload whose controller replaces the pods when the template changes.
-    fileprivate var isReplaceable: Bool { [.deployment, .statefulSet].contains(ObjectKind.of(self)) }
+    fileprivate var isWorkload: Bool { ObjectKind.of(self)?.workload != nil }
 
     fileprivate var namePrefix: String? {
         self.value["metadata"]?["generateName"]?.string.flatMap { $0.isEmpty ? nil : $0 }

@@ -1,4 +1,5 @@
 import KubernetesAPI
+import SchedulingModel
 
 /// Everything that Berth knows about the workloads and gangs of one project.
 ///
@@ -36,6 +37,22 @@ struct Integration: Sendable {
     var controllerNames: [String] = []
     /// The node label keys of each topology that the project's objects declare, widest level first.
     var topologyLabels: @Sendable (ObjectDirectory) -> [[String]] = { _ in [] }
+    /// The rollout in progress that has created a pending pod; nil if there is none.
+    var rollout: (@Sendable (Pod, ObjectDirectory) -> Rollout?)?
+    /// Sets on the pods of a workload what the project's controllers derive from the workload object.
+    var amendPods: (@Sendable (inout ArraySlice<Pod>, WorkloadObject, ExistingPods) -> Void)?
     /// Removes pods from a one-time import that only hold capacity for other pods of the input, and reports them.
     var removeStandIns: @Sendable (inout [ManifestObject]) -> [InputDoubt] = { _ in [] }
+}
+
+extension Integration {
+    private static let rollouts = Integration.all.compactMap(\.rollout)
+    static let podAmendments = Integration.all.compactMap(\.amendPods)
+
+    static func rollout(of pod: Pod, _ objects: ObjectDirectory) -> Rollout? {
+        for rollout in self.rollouts {
+            if let found = rollout(pod, objects) { return found }
+        }
+        return nil
+    }
 }

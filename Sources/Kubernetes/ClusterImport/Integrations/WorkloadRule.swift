@@ -9,6 +9,11 @@ struct WorkloadRule: Sendable {
     var podLabel: String?
     /// The kinds of workloads that this one creates, and whose pods `expand` includes. They are not expanded again.
     var plansPodsOf: [ObjectKind] = []
+    /// Whether a pod with these labels belongs to the workload with this name, if `podLabel` cannot say so.
+    var ownsPod: (@Sendable (_ name: String, _ labels: [String: String]) -> Bool)?
+    /// What the controller does with the running pods when a manifest is applied. Nil, or a result of nil, if Berth does
+    /// not know: the plan then says that the change is not planned.
+    var change: (@Sendable (WorkloadChange) -> ChangeEffect?)?
     /// Adds the pods that the workload still lacks.
     let expand: @Sendable (inout WorkloadExpander, WorkloadObject) -> Void
 

@@ -8,7 +8,10 @@ struct ExistingPods {
     private var byLabel: [WorkloadID: [Pod]] = [:]
     private var replicaSetsByDeployment: [PodKey: Set<WorkloadID>] = [:]
 
+    let all: [Pod]
+
     init(_ pods: [Pod]) {
+        self.all = pods
         for pod in pods {
             let namespace = pod.metadata.planNamespace
             self.keys.insert(PodKey(namespace: namespace, name: pod.metadata.name))
@@ -34,10 +37,9 @@ struct ExistingPods {
         self.replicaSetsByDeployment[PodKey(namespace: namespace, name: name)] ?? []
     }
 
-    /// Relies on ReplicaSets being named `<deployment>-<hash>`.
     private mutating func noteReplicaSet(_ id: WorkloadID, hash: String?) {
-        guard id.kind == "ReplicaSet", let hash, id.name.hasSuffix("-\(hash)") else { return }
-        let deployment = PodKey(namespace: id.namespace, name: String(id.name.dropLast(hash.count + 1)))
+        guard let name = id.deployment(hash: hash)?.name else { return }
+        let deployment = PodKey(namespace: id.namespace, name: name)
         self.replicaSetsByDeployment[deployment, default: []].insert(id)
     }
 }

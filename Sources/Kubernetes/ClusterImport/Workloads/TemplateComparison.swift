@@ -11,6 +11,30 @@ enum TemplateComparison {
             && self.devices(template["spec"]) == self.devices(pod.value["spec"])
     }
 
+    /// Whether a part of a manifest says the same as that part of the exported object, which may have more fields.
+    static func isSame(_ wanted: JSONValue?, as found: JSONValue?, allowingMoreReplicas: Bool = false) -> Bool {
+        guard let wanted, !wanted.isNull else { return true }
+        if wanted.isObject {
+            // The API server adds no limits, so one that the manifest lacks is removed.
+            let (limits, before) = (wanted["limits"]?.members.map(\.key), found?["limits"]?.members.map(\.key))
+            guard limits == nil || Set(limits ?? []) == Set(before ?? []) else { return false }
+            return wanted.members.allSatisfy { key, value in
+                if allowingMoreReplicas, key.lowercased().hasSuffix("replicas"), let count = value.integer {
+                    return count >= found?[key]?.integer ?? 1
+                }
+                return self.isSame(value, as: found?[key], allowingMoreReplicas: allowingMoreReplicas)
+            }
+        }
+        guard wanted.kind == .array else {
+            // The API server leaves out fields that have their zero value.
+            let isZero = wanted.boolean == false || wanted.string == ""
+            return found == nil ? isZero : self.isStated(wanted, in: found)
+        }
+        let (elements, others) = (Array(wanted.elements), found.map { Array($0.elements) } ?? [])
+        return elements.count == others.count
+            && zip(elements, others).allSatisfy { self.isSame($0, as: $1, allowingMoreReplicas: allowingMoreReplicas) }
+    }
+
     /// Whether `found` contains everything in `wanted`.
     private static func isStated(_ wanted: JSONValue?, in found: JSONValue?) -> Bool {
         guard let wanted, !wanted.isNull else { return true }

@@ -9,9 +9,11 @@ struct UnplannedWorkloads {
     ///   - known: Objects of kinds that plans support.
     ///   - others: Objects of all other kinds.
     ///   - hooks: Manifests that are not planned because they are applied later.
-    init(known: [ManifestObject], others: [ManifestObject], hooks: [ManifestObject] = []) {
+    ///   - running: Workloads whose manifest changes running pods. Stopping them is what such a manifest asks for.
+    init(known: [ManifestObject], others: [ManifestObject], hooks: [ManifestObject] = [], running: Set<WorkloadID> = [])
+    {
         let makers = Makers(known)
-        let suspended = known.filter { Self.isSuspended($0) && !makers.isMade($0) }
+        let suspended = known.filter { Self.isSuspended($0) && !makers.isMade($0) && !running.contains($0.workloadID) }
         self.add(suspended, "(suspended); to include them, set suspend: false in a copy of the manifest")
         let paused = known.filter(\.isPausedBeforeItsStart)
         self.add(paused, "(paused); to include them, set paused: false in a copy of the manifest")
@@ -30,13 +32,20 @@ struct UnplannedWorkloads {
         }
         self.add(timed, "(run on a schedule); to include them, create a Job from the jobTemplate")
         let empty = known.filter { Self.wantsNoPods($0) && ($0.uid.isEmpty || Self.requestsAccelerator($0.value)) }
-            .filter { !makers.isMade($0) }
+            .filter { !makers.isMade($0) && !running.contains($0.workloadID) }
         self.add(empty, "(0 replicas); to include them, set more replicas in a copy of the manifest")
         let sets = known.filter { ObjectKind.of($0) == .daemonSet && $0.uid.isEmpty }
         self.add(sets, "(new DaemonSets), although they will use resources on each node")
+        let templates = Set(others.filter { Self.isTemplate($0) && Self.requestsAccelerator($0.value) }.map(\.key.name))
+        let exported = Dictionary(others.filter { !$0.uid.isEmpty }.map { ($0.workloadID, $0) }) { first, _ in first }
         let unknown = others.filter { object in
-            !Self.isDeclaration(object) && Self.runsOnAccelerators(object) && !makers.hasPods(object)
-                && !makers.isMade(object)
+            guard !Self.isDeclaration(object), !makers.isMade(object),
+                Self.runsOnAccelerators(object) || Self.refers(object, to: templates)
+            else { return false }
+            // A manifest that differs from the exported object changes pods that run.
+            let before = exported[object.workloadID]
+            let runs = before.map { TemplateComparison.isSame(object.value["spec"], as: $0.value["spec"]) } ?? false
+            return !makers.hasPods(object, countsRunningPods: runs)
         }
         self.add(
             unknown, "(unknown kinds that request GPUs); to include them, add the pods that their controllers create")
@@ -93,19 +102,39 @@ struct UnplannedWorkloads {
                 object.kind)
     }
 
-    /// Whether the object needs accelerators. KAITO objects always do, but name a machine type instead of a GPU
-    /// resource.
+    private static func isTemplate(_ object: ManifestObject) -> Bool {
+        ["Template", "Runtime"].contains(where: object.kind.hasSuffix)
+    }
+
+    /// Whether a manifest names one of the templates, as a Workflow names its WorkflowTemplate.
+    private static func refers(_ object: ManifestObject, to templates: Set<String>) -> Bool {
+        guard !templates.isEmpty, object.uid.isEmpty, object.group.contains("."), !object.group.hasSuffix(".k8s.io"),
+            let spec = object.value["spec"]
+        else { return false }
+        var open = [spec]
+        while let value = open.popLast() {
+            if let text = value.string, templates.contains(text) { return true }
+            open += value.members.map(\.value) + value.elements.map(\.self)
+        }
+        return false
+    }
+
+    /// Whether the object needs accelerators. KAITO and NIM objects always do, but may name a machine type or a
+    /// model profile instead of a GPU resource.
     private static func runsOnAccelerators(_ object: ManifestObject) -> Bool {
-        object.group == "kaito.sh" || self.requestsAccelerator(object.value)
+        object.group == "kaito.sh" || ["NIMService", "NIMPipeline"].contains(object.kind)
+            || self.requestsAccelerator(object.value)
     }
 
     /// KAI's annotations, which replace a resource request.
     private static let shareAnnotations = [DeclaredShare.kaiFractionAnnotation, DeclaredShare.kaiMemoryAnnotation]
+    /// Fields that give a number of GPUs, in lower case.
+    private static let countKeys: Set = ["gpu", "gpus", "gpucount", "numgpus", "gpuspernode", "acceleratorcount"]
     /// Fields whose text may name an accelerator: KubeAI's resource profiles, and manifests embedded by Fleet and Argo.
     private static let textKeys: Set = ["resourceProfile", "content", "podSpecPatch", "manifest"]
 
     /// Whether any `resources` field, at any depth, requests an accelerator.
-    private static func requestsAccelerator(_ root: JSONValue) -> Bool {
+    static func requestsAccelerator(_ root: JSONValue) -> Bool {
         // A list instead of recursion, so that deep nesting cannot overflow the stack.
         var open = [root]
         while let value = open.popLast() {
@@ -113,12 +142,19 @@ struct UnplannedWorkloads {
                 return true
             }
             for (key, member) in value.members where key != "status" {
-                // Also matches `computeResources`, which some projects use.
-                if key.lowercased().hasSuffix("resources"), self.namesAccelerator(member) { return true }
+                // Also matches `computeResources` and `resourcesPerNode`, which some projects use.
+                if key.lowercased().contains("resource"), self.namesAccelerator(member) { return true }
                 // Run:ai writes `gpu: {value: 2}`.
                 if key == "gpu", let value = member["value"], value.integer != 0, value.string != "0" { return true }
                 if key == "gpus", member.elements.contains(where: \.isObject) { return true }
-                if key == "resourceClaims", member.elements.contains(where: \.isObject) { return true }
+                if Self.countKeys.contains(key.lowercased()),
+                    member.integer ?? member.string.flatMap({ Int64($0) }) ?? 0 > 0
+                {
+                    return true
+                }
+                if key == "resourceClaims" || key == "draResources", member.elements.contains(where: \.isObject) {
+                    return true
+                }
                 if key == "annotations", Self.shareAnnotations.contains(where: { member[$0] != nil }) { return true }
                 if Self.textKeys.contains(key), Self.mentionsAccelerator(member.string) { return true }
                 if member.isObject || member.kind == .array { open.append(member) }
@@ -150,13 +186,14 @@ struct UnplannedWorkloads {
 /// Which objects created others, according to owner references and generated names.
 private struct Makers {
     private var names: Set<String> = []
-    private var podNames: [String: [String]] = [:]
+    private var owners: Set<WorkloadID> = []
+    private var pods: [String: [ManifestObject]] = [:]
 
     init(_ objects: [ManifestObject]) {
         for object in objects {
             self.names.insert(Self.id(object.kind, object.key.namespace, object.key.name))
-            guard object.kind == "Pod" else { continue }
-            self.podNames[object.key.namespace, default: []].append(object.key.name)
+            if let controller = object.controller { self.owners.insert(controller) }
+            if object.kind == "Pod" { self.pods[object.planNamespace, default: []].append(object) }
         }
     }
 
@@ -167,9 +204,17 @@ private struct Makers {
         } ?? false
     }
 
-    /// Whether the input has pods of this object, assuming that their names start with the object's name.
-    func hasPods(_ object: ManifestObject) -> Bool {
-        self.podNames[object.key.namespace]?.contains { $0.hasPrefix("\(object.key.name)-") } ?? false
+    /// Whether the input has pods of this object. A pod counts if its name starts with the object's, and it has no
+    /// controller or a label with the object's name.
+    ///
+    /// - Parameter countsRunningPods: False if only manifests of pods count.
+    func hasPods(_ object: ManifestObject, countsRunningPods: Bool) -> Bool {
+        if countsRunningPods, self.owners.contains(object.workloadID) { return true }
+        let name = object.key.name
+        return self.pods[object.planNamespace]?.contains { pod in
+            pod.key.name.hasPrefix("\(name)-") && (countsRunningPods || pod.uid.isEmpty)
+                && (pod.controller.map { $0.name == name } ?? true || pod.labels.values.contains(name))
+        } ?? false
     }
 
     private static func id(_ kind: String, _ namespace: String, _ name: String) -> String {

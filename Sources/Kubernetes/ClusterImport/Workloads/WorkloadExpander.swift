@@ -51,6 +51,7 @@ struct WorkloadExpander {
         let first = self.pods.count
         workload.rule.expand(&self, workload)
         guard first < self.pods.count else { return }
+        for amend in Integration.podAmendments { amend(&self.pods[first...], workload, self.existing) }
         if let mark = workload.object.queueMark {
             for index in first..<self.pods.count {
                 self.pods[index].setAnnotations([QueuedJobs.mark: "\(mark) \(index)"])

@@ -26,14 +26,7 @@ struct WorkloadObject: Comparable {
 
     var id: WorkloadID { WorkloadID(namespace: self.namespace, kind: self.object.kind, name: self.name) }
 
-    /// The object that created this one, according to its owner references.
-    var controller: WorkloadID? {
-        let owners = self.object.value["metadata"]?["ownerReferences"]?.elements
-        guard let owner = owners?.first(where: { $0["controller"]?.boolean == true }),
-            let kind = owner["kind"]?.string, let name = owner["name"]?.string
-        else { return nil }
-        return WorkloadID(namespace: self.namespace, kind: kind, name: name)
-    }
+    var controller: WorkloadID? { self.object.controller }
 
     static func < (lhs: Self, rhs: Self) -> Bool {
         (lhs.rule.order, lhs.namespace, lhs.name, lhs.object.kind, lhs.object.apiVersion, lhs.object.origin)

@@ -4,6 +4,7 @@ enum RefusedManifest {
     ///   For kinds other than pods and built-in workloads, only the letter case of `apiVersion` is checked.
     static func problems(in object: ManifestObject) -> [UnknownFields.Problem] {
         let spec = object.value["spec"]
+        if let problem = spec.flatMap({ self.problem(ofPrivilegesBelow: $0, depth: 0) }) { return [problem] }
         let podSpec = object.kind == "Pod" ? spec : spec?["template"]?["spec"]
         guard podSpec?["containers"]?.elements.contains(where: { $0["image"] != nil }) ?? false else { return [] }
         var problems = [self.problem(ofName: object.key.name), self.problem(ofVersion: object.apiVersion)]
@@ -28,6 +29,26 @@ enum RefusedManifest {
         guard object.uid.isEmpty else { return nil }
         return self.problems(in: object).first { $0.isFatal }
             .map { Pod.Refusal($0.field, found: $0.found, expected: $0.expected) }
+    }
+
+    /// HAMi's webhook refuses a privileged container that requests a part of a GPU, because it could use all of it.
+    private static func problem(ofPrivilegesBelow value: JSONValue, depth: Int) -> UnknownFields.Problem? {
+        guard depth < 12 else { return nil }
+        let limits = value["resources"]?["limits"]?.members.map(\.key) ?? []
+        if value["securityContext"]?["privileged"]?.boolean == true,
+            let part = limits.first(where: { $0.contains("/gpumem") || $0.hasSuffix("/gpucores") })
+        {
+            var problem = UnknownFields.Problem(
+                field: "securityContext.privileged of the container \(value["name"]?.string ?? "")",
+                found: "true together with \(part), which HAMi refuses", expected: "false, or whole GPUs")
+            problem.isFatal = true
+            return problem
+        }
+        for inner in value.members.map(\.value) + value.elements.map(\.self)
+        where inner.isObject || inner.kind == .array {
+            if let problem = self.problem(ofPrivilegesBelow: inner, depth: depth + 1) { return problem }
+        }
+        return nil
     }
 
     private static func problem(ofVersion apiVersion: String) -> UnknownFields.Problem? {

@@ -1,16 +1,17 @@
 /// Finds placeholders that were not replaced: `{{ .Values.gpus }}`, `${GPUS}`, `<your-namespace>`.
 enum UnfilledTemplate {
     /// Reports at most one problem: an extended resource without an amount, or else the first placeholder. Kinds that
-    /// are not in `KnownFields` are skipped, because their values often contain placeholders on purpose.
+    /// are not in `KnownFields` are not searched for placeholders, because they often contain them on purpose.
     static func problems(in object: ManifestObject) -> [UnknownFields.Problem] {
-        guard KnownFields.all.fields(of: object.kind) != nil else { return [] }
         if let field = self.emptyAmount(in: object.value, at: "", depth: 0) {
             return [
                 UnknownFields.Problem(
                     field: field, found: "no amount", expected: "a number; the API server reads a missing amount as 0")
             ]
         }
-        guard let (field, text) = self.firstMark(in: object.value, at: "", depth: 0) else { return [] }
+        guard KnownFields.all.fields(of: object.kind) != nil,
+            let (field, text) = self.firstMark(in: object.value, at: "", depth: 0)
+        else { return [] }
         return [
             UnknownFields.Problem(
                 field: field, found: "\"\(text.prefix(80))\", a template whose placeholders are not filled in",

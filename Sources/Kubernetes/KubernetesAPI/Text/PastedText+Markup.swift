@@ -22,14 +22,12 @@ extension PastedText {
         // An odd number of fences, with text before the first one: the opening fence was not copied.
         var isInside = !fences.count.isMultiple(of: 2) && isFirstBare && hasTextBefore
         let isLone = fences.count == 1
-        let places = Set(fences)
-        for index in self.lines.indices {
-            if places.contains(index) {
-                isInside.toggle()
-                self.replace(index, with: isInside ? "---" : "")
-            } else if !isInside, !isLone {
-                self.replace(index, with: "")
-            }
+        for (start, end) in zip([-1] + fences, fences + [self.lines.endIndex]) {
+            if start >= 0 { isInside.toggle() }
+            // Lines of dashes also separate manifests, so a manifest outside the fences is kept.
+            let isKept = isInside || self.lines[(start + 1)..<end].contains { $0.hasPrefix("apiVersion:") }
+            if start >= 0 { self.replace(start, with: isKept ? "---" : "") }
+            if !isKept, !isLone { for index in (start + 1)..<end { self.replace(index, with: "") } }
         }
     }
 

@@ -5,7 +5,8 @@ extension Integration {
     static let apps = Integration(
         kinds: [.autoscaler, .replicationController, .deployment, .replicaSet, .statefulSet, .daemonSet],
         members: MemberRule(.ordinal, indexLabel: AppsKeys.podIndex),
-        serviceKinds: [.replicationController, .deployment, .replicaSet, .statefulSet])
+        serviceKinds: [.replicationController, .deployment, .replicaSet, .statefulSet],
+        rollout: { $1.deploymentRollout(of: $0) })
 }
 
 extension ObjectKind {
@@ -13,21 +14,31 @@ extension ObjectKind {
         "HorizontalPodAutoscaler.autoscaling", plural: "horizontalpodautoscalers", isWatched: false)
     static let replicationController = ObjectKind(
         "ReplicationController", plural: "replicationcontrollers", isWatched: false,
-        workload: WorkloadRule(order: 2, scaleField: "replicas") { $0.expandReplicaSet($1) })
+        workload: WorkloadRule(order: 2, scaleField: "replicas", change: { $0.ofReplicaSet }) {
+            $0.expandReplicaSet($1)
+        })
     static let replicaSet = ObjectKind(
         "ReplicaSet.apps", plural: "replicasets",
-        workload: WorkloadRule(order: 2, scaleField: "replicas") { $0.expandReplicaSet($1) })
+        workload: WorkloadRule(order: 2, scaleField: "replicas", change: { $0.ofReplicaSet }) {
+            $0.expandReplicaSet($1)
+        })
     static let deployment = ObjectKind(
         "Deployment.apps", plural: "deployments",
-        workload: WorkloadRule(order: 3, scaleField: "replicas", plansPodsOf: [.replicaSet, .replicationController]) {
+        workload: WorkloadRule(
+            order: 3, scaleField: "replicas", plansPodsOf: [.replicaSet, .replicationController],
+            change: { $0.ofDeployment }
+        ) {
             $0.expandDeployment($1)
         })
     static let statefulSet = ObjectKind(
         "StatefulSet.apps", plural: "statefulsets",
-        workload: WorkloadRule(order: 4, scaleField: "replicas") { $0.expandStatefulSet($1) })
+        workload: WorkloadRule(order: 4, scaleField: "replicas", change: { $0.ofStatefulSet }) {
+            $0.expandStatefulSet($1)
+        })
     static let daemonSet = ObjectKind("DaemonSet.apps", plural: "daemonsets")
 }
 
 enum AppsKeys {
     static let podIndex = "apps.kubernetes.io/pod-index"
+    static let templateHash = "pod-template-hash"
 }

@@ -30,17 +30,15 @@ extension WorkloadExpander {
             kind: isOfFormerKind ? "ReplicationController" : "ReplicaSet", name: workload.name, uid: set.metadata.uid)
         // `matchLabelKeys` uses this label to select pods of the same version.
         let newest = made.max { ($0.metadata.creationSeconds ?? 0) < ($1.metadata.creationSeconds ?? 0) }
-        let hash = newest?.metadata.labels[Self.templateHash] ?? "\(workload.name.prefix(40))-new"
+        let hash = newest?.metadata.labels[AppsKeys.templateHash] ?? "\(workload.name.prefix(40))-new"
         var next = 0
         for _ in 0..<missing {
             let name = self.freeName(workload.name, in: workload.namespace, next: &next)
             var pod = set.template.pod(named: name, ownedBy: owner, of: set.metadata)
-            if workload.kind == .deployment { pod.setLabels([Self.templateHash: hash]) }
+            if workload.kind == .deployment { pod.setLabels([AppsKeys.templateHash: hash]) }
             self.add(pod)
         }
     }
-
-    private static let templateHash = "pod-template-hash"
 
     /// The number of replicas. For a new workload it is raised to the HorizontalPodAutoscaler's `minReplicas`. Existing
     /// workloads have already been scaled, and the autoscaler ignores workloads with 0 replicas.

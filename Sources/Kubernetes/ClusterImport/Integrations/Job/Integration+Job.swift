@@ -18,7 +18,8 @@ extension Integration {
 
 extension ObjectKind {
     static let job = ObjectKind(
-        "Job.batch", plural: "jobs", workload: WorkloadRule(order: 0, scaleField: "parallelism") { $0.expandJob($1) })
+        "Job.batch", plural: "jobs",
+        workload: WorkloadRule(order: 0, scaleField: "parallelism", change: { $0.ofJob }) { $0.expandJob($1) })
     static let cronJob = ObjectKind("CronJob.batch", plural: "cronjobs")
 }
 

@@ -8,19 +8,20 @@ extension WorkloadExpander {
         let podCount = job.replicas.reduce(0) { $0.addingSaturated($1.count) }
         let field = "spec.\(job.framework.replicaSpecsField)"
         guard self.admits(podCount, of: workload, field: field) else { return }
-        for replicas in job.replicas where self.isMadeNow(replicas, of: job, workload) {
+        for replicas in job.replicas where self.isMadeNow(replicas, by: workload) {
             for index in 0..<replicas.count { self.add(job.pod(replicas, index: index, of: workload)) }
         }
     }
 
-    /// False for an MPI launcher that waits for its workers, or whose Job is in the input.
+    /// False for an MPI launcher whose Job is in the input. A launcher that waits for its workers is planned at once,
+    /// because they can do nothing without it.
     private func isMadeNow(
-        _ replicas: TrainingJob.Replicas, of job: TrainingJob, _ workload: WorkloadObject
+        _ replicas: TrainingJob.Replicas, by workload: WorkloadObject
     ) -> Bool {
         guard replicas.isLauncher else { return true }
         let launcherJob = WorkloadID(
             namespace: workload.namespace, kind: "Job", name: "\(workload.name)-launcher")
-        return !job.launcherWaitsForWorkers && !self.present.contains(launcherJob)
+        return !self.present.contains(launcherJob)
             && self.existing.pods(madeBy: launcherJob).isEmpty
     }
 }

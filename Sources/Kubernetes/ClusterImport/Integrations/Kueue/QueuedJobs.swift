@@ -239,8 +239,6 @@ extension ManifestObject {
     /// The number that `QueuedJobs` has marked this job with.
     var queueMark: String? { self.value["metadata"]?["annotations"]?[QueuedJobs.mark]?.string }
 
-    fileprivate func label(_ key: String) -> String? { self.value["metadata"]?["labels"]?[key]?.string?.nonEmpty }
-
     fileprivate func resumed(marking number: Int?) -> ManifestObject {
         var tree = JSONTree(self.value)
         tree[path: ["spec", "suspend"]] = nil

@@ -19,7 +19,8 @@ extension ObjectKind {
     static let leaderWorkerSet = ObjectKind(
         "LeaderWorkerSet.leaderworkerset.x-k8s.io", plural: "leaderworkersets",
         workload: WorkloadRule(
-            order: 5, scaleField: "replicas", podLabel: LeaderWorkerSetKeys.name, plansPodsOf: [.statefulSet]
+            order: 5, scaleField: "replicas", podLabel: LeaderWorkerSetKeys.name, plansPodsOf: [.statefulSet],
+            change: { $0.ofLeaderWorkerSet }
         ) { $0.expandLeaderWorkerSet($1) })
 }
 

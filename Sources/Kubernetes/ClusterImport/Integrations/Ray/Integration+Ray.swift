@@ -16,17 +16,26 @@ extension Integration {
             .rayJob: { RunTime(activeDeadline: $0["spec"], since: $0["status"]) },
             .rayCluster: { RunTime(isService: $0["metadata"]?["ownerReferences"] == nil) },
         ], serviceKinds: [.rayService],
-        controllerNames: ["ray.io/kuberay-operator"])
+        controllerNames: ["ray.io/kuberay-operator"],
+        rollout: { $1.rayServiceRollout(of: $0) })
 }
 
 extension ObjectKind {
     static let rayCluster = ObjectKind(
         "RayCluster.ray.io", plural: "rayclusters",
-        workload: WorkloadRule(order: 8, podLabel: RayKeys.cluster) { $0.expandRayCluster($1) })
+        workload: WorkloadRule(order: 8, podLabel: RayKeys.cluster, change: { $0.ofRayCluster }) {
+            $0.expandRayCluster($1)
+        })
     static let rayJob = ObjectKind(
         "RayJob.ray.io", plural: "rayjobs", workload: WorkloadRule(order: 9) { $0.expandRayClusterOwner($1) })
     static let rayService = ObjectKind(
-        "RayService.ray.io", plural: "rayservices", workload: WorkloadRule(order: 9) { $0.expandRayClusterOwner($1) })
+        "RayService.ray.io", plural: "rayservices",
+        workload: WorkloadRule(
+            order: 9,
+            ownsPod: { name, labels in
+                labels[RayKeys.serve] != nil && RayKeys.isCluster(labels[RayKeys.cluster], ofService: name)
+            }, change: { $0.ofRayService }
+        ) { $0.expandRayClusterOwner($1) })
 }
 
 enum RayKeys {
@@ -39,4 +48,9 @@ enum RayKeys {
     /// On the pods of a RayService.
     static let serve = "ray.io/serve"
     static let headGroup = "headgroup"
+
+    /// KubeRay names a service's cluster `<service>-<five letters>`, formerly `<service>-raycluster-<five letters>`.
+    static func isCluster(_ cluster: String?, ofService service: String) -> Bool {
+        cluster.map { ["\(service)-", "\(service)-raycluster-"].contains(String($0.dropLast(5))) } ?? false
+    }
 }

@@ -21,6 +21,17 @@ extension WorkloadExpander {
             }
         }
         self.expand(served, of: workload)
+        self.addSubmitter(of: workload, owner.metadata)
+    }
+
+    /// Adds the pod that submits a new RayJob, if it requests an accelerator. Otherwise it is too small to matter.
+    private mutating func addSubmitter(of workload: WorkloadObject, _ metadata: ObjectMeta) {
+        guard workload.object.uid.isEmpty,
+            let template = workload.object.read(RaySubmitter.self, into: &self.findings)?.template,
+            template.spec.requestsAccelerator
+        else { return }
+        let owner = OwnerReference(controllerOf: "ray.io/v1", kind: "RayJob", name: workload.name)
+        self.add(template.pod(named: "\(workload.name)-submitter", ownedBy: owner, of: metadata))
     }
 
     private mutating func expand(_ cluster: RayCluster, of workload: WorkloadObject) {
@@ -84,5 +95,13 @@ extension RayCluster {
         ])
         pod.metadata.labels.merge(Self.defaultLabels) { own, _ in own }
         return pod
+    }
+}
+
+private struct RaySubmitter: ObjectReadable {
+    let template: PodTemplateSpec?
+
+    init?(reading fields: ObjectReader) {
+        self.template = fields.object("spec")?.object("submitterPodTemplate", as: PodTemplateSpec.self)
     }
 }

@@ -107,6 +107,8 @@ extension GangConventions {
                 minMember: job.minAvailable,
                 minTaskMember: Dictionary(job.tasks.map { ($0.name, $0.minAvailable) }) { first, _ in first },
                 networkTopology: job.networkTopology)
+        } else if let minimum = pod.metadata.annotations[VolcanoKeys.groupMinMember].flatMap(Int.init(index:)) {
+            gang = VolcanoGang(minMember: minimum, minTaskMember: [:])
         } else {
             return nil
         }

@@ -27,7 +27,8 @@ extension Integration {
             .volcanoJob: {
                 RunTime(estimateSeconds: $0["spec"]?["runningEstimate"]?.string.flatMap(DeadlineAnnotations.seconds))
             }
-        ])
+        ],
+        amendPods: { VolcanoKeys.groupPods(&$0, of: $1, besides: $2) })
 }
 
 extension ObjectKind {
@@ -44,6 +45,8 @@ enum VolcanoKeys {
     static let groupName = "scheduling.k8s.io/group-name"
     /// Volcano reads this annotation if `groupName` is missing. Kubeflow Trainer writes it as a label.
     static let ownGroupName = "scheduling.volcano.sh/group-name"
+    /// On a workload of any kind: the minimum of the PodGroup that Volcano creates for its pods.
+    static let groupMinMember = "scheduling.volcano.sh/group-min-member"
     static let jobName = "volcano.sh/job-name"
     static let task = "volcano.sh/task-spec"
     static let taskIndex = "volcano.sh/task-index"

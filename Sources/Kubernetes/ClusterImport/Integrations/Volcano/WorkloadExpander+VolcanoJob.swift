@@ -33,3 +33,19 @@ extension VolcanoJob {
         return pod
     }
 }
+
+extension VolcanoKeys {
+    /// Puts the pods of a workload with `group-min-member` into the group that Volcano will create for them. Pods that
+    /// are added to a running workload join a group that has its minimum already, so they stay single.
+    static func groupPods(_ pods: inout ArraySlice<Pod>, of workload: WorkloadObject, besides existing: ExistingPods) {
+        guard let minimum = workload.object.value["metadata"]?["annotations"]?[self.groupMinMember]?.string,
+            let count = Int(index: minimum), count > 1
+        else { return }
+        let sets = existing.replicaSets(ofDeployment: workload.name, in: workload.namespace)
+        guard pods.count >= count || sets.isEmpty && existing.pods(madeBy: workload.id).isEmpty else { return }
+        for index in pods.indices where pods[index].volcanoGroupName == nil {
+            guard pods[index].spec.schedulerName ?? "default-scheduler" != "default-scheduler" else { continue }
+            pods[index].setAnnotations([self.groupName: workload.name, self.groupMinMember: minimum])
+        }
+    }
+}
