@@ -68,7 +68,7 @@ struct SavedInputTests {
             ("suspended-job", "job.yaml", "UnplannedWorkloads", ["Job team-a/pretrain-x7k2p", "suspended"]),
             (
                 "kserve-and-notebook", "workloads.yaml", "UnplannedWorkloads",
-                ["InferenceService chat", "Notebook study"]
+                ["Notebook study"]
             ),
             ("volcano-job", "job.yaml", "UnplannedPods", ["scheduler volcano", "schedulerNames"]),
         ])

@@ -158,7 +158,20 @@ struct ChangingWorld {
         case .pyTorchJob: "spec: {pytorchReplicaSpecs: {Worker: \(replicas)}}"
         case .tfJob: "spec: {tfReplicaSpecs: {Worker: \(replicas)}}"
         case .xgBoostJob: "spec: {xgbReplicaSpecs: {Worker: \(replicas)}}"
-        case .trainJob: "spec: {runtimeRef: {name: r\(number)}}"
+        case .trainJob:
+            "spec: {runtimeRef: {\(self.pick(["name: clustert", "kind: TrainingRuntime, name: t"]))rainingruntime\(number)}}"
+        case .trainingRuntime, .clusterTrainingRuntime:
+            "spec: {template: {spec: {replicatedJobs: [{name: node, template: {spec: {parallelism: \(number), \(template)}}}]}}}"
+        case .inferenceService:
+            "spec: {predictor: {model: {modelFormat: {name: f\(number / 2)}}\(self.pick(["", ", workerSpec: {pipelineParallelSize: 2}"]))}}"
+        case .servingRuntime, .clusterServingRuntime:
+            "spec: {supportedModelFormats: [{name: f\(number / 2), autoSelect: true}], nodeSelector: {rack: r\(number)}}"
+        case .llmInferenceService: "spec: {baseRefs: [{name: llminferenceserviceconfig\(number)}]}"
+        case .llmInferenceServiceConfig: "spec: {replicas: \(number), template: {containers: [{name: main}]}}"
+        case .podCliqueSet:
+            "spec: {replicas: \(number), template: {topologyConstraint: {pack: {required: rack}}, cliques: [{name: c, spec: {replicas: 2, podSpec: {containers: []}}}]}}"
+        case .clusterTopologyBinding: "spec: {levels: [{domain: \(self.pick(["rack", "zone"])), key: rack}]}"
+        case .podGang: "spec: {podgroups: [{name: c, minReplicas: \(number)}]}"
         case .rayCluster: "spec: \(Self.ray(number, template))"
         case .rayJob: "spec: {rayClusterSpec: \(Self.ray(number, template))}"
         case .rayService: "spec: {rayClusterConfig: \(Self.ray(number, template))}"

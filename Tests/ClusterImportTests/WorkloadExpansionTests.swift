@@ -190,7 +190,7 @@ struct WorkloadExpansionTests {
         }
     }
 
-    @Test("a TrainJob without its JobSet is reported, not planned")
+    @Test("a TrainJob without its runtime or JobSet is reported, not planned")
     func trainJob() {
         let world = GangWorld(
             """

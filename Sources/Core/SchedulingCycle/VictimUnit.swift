@@ -94,6 +94,7 @@ struct VictimUnits {
     }
 
     private func membersAboveMinimum(_ top: Int, _ state: SolverState) -> [Int] {
+        if state.groups.groups[top].isEvictedWhole { return [] }
         let children = state.groups.childrenByGroup[top]
         guard children.isEmpty else { return children.flatMap { self.membersAboveMinimum($0, state) } }
         let placed = state.groups.membersByGroup[top].filter {

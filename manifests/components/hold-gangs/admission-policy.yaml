@@ -24,7 +24,7 @@ spec:
         ['berth.dev/pod-group', 'scheduling.x-k8s.io/pod-group', 'kueue.x-k8s.io/pod-group-name',
         'leaderworkerset.sigs.k8s.io/name', 'jobset.sigs.k8s.io/jobset-name', 'training.kubeflow.org/job-name',
         'ray.io/cluster', 'pod-group.scheduling.sigs.k8s.io', 'batch.kubernetes.io/job-completion-index',
-        'pod-group.scheduling.sigs.k8s.io/name',
+        'pod-group.scheduling.sigs.k8s.io/name', 'grove.io/podgang', 'isvc.generation',
         'scheduling.volcano.sh/group-name'].exists(key, key in object.metadata.labels)) ||
         (has(object.metadata.annotations) && ['berth.dev/pod-group', 'scheduling.k8s.io/group-name',
         'gang.scheduling.koordinator.sh/name', 'pod-group-name', 'batch.kubernetes.io/job-completion-index',

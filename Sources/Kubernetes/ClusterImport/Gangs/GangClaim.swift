@@ -36,6 +36,8 @@ struct GangDeclaration {
     var countsFinished = true
     /// False if the members are placed one by one.
     var isGang = true
+    /// Whether preemption must evict all members or none.
+    var isEvictedWhole = false
     /// Divides the members into subgroups of equal size by rank; nil for none.
     var chunks: GangChunks?
 }

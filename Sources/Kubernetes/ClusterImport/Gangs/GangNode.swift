@@ -77,6 +77,7 @@ struct GangNode {
         self.topology.add(child.topology)
         self.exclusiveAxis = self.exclusiveAxis ?? child.exclusiveAxis
         self.problem = self.problem ?? child.problem
+        self.isEvictedWhole = self.isEvictedWhole || child.isEvictedWhole
         self.members = child.members
         self.children = child.children
     }

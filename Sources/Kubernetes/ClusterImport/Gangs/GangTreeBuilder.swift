@@ -63,6 +63,7 @@ struct GangTreeBuilder {
             topology: isReplaced ? [] : declaration.topology,
             exclusiveAxis: declaration.exclusiveAxis, problem: declaration.problem,
             countsFinished: declaration.countsFinished)
+        node.isEvictedWhole = declaration.isEvictedWhole
         guard parts.isEmpty else {
             for (part, entries) in parts {
                 if let child = self.node(named: part, path: path + [part], entries) { node.children.append(child) }

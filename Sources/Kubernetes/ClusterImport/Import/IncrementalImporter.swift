@@ -156,7 +156,9 @@ public final class IncrementalImporter {
                 self.devices.note(key)
             } else if !key.kind.isClusterWide {
                 self.staleNamespaces.insert(key.namespace)
-            } else {
+            }
+            // Workloads also refer to objects of other namespaces, but only to those that are read from files.
+            if key.kind.subject != .devices, key.kind.isClusterWide || !key.kind.isWatched {
                 for (namespace, used) in self.expansionDependencies where used.contains(where: dependencies.contains) {
                     self.staleNamespaces.insert(namespace)
                 }

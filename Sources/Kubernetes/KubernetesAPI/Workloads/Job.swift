@@ -40,6 +40,8 @@ public struct JobSpec: Hashable, Sendable {
     public var completionMode: String?
     public var isSuspended: Bool
     public var failurePolicy: JobFailurePolicy
+    /// `spec.scheduling`, since Kubernetes 1.37.
+    package var scheduling: GroupScheduling?
     public var template: PodTemplateSpec
 
     /// Whether each pod has a completion index.
@@ -58,6 +60,7 @@ public struct JobSpec: Hashable, Sendable {
         self.completionMode = fields.string("completionMode").flatMap { $0.isEmpty ? nil : $0 }
         self.isSuspended = fields.boolean("suspend") ?? false
         self.failurePolicy = JobFailurePolicy(reading: fields)
+        self.scheduling = fields.object("scheduling").map(GroupScheduling.init(reading:))
         self.template = template
     }
 }

@@ -5,6 +5,12 @@ public struct KubernetesPodGroup: Hashable, Sendable, ObjectReadable {
     /// Label keys in `schedulingConstraints.topology`.
     public var topologyKeys: [String]
     public var parentName: String?
+    /// Whether the `disruptionMode` permits only the eviction of the whole group.
+    package var isEvictedWhole: Bool
+    /// These take precedence over the values of the group's pods.
+    package var priority: Int64?
+    package var priorityClassName: String?
+    package var preemptionPolicy: PodSpec.PreemptionPolicy?
     public var hasErrors: Bool
 
     public init?(reading fields: ObjectReader) {
@@ -12,11 +18,32 @@ public struct KubernetesPodGroup: Hashable, Sendable, ObjectReadable {
         guard let metadata = fields.namedMetadata() else { return nil }
         let spec = fields.object("spec")
         self.metadata = metadata
-        self.policy = GangPolicy(reading: spec?.object("schedulingPolicy"))
-        self.topologyKeys =
-            spec?.object("schedulingConstraints")?.objects("topology").compactMap { $0.requiredString("key") } ?? []
+        let scheduling = GroupScheduling(reading: spec)
+        self.policy = scheduling.policy
+        self.topologyKeys = scheduling.topologyKeys
+        self.isEvictedWhole = scheduling.isEvictedWhole
+        self.priority = spec?.integer("priority")
+        self.priorityClassName = spec?.string("priorityClassName").flatMap { $0.isEmpty ? nil : $0 }
+        self.preemptionPolicy = spec?.choice("preemptionPolicy", as: PodSpec.PreemptionPolicy.self)
         self.parentName = spec?.string("parentCompositePodGroupName").flatMap { $0.isEmpty ? nil : $0 }
         self.hasErrors = fields.errorCount > errorsBefore
+    }
+}
+
+/// How a group of pods is scheduled: the fields that a PodGroup's `spec` and a workload's `spec.scheduling` share.
+package struct GroupScheduling: Hashable, Sendable {
+    package let policy: GangPolicy
+    /// Label keys in `schedulingConstraints.topology`.
+    package let topologyKeys: [String]
+    package let isEvictedWhole: Bool
+
+    init(reading fields: ObjectReader?) {
+        self.policy = GangPolicy(reading: fields?.object("schedulingPolicy"))
+        self.topologyKeys =
+            fields?.object("schedulingConstraints")?.objects("topology").compactMap { $0.requiredString("key") } ?? []
+        // Kubernetes 1.36 writes the mode as a word.
+        let mode = fields?.field("disruptionMode")
+        self.isEvictedWhole = mode?.string == "PodGroup" || mode?["all"]?.isObject == true
     }
 }
 

@@ -6,6 +6,11 @@ extension GangConventions {
     /// request a topology or claim a ComputeDomain.
     func jobClaim(_ pod: Pod) -> GangClaim? {
         guard let name = pod.jobName else { return nil }
+        // The pods that Kubernetes has created for a Job with `spec.scheduling` name their PodGroup.
+        let key = PodGroupKey(namespace: pod.metadata.planNamespace, name: name)
+        if pod.metadata.uid == nil, self.catalog.jobs[key]?.spec.scheduling != nil {
+            return GangClaim(identity: pod.identity(.job, name))
+        }
         let isIndexed = pod.completionIndex != nil && pod.requestsAccelerator
         guard
             isIndexed || !self.wish(of: pod).isEmpty || self.catalog.objects.computeDomain(claimedBy: pod) != nil
@@ -16,6 +21,7 @@ extension GangConventions {
     func job(_ group: GangGroup) -> GangDeclaration {
         let job = self.catalog.jobs[group.key]
         let size = job?.gangSize
+        if let scheduling = job?.spec.scheduling { return self.declaration(scheduling, size: size) }
         return GangDeclaration(
             minMember: size, desiredMembers: size, countsFinished: size == nil,
             isGang: size != 1 && !self.areIndependent(group.members, of: job?.spec))

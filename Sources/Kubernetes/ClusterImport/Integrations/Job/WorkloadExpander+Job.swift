@@ -20,6 +20,11 @@ extension WorkloadExpander {
         let active = Job(metadata: job.metadata, spec: job.spec, status: status).activeCount
         let missing = max(0, active - live.count)
         guard self.admits(missing, of: workload, field: "spec.parallelism") else { return }
+        // The missing pods join the PodGroup that Kubernetes has created for the others.
+        var job = job
+        if let group = made.lazy.compactMap(\.spec.schedulingGroupName).first {
+            job.spec.template.spec.schedulingGroupName = group
+        }
         if job.spec.isIndexed {
             let busy = Set((live + succeeded).compactMap(\.completionIndex))
             for index in job.indexes(count: missing, besides: busy) { self.add(job.pod(index: index, labels: labels)) }

@@ -3,10 +3,17 @@ import SchedulingModel
 
 /// Kubernetes' own gang API: `spec.schedulingGroup` since 1.36, `spec.workloadRef` in 1.35.
 extension GangConventions {
-    func kubernetesClaim(_ name: String, _ pod: Pod) -> GangClaim {
+    /// Nil for a `basic` group that asks for nothing. Kubernetes gives every Job such a group, so it must not end a gang
+    /// that another convention declares or implies.
+    func kubernetesClaim(_ name: String, _ pod: Pod) -> GangClaim? {
         let namespace = pod.metadata.planNamespace
+        let group = self.catalog.kubernetes[PodGroupKey(namespace: namespace, name: name)]
+        if let group, group.policy == .basic, group.topologyKeys.isEmpty, group.parentName == nil, !group.isEvictedWhole
+        {
+            return nil
+        }
         var path = [name]
-        var parent = self.catalog.kubernetes[PodGroupKey(namespace: namespace, name: name)]?.parentName
+        var parent = group?.parentName
         while let name = parent, !path.contains(name), path.count <= Self.maximumDepth {
             path.insert(name, at: 0)
             parent = self.catalog.composites[PodGroupKey(namespace: namespace, name: name)]?.parentName
@@ -22,8 +29,26 @@ extension GangConventions {
             return isComposite
                 ? GangDeclaration(missingObject: "CompositePodGroup") : self.missingObject("PodGroup", group)
         }
-        return self.declaration(
+        var declaration = self.declaration(
             declared.policy, keys: declared.topologyKeys, isUnreadable: declared.hasErrors, of: group)
+        declaration.isEvictedWhole = declared.isEvictedWhole
+        declaration.isGang = declaration.isGang || declared.isEvictedWhole
+        return declaration
+    }
+
+    /// The declaration by a workload's `spec.scheduling`. A gang without `minCount` needs all `size` pods.
+    func declaration(_ scheduling: GroupScheduling, size: Int?) -> GangDeclaration {
+        var declaration = GangDeclaration(minMember: 1, desiredMembers: size, countsFinished: size == nil)
+        declaration.topology = scheduling.topologyKeys.map { key in
+            TopologyConstraint(axis: self.topology.axis(ofLabel: key), isRequired: true)
+        }
+        declaration.isEvictedWhole = scheduling.isEvictedWhole
+        if case .gang(let minCount) = scheduling.policy {
+            declaration.minMember = minCount.map { max(1, min($0, size ?? $0)) } ?? size
+        } else {
+            declaration.isGang = !scheduling.topologyKeys.isEmpty || scheduling.isEvictedWhole
+        }
+        return declaration
     }
 
     func kubernetesWorkloadClaim(_ pod: Pod) -> GangClaim? {
@@ -70,4 +95,20 @@ extension GangCatalog {
     var kubernetes: Declared<KubernetesPodGroup> { self.all(.kubernetesPodGroup) }
     var composites: Declared<KubernetesPodGroup> { self.all(.compositePodGroup) }
     var kubernetesWorkloads: Declared<KubernetesWorkload> { self.all(.kubernetesWorkload) }
+}
+
+extension ObjectDirectory {
+    /// The pod's spec with the priority and preemption policy of its PodGroup, if the group states them.
+    func prioritized(_ pod: Pod) -> PodSpec {
+        guard let name = pod.spec.schedulingGroupName?.nonEmpty,
+            let group: KubernetesPodGroup = self.read(.kubernetesPodGroup, pod.metadata.planNamespace, name)
+        else { return pod.spec }
+        var spec = pod.spec
+        if group.priority != nil || group.priorityClassName != nil {
+            (spec.priority, spec.priorityClassName) = (group.priority, group.priorityClassName)
+            if group.priorityClassName != nil { spec.preemptionPolicy = nil }
+        }
+        spec.preemptionPolicy = group.preemptionPolicy ?? spec.preemptionPolicy
+        return spec
+    }
 }

@@ -10,7 +10,7 @@ extension Integration {
                 .kubernetes, markers: [.specField("schedulingGroup")],
                 reportsOn: [.kubernetesPodGroup, .compositePodGroup],
                 claim: { conventions, pod in
-                    pod.spec.schedulingGroupName?.nonEmpty.map { conventions.kubernetesClaim($0, pod) }
+                    pod.spec.schedulingGroupName?.nonEmpty.flatMap { conventions.kubernetesClaim($0, pod) }
                 },
                 declaration: { $0.kubernetes($1) }),
             GangRule(
