@@ -52,11 +52,25 @@ struct RolloutTests {
         #expect(plan.status == .success)
     }
 
-    @Test("no strategy is named if the new replicas do not fit even without the old ones")
+    @Test("no strategy is named if the new replicas do not fit even without the old ones, and a pool hides no stall")
     func tooLarge() {
-        let plan = Plan(Self.full + [Self.deployment(2, gpus: 2)])
-        #expect(plan.placed.isEmpty)
-        #expect(plan.fixes == ["AddNodes"])
+        let objects = Self.full + [Self.deployment(2, gpus: 2)]
+        for plan in [Plan(objects), Plan(objects, configuration: Self.pool)] {
+            #expect(plan.placed.isEmpty)
+            #expect(plan.fixes == ["AddNodes"])
+            #expect(plan.table.hasPrefix("The pod does not fit now. A rollout stalls."))
+        }
+    }
+
+    @Test("removing an argument starts a rollout")
+    func removedArgument() {
+        func withArguments(_ object: String, _ arguments: String) -> String {
+            object.replacing("image: v1", with: "image: v1, args: [\(arguments)]")
+        }
+        let running = (Self.full + [Self.deployment(2, gpus: 1, image: "v1", isExported: true)])
+            .map { withArguments($0, "serve, eager") }
+        let manifest = withArguments(Self.deployment(2, gpus: 1, image: "v1"), "serve")
+        #expect(Plan(running + [manifest]).fixes == ["ChangeRollout"])
     }
 
     @Test("a new pod is shown on the node that is free while the old one runs")

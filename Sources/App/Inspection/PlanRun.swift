@@ -132,7 +132,7 @@ package struct PlanRun: Sendable {
             others.removeAll(where: FoundPool.isSource)
         }
         var cluster = ClusterImporter(configuration: settings).importCluster(others, listed: listed)
-        let steps = RolloutSteps(cluster.snapshot, cluster.rollouts, canAddNodes: !settings.pools.isEmpty)
+        let steps = RolloutSteps(cluster.snapshot, cluster.rollouts)
         cluster.snapshot = steps.snapshot
         for stall in steps.stalls {
             cluster.noteStall(

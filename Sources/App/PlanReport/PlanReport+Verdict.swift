@@ -23,6 +23,8 @@ extension PlanReport {
         }
         if self.plan.pending.contains(where: { if case .changeRollout? = $0.fix { true } else { false } }) {
             sentence += " A rollout blocks itself."
+        } else if self.warnings.contains(where: { $0.code == "StalledRollout" }) {
+            sentence += " A rollout stalls."
         }
         if held > 0 { sentence += " \(kueue)." }
         if isIncomplete {

@@ -21,11 +21,8 @@ package struct RolloutSteps {
     private static let oldLabel = "berth.dev/replaced-by"
     private static let newLabel = "berth.dev/rolled-out-by"
 
-    /// - Parameters:
-    ///   - target: The cluster without the old pods, and with all new ones.
-    ///   - canAddNodes: Whether nodes can be bought. A rollout that needs more nodes under any strategy then keeps its
-    ///     state in `target`, so that the plan buys for all of its replicas.
-    package init(_ target: ClusterSnapshot, _ rollouts: [DeclaredRollout], canAddNodes: Bool) {
+    /// - Parameter target: The cluster without the old pods, and with all new ones.
+    package init(_ target: ClusterSnapshot, _ rollouts: [DeclaredRollout]) {
         self.snapshot = target
         guard !rollouts.isEmpty else { return }
         let start = target.replacing(
@@ -42,9 +39,8 @@ package struct RolloutSteps {
         for (trial, rollout) in zip(trials, rollouts.map(\.rollout)) {
             let blocksItself = !trial.isComplete && trial.workingMaxUnavailable(on: &state) != nil
             for pod in trial.stoppedPods { pods[pod] = nil }
-            if trial.isComplete || canAddNodes && !blocksItself {
+            if trial.isComplete {
                 for pod in trial.runningOldPods { pods[pod] = nil }
-                guard trial.isComplete else { continue }
             } else {
                 self.stall(trial, of: rollout, blocksItself: blocksItself, &pods)
             }

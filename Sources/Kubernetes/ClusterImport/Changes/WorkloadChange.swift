@@ -20,6 +20,10 @@ struct WorkloadChange {
         return TemplateComparison.isSame(self.spec?[path: path], as: before.value["spec"]?[path: path])
     }
 
+    /// Whether the export shows that the manifest changes this part of the spec. Unlike a comparison with the pods, this
+    /// also notices a removed argument or toleration.
+    func changes(_ key: String) -> Bool { self.before != nil && !self.keeps(key) }
+
     /// The number in `spec.replicas`; nil if the API server refuses it. Without the field, applying the manifest leaves
     /// the `running` replicas as they are.
     func replicas(running: Int) -> Int? {

@@ -27,7 +27,7 @@ enum TemplateComparison {
         }
         guard wanted.kind == .array else {
             // The API server leaves out fields that have their zero value.
-            let isZero = wanted.boolean == false || wanted.string == ""
+            let isZero = wanted.boolean == false || wanted.string == "" || wanted.integer == 0
             return found == nil ? isZero : self.isStated(wanted, in: found)
         }
         let (elements, others) = (Array(wanted.elements), found.map { Array($0.elements) } ?? [])

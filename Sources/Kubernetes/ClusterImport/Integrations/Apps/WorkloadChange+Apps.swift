@@ -13,10 +13,11 @@ extension WorkloadChange {
         let living = self.pods.filter { !$0.isBeingDeleted }
         guard let replicas = self.replicas(running: living.count) else { return ChangeEffect() }
         if self.keeps() { return ChangeEffect() }
-        let old = self.pods.filter { !self.isUpToDate($0) }
+        let isNew = self.changes("template")
+        let old = self.pods.filter { isNew || !self.isUpToDate($0) }
         if self.spec?["paused"]?.boolean == true, !old.isEmpty { return nil }
         var effect = ChangeEffect(
-            removed: Self.surplus(self.pods.filter(self.isUpToDate), over: replicas),
+            removed: Self.surplus(self.pods.filter { !isNew && self.isUpToDate($0) }, over: replicas),
             workload: self.scaled(to: replicas), podOwnerKind: "ReplicaSet")
         effect.rollout = replicas > 0 ? Rollout(ofDeployment: self.workload, replicas: replicas) : nil
         // A ReplicaSet stops its youngest pods first.
@@ -29,12 +30,13 @@ extension WorkloadChange {
         let first = self.spec?["ordinals"]?["start"]?.countValue ?? 0
         let strategy = self.spec?["updateStrategy"]
         let partition = strategy?["rollingUpdate"]?["partition"]?.countValue ?? 0
+        let isNew = self.changes("template")
         var effect = ChangeEffect(workload: self.scaled(to: replicas), podOwnerKind: "StatefulSet")
         for pod in self.pods.reversed() {
             let ordinal = pod.key.name.split(separator: "-").last.flatMap { Int($0) } ?? 0
             if !(first..<first + replicas).contains(ordinal) {
                 effect.removed.append(pod)
-            } else if strategy?["type"]?.string != "OnDelete", ordinal >= partition, !self.isUpToDate(pod) {
+            } else if strategy?["type"]?.string != "OnDelete", ordinal >= partition, isNew || !self.isUpToDate(pod) {
                 effect.replaced.append(pod)
             }
         }

@@ -11,11 +11,12 @@ extension WorkloadChange {
         let strategy = ["rolloutStrategy", "rollingUpdateConfiguration"]
         let partition = self.spec?[path: strategy + ["partition"]]?.countValue ?? 0
         let keepsTemplate = self.keeps("leaderWorkerTemplate")
+        let isNew = self.changes("leaderWorkerTemplate")
         var effect = ChangeEffect(workload: self.scaled(to: replicas))
         for (index, pods) in groups.sorted(by: { $0.key > $1.key }) {
             if index >= replicas {
                 effect.removed += pods
-            } else if index >= partition, !keepsTemplate, !pods.allSatisfy(self.isUpToDate(member:)) {
+            } else if index >= partition, !keepsTemplate, isNew || !pods.allSatisfy(self.isUpToDate(member:)) {
                 effect.replaced += pods
             }
         }
