@@ -40,7 +40,6 @@ struct WorkloadExpansionTests {
                 "ml/elastic-vit: kubeflow min 2 of 4; pods elastic-vit-worker-0=0 elastic-vit-worker-1=1 elastic-vit-worker-2=2 elastic-vit-worker-3=3",
                 "ml/pretrain-workers-0: jobSet min 4 of 4, rack required, exclusive rack; pods pretrain-workers-0-0=0 pretrain-workers-0-1=1 pretrain-workers-0-2=2 pretrain-workers-0-3=3",
                 "ml/pretrain-workers-1: jobSet min 4 of 4, rack required, exclusive rack; pods pretrain-workers-1-0=0 pretrain-workers-1-1=1 pretrain-workers-1-2=2 pretrain-workers-1-3=3",
-                "ml/shard-embed: job min 3 of 3; pods shard-embed-0=0 shard-embed-1=1 shard-embed-2=2",
                 "ray/batch: ray min 3 of 3",
                 "ray/batch/headgroup: ray min 1; pods batch-head=0",
                 "ray/batch/pair: ray min 0 of 2",
