@@ -159,7 +159,7 @@ let package = Package(
             "Uninstalling", on: .app,
             imports: [
                 "ClusterImport", "ClusterReading", "CommandIO", "ControlLoop", "KubernetesAPI", "KubernetesClient",
-                "SchedulingModel",
+                "Primitives", "SchedulingModel",
             ]),
         module(
             "Advising", on: .app,

@@ -31,7 +31,7 @@ struct PinnedCapacityTests {
         var loop = ControlLoop(configuration: configuration)
         let pods = [
             pinned, ObservedPod(state: .gpu("web", count: 2, on: "n1"), uid: "web", version: 1, mechanism: .scheduler),
-            ObservedPod(state: .gpu("other", count: 4, priority: 1), uid: "other", version: 1, mechanism: .binding),
+            ObservedPod(state: .gpu("other", count: 4, priority: -1), uid: "other", version: 1, mechanism: .binding),
         ]
         let groups = pinned.state.group.map { [PodGroup(key: $0, minMember: 1)] } ?? []
         let cluster = ObservedCluster(nodes: [.gpu("n1", count: 8)], pods: pods, groups: groups)
@@ -57,6 +57,13 @@ struct PinnedCapacityTests {
 
     @Test("a copy of a released pod that cannot be bound holds nothing after half a minute", arguments: Flaw.allCases)
     func copied(flaw: Flaw) { #expect(Self.release(beside: Self.pinned(flaw, isByUs: true)) == 30) }
+
+    @Test("a copy of a released pod with any other obstacle holds nothing after ten minutes")
+    func otherObstacle() {
+        var pod = Self.pinned(nil, isByUs: true)
+        pod.state.constraints.nodeFeatures = ["Missing"]
+        #expect(Self.release(beside: pod) == 600)
+    }
 
     @Test("a released pod that fits keeps its capacity")
     func released() { #expect(Self.release(beside: Self.pinned(nil, isByUs: true)) == nil) }

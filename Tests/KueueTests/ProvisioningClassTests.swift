@@ -154,8 +154,9 @@ struct ProvisioningClassTests {
             try String(contentsOf: KueueWorld.root.appending(path: path), encoding: .utf8)
         }
         let files = try ["rbac", "admission-check"].map { try text("manifests/components/kueue/\($0).yaml") }
-        let chart = try text("charts/berth/templates/kueue.yaml").replacing(
-            "{{ .Release.Namespace }}", with: "berth-system")
+        let chart = try text("charts/berth/templates/kueue.yaml")
+            .replacing("  {{- if not .Values.dryRun }}\n", with: "").replacing("  {{- end }}\n", with: "").replacing(
+                "{{ .Release.Namespace }}", with: "berth-system")
         #expect(chart == "{{- if .Values.kueue }}\n\(files.joined(separator: "---\n")){{- end }}\n")
     }
 

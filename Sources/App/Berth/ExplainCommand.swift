@@ -79,7 +79,7 @@ struct ExplainCommand: AsyncParsableCommand {
             let transport = try CurlTransport(configuration: CurlConfiguration(server: controller, proxy: .none))
             response = await RemoteExplanation.ask(transport, self.subject, in: self.namespace, at: controller) {
                 try await RemoteExplanation.authorization(
-                    for: controller, kubeconfig: self.kubeconfig, context: self.context)
+                    kubeconfig: self.kubeconfig, context: self.context)
             }
         } catch {
             response = .failed(.unavailable, ["berth: \(controller): \(error)"])

@@ -4,7 +4,7 @@ import PlanReport
 import SchedulingModel
 
 extension ControllerPages {
-    /// The paths that show no team's work. Every other path is guarded.
+    /// The paths for the kubelet and Prometheus. Every other path is guarded.
     private static let openPaths: Set<String> = ["/healthz", "/livez", "/readyz", "/metrics"]
 
     /// The answer for a client that may not read everything; nil for a client that may.

@@ -57,18 +57,17 @@ package enum RemoteExplanation {
 
     /// The `Authorization` header with the token of the kubeconfig or the pod's service account.
     ///
-    /// A kubeconfig's token is sent over plain HTTP only if the user has named the kubeconfig or its context.
-    package static func authorization(for address: String, kubeconfig: String?, context: String?) async throws -> String
-    {
+    /// A kubeconfig's token is sent only if the user has named the kubeconfig or its context.
+    package static func authorization(kubeconfig: String?, context: String?) async throws -> String {
         let access: ClusterAccess
-        if address.lowercased().hasPrefix("https://") || kubeconfig != nil || context != nil {
+        if kubeconfig != nil || context != nil {
             access = try ClusterAccess.find(kubeconfig: kubeconfig, context: context)
         } else if let own = try ClusterAccess.inCluster(environment: ProcessInfo.processInfo.environment) {
             access = own
         } else {
             throw KubernetesError.credentials(
                 "the controller needs a token; use kubectl port-forward, or add --kubeconfig or --context to send "
-                    + "yours without encryption")
+                    + "yours, which is not encrypted with http://")
         }
         guard let header = try await access.credentials.authorization(), header.hasPrefix("Bearer ") else {
             throw KubernetesError.credentials(

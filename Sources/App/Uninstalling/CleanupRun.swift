@@ -3,6 +3,7 @@ import ClusterReading
 package import CommandIO
 import KubernetesAPI
 import KubernetesClient
+import Primitives
 
 /// Runs `berth cleanup`: removes what would hold pods and nodes back once Berth is gone. Repeating it is safe.
 package struct CleanupRun: Sendable {
@@ -59,12 +60,12 @@ package struct CleanupRun: Sendable {
         }
         if results.isEmpty { lines = ["No pod or node has a gate, nomination or taint of Berth."] }
         lines += Remains.pods(pods) + Remains.protectedNodes(nodes, busy: busy) + Remains.machines(claims, nodes: nodes)
-        let errors = results.compactMap { result in result.error.map { "error: \(result.removal.title): \($0)\n" } }
+        let errors = results.compactMap { result in result.error.map { "error: \(result.removal.title): \($0)" } }
         let warnings = leases.map(\.key.namespace).filter { $0 != self.namespace }.map {
-            "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there\n"
+            "warning: Berth has run in the namespace \($0); --namespace \($0) lists the machines that it bought there"
         }
         return CommandResponse(
-            standardOutput: lines.map { $0 + "\n" }.joined(), standardError: (warnings + errors).joined(),
+            standardOutput: SafeText.lines(lines), standardError: SafeText.lines(warnings + errors),
             status: errors.isEmpty ? .success : .unavailable)
     }
 

@@ -11,10 +11,12 @@ rules:
   - apiGroups: [""]
     resources: [podtemplates]
     verbs: [list, watch]
+  {{- if not .Values.dryRun }}
   # The answer, and the reserved nodes.
   - apiGroups: [autoscaling.x-k8s.io]
     resources: [provisioningrequests/status]
     verbs: [patch]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
