@@ -25,6 +25,7 @@ struct SavedTableTests {
         ([header, ",count,ms,"] + rows).map {
             $0.split(separator: ",", omittingEmptySubsequences: false).joined(separator: "\t")
         },
+        ["time,requests,request_time,note", "UTC,count,ms,"] + rows.map { $0.replacing(",200,", with: ",200.0,") },
         ["Here is the export", "```csv", header] + rows + ["```"],
         [",,,", header, ",,,", rows[0], #""","","","""#, "", rows[1], rows[2], ",,,"],
         [header, #"2023-11-16 18:15:00,60,200,"one"#, "", "# two,", #"""three"" four""#, rows[1], rows[2]],

@@ -62,6 +62,16 @@ extension AdviceReport {
                     + (self.workload.given[.gpuMemory] == nil ? ", and that the model fits into 16 GiB" : "")
                     + (self.workload.machine == nil ? "; set --machine to compare only your own type." : "."))
         }
+        let isConcurrencyRead = self.sources.last?.values.contains { $0.value == .concurrency } ?? false
+        let concurrency = self.workload[.concurrency]
+        if isConcurrencyRead, let running = self.traffic?.running, !running.hasQueues,
+            let seen = running.busiestReplica, running.concurrency(assuming: 0) == concurrency
+        {
+            lines.append(
+                "This assumes that a replica can process \(NumberText.number(concurrency, 0)) requests at a time; "
+                    + "\(NumberText.number(seen, 0)) were seen without a queue. Set --concurrency if you know the limit."
+            )
+        }
         if chosen.name.hasSuffix("Azure Functions") {
             lines.append(
                 "Microsoft retires this Consumption plan for Linux on 2028-09-30; its successor is Azure Functions Flex."

@@ -49,6 +49,11 @@ package struct PrometheusTraffic {
             let metrics = ServiceMetrics(
                 client: self.client, metric: metric, service: service, days: self.measuredDays, endSeconds: end)
             (loaded.measured, loaded.running) = await metrics.read(rates: rates)
+            if let failure = metrics.failures.messages.first {
+                loaded.warnings.append(
+                    "warning: \(self.server): a query for the service's times or replicas failed (\(failure)), so the "
+                        + "advice may be far off; try fewer --days, or set --seconds-per-request and --concurrency")
+            }
         }
         guard let traffic = recorded.traffic(), traffic.requestCount > 0 else {
             throw self.nothing(found: "no request in \(self.days) days (\(source.title))")

@@ -4,11 +4,17 @@ import ServingAdvisor
 /// Reads from Prometheus how long a service's requests take, and how it runs today. What is missing is assumed, and the
 /// advice lists it.
 struct ServiceMetrics {
+    /// The errors of queries. A query that fails must not look like a metric that does not exist.
+    final class Failures {
+        var messages: [String] = []
+    }
+
     let client: PrometheusClient
     let metric: RequestMetric
     let service: ServiceName
     let days: Int
     let endSeconds: Int64
+    let failures = Failures()
 
     private static let stepSeconds: Int64 = 300
     /// A shorter average wait is the overhead of a queue that is empty.
@@ -46,8 +52,19 @@ struct ServiceMetrics {
         return (values, running)
     }
 
+    /// - Parameter times: Nil for the current values.
+    private func query(_ expression: String, over times: ClosedRange<Int64>? = nil) async -> [PrometheusClient.Series] {
+        do {
+            guard let times else { return try await self.client.instant(expression, at: self.endSeconds) }
+            return try await self.client.range(expression, over: times, step: Self.stepSeconds)
+        } catch {
+            self.failures.messages.append("\(error)")
+            return []
+        }
+    }
+
     private func value(_ expression: String) async -> Double? {
-        let value = try? await self.client.instant(expression, at: self.endSeconds).first?.samples.first?.value
+        let value = await self.query(expression).first?.samples.first?.value
         return value.flatMap { $0 > 0 && $0.isFinite ? $0 : nil }
     }
 
@@ -78,10 +95,10 @@ struct ServiceMetrics {
             self.metric.series(of: self.metric.gauges?.running ?? self.metric.name, self.service)
             + (self.metric.gauges == nil ? [] : self.metric.series(of: self.metric.name, self.service))
         let end = self.endSeconds / Self.stepSeconds * Self.stepSeconds
-        let counts = try? await self.client.range(
+        let counts = await self.query(
             "count(count by (pod, kubernetes_pod_name, instance) (\(series.joined(separator: " or "))))",
-            over: (end - Int64(self.days) * 86_400 + Self.stepSeconds)...end, step: Self.stepSeconds)
-        return (counts ?? []).flatMap(\.samples).reduce(into: [:]) { $0[$1.seconds] = $1.value }
+            over: (end - Int64(self.days) * 86_400 + Self.stepSeconds)...end)
+        return counts.flatMap(\.samples).reduce(into: [:]) { $0[$1.seconds] = $1.value }
     }
 
     /// The GPU model that most replicas have had, according to dcgm-exporter.
@@ -90,8 +107,8 @@ struct ServiceMetrics {
             let labels = self.service.filled(into: #"\#(prefix)namespace="NAMESPACE",\#(prefix)pod=~"PODS""#)
             return "count_over_time(DCGM_FI_DEV_GPU_UTIL{\(labels)}[\(self.days)d])"
         }
-        let models = try? await self.client.instant(
-            "topk(1, sum by (modelName) (\(series.joined(separator: " or "))))", at: self.endSeconds)
-        return models?.first?.labels["modelName"]
+        let models = await self.query(
+            "topk(1, sum by (modelName) (\(series.joined(separator: " or "))))")
+        return models.first?.labels["modelName"]
     }
 }

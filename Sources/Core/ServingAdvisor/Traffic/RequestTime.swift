@@ -77,6 +77,13 @@ struct RequestTimeFinder {
         if let unit, let column = columns.first(where: self.isTime) {
             return RequestTime(column: column, perSecond: Double(unit.perSecond))
         }
+        // A row of units says more than a column's name.
+        for column in columns where !self.names[column].unit.isEmpty {
+            guard let perSecond = self.perSecond(column), Self.inner.isDisjoint(with: self.names[column].words) else {
+                continue
+            }
+            return RequestTime(column: column, perSecond: perSecond)
+        }
         for entry in Self.documented {
             guard let column = columns.first(where: { self.names[$0].ends(with: entry.column) }),
                 entry.marks.allSatisfy({ mark in self.names.contains { $0.ends(with: mark) } })

@@ -24,7 +24,7 @@ public struct NodePrices: Sendable {
         return (own ?? listed?[terms] ?? listed?[.onDemand]).map { Double($0) / 1e6 }
     }
 
-    /// Dollars per hour for one GPU of this model: the lowest price in the pools, or else on demand in the catalogue.
+    /// Dollars per hour for one GPU of this model: the lowest price on demand in the pools, or else in the catalogue.
     ///
     /// - Parameter model: As the driver spells it, such as `NVIDIA A10G`.
     package func dollarsPerCardHour(of model: String) -> Double? {
@@ -37,7 +37,7 @@ public struct NodePrices: Sendable {
                 return Double(price) / 1e6 / Double(count)
             }.min()
         }
-        return lowest(self.prices.map { ($0.key.instanceType, $0.value) })
+        return lowest(self.prices.filter { $0.key.capacityType == .onDemand }.map { ($0.key.instanceType, $0.value) })
             ?? lowest(InstanceCatalog.machines.map { ($0.key, $0.value.prices[.onDemand]) })
     }
 
