@@ -95,6 +95,8 @@ struct LoopReservationTests {
         var world = Self.world(Self.pod("ordinary", 8, waited: 2 * Self.patience, by: .scheduler))
         world.apply(.podChanged(Self.pod("large", 8, waited: Self.patience)))
         #expect(Self.settle(&world) == ["nominate large a"])
+        world.apply(.podRemoved(PodKey(namespace: "ml", name: "few"), uid: "few"))
+        #expect(Self.settle(&world) == ["place large a"])
     }
 
     @Test("ends the reservation when a node is bought for the pod")

@@ -16,7 +16,7 @@ extension PlanningCycle {
         var (promised, overdue, others): ([DemandUnit], [DemandUnit], [DemandUnit]) = ([], [], [])
         var resting: [DemandUnit] = []
         for unit in units {
-            if self.rules.goesFirst(unit.ticket) {
+            if self.rules.goesFirst(unit.ticket), !self.isForeign(unit) {
                 overdue.append(unit)
             } else if self.restsOnReservation(unit) {
                 resting.append(unit)

@@ -61,6 +61,12 @@ extension PlanningCycle {
         return self.hold(ReservationSearch.Result(places: places, awaited: awaited), for: unit, becauseOf: cause)
     }
 
+    /// Whether kube-scheduler places the unit. It then neither reserves nodes nor goes ahead of a workload that does:
+    /// the plan would give it capacity from which that workload's nominations keep it.
+    func isForeign(_ unit: DemandUnit) -> Bool {
+        unit.pods.contains { self.configuration.foreignPods.contains(self.snapshot.pods[$0].key) }
+    }
+
     private func keptReservation(of unit: DemandUnit) -> Reservation? {
         self.memory.reservations.first { reservation in
             (reservation.places.first?.pod).flatMap(self.snapshot.podIndex).map(unit.pods.contains) ?? false
@@ -69,8 +75,8 @@ extension PlanningCycle {
 
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
     private mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
-        let isForeign = unit.pods.contains { self.configuration.foreignPods.contains(self.snapshot.pods[$0].key) }
-        guard !isForeign, !self.holds.areAhead(of: unit, in: &self.state), !self.isAlreadySatisfied(unit) else {
+        guard !self.isForeign(unit), !self.holds.areAhead(of: unit, in: &self.state), !self.isAlreadySatisfied(unit)
+        else {
             return false
         }
         let kept = self.keptReservation(of: unit)?.nodes ?? []
