@@ -198,8 +198,8 @@ let package = Package(
         module(
             "TraceRuns", on: .testing,
             imports: [
-                "BerthSettings", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI", "PlanReport",
-                "TraceReplay",
+                "BerthSettings", "CapacityPlanner", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI",
+                "PlanReport", "SchedulingModel", "TraceReplay",
             ]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
@@ -306,7 +306,9 @@ let package = Package(
         tests(
             "SimulationTests",
             imports: ["CapacityPlanner", "ControlLoop", "SchedulingModel", "Simulation", "TestSupport"]),
-        tests("TraceReplayTests", imports: ["ControlLoop", "SchedulingModel", "TestSupport", "TraceReplay"]),
+        tests(
+            "TraceReplayTests",
+            imports: ["ControlLoop", "SchedulingCycle", "SchedulingModel", "TestSupport", "TraceReplay"]),
         tests(
             "UninstallingTests",
             imports: ["CommandIO", "FakeKubernetesAPI", "KubernetesAPI", "KubernetesClient", "Uninstalling"]),

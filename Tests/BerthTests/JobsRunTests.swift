@@ -10,12 +10,18 @@ import TraceRuns
 
 @Suite("berth simulate jobs")
 struct JobsRunTests {
-    private static func respond(_ list: [UInt8], nodes: Int) throws -> (response: CommandResponse, schedule: String?) {
+    private static func respond(
+        _ list: [UInt8], nodes: Int, faults: String? = nil
+    ) throws -> (response: CommandResponse, schedule: String?) {
         let path = FileManager.default.temporaryDirectory.appending(path: "jobs-\(UUID())").path
-        defer { for name in [path, path + ".out"] { try? FileManager.default.removeItem(atPath: name) } }
+        defer {
+            for name in [path, path + ".out", path + ".json"] { try? FileManager.default.removeItem(atPath: name) }
+        }
         try Data(list).write(to: URL(filePath: path))
         var run = JobsRun(jobsFile: path, cluster: JobCluster(nodeCount: nodes))
         run.scheduleFile = path + ".out"
+        try faults?.write(toFile: path + ".json", atomically: false, encoding: .utf8)
+        if faults != nil { run.faults = FaultTrials(file: path + ".json", serverCount: nil, seed: 1) }
         return (run.respond(), try? String(contentsOfFile: path + ".out", encoding: .utf8))
     }
 
@@ -41,6 +47,21 @@ struct JobsRunTests {
                 """)
         #expect(response.standardError == "warning: jobs that are larger than the cluster are left out: 1\n")
         #expect(schedule == "job,start,nodes\n'=A1,0,0\n\"b,2\",3600,0\n")
+    }
+
+    @Test("under faults the report has the losses by size, and says what was assumed")
+    func faults() throws {
+        let list = Array("submit_s,duration_s,gpus\n0,77760,8\n".utf8)
+        let faults = """
+            [{"node_id": "a", "event_time": 0.5, "event_type": "fault_start"},
+             {"node_id": "a", "event_time": 2, "event_type": "fault_end"}]
+            """
+        let text = try Self.respond(list, nodes: 1, faults: faults).response.standardOutput
+        #expect(text.hasPrefix("Interruptions of jobs: 1 without memory, 1 with memory"))
+        #expect(text.split(separator: "\n").contains { $0.split(separator: " ").starts(with: ["2-8", "2", "1", "4"]) })
+        #expect(text.contains("submitted 2 times in 2 days"))
+        let bad = try Self.respond(list, nodes: 1, faults: #"[{"node_id": "a", "event_time": -1}]"#).response
+        #expect(bad.status == .badInput && bad.standardError.contains("[0].event_time -1"))
     }
 
     @Test("a list of which nothing can run is bad input")

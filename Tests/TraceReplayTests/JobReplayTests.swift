@@ -1,4 +1,5 @@
 import ControlLoop
+import SchedulingCycle
 import SchedulingModel
 import Testing
 import TraceReplay
@@ -9,9 +10,52 @@ struct JobReplayTests {
         Job(name: name, user: name, submitSeconds: submit, durationSeconds: duration, gpus: gpus)
     }
 
-    private static func replay(_ jobs: [Job], nodes: Int) throws -> [JobOutcome] {
-        var replay = JobReplay(jobs, on: JobCluster(nodeCount: nodes), configuration: ControlLoopConfiguration())
+    private static func replay(
+        _ jobs: [Job], nodes: Int, _ change: (inout JobReplay.Setup) -> Void = { _ in }
+    ) throws -> [JobOutcome] {
+        var setup = JobReplay.Setup(jobs, on: JobCluster(nodeCount: nodes), configuration: ControlLoopConfiguration())
+        setup.configuration.planner.queue = .standard
+        change(&setup)
+        var replay = JobReplay(setup)
         return try replay.run()
+    }
+
+    @Test("a fault ends a gang, which waits for the repair and repeats some of its work")
+    func fault() throws {
+        let outcomes = try Self.replay([Self.job("gang", at: 0, for: 36_000, gpus: 16)], nodes: 2) {
+            $0.outages = [NodeOutage(node: 1, seconds: 7200...10_800)]
+        }
+        #expect(outcomes[0].runs.map(\.startSeconds) == [0, 10_800])
+        #expect((outcomes[0].interruptions, outcomes[0].waitSeconds, outcomes[0].lostSeconds) == (1, 3600, 1620))
+    }
+
+    @Test("the memory of faults keeps a gang off a node that fails again", arguments: [true, false])
+    func memory(remembers: Bool) throws {
+        let outcomes = try Self.replay(
+            [Self.job("gang", at: 0, for: 1, gpus: 1), Self.job("gang", at: 5000, for: 9000, gpus: 16)], nodes: 3
+        ) {
+            $0.outages = [NodeOutage(node: 0, seconds: 100...4000), NodeOutage(node: 0, seconds: 8000...8000)]
+            $0.configuration.health.remembersFaults = remembers
+        }
+        #expect(outcomes[1].interruptions == (remembers ? 0 : 1))
+    }
+
+    @Test("overlapping faults are one outage, and one without an end lasts as long as the trace")
+    func outages() {
+        let events: [(String, Int64, Bool)] = [
+            ("a", 1, false), ("a", 2, true), ("a", 3, true), ("a", 4, false), ("a", 5, false), ("b", 6, true),
+            ("a", 9, true), ("a", 9, false),
+        ]
+        let trace = FaultTrace(events.map { FaultTrace.Event(server: $0, seconds: $1, isStart: $2) })
+        let outages = trace.outages(ofNodes: 5, among: 5, seed: 1)
+        #expect(Set(outages.map(\.seconds)) == [2...5, 6...9, 9...9] && Set(outages.map(\.node)).count == 2)
+    }
+
+    @Test("a list is repeated no faster than the cluster can run it")
+    func rounds() {
+        let jobs = [Self.job("a", at: 50, for: 90, gpus: 8)]
+        let rounds = RepeatedJobs(jobs, on: JobCluster(nodeCount: 1), lasting: 300)
+        #expect(rounds.jobs.map(\.submitSeconds) == [0, 100, 200])
     }
 
     @Test("a gang starts in the second in which its last node becomes free")

@@ -39,6 +39,17 @@ struct SimulateJobsCommand: ParsableCommand {
     @Option(help: "Write each job's start in seconds and its nodes to this CSV file.", completion: .file())
     var schedule: String?
 
+    @Option(
+        help: "Let nodes fail as in this trace (JSON), and compare the ways of handling that. Takes minutes.",
+        completion: .file())
+    var faults: String?
+
+    @Option(help: "How many servers the trace of --faults covers, with those that never failed.")
+    var servers: Int?
+
+    @Option(help: "Random seed. It selects the server of --faults for each node.")
+    var seed: UInt64 = 42
+
     @Option(name: .shortAndLong, help: "What to print.")
     var output: OutputFormat = .table
 
@@ -46,6 +57,13 @@ struct SimulateJobsCommand: ParsableCommand {
         guard (1...20_000).contains(self.nodes) else { throw ValidationError("--nodes must be from 1 to 20000.") }
         guard (1...64).contains(self.gpusPerNode) else {
             throw ValidationError("--gpus-per-node must be from 1 to 64.")
+        }
+        guard (1...1_000_000).contains(self.servers ?? 1) else {
+            throw ValidationError("--servers must be from 1 to 1000000.")
+        }
+        if self.faults == nil, self.servers != nil { throw ValidationError("--servers needs --faults.") }
+        if self.faults != nil, self.schedule != nil {
+            throw ValidationError("--faults makes several replays, so there is no one schedule. Leave out --schedule.")
         }
         if let schedule, [self.jobs, self.config].contains(schedule) {
             throw ValidationError("--schedule would overwrite the input \(schedule).")
@@ -59,6 +77,7 @@ struct SimulateJobsCommand: ParsableCommand {
         run.configurationFile = self.config
         run.scheduleFile = self.schedule
         run.declaresRunTimes = self.declaredRunTimes
+        run.faults = self.faults.map { FaultTrials(file: $0, serverCount: self.servers, seed: self.seed) }
         run.output = self.output
         run.progress = { progress.show($0) }
         let response = run.respond()

@@ -60,25 +60,14 @@ struct JobsReport {
     var json: String {
         let value = ReportValue.object([
             .init("nodes", .integer(self.cluster.nodeCount)), .init("gpusPerNode", .integer(self.cluster.gpusPerNode)),
-            .init("total", self.total.map(Self.value) ?? .null),
+            .init("total", self.total.map { .object($0.reportedWaits) } ?? .null),
             .init("gpusInUsePercent", Self.percent(self.use.overall)),
             .init("gpusInUseWhileJobsWaitPercent", Self.percent(self.use.whileJobsWait)),
-            .init("sizes", .object(self.sizes.map { .init($0.name, Self.value(of: $0.figures)) })),
-            .init("owners", .object(self.owners.map { .init($0.name, Self.value(of: $0.figures)) })),
+            .init("sizes", .object(self.sizes.map { .init($0.name, .object($0.figures.reportedWaits)) })),
+            .init("owners", .object(self.owners.map { .init($0.name, .object($0.figures.reportedWaits)) })),
         ])
         return value.text(lineDepth: 2) + "\n"
     }
 
-    private static func value(of figures: JobFigures) -> ReportValue {
-        .object([
-            .init("jobs", .integer(figures.jobCount)), .init("meanWaitHours", Self.rounded(figures.meanWaitHours)),
-            .init("p95WaitHours", Self.rounded(figures.p95WaitHours)),
-            .init("longestWaitHours", Self.rounded(figures.longestWaitHours)),
-            .init("meanSlowdown", Self.rounded(figures.meanSlowdown)),
-        ])
-    }
-
-    private static func percent(_ share: Double?) -> ReportValue { share.map { Self.rounded($0 * 100) } ?? .null }
-
-    private static func rounded(_ value: Double) -> ReportValue { .number((value * 10_000).rounded() / 10_000) }
+    private static func percent(_ share: Double?) -> ReportValue { share.map { .rounded($0 * 100) } ?? .null }
 }

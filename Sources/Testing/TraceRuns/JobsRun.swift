@@ -12,6 +12,8 @@ package struct JobsRun {
     /// The file to which the jobs' starts and nodes are written.
     package var scheduleFile: String?
     package var declaresRunTimes = false
+    /// With faults there are several replays, and no schedule.
+    package var faults: FaultTrials?
     package var output = OutputFormat.table
     package var progress: (String) -> Void = { _ in }
 
@@ -26,18 +28,29 @@ package struct JobsRun {
             let settings = try BerthConfiguration.read(at: self.configurationFile) { warnings += $0 }
             if !settings.pools.isEmpty { warnings += "warning: the replay buys no nodes, and ignores the pools\n" }
             let list = try JobList(file: self.jobsFile, text: TraceFile.text(at: self.jobsFile))
-            let jobs = try self.runnableJobs(of: list, &warnings)
-            // A wrong path should not cost a whole replay.
-            if let scheduleFile { try TraceFile.write([], to: scheduleFile) }
-            let outcomes = try self.replay(jobs, ControlLoopConfiguration(settings))
-            if let scheduleFile { try TraceFile.write(Self.schedule(of: outcomes).utf8, to: scheduleFile) }
-            let report = JobsReport(outcomes, on: self.cluster)
-            return CommandResponse(
-                standardOutput: self.output == .json ? report.json : report.table, standardError: warnings,
-                status: .success)
+            var setup = JobReplay.Setup(
+                try self.runnableJobs(of: list, &warnings), on: self.cluster,
+                configuration: ControlLoopConfiguration(settings))
+            setup.declaresRunTimes = self.declaresRunTimes
+            return CommandResponse(standardOutput: try self.text(of: setup), standardError: warnings, status: .success)
         } catch {
             return TraceFile.response(to: error)
         }
+    }
+
+    private func text(of setup: JobReplay.Setup) throws -> String {
+        if let faults {
+            let report = try faults.report(setup) { title, setup in
+                try self.replay(setup, as: "\(title.lowercased()): ")
+            }
+            return self.output == .json ? report.json : report.table
+        }
+        // A wrong path should not cost a whole replay.
+        if let scheduleFile { try TraceFile.write([], to: scheduleFile) }
+        let outcomes = try self.replay(setup)
+        if let scheduleFile { try TraceFile.write(Self.schedule(of: outcomes).utf8, to: scheduleFile) }
+        let report = JobsReport(outcomes, on: self.cluster)
+        return self.output == .json ? report.json : report.table
     }
 
     private func runnableJobs(of list: JobList, _ warnings: inout String) throws(InputError) -> [Job] {
@@ -55,15 +68,13 @@ package struct JobsRun {
         return jobs
     }
 
-    private func replay(_ jobs: [Job], _ configuration: ControlLoopConfiguration) throws(JobReplayFault) -> [JobOutcome]
-    {
-        var replay = JobReplay(
-            jobs, on: self.cluster, configuration: configuration, declaresRunTimes: self.declaresRunTimes)
+    private func replay(_ setup: JobReplay.Setup, as title: String = "") throws(JobReplayFault) -> [JobOutcome] {
+        var replay = JobReplay(setup)
         var shownTenth = -1
         return try replay.run { ended in
-            guard ended * 10 / jobs.count > shownTenth else { return }
-            shownTenth = ended * 10 / jobs.count
-            self.progress("\(ended) of \(jobs.count) jobs have ended")
+            guard ended * 10 / setup.jobs.count > shownTenth else { return }
+            shownTenth = ended * 10 / setup.jobs.count
+            self.progress("\(title)\(ended) of \(setup.jobs.count) jobs have ended")
         }
     }
 

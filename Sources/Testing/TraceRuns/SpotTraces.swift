@@ -41,23 +41,18 @@ struct SpotTraceFolder: Sendable {
     /// Reads one zone's trace: `{"metadata": {"gap_seconds": S}, "data": [n0, n1, …]}`.
     private static func read(_ path: String) throws(InputError) -> File {
         let bytes = try InputFile.bytes(readingFrom: path)
-        let root: JSONValue
-        do throws(JSONSyntaxError) {
-            root = try JSONDocument.parse(String(decoding: bytes, as: UTF8.self)).root
-        } catch {
-            let place = error.offset.map { "at byte \($0) " } ?? ""
-            throw InputError(path: path, found: place + error.found, expected: error.expected)
-        }
+        let root = try TraceFile.json(String(decoding: bytes, as: UTF8.self), of: path)
         let gap = root["metadata"]?["gap_seconds"]
         guard let seconds = gap?.integer, (1...86_400).contains(seconds) else {
             throw InputError(
-                path: path, found: "metadata.gap_seconds \(Self.text(gap))", expected: "a whole number from 1 to 86400")
+                path: path, found: "metadata.gap_seconds \(TraceFile.text(of: gap))",
+                expected: "a whole number from 1 to 86400")
         }
         var capacity: [Int] = []
         for value in root["data"].map({ Array($0.elements) }) ?? [] {
             guard let count = value.integer, (0...100_000).contains(count) else {
                 throw InputError(
-                    path: path, found: "data[\(capacity.count)] \(Self.text(value))",
+                    path: path, found: "data[\(capacity.count)] \(TraceFile.text(of: value))",
                     expected: "a whole number of nodes up to 100000")
             }
             capacity.append(Int(count))
@@ -66,9 +61,5 @@ struct SpotTraceFolder: Sendable {
             throw InputError(path: path, found: "no data", expected: "the number of nodes at each tick")
         }
         return File(gapSeconds: seconds, capacity: capacity)
-    }
-
-    private static func text(_ value: JSONValue?) -> String {
-        value.map { String(decoding: $0.text.prefix(80), as: UTF8.self) } ?? "missing"
     }
 }

@@ -18,6 +18,20 @@ enum TraceFile {
         return text
     }
 
+    static func json(_ text: String, of path: String) throws(InputError) -> JSONValue {
+        do throws(JSONSyntaxError) {
+            return try JSONDocument.parse(text).root
+        } catch {
+            let place = error.offset.map { "at byte \($0) " } ?? ""
+            throw InputError(path: path, found: place + error.found, expected: error.expected)
+        }
+    }
+
+    /// The beginning of a value, for an error message.
+    static func text(of value: JSONValue?) -> String {
+        value.map { String(decoding: $0.text.prefix(80), as: UTF8.self) } ?? "missing"
+    }
+
     static func write(_ bytes: some Sequence<UInt8>, to path: String) throws(InputError) {
         do {
             try Data(bytes).write(to: URL(filePath: path))

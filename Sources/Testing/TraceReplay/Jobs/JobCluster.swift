@@ -28,14 +28,16 @@ package struct JobCluster: Sendable {
 
     var topology: Topology { Topology(levels: [TopologyLevel(name: "rack", labelKey: Self.rackLabel)]) }
 
-    func node(_ index: Int) -> NodeState {
+    func node(_ index: Int, isFaulty: Bool = false) -> NodeState {
         let rack = "rack-" + Self.padded(index / Self.nodesPerRack)
         let pool = DevicePool(
             resource: .nvidiaGPU, kind: .exclusive, product: "GPU", deviceCount: self.gpusPerNode, chooser: .planner)
-        return NodeState(
+        var node = NodeState(
             name: NodeName("node-" + Self.padded(index)), labels: [Self.rackLabel: rack],
             allocatable: ResourceAmounts([.pods: 110, .nvidiaGPU: Int64(self.gpusPerNode)]), devicePools: [pool],
             topologyPath: [rack])
+        if isFaulty { node.healthFacts.reports = [HealthReport(.fault, signal: "Fault", text: "Fault=True")] }
+        return node
     }
 
     // MARK: Pods

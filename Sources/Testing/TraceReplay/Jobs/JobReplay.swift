@@ -1,5 +1,5 @@
 import CapacityPlanner
-package import ControlLoop
+import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
@@ -34,6 +34,8 @@ package struct JobReplay {
     private var freeGPUs: [Int]
     /// The running jobs. The next to end is last.
     private var endings: [(seconds: Int64, job: Int)] = []
+    /// The faults and repairs that are still to come, earliest first.
+    private var healthChanges: ArraySlice<(seconds: Int64, node: Int, isFaulty: Bool)>
     private var arrivedCount = 0
     private var now: Int64
     private var nextAnalysisSeconds = Int64.min
@@ -41,24 +43,26 @@ package struct JobReplay {
     private var events: [Event] = []
     private var version: UInt64 = 0
 
-    /// - Parameters:
-    ///   - jobs: In the order of submission. The cluster can run each of them.
-    ///   - declaresRunTimes: Whether the pods tell the loop how long they will run.
-    package init(
-        _ jobs: [Job], on cluster: JobCluster, configuration: ControlLoopConfiguration, declaresRunTimes: Bool = false
-    ) {
-        var configuration = configuration
+    package init(_ setup: Setup) {
+        let (jobs, cluster) = (setup.jobs, setup.cluster)
+        var configuration = setup.configuration
         configuration.worksInBackground = true
+        // The trace's faults are all true, however many there are at once.
+        configuration.health.faultLimitPercent = 100
         configuration.epochMillis = Self.epochSeconds * 1000
         // Fixes and bounds are only shown, and change no decision.
         (configuration.planner.searchesFixes, configuration.planner.provesBound) = (false, false)
         self.cluster = cluster
-        self.declaresRunTimes = declaresRunTimes
+        self.declaresRunTimes = setup.declaresRunTimes
         self.loop = ControlLoop(configuration: configuration)
         self.outcomes = jobs.map(JobOutcome.init)
         self.freeGPUs = Array(repeating: cluster.gpusPerNode, count: cluster.nodeCount)
         self.now = jobs.first?.submitSeconds ?? 0
-        let nodes = (0..<cluster.nodeCount).map(cluster.node)
+        self.healthChanges =
+            setup.outages.sorted { $0.seconds.lowerBound < $1.seconds.lowerBound }
+            .flatMap { [($0.seconds.lowerBound, $0.node, true), ($0.seconds.upperBound, $0.node, false)] }
+            .sorted { $0.seconds < $1.seconds }[...]
+        let nodes = (0..<cluster.nodeCount).map { cluster.node($0) }
         for (index, node) in nodes.enumerated() { self.nodeByName[node.name] = index }
         self.events = [.leadershipGained, .observed(ObservedCluster(nodes: nodes, topology: cluster.topology))]
     }
@@ -69,6 +73,7 @@ package struct JobReplay {
         var lastChange = self.now
         while true {
             self.endJobs()
+            self.changeHealth()
             self.submitJobs()
             try self.settle()
             onProgress(self.arrivedCount - self.attempts.count)
@@ -84,7 +89,7 @@ package struct JobReplay {
 
     private var nextChangeSeconds: Int64? {
         let arrival = self.outcomes.dropFirst(self.arrivedCount).first?.job.submitSeconds
-        return [arrival, self.endings.last?.seconds].compactMap(\.self).min()
+        return [arrival, self.endings.last?.seconds, self.healthChanges.first?.seconds].compactMap(\.self).min()
     }
 
     private var nextLoopSeconds: Int64? {
@@ -132,6 +137,7 @@ package struct JobReplay {
             self.freeGPUs[node] -= gpus
             pod.state.schedulingPhase = .bound(assignment.node)
             pod.state.nominatedNode = nil
+            pod.state.runTime.startSeconds = Self.epochSeconds + self.now
             pod.state.holdDevices(of: assignment)
             self.update(job, rank: rank, to: pod, by: action)
             self.startIfBound(job)
@@ -144,6 +150,21 @@ package struct JobReplay {
         pod.version = self.version
         self.attempts[job]?.pods[rank] = pod
         self.events += [.finished(action.id, .succeeded), .podChanged(pod)]
+    }
+
+    // MARK: Faults
+
+    private mutating func changeHealth() {
+        while let (seconds, node, isFaulty) = self.healthChanges.first, seconds <= self.now {
+            self.healthChanges.removeFirst()
+            let state = self.cluster.node(node, isFaulty: isFaulty)
+            self.events.append(.nodeChanged(state))
+            let residents = self.attempts.filter { $0.value.pods.contains { $0.state.node == state.name } }
+            for job in residents.keys.sorted() where isFaulty {
+                self.outcomes[job].interruptions += 1
+                self.restart(job)
+            }
+        }
     }
 
     // MARK: The life of a job
@@ -160,7 +181,11 @@ package struct JobReplay {
         let (group, states) = self.cluster.workload(
             of: self.outcomes[job].job, named: "job-\(JobCluster.padded(job))-\(self.version)",
             createdAt: Self.epochSeconds + self.now)
-        let pods = states.map { ObservedPod(state: $0, uid: $0.key.name, version: self.version, mechanism: .binding) }
+        let pods = states.map { state in
+            var pod = ObservedPod(state: state, uid: state.key.name, version: self.version, mechanism: .binding)
+            if self.declaresRunTimes { pod.state.runTime.estimateSeconds = seconds }
+            return pod
+        }
         self.attempts[job] = Attempt(group: group?.key, pods: pods, seconds: seconds)
         for pod in pods { self.jobByPod[pod.state.key] = job }
         if let group { self.events.append(.groupChanged(group)) }

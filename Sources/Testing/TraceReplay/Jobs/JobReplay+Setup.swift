@@ -1,0 +1,21 @@
+package import ControlLoop
+
+extension JobReplay {
+    /// What is replayed, and how.
+    package struct Setup: Sendable {
+        /// In the order of submission. The cluster can run each of them.
+        package var jobs: [Job]
+        package var cluster: JobCluster
+        package var configuration: ControlLoopConfiguration
+        /// Whether the pods tell the loop how long they will run.
+        package var declaresRunTimes = false
+        /// In any order. Those of one node do not overlap.
+        package var outages: [NodeOutage] = []
+
+        package init(_ jobs: [Job], on cluster: JobCluster, configuration: ControlLoopConfiguration) {
+            self.jobs = jobs
+            self.cluster = cluster
+            self.configuration = configuration
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import CapacityPlanner
+import CommandIO
+import ControlLoop
+import SchedulingModel
+import TraceReplay
+
+/// Replays the same jobs under the same faults, once for each way of handling faults.
+package struct FaultTrials {
+    private let file: String
+    private let serverCount: Int?
+    private let seed: UInt64
+
+    /// - Parameter serverCount: The number of servers that the trace covers, if it is known.
+    package init(file: String, serverCount: Int?, seed: UInt64) {
+        self.file = file
+        self.serverCount = serverCount
+        self.seed = seed
+    }
+
+    /// - Parameter replay: Gets the title of each trial with its setup.
+    func report(
+        _ plain: JobReplay.Setup, replay: (String, JobReplay.Setup) throws -> [JobOutcome]
+    ) throws -> FaultsReport {
+        let trace = try FaultTrace(readingFrom: self.file)
+        let least = max(trace.namedServerCount, plain.cluster.nodeCount)
+        let servers = self.serverCount ?? least
+        guard servers >= least else {
+            throw InputError(
+                path: self.file, found: "\(trace.namedServerCount) servers for \(plain.cluster.nodeCount) nodes",
+                expected: "--servers \(least) or more")
+        }
+        let rounds = RepeatedJobs(plain.jobs, on: plain.cluster, lasting: trace.endSeconds)
+        var remembering = plain
+        remembering.jobs = rounds.jobs
+        remembering.outages = trace.outages(ofNodes: plain.cluster.nodeCount, among: servers, seed: self.seed)
+        var forgetting = remembering
+        remembering.configuration.health.remembersFaults = true
+        forgetting.configuration.health.remembersFaults = false
+        let trials = [("Without memory", "withoutMemory", forgetting), ("With memory", "withMemory", remembering)]
+        return FaultsReport(
+            trials: try trials.map { FaultsReport.Trial(title: $0, key: $1, try replay($0, $2)) },
+            assumptions: self.assumptions(trace, servers: servers, rounds, remembering))
+    }
+
+    private func assumptions(
+        _ trace: FaultTrace, servers: Int, _ rounds: RepeatedJobs, _ setup: JobReplay.Setup
+    ) -> [String] {
+        let seconds = rounds.secondsPerRound * Int64(rounds.roundCount)
+        let outageCount = setup.outages.count { $0.seconds.lowerBound < seconds }
+        let costs = setup.configuration.interruptions
+        let hint = self.serverCount == nil ? " If more never failed, give their total as --servers." : ""
+        return [
+            "Each node fails like a random one of \(servers) servers (seed \(self.seed)). "
+                + "The trace names \(trace.namedServerCount).\(hint)",
+            "The list is submitted \(rounds.roundCount == 1 ? "once" : "\(rounds.roundCount) times") in "
+                + "\(NumberText.duration(Double(seconds))), in which the nodes have \(outageCount) outages.",
+            "Every fault is reported at once, and ends all jobs on its node. It depends on neither the load nor the rack.",
+            "Such a job waits again. It repeats up to \(NumberText.duration(costs.lostWorkHours * 3600)) of work, "
+                + "and needs \(NumberText.duration(costs.restartHours * 3600)) to restart.",
+        ]
+    }
+}
