@@ -61,7 +61,7 @@ struct EffectiveRequestsTests {
 
     @Test("requests", arguments: rows)
     func requests(row: Row) {
-        var demand = PodDemand()
+        var demand = EffectiveRequests()
         demand.containers = row.containers.map { ContainerDemand(amounts: Self.amounts($0)) }
         demand.initContainers = row.initContainers.map {
             ContainerDemand(amounts: Self.amounts($0.1), isSidecar: $0.0)
