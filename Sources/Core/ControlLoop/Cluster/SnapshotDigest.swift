@@ -272,7 +272,8 @@ struct SnapshotDigest {
         }
     }
 
-    /// Multiplies and folds, so that every input bit affects all others.
+    /// Multiplies and folds, so that every input bit affects all others. `FNV1a` does not, and the sums of its hashes
+    /// are often equal if two objects exchange their last characters.
     private mutating func mix(_ number: UInt64) {
         let product = (self.state ^ number).multipliedFullWidth(by: 0x9E37_79B9_7F4A_7C15)
         self.state = product.high ^ product.low

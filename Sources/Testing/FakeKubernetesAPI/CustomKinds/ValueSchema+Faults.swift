@@ -1,3 +1,4 @@
+import CEL
 import KubernetesAPI
 
 /// Checks whether a schema itself is valid.
@@ -76,10 +77,20 @@ extension ValueSchema {
         if self.tree[open] == .boolean(false) {
             causes.append(.invalid("\(path).\(open)", "false: must be true or undefined"))
         }
-        if let pattern = self.tree["pattern"]?.string, (try? Regex(pattern)) == nil {
+        if let pattern = self.tree["pattern"]?.string, Self.isInvalid(pattern) {
             causes.append(.invalid("\(path).pattern", "\"\(pattern)\": must be a valid regular expression"))
         }
         return causes
+    }
+
+    /// Whether Go refuses the pattern. One that only `Pattern` does not support is accepted, and checks nothing.
+    private static func isInvalid(_ pattern: String) -> Bool {
+        do throws(Pattern.Problem) {
+            _ = try Pattern(pattern)
+        } catch {
+            if case .invalid = error { return true }
+        }
+        return false
     }
 
     private func listFaults(at path: String) -> [Cause] {

@@ -1,3 +1,4 @@
+import CEL
 import KubernetesAPI
 
 /// The result of checking a value against a schema.
@@ -178,7 +179,7 @@ extension ValueSchema {
         if let least = self.tree["minLength"]?.integer, length < least {
             return [.invalid(path, "\"\(text)\": \(path) in body should be at least \(least) chars long")]
         }
-        if let pattern = self.tree["pattern"]?.string, let regex = try? Regex(pattern), !text.contains(regex) {
+        if let pattern = self.tree["pattern"]?.string, (try? Pattern(pattern))?.occurs(in: text) == false {
             return [.invalid(path, "\"\(text)\": \(path) in body should match '\(pattern)'")]
         }
         guard let format = self.tree["format"]?.string, [nil, "string"].contains(self.type) else { return [] }
@@ -222,8 +223,7 @@ enum TextFormat {
         case "k8sshortname": return NameRule.label.allows(text)
         case "k8slongname": return NameRule.subdomain.allows(text)
         default:
-            guard let pattern = self.patterns[name], let regex = try? Regex(pattern) else { return true }
-            return text.wholeMatch(of: regex) != nil
+            return self.patterns[name].flatMap { try? Pattern("^(?:\($0))$") }?.occurs(in: text) ?? true
         }
     }
 }
