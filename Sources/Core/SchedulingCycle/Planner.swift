@@ -21,10 +21,13 @@ public struct Planner: Sendable {
     /// - Parameter now: Seconds since 1970; 0 if unknown. The ages of workloads are counted from it.
     /// - Throws: `RefusedPlan` if setting workloads aside does not lead to a valid plan. That is a bug in Berth; the
     ///   error contains the evidence.
-    public func plan(_ snapshot: ClusterSnapshot, atSeconds now: Int64 = 0) throws(RefusedPlan) -> Plan {
+    public func plan(_ snapshot: ClusterSnapshot, atSeconds now: Int64) throws(RefusedPlan) -> Plan {
         var compiled = CompiledCluster()
         return try self.plan(snapshot, on: &compiled, atSeconds: now)
     }
+
+    /// Like `plan(_:atSeconds:)` at an unknown time.
+    public func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> Plan { try self.plan(snapshot, atSeconds: 0) }
 
     /// Like `plan(_:atSeconds:)`, for callers that plan repeatedly. Updates the compiled cluster of the previous cycle instead of
     /// building a new one.
@@ -32,9 +35,16 @@ public struct Planner: Sendable {
     /// - Parameter changes: The difference from the previously planned snapshot; nil if unknown.
     public func plan(
         _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil,
-        atSeconds now: Int64 = 0
+        atSeconds now: Int64
     ) throws(RefusedPlan) -> Plan {
         try self.verifiedPlan(compiled.facts(of: snapshot, after: changes), following: nil, atSeconds: now)
+    }
+
+    /// Like `plan(_:on:after:atSeconds:)` at an unknown time.
+    public func plan(
+        _ snapshot: ClusterSnapshot, on compiled: inout CompiledCluster, after changes: SnapshotChanges? = nil
+    ) throws(RefusedPlan) -> Plan {
+        try self.plan(snapshot, on: &compiled, after: changes, atSeconds: 0)
     }
 
     /// Like `plan(_:atSeconds:)`, with a fill plan that was computed earlier for the same nodes.
