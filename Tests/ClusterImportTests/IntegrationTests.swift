@@ -16,8 +16,8 @@ struct IntegrationTests {
         return try #require(objects.first { $0.kind == kind }).value
     }
 
-    @Test("the ClusterRole permits listing and watching exactly the watched kinds", arguments: ["list", "watch"])
-    func permissions(verb: String) throws {
+    /// Each as `group/resource`.
+    private static func resources(grantedFor verb: String) throws -> Set<String> {
         let role = try Self.object("ClusterRole", in: "base/rbac.yaml")
         var granted: Set<String> = []
         for rule in try #require(role["rules"]).elements {
@@ -25,6 +25,19 @@ struct IntegrationTests {
             guard strings("verbs").contains(verb) else { continue }
             for group in strings("apiGroups") { granted.formUnion(strings("resources").map { "\(group)/\($0)" }) }
         }
+        return granted
+    }
+
+    @Test("the ClusterRole permits writing the status of pods and of Kubernetes' own groups, and of no other gang")
+    func statusPermissions() throws {
+        let own = try #require(WatchedCollections.reporting(on: .kubernetes))
+        let granted = try Self.resources(grantedFor: "patch").filter { $0.hasSuffix("/status") }
+        #expect(granted == Set(["/pods/status"] + own.plurals.map { "\(own.group)/\($0)/status" }))
+    }
+
+    @Test("the ClusterRole permits listing and watching exactly the watched kinds", arguments: ["list", "watch"])
+    func permissions(verb: String) throws {
+        let granted = try Self.resources(grantedFor: verb)
         let watched = Set(
             WatchedCollections.all.flatMap { watched in watched.plurals.map { "\(watched.group)/\($0)" } })
         #expect(watched.subtracting(granted).isEmpty, "missing in manifests/base/rbac.yaml")
