@@ -1,14 +1,6 @@
 import Dispatch
 import Synchronization
 
-#if canImport(Glibc)
-import Glibc
-#elseif canImport(Musl)
-import Musl
-#elseif canImport(Darwin)
-import Darwin
-#endif
-
 /// A thread for long calculations. On the threads of Swift's tasks they would hold up placements and probes, because a
 /// small container has only one or two of those.
 package final class Background: Sendable {
@@ -24,18 +16,12 @@ package final class Background: Sendable {
     package func run<Result: Sendable>(_ calculate: @escaping @Sendable () -> Result) async -> Result {
         await withCheckedContinuation { continuation in
             self.queue.async {
-                let start = Self.threadTime
+                let watch = Stopwatch()
                 let result = calculate()
-                self.spent.withLock { $0 += Self.threadTime - start }
+                self.spent.withLock { $0 += watch.cpuTime }
                 continuation.resume(returning: result)
             }
         }
-    }
-
-    private static var threadTime: Duration {
-        var time = timespec()
-        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
     }
 
     /// Frees a large value on this thread, if the caller keeps no other reference.

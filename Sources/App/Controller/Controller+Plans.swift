@@ -9,12 +9,14 @@ import SchedulingModel
 extension Controller {
     /// Publishes the plan of an analysis. If the verifier has refused it, readers keep getting the last accepted one.
     func note(_ published: PublishedPlan) async {
+        var published = published
+        published.decisions += exchange(&self.unpublishedDecisions, with: [])
         self.noteVerdict(of: published)
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
         let (configuration, isDryRun, earlier) = (self.configuration, self.options.isDryRun, self.report)
-        let report = await self.analysisThread.run {
+        let report = await self.analysisThread.run { [published] in
             metrics.show(published.plan)
             metrics.showQueue(of: published.plan, atSeconds: published.wallSeconds)
             var report = PlanReport(published, settings: settings)

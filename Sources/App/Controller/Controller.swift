@@ -67,6 +67,8 @@ public actor Controller {
     var isStopping = false
     /// The newest plan that the verifier accepted, and its report.
     var accepted: (plan: PublishedPlan, report: PlanReport)?
+    /// The decisions that the next plan of an analysis will list.
+    var unpublishedDecisions: [DecisionRecord] = []
     let election: LeaseElection
 
     /// - Parameter onPlan: Called with every new plan that the verifier accepts, and with the UIDs of all pods. To have
@@ -237,11 +239,11 @@ public actor Controller {
         self.importDue = nil
         guard !self.isStopping, self.cache.isSynced, let changes = self.cache.takeChanges() else { return }
         self.metrics.set(.synced, to: 1)
-        let start = ContinuousClock.now
+        let watch = Stopwatch()
         let events = self.observer.observe(changes)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
         self.noteKueue(changes)
-        self.noteWork(since: start, .imports)
+        self.noteWork(watch, .imports)
         self.apply(events)
         // This replica may become the leader before its first import. If so, audit the running pods now.
         if self.loop.isLeader, case .observed? = events.first {
@@ -249,11 +251,10 @@ public actor Controller {
         }
     }
 
-    /// Records the duration of an import or a scheduling cycle. Long work delays the next import.
-    private func noteWork(since start: ContinuousClock.Instant, _ family: Metrics.Family) {
-        let end = ContinuousClock.now
-        self.importPace.took(end - start, until: end)
-        self.metrics.observe(family, [], (end - start).inSeconds)
+    /// Records the duration of an import or a scheduling cycle. Its CPU time delays the next import.
+    private func noteWork(_ watch: Stopwatch, _ family: Metrics.Family) {
+        self.importPace.took(watch.cpuTime, until: .now)
+        self.metrics.observe(family, [], watch.elapsed.inSeconds)
     }
 
     private func take(_ change: LeaseElection.Change) {
@@ -353,7 +354,7 @@ public actor Controller {
     func apply(_ observed: [Event]) {
         let cycle = self.loop.placements?.cycle
         if self.loop.isLeader { for record in PodRecord.all(in: observed, self.loop) { self.journal.audit(record) } }
-        let start = ContinuousClock.now
+        let watch = Stopwatch()
         let events = self.bookings.translate(observed, for: self.loop, atMillis: self.nowMillis)
         let output = self.loop.step(events, atMillis: self.nowMillis)
         if let placements = self.loop.placements, placements.cycle != cycle {
@@ -363,9 +364,10 @@ public actor Controller {
                 self.noteWholePlan(placements)
             }
             self.placementSignal.continuation.yield()
-            self.noteWork(since: start, .cycles)
+            self.noteWork(watch, .cycles)
         }
         for record in output.decisionRecords { self.journal.audit(record) }
+        if self.loop.configuration.worksInBackground { self.unpublishedDecisions += output.decisionRecords }
         self.auditNotices(output)
         self.enqueue(self.bookings.divert(output.actions, of: self.loop))
         self.performQueued()

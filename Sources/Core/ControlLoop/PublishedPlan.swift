@@ -37,7 +37,7 @@ public struct PublishedPlan: Sendable {
     package var fillPlan: KeptFillPlan?
     /// `atMillis` in seconds since 1970.
     package var wallSeconds: Int64 = 0
-    /// One record for each action that this cycle requested.
+    /// One record for each action that this cycle requested. In `Controller.published`: all since the previous plan.
     public var decisions: [DecisionRecord]
 
     /// A hash of `snapshot`. Equal snapshots have equal digests, on every machine.

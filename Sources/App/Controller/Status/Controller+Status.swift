@@ -36,8 +36,7 @@ extension Controller {
             client: self.client.fenced(by: self.election.fence), timestamp: { Timestamp.now() },
             instance: self.options.identity, buysNodes: self.buysNodes && self.loop.hasPools)
         self.reporting.round = Task {
-            let (news, digest) = await self.dueUpdates(accepted.plan, accepted.report)
-            let source = Source(cycle: accepted.plan.cycle, snapshotDigest: digest)
+            let (news, source) = await self.dueUpdates()
             for event in events {
                 try? await event.create(with: writer.client, at: writer.timestamp(), by: writer.instance)
             }
@@ -62,8 +61,11 @@ extension Controller {
         let snapshotDigest: String
     }
 
-    /// The updates that are due for the plan, and the digest of its snapshot. A long backlog makes that slow work.
-    private func dueUpdates(_ plan: PublishedPlan, _ report: PlanReport) async -> ([StatusUpdate], String) {
+    /// The updates that are due for the newest plan. A long backlog makes that slow work.
+    ///
+    /// Only this function holds the plan. If the round did, it would be the last to do so, and free the plan on the actor.
+    private func dueUpdates() async -> ([StatusUpdate], Source) {
+        guard let (plan, report) = self.accepted else { return ([], Source(cycle: 0, snapshotDigest: "")) }
         let (cache, paths, now) = (self.cache, self.paths, self.nowMillis)
         let reported = self.observer.reportedAsPending
         let known = exchange(&self.reporting.updates, with: StatusUpdates())
@@ -73,7 +75,7 @@ extension Controller {
             return (updates, news, news.isEmpty ? "" : plan.snapshotDigest)
         }
         self.reporting.updates = updates
-        return (news, digest)
+        return (news, Source(cycle: plan.cycle, snapshotDigest: digest))
     }
 
     /// Writes an update after Berth's other calls about the same pod. A pending reason is skipped if the pod has
