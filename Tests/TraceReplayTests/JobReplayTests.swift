@@ -51,6 +51,13 @@ struct JobReplayTests {
         #expect(Set(outages.map(\.seconds)) == [2...5, 6...9, 9...9] && Set(outages.map(\.node)).count == 2)
     }
 
+    @Test("a job that waits behind declared run times starts within its estimate")
+    func estimate() throws {
+        let jobs = [Self.job("first", at: 0, for: 7200, gpus: 8), Self.job("second", at: 60, for: 60, gpus: 8)]
+        let figures = try #require(EstimateFigures(try Self.replay(jobs, nodes: 1) { $0.declaresRunTimes = true }))
+        #expect(figures.jobCount == 1 && figures.shareWithin == 1)
+    }
+
     @Test("a list is repeated no faster than the cluster can run it")
     func rounds() {
         let jobs = [Self.job("a", at: 50, for: 90, gpus: 8)]

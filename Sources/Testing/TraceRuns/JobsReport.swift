@@ -12,6 +12,7 @@ struct JobsReport {
     private let cluster: JobCluster
     private let total: JobFigures?
     private let use: ClusterUse
+    private let estimates: EstimateFigures?
     private let sizes: [Row]
     private let owners: [Row]
 
@@ -19,6 +20,7 @@ struct JobsReport {
         self.cluster = cluster
         self.total = JobFigures(outcomes)
         self.use = ClusterUse(outcomes, gpuCount: cluster.gpuCount)
+        self.estimates = EstimateFigures(outcomes)
         self.sizes = JobFigures.bySize(outcomes)
         self.owners = JobFigures.byOwner(outcomes)
     }
@@ -30,6 +32,12 @@ struct JobsReport {
         if let overall = self.use.overall {
             let waiting = self.use.whileJobsWait.map { ", and \(NumberText.percent($0)) while jobs waited" } ?? ""
             lines.append("GPUs in use until the last submission: \(NumberText.percent(overall))\(waiting).")
+        }
+        if let estimates {
+            lines.append(
+                "Jobs with an estimated start: \(NumberText.number(Double(estimates.jobCount), 0)). "
+                    + "\(NumberText.percent(estimates.shareWithin)) started within their first range, "
+                    + "whose median width was \(NumberText.number(estimates.medianWidthHours, 2)) h.")
         }
         lines += ["", "Waits by size, in hours"] + Self.lines("GPUS", self.sizes)
         lines += ["", "Waits by owner, in hours"] + Self.lines("OWNER", self.owners.prefix(Self.shownOwners))
@@ -63,10 +71,18 @@ struct JobsReport {
             .init("total", self.total.map { .object($0.reportedWaits) } ?? .null),
             .init("gpusInUsePercent", Self.percent(self.use.overall)),
             .init("gpusInUseWhileJobsWaitPercent", Self.percent(self.use.whileJobsWait)),
+            .init("estimates", self.estimates.map(Self.value) ?? .null),
             .init("sizes", .object(self.sizes.map { .init($0.name, .object($0.figures.reportedWaits)) })),
             .init("owners", .object(self.owners.map { .init($0.name, .object($0.figures.reportedWaits)) })),
         ])
         return value.text(lineDepth: 2) + "\n"
+    }
+
+    private static func value(of estimates: EstimateFigures) -> ReportValue {
+        .object([
+            .init("jobs", .integer(estimates.jobCount)), .init("withinPercent", Self.percent(estimates.shareWithin)),
+            .init("medianWidthHours", .rounded(estimates.medianWidthHours)),
+        ])
     }
 
     private static func percent(_ share: Double?) -> ReportValue { share.map { .rounded($0 * 100) } ?? .null }

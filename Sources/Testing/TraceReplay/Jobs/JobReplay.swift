@@ -36,6 +36,7 @@ package struct JobReplay {
     private var endings: [(seconds: Int64, job: Int)] = []
     /// The faults and repairs that are still to come, earliest first.
     private var healthChanges: ArraySlice<(seconds: Int64, node: Int, isFaulty: Bool)>
+    private var lastPublishedCycle: UInt64 = 0
     private var arrivedCount = 0
     private var now: Int64
     private var nextAnalysisSeconds = Int64.min
@@ -109,11 +110,24 @@ package struct JobReplay {
             if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
             let output = self.loop.step(exchange(&self.events, with: []), atMillis: millis)
             for action in output.actions { try self.perform(action) }
+            self.noteEstimates()
             guard self.events.isEmpty, self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { continue }
             self.nextAnalysisSeconds = self.now + Self.secondsBetweenAnalyses
             if let request = self.loop.takeAnalysisRequest(atMillis: millis) { self.loop.receive(request.run()) }
             self.events.append(.tick)
         } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= millis
+    }
+
+    private mutating func noteEstimates() {
+        guard let published = self.loop.published, published.cycle != self.lastPublishedCycle else { return }
+        self.lastPublishedCycle = published.cycle
+        for entry in published.plan.queue {
+            guard case .estimate(let earliest, let latest) = entry.start, earliest <= latest,
+                let job = entry.pods.first.flatMap({ self.jobByPod[$0] }), self.outcomes[job].runs.isEmpty,
+                self.outcomes[job].estimatedStart == nil
+            else { continue }
+            self.outcomes[job].estimatedStart = (earliest - Self.epochSeconds)...(latest - Self.epochSeconds)
+        }
     }
 
     private mutating func perform(_ action: Action) throws(JobReplayFault) {

@@ -1,0 +1,20 @@
+/// How good the loop's estimates of the jobs' starts were.
+package struct EstimateFigures: Hashable, Sendable {
+    /// The number of jobs that got an estimate.
+    package let jobCount: Int
+    /// The share of these jobs that started within their first estimate.
+    package let shareWithin: Double
+    package let medianWidthHours: Double
+
+    /// Nil if no job got an estimate.
+    package init?(_ outcomes: [JobOutcome]) {
+        let widths = outcomes.compactMap(\.estimatedStart).map { $0.upperBound - $0.lowerBound }.sorted()
+        guard !widths.isEmpty else { return nil }
+        let hits = outcomes.count { outcome in
+            outcome.runs.first.flatMap { outcome.estimatedStart?.contains($0.startSeconds) } ?? false
+        }
+        self.jobCount = widths.count
+        self.shareWithin = Double(hits) / Double(widths.count)
+        self.medianWidthHours = Double(widths[widths.count / 2]) / 3600
+    }
+}
