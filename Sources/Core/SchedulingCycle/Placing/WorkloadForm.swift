@@ -42,10 +42,9 @@ struct WorkloadForm: Hashable, Sendable {
         var groups: [PodGroup] = []
         if case .gang(let gang) = workload { groups = directory.groups(of: gang) }
         let isFlat = groups.count <= 1 && !groups.contains { directory.hasBoundMembers($0.key) }
+        let demand = PodDemand(first)
         let areEqual = pods.allSatisfy { pod in
-            pod.requests == first.requests && pod.deviceRequests == first.deviceRequests
-                && pod.boxedConstraints == first.boxedConstraints && pod.priority == first.priority
-                && pod.mayPreempt == first.mayPreempt
+            demand.isDemand(of: pod) && pod.priority == first.priority && pod.mayPreempt == first.mayPreempt
         }
         self.priority = pods.reduce(.min) { max($0, $1.priority) }
         self.podCount = pods.count
