@@ -57,11 +57,23 @@ struct JobsRunTests {
              {"node_id": "a", "event_time": 2, "event_type": "fault_end"}]
             """
         let text = try Self.respond(list, nodes: 1, faults: faults).response.standardOutput
-        #expect(text.hasPrefix("Interruptions of jobs: 1 without memory, 1 with memory"))
+        #expect(text.hasPrefix("Without memory: 0 interruptions of gangs above 32 GPUs"))
         #expect(text.split(separator: "\n").contains { $0.split(separator: " ").starts(with: ["2-8", "2", "1", "4"]) })
         #expect(text.contains("submitted 2 times in 2 days"))
         let bad = try Self.respond(list, nodes: 1, faults: #"[{"node_id": "a", "event_time": -1}]"#).response
         #expect(bad.status == .badInput && bad.standardError.contains("[0].event_time -1"))
+    }
+
+    @Test("a schedule never overwrites the list, however its path is written")
+    func overwriting() throws {
+        let (folder, name) = (FileManager.default.temporaryDirectory.path, "jobs-\(UUID())")
+        defer { try? FileManager.default.removeItem(atPath: "\(folder)/\(name)") }
+        let list = "submit_s,duration_s,gpus\n0,1,1\n"
+        try list.write(toFile: "\(folder)/\(name)", atomically: false, encoding: .utf8)
+        var run = JobsRun(jobsFile: "\(folder)/\(name)", cluster: JobCluster(nodeCount: 1))
+        run.scheduleFile = "\(folder)/./\(name)"
+        #expect(run.respond().status == .badInput)
+        #expect(try String(contentsOfFile: "\(folder)/\(name)", encoding: .utf8) == list)
     }
 
     @Test("a list of which nothing can run is bad input")

@@ -29,6 +29,16 @@ struct JobReplayTests {
         #expect((outcomes[0].interruptions, outcomes[0].waitSeconds, outcomes[0].lostSeconds) == (1, 3600, 1620))
     }
 
+    @Test("a second fault soon after a restart loses only what was done since, and a spare saves the wait")
+    func spare() throws {
+        let jobs = [Self.job("gang", at: 0, for: 36_000, gpus: 40), Self.job("other", at: 3600, for: 90_000, gpus: 8)]
+        let outcomes = try Self.replay(jobs, nodes: 6) {
+            $0.outages = [NodeOutage(node: 1, seconds: 7200...7300), NodeOutage(node: 2, seconds: 7260...7260)]
+            $0.asksForSpares = true
+        }
+        #expect((outcomes[0].interruptions, outcomes[0].waitSeconds, outcomes[0].lostSeconds) == (2, 0, 1680))
+    }
+
     @Test("the memory of faults keeps a gang off a node that fails again", arguments: [true, false])
     func memory(remembers: Bool) throws {
         let outcomes = try Self.replay(

@@ -65,9 +65,6 @@ struct SimulateJobsCommand: ParsableCommand {
         if self.faults != nil, self.schedule != nil {
             throw ValidationError("--faults makes several replays, so there is no one schedule. Leave out --schedule.")
         }
-        if let schedule, [self.jobs, self.config].contains(schedule) {
-            throw ValidationError("--schedule would overwrite the input \(schedule).")
-        }
     }
 
     func run() throws {

@@ -36,7 +36,12 @@ package struct FaultTrials {
         var forgetting = remembering
         remembering.configuration.health.remembersFaults = true
         forgetting.configuration.health.remembersFaults = false
-        let trials = [("Without memory", "withoutMemory", forgetting), ("With memory", "withMemory", remembering)]
+        var sparing = remembering
+        sparing.asksForSpares = true
+        let trials = [
+            ("Without memory", "withoutMemory", forgetting), ("With memory", "withMemory", remembering),
+            ("With memory and spares", "withSpares", sparing),
+        ]
         return FaultsReport(
             trials: try trials.map { FaultsReport.Trial(title: $0, key: $1, try replay($0, $2)) },
             assumptions: self.assumptions(trace, servers: servers, rounds, remembering))
@@ -54,8 +59,10 @@ package struct FaultTrials {
                 + "The trace names \(trace.namedServerCount).\(hint)",
             "The list is submitted \(rounds.roundCount == 1 ? "once" : "\(rounds.roundCount) times") in "
                 + "\(NumberText.duration(Double(seconds))), in which the nodes have \(outageCount) outages.",
-            "Every fault is reported at once, and ends all jobs on its node. It depends on neither the load nor the rack.",
-            "Such a job waits again. It repeats up to \(NumberText.duration(costs.lostWorkHours * 3600)) of work, "
+            "Every fault is reported at once, and ends the pods on its node. It depends on neither the load nor the rack.",
+            "All reports are true, so the limit for a broken agent is turned off.",
+            "With spares, each gang of more than \(Job.largeGangGPUs) GPUs asks for one node.",
+            "A job waits for the successor of a lost pod. It repeats up to \(NumberText.duration(costs.lostWorkHours * 3600)) of work, "
                 + "and needs \(NumberText.duration(costs.restartHours * 3600)) to restart.",
         ]
     }

@@ -11,10 +11,12 @@ struct FaultsReport {
         let key: String
         /// By size, and last for all jobs.
         let rows: [(name: String, figures: JobFigures)]
+        let largeGangInterruptions: Int
 
         init(title: String, key: String, _ outcomes: [JobOutcome]) {
             self.title = title
             self.key = key
+            self.largeGangInterruptions = outcomes.filter(\.job.isLarge).reduce(0) { $0 + $1.interruptions }
             self.rows = JobFigures.bySize(outcomes) + (JobFigures(outcomes).map { [("all", $0)] } ?? [])
         }
     }
@@ -24,8 +26,10 @@ struct FaultsReport {
     let assumptions: [String]
 
     var table: String {
-        let counts = self.trials.map { "\($0.rows.last?.figures.interruptions ?? 0) \($0.title.lowercased())" }
-        var lines = ["Interruptions of jobs: \(counts.joined(separator: ", "))."]
+        var lines = self.trials.map { trial in
+            "\(trial.title): \(trial.largeGangInterruptions) interruptions of gangs above \(Job.largeGangGPUs) GPUs; "
+                + "all jobs wait \(NumberText.number(trial.rows.last?.figures.meanWaitHours ?? 0, 2)) h on average."
+        }
         for trial in self.trials {
             let cells = trial.rows.map { name, figures in
                 let counts = [Double(figures.jobCount), Double(figures.interruptions), figures.lostGPUHours]

@@ -45,8 +45,9 @@ package struct JobsRun {
             }
             return self.output == .json ? report.json : report.table
         }
-        // A wrong path should not cost a whole replay.
-        if let scheduleFile { try TraceFile.write([], to: scheduleFile) }
+        if let scheduleFile {
+            try TraceFile.checkOutput(scheduleFile, inputs: [self.jobsFile, self.configurationFile].compactMap(\.self))
+        }
         let outcomes = try self.replay(setup)
         if let scheduleFile { try TraceFile.write(Self.schedule(of: outcomes).utf8, to: scheduleFile) }
         let report = JobsReport(outcomes, on: self.cluster)
@@ -65,6 +66,9 @@ package struct JobsRun {
             (list.jobs.count { $0.gpus > self.cluster.gpuCount }, "jobs that are larger than the cluster"),
         ]
         for (count, what) in leftOut where count > 0 { warnings += "warning: \(what) are left out: \(count)\n" }
+        let perNode = self.cluster.gpusPerNode
+        let roundedCount = jobs.count { $0.gpus > perNode && !$0.gpus.isMultiple(of: perNode) }
+        if roundedCount > 0 { warnings += "warning: gangs are rounded up to whole nodes: \(roundedCount)\n" }
         return jobs
     }
 

@@ -32,6 +32,15 @@ enum TraceFile {
         value.map { String(decoding: $0.text.prefix(80), as: UTF8.self) } ?? "missing"
     }
 
+    /// Refuses a path that is an input or cannot be written, so that a wrong one does not cost a whole replay.
+    static func checkOutput(_ path: String, inputs: [String]) throws(InputError) {
+        func resolved(_ path: String) -> String { URL(filePath: path).absoluteURL.resolvingSymlinksInPath().path }
+        guard !inputs.map(resolved).contains(resolved(path)) else {
+            throw InputError(path: path, found: "an input file", expected: "another file for the output")
+        }
+        if !FileManager.default.isWritableFile(atPath: path) { try Self.write([], to: path) }
+    }
+
     static func write(_ bytes: some Sequence<UInt8>, to path: String) throws(InputError) {
         do {
             try Data(bytes).write(to: URL(filePath: path))

@@ -19,6 +19,11 @@ package struct Job: Hashable, Sendable {
         self.gpus = gpus
     }
 
+    /// Faults cost most in gangs with more GPUs than this.
+    package static let largeGangGPUs = 32
+
+    package var isLarge: Bool { self.gpus > Self.largeGangGPUs }
+
     /// The namespace of the job's pods.
     package var owner: String { [self.user, self.team].first { !$0.isEmpty } ?? "default" }
 }

@@ -9,6 +9,8 @@ extension JobReplay {
         package var configuration: ControlLoopConfiguration
         /// Whether the pods tell the loop how long they will run.
         package var declaresRunTimes = false
+        /// Whether each large gang asks for one spare node.
+        package var asksForSpares = false
         /// In any order. Those of one node do not overlap.
         package var outages: [NodeOutage] = []
 

@@ -6,7 +6,7 @@ import SchedulingModel
 /// Replays jobs through the controller's loop. This type plays the API server, the kubelets and the jobs' controllers.
 ///
 /// Time passes in whole seconds. Calls succeed at once, and pods start when they are bound. A job that loses a pod
-/// starts again as a whole, from its last checkpoint.
+/// goes on from its last checkpoint once the pod has been replaced. If the loop evicts a pod, all are replaced.
 package struct JobReplay {
     /// The controller analyses the cluster within seconds of each change, which would take a replay hours. The loop
     /// allows analyses to be late, and places pods without them.
@@ -21,11 +21,12 @@ package struct JobReplay {
         let group: PodGroupKey?
         var pods: [ObservedPod]
         /// The length of the run, if nothing interrupts it.
-        let seconds: Int64
+        var seconds: Int64
     }
 
     private let cluster: JobCluster
     private let declaresRunTimes: Bool
+    private let asksForSpares: Bool
     private var loop: ControlLoop
     private var outcomes: [JobOutcome]
     private var attempts: [Int: Attempt] = [:]
@@ -55,6 +56,7 @@ package struct JobReplay {
         (configuration.planner.searchesFixes, configuration.planner.provesBound) = (false, false)
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
+        self.asksForSpares = setup.asksForSpares
         self.loop = ControlLoop(configuration: configuration)
         self.outcomes = jobs.map(JobOutcome.init)
         self.freeGPUs = Array(repeating: cluster.gpusPerNode, count: cluster.nodeCount)
@@ -175,8 +177,8 @@ package struct JobReplay {
             self.events.append(.nodeChanged(state))
             let residents = self.attempts.filter { $0.value.pods.contains { $0.state.node == state.name } }
             for job in residents.keys.sorted() where isFaulty {
-                self.outcomes[job].interruptions += 1
-                self.restart(job)
+                if self.endings.contains(where: { $0.job == job }) { self.outcomes[job].interruptions += 1 }
+                self.replacePod(of: job, on: state.name)
             }
         }
     }
@@ -191,19 +193,29 @@ package struct JobReplay {
     }
 
     private mutating func createPods(of job: Int, runningFor seconds: Int64) {
+        let (group, pods) = self.newWorkload(of: job, runningFor: seconds)
+        self.attempts[job] = Attempt(group: group?.key, pods: pods, seconds: seconds)
+        if let group { self.events.append(.groupChanged(group)) }
+        for pod in pods { self.show(new: pod, of: job) }
+    }
+
+    private mutating func newWorkload(
+        of job: Int, runningFor seconds: Int64
+    ) -> (group: PodGroup?, pods: [ObservedPod]) {
         self.version += 1
-        let (group, states) = self.cluster.workload(
+        var (group, states) = self.cluster.workload(
             of: self.outcomes[job].job, named: "job-\(JobCluster.padded(job))-\(self.version)",
             createdAt: Self.epochSeconds + self.now)
-        let pods = states.map { state in
-            var pod = ObservedPod(state: state, uid: state.key.name, version: self.version, mechanism: .binding)
-            if self.declaresRunTimes { pod.state.runTime.estimateSeconds = seconds }
-            return pod
-        }
-        self.attempts[job] = Attempt(group: group?.key, pods: pods, seconds: seconds)
-        for pod in pods { self.jobByPod[pod.state.key] = job }
-        if let group { self.events.append(.groupChanged(group)) }
-        self.events += pods.map(Event.podChanged)
+        if self.asksForSpares, self.outcomes[job].job.isLarge { group?.spareNodes = 1 }
+        for rank in states.indices where self.declaresRunTimes { states[rank].runTime.estimateSeconds = seconds }
+        return (
+            group, states.map { ObservedPod(state: $0, uid: $0.key.name, version: self.version, mechanism: .binding) }
+        )
+    }
+
+    private mutating func show(new pod: ObservedPod, of job: Int) {
+        self.jobByPod[pod.state.key] = job
+        self.events.append(.podChanged(pod))
     }
 
     private mutating func startIfBound(_ job: Int) {
@@ -221,30 +233,52 @@ package struct JobReplay {
         }
     }
 
-    /// Ends the job's pods, and creates new ones for the rest of its work.
+    /// Ends the job's run, if it has begun. The next one repeats the work since the last checkpoint.
+    private mutating func stopRun(of job: Int) {
+        guard let seconds = self.attempts[job]?.seconds,
+            let position = self.endings.firstIndex(where: { $0.job == job })
+        else { return }
+        let left = self.endings.remove(at: position).seconds - self.now
+        let costs = self.loop.configuration.interruptions
+        let (lost, restart) = (Int64(costs.lostWorkHours * 3600), Int64(costs.restartHours * 3600))
+        let last = self.outcomes[job].runs.count - 1
+        // A run cannot lose more than it has done. Every run but the first already includes a restart.
+        self.attempts[job]?.seconds = min(left + lost + restart, seconds + (last == 0 ? restart : 0))
+        self.outcomes[job].runs[last].endSeconds = self.now
+    }
+
+    /// Ends all the job's pods, and creates new ones for the rest of its work.
     private mutating func restart(_ job: Int) {
-        guard var seconds = self.attempts[job]?.seconds else { return }
-        if let position = self.endings.firstIndex(where: { $0.job == job }) {
-            let left = self.endings.remove(at: position).seconds - self.now
-            let costs = self.loop.configuration.interruptions
-            let lost = Int64((costs.lostWorkHours + costs.restartHours) * 3600)
-            seconds = min(left + lost, self.outcomes[job].job.durationSeconds + Int64(costs.restartHours * 3600))
-            self.outcomes[job].runs[self.outcomes[job].runs.count - 1].endSeconds = self.now
-        }
+        self.stopRun(of: job)
+        guard let seconds = self.attempts[job]?.seconds else { return }
         self.deletePods(of: job)
         self.createPods(of: job, runningFor: seconds)
     }
 
+    /// Creates a successor for the job's pod on the node. The other members keep their nodes, and wait for it.
+    private mutating func replacePod(of job: Int, on node: NodeName) {
+        self.stopRun(of: job)
+        guard let attempt = self.attempts[job], let rank = attempt.pods.firstIndex(where: { $0.state.node == node })
+        else { return }
+        self.delete(attempt.pods[rank], of: job)
+        var pod = self.newWorkload(of: job, runningFor: attempt.seconds).pods[rank]
+        pod.state.group = attempt.group
+        self.attempts[job]?.pods[rank] = pod
+        self.show(new: pod, of: job)
+    }
+
     private mutating func deletePods(of job: Int) {
         guard let attempt = self.attempts.removeValue(forKey: job) else { return }
-        for pod in attempt.pods {
-            if let node = pod.state.node.flatMap({ self.nodeByName[$0] }) {
-                self.freeGPUs[node] += self.cluster.gpusPerPod(of: self.outcomes[job].job)
-            }
-            self.jobByPod[pod.state.key] = nil
-            self.events.append(.podRemoved(pod.state.key, uid: pod.uid))
-        }
+        for pod in attempt.pods { self.delete(pod, of: job) }
         if let group = attempt.group { self.events.append(.groupRemoved(group)) }
+    }
+
+    private mutating func delete(_ pod: ObservedPod, of job: Int) {
+        if let node = pod.state.node.flatMap({ self.nodeByName[$0] }) {
+            self.freeGPUs[node] += self.cluster.gpusPerPod(of: self.outcomes[job].job)
+        }
+        self.jobByPod[pod.state.key] = nil
+        self.events.append(.podRemoved(pod.state.key, uid: pod.uid))
     }
 }
 
