@@ -26,6 +26,8 @@ struct SnapshotChangesTests {
         "deadline": { $0.deadline = WorkDeadline(finishBySeconds: 2, runSeconds: 1) },
         "isTerminationOverdue": { $0.isTerminationOverdue.toggle() },
         "jobRetries": { $0.jobRetries = JobRetries(job: "j", evictionsLeft: 1) },
+        "runTime": { $0.runTime.limitSeconds = 60 },
+        "queueStanding": { $0.queueStanding = .awaitsMoves },
         "boxedRollout": {
             $0.rollout = Rollout(workload: "w", replicas: 1, maxSurge: 1, maxUnavailable: 0, strategyField: nil)
         },
