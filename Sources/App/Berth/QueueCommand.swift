@@ -97,8 +97,7 @@ struct QueueCommand: AsyncParsableCommand {
             return await RemoteExplanation.askForQueue(
                 transport, in: namespace, asJSON: self.output == .json, at: controller
             ) {
-                try await RemoteExplanation.authorization(
-                    for: controller, kubeconfig: self.kubeconfig, context: self.context)
+                try await RemoteExplanation.authorization(kubeconfig: self.kubeconfig, context: self.context)
             }
         } catch {
             return .failed(.unavailable, ["berth: \(controller): \(error)"])
