@@ -34,7 +34,8 @@ class QueuePlays(BrokenNodePlays):
                 container = {"name": "main", "image": "none", "resources": {"limits": {"nvidia.com/gpu": "4"}}}
                 metadata = {"name": f"stream-{next(numbers)}",
                             "annotations": {"e2e/seconds": str(self.chance.randint(8, 24))}}
-                self.plane.call("POST", PODS.format("default"), {"metadata": metadata, "spec": {"containers": [container]}})
+                pod = {"metadata": metadata, "spec": {"containers": [container]}}
+                self.plane.call("POST", PODS.format("default"), pod)
             return True
 
         def nominees() -> int:
