@@ -101,7 +101,10 @@ package struct JobReplay {
         return next.map { max($0, self.now + 1) }
     }
 
-    private var needsAnalysis: Bool { self.loop.wantsAnalysis && self.attempts.count > self.endings.count }
+    /// If no job waits, an analysis can only choose spares.
+    private var needsAnalysis: Bool {
+        self.loop.wantsAnalysis && (self.asksForSpares || self.attempts.count > self.endings.count)
+    }
 
     // MARK: The loop
 
