@@ -37,7 +37,7 @@ struct AdviseWatchTests {
         task.cancel()
         try? await task.value
         let texts = printed.withLock { $0 }
-        #expect(texts[0].hasPrefix("Traffic: 360 requests"))
+        #expect(texts[0].hasPrefix("Recommendation") && texts[0].contains("\nTraffic: 360 requests"))
         #expect(texts[1].contains(" ml/x: ") && texts[1].contains(" Before: "))
         #expect(metrics.text().contains("berth_service_recommendation_changes_total{service=\"ml/x\"} 1.0"))
     }

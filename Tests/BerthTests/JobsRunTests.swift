@@ -30,7 +30,7 @@ struct JobsRunTests {
         let list = "job,user,submit_s,duration_s,gpus\n=A1,ann,0,3600,8\n\"b,2\",bo,1800,1800,1\nc,bo,0,5,64\n"
         let (response, schedule) = try Self.respond(list.utf8.flatMap { [$0, 0] }, nodes: 1)
         #expect(
-            response.standardOutput.replacing(/Jobs with an estimated start: 1\. .*\n/, with: "") == """
+            response.standardOutput.replacing(/Estimated starts \(1\): .*\n/, with: "") == """
                 2 jobs on 1 × 8 GPUs: mean wait 0.25 h, longest wait 0.50 h, mean slowdown 1.50.
                 GPUs in use until the last submission: 100.00 %.
 

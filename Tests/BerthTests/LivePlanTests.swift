@@ -78,8 +78,6 @@ struct LivePlanTests {
             path: "../../examples/pools-spot.yaml"
         )
         .standardized
-        let planned = try await LivePlan(run: PlanRun(request: Manifest.json))
-            .respond(from: self.client, configurationFile: hasPools ? file.path : nil)
         let settings =
             hasPools
             ? BerthConfiguration.read(Array(try Data(contentsOf: file)), file: file.path).configuration
@@ -92,9 +90,13 @@ struct LivePlanTests {
         while await controller.report == nil, ContinuousClock.now < patience {
             try await Task.sleep(for: .milliseconds(10))
         }
-        let report = await controller.report
         running.cancel()
         _ = await running.result
+        let report = await controller.report
+        var request = Manifest.json
+        request.atSeconds = try #require(await controller.published).wallSeconds
+        let planned = try await LivePlan(run: PlanRun(request: request))
+            .respond(from: self.client, configurationFile: hasPools ? file.path : nil)
         #expect(report?.json() == planned.standardOutput)
         #expect((report?.shortfall(of: PodKey(namespace: "ml", name: "picky")) != nil) == hasPools)
     }

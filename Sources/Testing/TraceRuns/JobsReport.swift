@@ -35,9 +35,9 @@ struct JobsReport {
         }
         if let estimates {
             lines.append(
-                "Jobs with an estimated start: \(NumberText.number(Double(estimates.jobCount), 0)). "
-                    + "\(NumberText.percent(estimates.shareWithin)) started within their first range, "
-                    + "whose median width was \(NumberText.number(estimates.medianWidthHours, 2)) h.")
+                "Estimated starts (\(NumberText.number(Double(estimates.jobCount), 0))): "
+                    + "\(NumberText.percent(estimates.shareWithin)) were right, "
+                    + "with a median range of \(NumberText.number(estimates.medianWidthHours, 2)) h.")
         }
         lines += ["", "Waits by size, in hours"] + Self.lines("GPUS", self.sizes)
         lines += ["", "Waits by owner, in hours"] + Self.lines("OWNER", self.owners.prefix(Self.shownOwners))
