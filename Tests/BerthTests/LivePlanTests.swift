@@ -1,4 +1,5 @@
 import ClusterImport
+import ControlLoop
 import Controller
 import FakeKubernetesAPI
 import Foundation
