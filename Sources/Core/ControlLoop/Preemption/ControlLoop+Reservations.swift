@@ -38,11 +38,11 @@ extension ControlLoop {
     }
 
     /// The waiting pods whose nominations belong to kube-scheduler: all that it places, except the gangs for which it asks
-    /// the extender. Empty for `berth plan`, which plans every pod as if Berth placed it.
+    /// the extender. Empty for `berth plan` and a dry run, which plan every pod as if Berth placed it.
     var foreignPods: Set<PodKey> {
-        guard self.configuration.worksInBackground, self.configuration.planner.queue.reserveAfterSeconds != nil else {
-            return []
-        }
+        guard self.configuration.worksInBackground, !self.configuration.isDryRun,
+            self.configuration.planner.queue.reserveAfterSeconds != nil
+        else { return [] }
         let rivals = self.cluster.rivals
         guard self.configuration.planner.preempts, rivals.count <= Self.rivalLimit else { return rivals }
         return rivals.filter { key in self.pods[key].map { $0.state.group == nil || !$0.asksExtender } ?? true }
