@@ -88,7 +88,8 @@ struct LivePlanTests {
         let controller = Controller(self.client, configuration: settings, options: options, journal: Journal { _ in })
         let running = Task { try await controller.run() }
         let patience = ContinuousClock.now + .seconds(1_200)
-        while await controller.report == nil, ContinuousClock.now < patience {
+        // The first plan still reserves nodes for a pod that is then found to get a new one.
+        while await controller.published?.plan.reservations.isEmpty != hasPools, ContinuousClock.now < patience {
             try await Task.sleep(for: .milliseconds(10))
         }
         running.cancel()
