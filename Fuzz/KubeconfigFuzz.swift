@@ -27,7 +27,8 @@ private func read(_ entry: KubeconfigEntry, cluster: KubeconfigEntry) {
     }
     blackHole(entry.boolean("insecure-skip-tls-verify"))
     if let exec = entry.value["exec"] {
-        blackHole(try? ExecPlugin(exec, folder: entry.folder, cluster: cluster, environment: [:]))
+        blackHole(
+            try? ExecPlugin(exec, folder: entry.folder, cluster: cluster, environment: [:], patience: PluginPatience()))
     }
 }
 
