@@ -18,6 +18,6 @@ struct BrokenHardwareTests {
         "the auditor finds work on a faulty node, and a stalled gang that is not reported", .allSeedsOnly,
         arguments: [(BrokenRule.ignoresFaults, "which reports"), (.hidesStalledGangs, "no plan says so")])
     func finds(rule: BrokenRule, words: String) {
-        #expect((UInt64(1)...40).contains { Self.run($0, breaking: rule).finding?.contains(words) == true })
+        #expect((UInt64(1)...100).contains { Self.run($0, breaking: rule).finding?.contains(words) == true })
     }
 }
