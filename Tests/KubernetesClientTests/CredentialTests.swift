@@ -203,7 +203,7 @@ struct CredentialTests {
         #expect(said.contains("exec: sh \(words)"))
         if seconds == 3 { #expect(said.hasPrefix(#"waiting for the kubeconfig's credential plugin "sh""#)) }
         let child = try String(contentsOf: file, encoding: .utf8).dropLast()
-        // A process that has ended has no executable, also while nobody has collected its status.
+        // A process that has ended has no executable, even if it is still a zombie.
         func runs() -> Bool { FileManager.default.fileExists(atPath: "/proc/\(child)/exe") }
         for _ in 0..<6000 where runs() { try await Task.sleep(for: .milliseconds(10)) }
         #expect(!runs())

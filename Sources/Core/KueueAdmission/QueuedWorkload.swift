@@ -75,7 +75,7 @@ package struct PodSet: Hashable, Sendable {
     package var count: Int
     /// The fewest pods with which the workload accepts admission; nil if it needs all.
     package var minCount: Int?
-    /// Of one pod.
+    /// The requests of one pod of the set.
     package var requests: ResourceAmounts
     package var nodeSelector: [String: String] = [:]
     package var requiredNodeAffinity: NodeSelector?

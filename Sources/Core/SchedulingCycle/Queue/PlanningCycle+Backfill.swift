@@ -37,7 +37,7 @@ extension PlanningCycle {
     /// - Returns: Whether all pods of the unit have a node now.
     private mutating func borrow(for unit: DemandUnit, from lenders: [Int], _ refusals: inout RefusedWorkloads) -> Bool
     {
-        // A plan lists the members of a gang together, so a gang that has already got members gets no more.
+        // A plan lists the members of a gang together, so skip a gang if this plan has placed some of them.
         guard unit.pods.allSatisfy({ self.state.node(of: $0) == nil }), !self.losesMembers(unit) else { return false }
         let lent = lenders.flatMap { self.holds.all[$0].pods }
         var placed: [Int] = []

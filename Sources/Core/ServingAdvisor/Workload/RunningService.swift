@@ -14,7 +14,7 @@ package struct RunningService: Hashable, Sendable {
         self.peakReplicas = peakReplicas
     }
 
-    /// How many requests a replica can process at the same time; nil if the metrics show no more than is assumed.
+    /// How many requests a replica can process at once. Nil unless the metrics show more than the assumed number.
     ///
     /// A replica with a queue was at its limit. Otherwise its limit is higher than what it has processed, so that counts
     /// as the autoscaler's target utilization.
