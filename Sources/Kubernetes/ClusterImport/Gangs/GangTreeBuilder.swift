@@ -104,7 +104,7 @@ struct GangTreeBuilder {
         node.isMinimumDeclared = declared != nil
         node.problem =
             node.problem ?? Self.problem(ofNumbersOn: pods)
-            ?? wishes.lazy.compactMap { self.conventions.problem(ofTopology: $0.kaiTopology) }.first
+            ?? wishes.lazy.compactMap(self.problem).first
         node.desiredMembers = ownSize ?? declaration.desiredMembers
         if let chunks = declaration.chunks {
             node.divide([chunks])
@@ -113,8 +113,12 @@ struct GangTreeBuilder {
         {
             slice.bind(&node, self.conventions.topology)
         } else {
-            node.dividePodSets(self.conventions)
+            for rule in TopologyRule.all { rule.divide(&node, self.conventions) }
         }
+    }
+
+    private func problem(with wish: TopologyWish) -> String? {
+        TopologyRule.all.compactMap { $0.problem(self.conventions, wish) }.first
     }
 
     private static func largest(_ annotation: String, _ pods: [Pod]) -> Int? {
@@ -161,31 +165,4 @@ struct GangNote {
     let pod: Pod
     let found: String
     let expected: String
-}
-
-extension GangConventions {
-    /// The topology that the pod's annotations request, or else the topology that its workload's annotations request.
-    func wish(of pod: Pod) -> TopologyWish {
-        let own = TopologyWish(
-            pod.metadata.annotations, isOfJobSet: pod.metadata.labels[JobSetKeys.jobSetName] != nil)
-        guard own.isEmpty else { return own }
-        let metadata = pod.metadata
-        if let controller = metadata.controller {
-            let wish = self.wish(ofA: controller.kind, named: controller.name, of: pod)
-            if !wish.isEmpty { return wish }
-        }
-        for (kind, label) in WorkloadRule.podLabels {
-            guard let name = metadata.labels[label] else { continue }
-            let wish = self.wish(ofA: kind.name, named: name, of: pod)
-            if !wish.isEmpty { return wish }
-        }
-        return own
-    }
-
-    /// The topology request in a workload's annotations. Kueue's annotations are ignored here, because Kueue reads them
-    /// only from pod templates.
-    private func wish(ofA kind: String, named name: String, of pod: Pod) -> TopologyWish {
-        let workload = WorkloadID(namespace: pod.metadata.planNamespace, kind: kind, name: name)
-        return TopologyWish(self.catalog.annotations(of: workload).filter { !$0.key.hasPrefix("kueue.x-k8s.io/") })
-    }
 }

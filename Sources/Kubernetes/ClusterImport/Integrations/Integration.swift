@@ -32,6 +32,7 @@ struct Integration: Sendable {
     var kinds: [ObjectKind] = []
     var gangs: [GangRule] = []
     var members: MemberRule?
+    var topology: TopologyRule?
     /// Where the objects of each kind state limits or estimates of their pods' run time.
     var runTimes: [ObjectKind: RunTimeRule] = [:]
     /// The kinds whose pods run until somebody stops them.

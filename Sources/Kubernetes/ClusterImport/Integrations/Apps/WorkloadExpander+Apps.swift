@@ -67,7 +67,7 @@ extension WorkloadExpander {
     /// requests a topology. Kueue treats all replicas as one pod set, so they share one topology domain.
     private func kueueGroup(of set: StatefulSet, _ workload: WorkloadObject) -> String? {
         guard set.metadata.labels[KueueKeys.queue]?.nonEmpty != nil,
-            TopologyWish(set.template.metadata.annotations).isKueue
+            TopologyWish(set.template.metadata.annotations).isForEachPodSet
         else { return nil }
         let made = self.existing.pods(madeBy: workload.id)
         return made.lazy.compactMap { $0.metadata.labels[KueueKeys.podGroup]?.nonEmpty }.first ?? workload.name

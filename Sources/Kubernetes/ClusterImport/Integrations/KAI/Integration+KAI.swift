@@ -13,6 +13,15 @@ extension Integration {
                 },
                 declaration: { $0.kai($1) })
         ],
+        topology: TopologyRule(
+            readsWorkloads: true,
+            read: { wish, annotations, _ in
+                wish.add(
+                    required: annotations[KAIKeys.topologyRequired], preferred: annotations[KAIKeys.topologyPreferred],
+                    naming: .labelOrLevel)
+                if !wish.levels.isEmpty { wish.topologyName = annotations[KAIKeys.topology]?.nonEmpty }
+            },
+            problem: { $0.problem(ofTopology: $1.topologyName) }),
         topologyLabels: { $0.all(.kaiTopology).map(\TopologyObject.nodeLabels) })
 }
 

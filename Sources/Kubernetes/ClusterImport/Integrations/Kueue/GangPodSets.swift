@@ -14,7 +14,7 @@ extension GangNode {
     /// Divides the members as Kueue's annotations require: into pod sets, each with its own topology domain, and each
     /// pod set into slices.
     mutating func dividePodSets(_ conventions: GangConventions) {
-        guard self.members.contains(where: { $0.wish.isKueue }) else { return }
+        guard self.members.contains(where: { $0.wish.isForEachPodSet }) else { return }
         var sets: [PodSet] = []
         for member in self.members.sorted(by: { $0.rank < $1.rank }) {
             let name = conventions.podSet(of: member.pod)

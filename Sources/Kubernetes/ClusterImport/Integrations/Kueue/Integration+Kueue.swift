@@ -15,6 +15,8 @@ extension Integration {
                 declaration: { GangConventions.kueue($1) })
         ],
         members: MemberRule(.ordinal, indexLabel: KueueKeys.podIndex),
+        topology: TopologyRule(
+            readsWorkloads: false, read: { $0.addKueue($1, labels: $2) }, divide: { $0.dividePodSets($1) }),
         topologyLabels: { $0.all(.kueueTopology).map(\TopologyObject.nodeLabels) })
 }
 
