@@ -10,8 +10,8 @@ struct Berth: AsyncParsableCommand {
         version: "0.1.0-dev",
         subcommands: [
             PlanCommand.self, ExplainCommand.self, QueueCommand.self, PoolsCommand.self, ControllerCommand.self,
-            SimulateCommand.self,
-            AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self, NamesCommand.self,
+            SimulateCommand.self, AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self,
+            NamesCommand.self,
         ])
 
     static func main() async {

@@ -59,10 +59,11 @@ struct ControllerCommand: AsyncParsableCommand {
     var dryRun = false
 
     func validate() throws {
-        if let text = self.webhookListen, ListenAddress(text) == nil {
-            throw ValidationError("--webhook-listen: found \(text), expected HOST:PORT")
-        }
-        for (name, text) in [("--extender-listen", self.extenderListen), ("--http-listen", self.httpListen)] {
+        let addresses = [
+            ("--webhook-listen", self.webhookListen), ("--extender-listen", self.extenderListen),
+            ("--http-listen", self.httpListen),
+        ]
+        for (name, text) in addresses {
             guard let text else { continue }
             guard ListenAddress(text) != nil else {
                 throw ValidationError("\(name): found \(text), expected HOST:PORT")

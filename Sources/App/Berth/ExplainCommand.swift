@@ -1,7 +1,7 @@
 import ArgumentParser
 import CommandIO
 import ControllerServices
-import HTTPTransport
+import FoundationEssentials
 import Inspection
 
 /// `berth explain`: why a pod or gang is pending, or why it is on its node. Asks a running controller, or makes a plan.
@@ -34,60 +34,16 @@ struct ExplainCommand: AsyncParsableCommand {
         completion: ClusterNames.completion(of: .namespaces))
     var namespace: String?
 
-    @Option(help: "The controller's HTTP address (--http-listen): http://HOST:PORT.")
-    var controller: String?
-
-    @Option(
-        name: [.customShort("f"), .customLong("filename")], parsing: .upToNextOption,
-        help: "Files to plan from, as for berth plan.",
-        completion: .file())
-    var files: [String] = []
-
-    @Option(
-        help: "The kubeconfig to plan from, or whose token --controller gets if it asks for one.", completion: .file())
-    var kubeconfig: String?
-
-    @Option(help: "The kubeconfig's context.", completion: ClusterNames.completion(of: .contexts))
-    var context: String?
-
-    @Option(
-        name: .customLong("config"), help: "The configuration, see docs/reference/configuration.md.",
-        completion: .file())
-    var configurationFile: String?
-
-    func validate() throws {
-        guard self.controller != nil else { return }
-        if !self.files.isEmpty || self.configurationFile != nil {
-            throw ValidationError("--controller cannot be combined with -f or --config")
-        }
-    }
+    @OptionGroup var source: PlanSource
 
     func run() async throws {
-        guard let controller = self.controller else {
-            var arguments = ["--explain", self.subject]
-            if !self.files.isEmpty { arguments += ["-f"] + self.files }
-            for (option, value) in [
-                ("--explain-namespace", self.namespace), ("--kubeconfig", self.kubeconfig), ("--context", self.context),
-                ("--config", self.configurationFile),
-            ] {
-                if let value { arguments += [option, value] }
-            }
-            return try await PlanCommand.asyncParse(arguments).run()
+        let request = PlanRun.Request(
+            explain: self.subject, explainNamespace: self.namespace, style: Terminal.tableStyle(),
+            atSeconds: Int64(Date().timeIntervalSince1970))
+        let response = await self.source.respond(to: request) { transport, address, authorization in
+            await RemoteExplanation.ask(
+                transport, self.subject, in: self.namespace, at: address, authorization: authorization)
         }
-        let response: CommandResponse
-        do {
-            let transport = try CurlTransport(configuration: CurlConfiguration(server: controller, proxy: .none))
-            response = await RemoteExplanation.ask(transport, self.subject, in: self.namespace, at: controller) {
-                try await RemoteExplanation.authorization(
-                    kubeconfig: self.kubeconfig, context: self.context)
-            }
-        } catch {
-            response = .failed(.unavailable, ["berth: \(controller): \(error)"])
-        }
-        Terminal.writeError(response.standardError)
-        guard Terminal.writeOutput(response.standardOutput) else {
-            throw ExitCode(ExitStatus.internalError.rawValue)
-        }
-        throw ExitCode(response.status.rawValue)
+        throw Terminal.write(response)
     }
 }

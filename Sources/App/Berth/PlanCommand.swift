@@ -96,13 +96,7 @@ struct PlanCommand: AsyncParsableCommand {
     }
 
     func validate() throws {
-        if !self.files.isEmpty, self.context != nil || self.kubeconfig != nil {
-            throw ValidationError(
-                "--kubeconfig and --context are for a live cluster: leave them out with -f")
-        }
-        if self.files.count(where: { $0 == "-" }) > 1 {
-            throw ValidationError("standard input (-) can be read only once")
-        }
+        try PlanSource.validate(files: self.files, namesCluster: self.kubeconfig != nil || self.context != nil)
         if self.explain != nil, self.output != .table {
             throw ValidationError(
                 "--explain prints only text; the plan as \(self.output.rawValue) contains the explanations")

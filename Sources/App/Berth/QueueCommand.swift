@@ -2,7 +2,6 @@ import ArgumentParser
 import CommandIO
 import ControllerServices
 import FoundationEssentials
-import HTTPTransport
 import Inspection
 
 /// `berth queue`: the waiting workloads in their order. Asks a running controller, or makes a plan.
@@ -37,25 +36,7 @@ struct QueueCommand: AsyncParsableCommand {
     @Option(name: .shortAndLong, help: "What to print.")
     var output = Format.table
 
-    @Option(help: "The controller's HTTP address (--http-listen): http://HOST:PORT.")
-    var controller: String?
-
-    @Option(
-        name: [.customShort("f"), .customLong("filename")], parsing: .upToNextOption,
-        help: "Files to plan from, as for berth plan.", completion: .file())
-    var files: [String] = []
-
-    @Option(
-        help: "The kubeconfig to plan from, or whose token --controller gets if it asks for one.", completion: .file())
-    var kubeconfig: String?
-
-    @Option(help: "The kubeconfig's context.", completion: ClusterNames.completion(of: .contexts))
-    var context: String?
-
-    @Option(
-        name: .customLong("config"), help: "The configuration, see docs/reference/configuration.md.",
-        completion: .file())
-    var configurationFile: String?
+    @OptionGroup var source: PlanSource
 
     @Option(
         name: .customLong("at"),
@@ -64,43 +45,21 @@ struct QueueCommand: AsyncParsableCommand {
     var atSeconds: Int64?
 
     func validate() throws {
-        let namesCluster = self.kubeconfig != nil || self.context != nil
-        if self.controller != nil, !self.files.isEmpty || self.configurationFile != nil || self.atSeconds != nil {
-            throw ValidationError("--controller cannot be combined with -f, --config or --at")
-        }
-        if namesCluster, !self.files.isEmpty {
-            throw ValidationError("--kubeconfig and --context are for a live cluster: leave them out with -f")
+        if self.source.controller != nil, self.atSeconds != nil {
+            throw ValidationError("--controller cannot be combined with --at")
         }
     }
 
     func run() async throws {
         let namespace = self.allNamespaces ? nil : self.namespace
-        if let controller = self.controller { throw Terminal.write(await self.ask(controller, about: namespace)) }
-        let progress = ProgressLine(afterSeconds: 1)
         var request = PlanRun.Request(
             output: self.output == .json ? .json : .table, style: Terminal.tableStyle(),
             atSeconds: self.atSeconds ?? Int64(Date().timeIntervalSince1970))
         request.listQueue(in: namespace)
-        let run = PlanRun(request: request, progress: { progress.show($0) })
-        let response =
-            self.files.isEmpty
-            ? await LivePlan(run: run, kubeconfig: self.kubeconfig, context: self.context)
-                .respond(configurationFile: self.configurationFile)
-            : run.respond(toFilesAt: self.files, configurationFile: self.configurationFile)
-        progress.finish()
-        throw Terminal.write(response)
-    }
-
-    private func ask(_ controller: String, about namespace: String?) async -> CommandResponse {
-        do {
-            let transport = try CurlTransport(configuration: CurlConfiguration(server: controller, proxy: .none))
-            return await RemoteExplanation.askForQueue(
-                transport, in: namespace, asJSON: self.output == .json, at: controller
-            ) {
-                try await RemoteExplanation.authorization(kubeconfig: self.kubeconfig, context: self.context)
-            }
-        } catch {
-            return .failed(.unavailable, ["berth: \(controller): \(error)"])
+        let response = await self.source.respond(to: request) { transport, address, authorization in
+            await RemoteExplanation.askForQueue(
+                transport, in: namespace, asJSON: self.output == .json, at: address, authorization: authorization)
         }
+        throw Terminal.write(response)
     }
 }
