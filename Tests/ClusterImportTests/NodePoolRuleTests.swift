@@ -177,6 +177,13 @@ struct NodePoolRuleTests {
         #expect(read.configuration.capacity.maxPerHourMicroUSD == 0)
     }
 
+    @Test("a limit may name its currency", arguments: ["$30", "30 USD"])
+    func limitWithCurrency(text: String) {
+        let read = BerthConfiguration.read("capacity: {maxUSDPerHour: \(text)}", file: "f")
+        #expect(read.findings.isEmpty)
+        #expect(read.configuration.capacity.maxPerHourMicroUSD == 30_000_000)
+    }
+
     @Test("a taint of an earlier release is read as today's")
     func formerTaint() {
         let node =

@@ -76,7 +76,7 @@ public struct InputDoubt: Hashable, Sendable {
         guard let first = errors.min(by: isOrdered) else { return nil }
         let count = self.count(errors.count, "setting")
         return InputDoubt(
-            .unusedSettings, "\(count) could not be used, and defaults apply: \(first)",
+            .unusedSettings, "\(count) could not be used as written: \(first)",
             objects: errors.compactMap(\.field).sorted(), isLoss: true)
     }
 

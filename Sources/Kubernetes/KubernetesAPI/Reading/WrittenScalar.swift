@@ -8,7 +8,7 @@ enum WrittenScalar {
         if key.hasSuffix("Seconds") { return self.seconds(text) }
         if key.hasSuffix("Hours") || key.hasPrefix("hours") { return self.seconds(text).map { $0 / 3600 } }
         if key.hasSuffix("Percent"), text.hasSuffix("%") { return self.plain(text.dropLast()) }
-        if key.hasPrefix("usd") { return self.dollars(text) }
+        if key.hasPrefix("usd") || key.contains("USD") { return self.dollars(text) }
         if key.contains("MiB") { return self.amount(text).map { $0 / Double(1 << 20) } }
         return key.hasPrefix("bytes") || key.contains("Bytes") || key == "cpu" ? self.amount(text) : nil
     }
