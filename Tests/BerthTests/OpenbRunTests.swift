@@ -1,5 +1,8 @@
+import ClusterImport
+import ControlLoop
 import Foundation
 import Testing
+import TraceReplay
 
 @testable import CommandIO
 @testable import TraceRuns
@@ -42,6 +45,13 @@ struct OpenbRunTests {
             provesBound: provesBound, output: .json)
         let response = run.respond()
         return (response, try? String(contentsOfFile: placements, encoding: .utf8))
+    }
+
+    @Test("the replay has the controller's default settings")
+    func defaultSettings() {
+        var expected = ControlLoopConfiguration(BerthConfiguration())
+        expected.worksInBackground = true
+        #expect(BerthReplayPolicy.configuration == expected)
     }
 
     @Test(

@@ -1,4 +1,4 @@
-import ControlLoop
+package import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 
@@ -14,13 +14,19 @@ public struct BerthReplayPolicy: ReplayPolicy {
     private var nowMillis: Int64 = 0
     private var version: UInt64 = 0
 
-    /// - Parameter usesGate: Whether the pods wait behind Berth's gate. If not, Berth binds them.
-    public init(_ trace: OpenbTrace, _ sequence: ArrivalSequence, usesGate: Bool = false) {
+    /// The controller's settings if there is no `berth.yaml`.
+    package static var configuration: ControlLoopConfiguration {
         var configuration = ControlLoopConfiguration()
         configuration.worksInBackground = true
         configuration.nominatesReleases = true
         configuration.planner.preempts = true
-        self.loop = ControlLoop(configuration: configuration)
+        configuration.planner.queue = .standard
+        return configuration
+    }
+
+    /// - Parameter usesGate: Whether the pods wait behind Berth's gate. If not, Berth binds them.
+    public init(_ trace: OpenbTrace, _ sequence: ArrivalSequence, usesGate: Bool = false) {
+        self.loop = ControlLoop(configuration: Self.configuration)
         self.mechanism = usesGate ? .gate : .binding
         self.cluster = OpenbSnapshot(trace, sequence)
         let nodes = ObservedCluster(nodes: self.cluster.snapshot.nodes)
