@@ -50,7 +50,7 @@ struct InputFileTests {
         }
     }
 
-    @Test("gzip files are unpacked, also in folders; a truncated one is named")
+    @Test("gzip files are unpacked, also in folders; a truncated or too large one is named")
     func gzip() throws {
         // {"kind":"List"}, compressed with gzip.
         let packed: [UInt8] = [
@@ -63,6 +63,11 @@ struct InputFileTests {
             try Data(packed).write(to: URL(filePath: path))
             #expect(try InputFile.paths(at: folder) == [path])
             #expect(try InputFile(readingFrom: path).bytes == Array(#"{"kind":"List"}"#.utf8))
+            #expect(try GzipReader.unpack(packed + packed, file: path, limit: 30).count == 30)
+            let error = #expect(throws: InputError.self) {
+                try GzipReader.unpack(packed + packed, file: path, limit: 29)
+            }
+            #expect(error?.description.contains("more than 29 bytes unpacked") == true)
             try Data(packed.dropLast(4)).write(to: URL(filePath: path))
             #expect(throws: InputError.self) { _ = try InputFile(readingFrom: path) }
         }
