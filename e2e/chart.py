@@ -4,7 +4,8 @@
 usage: chart.py BIN [PLAY ...], BIN being the folder with the built `berth`
 
 Takes helm, etcd and Kubernetes' programs from the folder in KUBERNETES_BIN, or else from PATH, and does nothing if one
-of them is missing. The plays need Kubernetes 1.34 or 1.35, where admission policies can be turned on and off.
+of them is missing. The plays need Kubernetes 1.30 to 1.35, where admission policies are off by default. Before 1.34,
+the parts with claims and policies are skipped.
 """
 
 import json
@@ -59,6 +60,7 @@ def template(app: str, gpus: int, *, claims: bool = False, **more: object) -> Js
 class Plays:
     def __init__(self, plane: RealPlane, berth: pathlib.Path) -> None:
         self.plane, self.release, self.kubelets = plane, Release(plane, berth), Kubelets(plane)
+        self.is_before_1_34 = not plane.finds(DEVICES)
         nodes = [node(name, labels={"node.kubernetes.io/instance-type": "p5.48xlarge"}) for name in NODES]
         for index, one in enumerate(nodes):
             one["status"] |= self.release.logs.node_status()
@@ -105,7 +107,8 @@ class Plays:
 
     def check_gating(self) -> None:
         expect("a new GPU pod gets the gate", lambda: self.gates(template("a", 1)) == [GATE])
-        check("so does a pod that claims a GPU", self.gates(template("a", 1, claims=True)) == [GATE])
+        if not self.is_before_1_34:
+            check("so does a pod that claims a GPU", self.gates(template("a", 1, claims=True)) == [GATE])
         queued = template("a", 1, schedulingGates=[{"name": "example.com/queue"}])
         check("another gate is kept", self.gates(queued) == [GATE, "example.com/queue"])
         check("pods without a GPU, of another scheduler or of an excluded namespace get none", not any(
@@ -142,7 +145,8 @@ class Plays:
         self.see_the_gain()
         self.release.upgrade("dryRun=false,packExcludedNamespaces={other}")
         self.check_gating()
-        self.claim_devices()
+        if not self.is_before_1_34:
+            self.claim_devices()
         self.job(template("tasks", 8), parallelism=8, completions=20)
         expect("a Job of independent tasks runs as far as it fits", lambda: len(self.nodes("tasks")) == len(NODES))
         self.end_workloads()
@@ -265,6 +269,8 @@ class Plays:
 
     def policy(self) -> None:
         """The same switch on a cluster with admission policies, where a release already had `holdGangs`."""
+        if self.is_before_1_34:
+            return print("e2e: skipped: admission policies need Kubernetes 1.34")
         self.plane.apiserver_command += [
             "--feature-gates=MutatingAdmissionPolicy=true",
             "--runtime-config=admissionregistration.k8s.io/v1beta1=true"]
