@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz package lint format bench bench-latency bench-jobs bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -43,6 +43,9 @@ test-all-seeds: ## optimised: all seeds of the tests that `make test` samples, a
 
 fuzz: setup ## feed random bytes to everything that reads outside input
 	Scripts/fuzz.sh
+
+fuzz-if-changed: setup
+	Scripts/fuzz_if_changed.sh
 
 package: setup ## make the archive, Debian package, chart and image for this machine's architecture: dist/
 	@Scripts/package.sh
@@ -109,8 +112,7 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 check: ## all that a change must pass: lint, tests, all seeds, and a fuzz run if a reader changed
 	$(MAKE) --no-print-directory lint
 	$(MAKE) --no-print-directory test
-	$(MAKE) --no-print-directory test-all-seeds
-	Scripts/fuzz_if_changed.sh
+	$(MAKE) --no-print-directory -j 2 --output-sync test-all-seeds fuzz-if-changed
 
 clean: ## remove what the build made
 	$(SWIFT) package clean

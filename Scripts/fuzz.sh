@@ -48,7 +48,8 @@ done
 declare -A programs=([manifest]=ManifestFuzz [watch]=WatchFuzz [kubeconfig]=KubeconfigFuzz [json]=JSONFuzz
     [expression]=ExpressionFuzz)
 # LeakSanitizer would report what the Swift runtime keeps for its own lifetime.
-export ASAN_OPTIONS=detect_leaks=0
+# Recording the stack of each allocation takes a quarter of the time; the replay of a failure has them.
+export ASAN_OPTIONS=detect_leaks=0:malloc_context_size=0
 fuzz() {
     local target=$1 source=${programs[$1]}
     swiftc "${swift_flags[@]}" -module-name "$source" -emit-object -o "$scratch/$source.o" "Fuzz/$source.swift"
