@@ -106,4 +106,18 @@ struct InputFileTests {
             }
         }
     }
+
+    @Test(
+        "traffic may have a fence around a JSON document, and thousands separators in its tokens",
+        arguments: [
+            "```json\n[\n{\"time\": \"2026-03-02T00:00:00Z\"},\n{\"time\": \"2026-03-02T00:02:07Z\"}\n]\n```\n",
+            "time,output_tokens\n2026-03-02T00:00:00Z,\"1,150\"\n2026-03-02T00:02:07Z,1 150\n",
+        ])
+    func savedTraffic(text: String) throws {
+        try self.withFolder([]) { folder in
+            try Data(text.utf8).write(to: URL(filePath: "\(folder)/traffic"))
+            let loaded = try TrafficFile.load("\(folder)/traffic")
+            #expect(loaded.traffic.requestCount == 2 && loaded.badRowCount == 0)
+        }
+    }
 }

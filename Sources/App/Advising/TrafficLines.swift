@@ -9,6 +9,8 @@ struct TrafficLines {
     /// The number of bytes from which the form is recognized.
     private static let sampleSize = 1 << 18
     private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
+    /// Begins and ends a block of code in Markdown.
+    private static let fence = Array("```".utf8)
 
     private let path: String
     private var form: Form?
@@ -31,7 +33,7 @@ struct TrafficLines {
     mutating func finish(_ reader: inout TrafficReader) throws {
         if self.form == nil { try self.recognize(&reader) }
         guard self.form == .document else { return }
-        guard let lines = JSONTraffic.lines(self.held) else {
+        guard let lines = JSONTraffic.lines(Self.beforeFence(self.held[...])) else {
             throw InputError(
                 path: self.path, found: "JSON that is cut off, invalid, or has no list of rows",
                 expected: "objects with a time stamp")
@@ -39,9 +41,19 @@ struct TrafficLines {
         try Array(lines.utf8).withUnsafeBufferPointer { try reader.append($0) }
     }
 
+    /// The text without a fence at its end.
+    private static func beforeFence(_ text: ArraySlice<UInt8>) -> [UInt8] {
+        let trimmed = text[..<(text.lastIndex { $0 > 0x20 }.map { $0 + 1 } ?? text.startIndex)]
+        return Array(
+            trimmed.suffix(Self.fence.count).elementsEqual(Self.fence) ? trimmed.dropLast(Self.fence.count) : text)
+    }
+
     private mutating func recognize(_ reader: inout TrafficReader) throws {
         if self.held.starts(with: Self.byteOrderMark) { self.held.removeFirst(Self.byteOrderMark.count) }
-        self.form = JSONTraffic.isDocument(Array(self.held.prefix(Self.sampleSize))) ? .document : .lines
+        let start = self.held.starts(with: Self.fence) ? self.held.firstIndex(of: 0x0A).map { $0 + 1 } ?? 0 : 0
+        let sample = Self.beforeFence(self.held[start...].prefix(Self.sampleSize))
+        self.form = JSONTraffic.isDocument(sample) ? .document : .lines
+        if self.form == .document { self.held.removeFirst(start) }
         guard self.form == .lines, !self.held.isEmpty else { return }
         try self.held.withUnsafeBufferPointer { try reader.append($0) }
         self.held = []

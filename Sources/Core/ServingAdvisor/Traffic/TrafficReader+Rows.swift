@@ -41,7 +41,7 @@ extension TrafficReader {
         guard layout.meaning == .request else { return self.readCounts(row, layout, seconds) }
         var tokens = 0.0
         if let column = layout.tokens, column < row.fields.count, !row.fields[column].isEmpty {
-            guard let number = row.fields[column].number(decimalComma: false), number >= 0 else {
+            guard let number = row.fields[column].count(decimalComma: row.hasDecimalComma), number >= 0 else {
                 return self.leaveOut("\(row.fields[column].text) tokens", "a number of 0 or more")
             }
             guard number <= 1e7 else {
