@@ -56,7 +56,7 @@ struct PoolPurchaseTests {
             """
         #expect(self.plan(pods, configuration: pools).contains("NoSpendLimit"))
         let text = self.plan(pods, configuration: pools + "\ncapacity: {maxUSDPerHour: 100}", PlanRun.Request())
-        #expect(text.contains("SpendLimitReached: 110.08 USD per hour more would exceed the limit of 100.00"))
+        #expect(text.contains("No node is bought for it: 110.08 USD per hour more would exceed the limit of 100.00"))
     }
 
     @Test("an estimated spot price is marked")

@@ -41,7 +41,11 @@ struct PurchasesTests {
                 .respond(to: [Manifest.file(Manifest.list(pods))], configuration: Self.pools()).standardOutput
         }
         #expect(story("a").contains("Planned on a new node: p4d.24xlarge"))
-        #expect(story("b").contains("No node is bought for it: NoOfferingFits"))
+        #expect(story("b").contains("Purchase (NoOfferingFits)\n  No node is bought"))
+        #expect(story("b").ranges(of: "No node is bought").count == 1)
+        let table = PlanRun(request: .init())
+            .respond(to: [Manifest.file(Manifest.list([pods[1]]))], configuration: Self.pools()).standardOutput
+        #expect(table.contains("No node is bought") && !table.contains("To buy"))
     }
 
     // MARK: Same decisions as the controller

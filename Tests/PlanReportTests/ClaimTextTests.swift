@@ -19,10 +19,12 @@ struct ClaimTextTests {
     @Test("give the number of matching, free and requested devices")
     func counts() {
         #expect(
-            Self.sentence(.taken) == "claim gpus: 8 devices match class gpu.nvidia.com, 2 are free; requested 4")
+            Self.sentence(.taken)
+                == "too few free devices for claim gpus: 8 devices match class gpu.nvidia.com, 2 are free; requested 4")
         #expect(
             Self.sentence(.taken, requested: nil, matching: 1, free: 0)
-                == "claim gpus: 1 device matches class gpu.nvidia.com, it is in use; requested all")
+                == "too few free devices for claim gpus: 1 device matches class gpu.nvidia.com, it is in use; requested all"
+        )
         #expect(
             Self.sentence(.noMatch, matching: 0, conditions: ["device.driver == 'x'"])
                 == "claim gpus: no device matches class gpu.nvidia.com and `device.driver == 'x'`; requested 4")

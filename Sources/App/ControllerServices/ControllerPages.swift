@@ -156,8 +156,8 @@ struct ControllerPages: Sendable {
             return answer
         }
         guard let subject = subjects.first else {
-            let kinds = name.contains("/") ? "pod or group" : "node, pod or group"
-            return .text(SafeText.lines(["no \(kinds) \(name) in the newest plan"]), status: 404)
+            let message = report.notFound(name, in: namespace, looksElsewhere: !isConfined)
+            return .text(SafeText.lines([message]), status: 404)
         }
         guard subjects.count == 1 else {
             let names = subjects.prefix(4).map(\.name).joined(separator: ", ")

@@ -82,7 +82,8 @@ extension PlanReport {
     // MARK: Why not
 
     private func why(_ pending: PendingPod, _ style: TableStyle) -> [String] {
-        var lines = ["\(style.warning("Pending")): \(pending.reason.rawValue)", "  \(self.message(for: pending))"]
+        let message = self.reasons.wholeMessage(for: pending, in: pending.group.flatMap(self.placement(of:)))
+        var lines = ["\(style.warning("Pending")): \(pending.reason.rawValue)", "  \(message)"]
         let evidence = pending.evidence
         if !evidence.nodesByReason.isEmpty {
             var columns = AlignedColumns()
@@ -105,9 +106,8 @@ extension PlanReport {
             lines += ["", "No small change was found that would help"]
         }
         if let unserved = self.purchases?.unserved(pending.pod) {
-            lines += ["", "No node is bought for it: \(unserved.reason.rawValue)"]
-            if let obstacle = unserved.obstacle { lines.append("  \(obstacle)") }
-            if let shortfall = unserved.shortfall { lines.append("  \(self.text(of: shortfall, pending))") }
+            lines += ["", "Purchase (\(unserved.reason.rawValue))"]
+            lines += self.whyNotBought(pending).map { ["  \($0)"] } ?? ["  No node is bought for it: none would help"]
         }
         return lines + self.queueLines(for: pending.pod)
     }

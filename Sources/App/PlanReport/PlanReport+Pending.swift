@@ -5,8 +5,8 @@ extension PlanReport {
     private struct Answer: Hashable {
         var reason: ReasonCode
         var message: String
-        /// Why no node is bought.
-        var shortfall: String?
+        /// Why no node is bought, or why one is although the fix needs none.
+        var purchase: String?
         var fix: String?
         var makesRoomForOne: Bool
     }
@@ -66,8 +66,11 @@ extension PlanReport {
     private func answer(to pending: PendingPod) -> Answer {
         var answer = Answer(
             reason: pending.reason, message: self.message(for: pending),
-            shortfall: self.shortfall(of: pending.pod).map { self.text(of: $0, pending) },
+            purchase: self.whyNotBought(pending).map(ReasonText.shortened),
             fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false)
+        if case .changeRollout? = pending.fix, self.newNodes[pending.pod] != nil {
+            answer.purchase = "A node is bought for it, because an old pod runs in a pool, which keeps no spare nodes"
+        }
         if case .addNodes? = pending.fix, self.startingNodes[pending.pod] == nil, let node = self.newNodes[pending.pod]
         {
             (answer.fix, answer.makesRoomForOne) = ("wait for the new node: \(node)", false)
@@ -90,7 +93,7 @@ extension PlanReport {
                     "\(entry.namespace)/\(NameFolding.text(pods))"
                 }
             lines.append("  \(who)  \(style.warning(answer.reason.rawValue)): \(answer.message)")
-            if let shortfall = answer.shortfall { lines.append("      " + shortfall) }
+            if let purchase = answer.purchase { lines.append("      " + purchase) }
             guard let fix = answer.fix, fix != shownFix else { continue }
             shownFix = fix
             let isForOne = answer.makesRoomForOne && (entry.gang == nil ? pods.count : equals.count) > 1

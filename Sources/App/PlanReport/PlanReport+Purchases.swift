@@ -101,7 +101,7 @@ public struct PurchaseReport: Sendable {
     // MARK: Table
 
     func section(_ style: TableStyle) -> [String] {
-        guard !self.plan.purchases.isEmpty || !self.plan.unserved.isEmpty else { return [] }
+        guard !self.plan.purchases.isEmpty else { return [] }
         var columns = AlignedColumns()
         columns.add("NODES", "INSTANCE TYPE", "ZONE", "CAPACITY TYPE", "USD/HOUR", "ON DEMAND", "FOR")
         for purchase in self.plan.purchases {
@@ -112,8 +112,7 @@ public struct PurchaseReport: Sendable {
                 purchase.onDemandPricePerHourMicroUSD.map(Self.text) ?? "-",
                 Self.purpose(of: purchase))
         }
-        let lines = self.plan.purchases.isEmpty ? [] : columns.lines(indentation: 2)
-        return [style.heading("To buy")] + lines + self.bill + self.unservedLines(style)
+        return [style.heading("To buy")] + columns.lines(indentation: 2) + self.bill
     }
 
     private static func purpose(of purchase: Purchase) -> String {
@@ -122,7 +121,6 @@ public struct PurchaseReport: Sendable {
     }
 
     private var bill: [String] {
-        guard !self.plan.purchases.isEmpty else { return [] }
         let hours = Set(self.plan.purchases.map { AmountText.oneDecimal(self.hours(of: $0)) }).sorted()
         let month = Self.dollars(self.month)
         let onDemand = self.onDemandMonth.map { ", on demand \(Self.dollars($0))" } ?? ""
@@ -134,15 +132,6 @@ public struct PurchaseReport: Sendable {
                 + "\(Self.text(self.plan.expectedCostPerHourMicroUSD)) with expected interruptions\(bound)",
             "  \(month) per month at \(hours.joined(separator: " or ")) hours a week\(onDemand)",
         ] + (hasEstimate ? ["  ~ estimated from the average saving that the cloud publishes for spot"] : [])
-    }
-
-    private func unservedLines(_ style: TableStyle) -> [String] {
-        let counts = Dictionary(grouping: self.plan.unserved, by: \.reason.rawValue).mapValues(\.count)
-        let limit = self.plan.unserved.lazy.compactMap(\.spendObstacle).first
-        return counts.sorted { $0.key < $1.key }.map { reason, count in
-            let detail = reason == UnservedPod.Reason.spendLimitReached.rawValue ? limit.map { ": \($0)" } : nil
-            return "  no node to buy for \(AmountText.count(count, "pod")): \(style.warning(reason))\(detail ?? "")"
-        }
     }
 
     /// Dollars with two decimals.

@@ -38,6 +38,23 @@ extension PlanReport {
         return self.shortfall(of: pending.pod).map { "\(message). \(self.text(of: $0, pending))" } ?? message
     }
 
+    /// Why no node is bought for the pod. Nil if one is bought, or if the pod's reason shows that none would help.
+    func whyNotBought(_ pending: PendingPod) -> String? {
+        guard let unserved = self.purchases?.unserved(pending.pod) else { return nil }
+        let known = [unserved.obstacle, unserved.shortfall.map { self.text(of: $0, pending) }].compactMap(\.self)
+        guard known.isEmpty else { return known.joined(separator: ". ") }
+        let why: String? =
+            switch (unserved.reason, pending.fix) {
+            case (.notForLackOfNodes, .changeRollout?): "it fits in place of an old pod"
+            case (.noOfferingFits, _): "no machine of any pool can run it"
+            case (.waitsForSpot, _): "there is no spot capacity now, and its deadline leaves time to wait"
+            case (.launchCannotPromiseDomain, _): "no pool launches machines into one domain of the required level"
+            case (.stillUnplaced, _): "it would not fit with the new nodes either"
+            default: nil
+            }
+        return why.map { "No node is bought for it: \($0)" }
+    }
+
     /// Why no node is bought for the pod although its pool should offer a suitable one.
     public func shortfall(of pod: PodKey) -> OfferingShortfall? { self.purchases?.unserved(pod)?.shortfall }
 

@@ -48,6 +48,23 @@ extension PlanReport {
         }
     }
 
+    /// The message for a name that no pod or group has: where Berth has searched, and what may have been meant.
+    ///
+    /// - Parameters:
+    ///   - namespace: As for `subjects(called:in:)`.
+    ///   - looksElsewhere: Whether the message may name nodes and other namespaces.
+    package func notFound(_ text: String, in namespace: String?, looksElsewhere: Bool = true) -> String {
+        let parts = text.split(separator: "/", maxSplits: 1).map(String.init)
+        let name = parts.last ?? text
+        let isKind = Self.podWords.union(Self.groupWords).contains(parts.first?.lowercased() ?? "")
+        let searched = parts.count == 2 && !isKind ? parts[0] : namespace
+        let place = searched.map { "namespace \($0)" } ?? "any namespace"
+        let nodes = self.node(NodeName(name)) == nil ? [] : ["node/\(name)"]
+        let meant = looksElsewhere ? nodes + self.subjects(called: name, in: nil).map(\.name) : []
+        return "found no pod or group \(name) in \(place)"
+            + (meant.isEmpty ? ", expected one that has not ended" : "; there is \(AmountText.list(meant))")
+    }
+
     private static let podWords: Set<String> = ["pod", "pods", "po"]
     private static let groupWords: Set<String> = ["podgroup", "podgroups", "pg", "gang", "job"]
 

@@ -12,7 +12,9 @@ extension PlanReport {
         let kueue = "Kueue does not admit \(AmountText.count(held, "workload"))"
         guard placed + pending > 0 else {
             if held > 0, !isIncomplete { return style.warning("Nothing starts now: \(kueue).") }
-            if isIncomplete { return style.warning("Nothing is planned: the input has a problem, see the warnings.") }
+            if self.warnings.contains(where: { $0.isLoss && !$0.leavesOutWork }) {
+                return style.warning("Nothing is planned: the input has a problem, see the warnings.")
+            }
             return leavesOutWork
                 ? style.warning("Nothing is planned: the only work in the input is left out, see below.")
                 : "Nothing to place: no pod is pending."

@@ -42,23 +42,36 @@ extension ReasonText {
     static func sentence(for problem: DeviceClaim.Problem, of claim: String) -> String {
         switch problem {
         case .missing:
-            return "claim \(claim): the ResourceClaim or the ResourceClaimTemplate that it names does not exist"
+            return "missing ResourceClaim or ResourceClaimTemplate for claim \(claim)"
         case .beingDeleted: return "claim \(claim): the ResourceClaim is being deleted"
-        case .missingClass(let name): return "claim \(claim): DeviceClass \(name) does not exist"
+        case .missingClass(let name): return "missing DeviceClass for claim \(claim): \(name) does not exist"
         case .undecided(let condition, let why):
             return
                 "claim \(claim): Berth cannot evaluate the selector `\(condition)` (\(why)), so kube-scheduler has to "
                 + "place the pod"
         case .unreadable(let condition, let why):
-            return "claim \(claim): the selector `\(condition)` is not a valid CEL expression: \(why)"
+            return "claim \(claim): a selector is not a valid CEL expression: `\(condition)`: \(why)"
         }
     }
 
-    /// For example `claim gpu: 8 devices match class gpu.nvidia.com, 2 are free; requested 4`.
+    /// For example `too few free devices for claim gpu: 8 devices match class gpu.nvidia.com, 2 are free; requested 4`.
     static func sentence(for shortage: DeviceShortage) -> String {
         // A claim that kube-scheduler creates for an extended resource has the resource's name.
         let isResource = shortage.claim.utf8.contains(UInt8(ascii: "/"))
-        return "\(isResource ? "" : "claim ")\(shortage.claim): \(Self.finding(of: shortage))"
+        let cause = Self.cause(of: shortage).map { "\($0) for " } ?? ""
+        return "\(cause)\(isResource ? "" : "claim ")\(shortage.claim): \(Self.finding(of: shortage))"
+    }
+
+    /// Nil if the finding begins with the cause.
+    private static func cause(of shortage: DeviceShortage) -> String? {
+        switch shortage.cause {
+        case .taken, .counters: "too few free devices"
+        case .noMatch: shortage.matching == 0 ? nil : "too few suitable devices"
+        case .constraint: "unsatisfied constraint"
+        case .incompletePool: "incomplete device pool"
+        case .capacity, .tainted, .tooMany: Self.words(for: shortage.cause.code)
+        case .selectorFailed, .undecided: nil
+        }
     }
 
     private static func finding(of shortage: DeviceShortage) -> String {

@@ -1,8 +1,9 @@
 import SchedulingModel
 
 extension ReasonText {
-    /// The workloads whose pods Berth takes for a gang although nothing declares one.
-    private static let inferredSources: Set<PodGroup.Source> = [.job, .jobSet, .kubeflow, .leaderWorkerSet, .ray]
+    /// The workloads whose pods Berth takes for a gang although they may be independent. The workers of other kinds can do
+    /// nothing without their master, leader or head.
+    private static let inferredSources: Set<PodGroup.Source> = [.job, .jobSet]
 
     /// The addition to a fix that adds capacity for a gang that Berth only inferred. Empty for other fixes and gangs,
     /// and for subgroups, where the annotation would not let single pods start.

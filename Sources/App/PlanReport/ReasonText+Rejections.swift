@@ -32,7 +32,7 @@ extension ReasonText {
         case .missingNodeFeature(let feature):
             return "the pod needs feature \(feature), which the node does not declare"
         case .topologySpreadViolated(let key): return "it would violate the topology spread constraint on \(key)"
-        case .podAffinityUnsatisfied(let key): return "no pod in the node's \(key) matches the pod affinity"
+        case .podAffinityUnsatisfied(let key): return "the pod affinity matches no pod in the node's \(key)"
         case .podAntiAffinityViolated(let key, let isByExisting):
             return isByExisting
                 ? "the anti-affinity of a pod in the node's \(key) excludes this pod"

@@ -74,12 +74,17 @@ struct ReasonText: Sendable {
         }
     }
 
-    /// Why a pod is pending.
+    /// Why a pod is pending, in at most `lengthLimit` characters.
     ///
     /// - Parameter gang: The result for the pod's top-level group; nil if it is in none.
     func message(for pending: PendingPod, in gang: GroupPlacement?) -> String {
-        Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.gangShortage(pending)
-            + self.brokenHardware(pending) + self.stuckPod(inTheWayOf: pending)
+        Self.shortened(self.wholeMessage(for: pending, in: gang))
+    }
+
+    /// The message at any length: the cause first, and the least important detail last.
+    func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?) -> String {
+        Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.brokenHardware(pending)
+            + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.

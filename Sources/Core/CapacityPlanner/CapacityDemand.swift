@@ -33,17 +33,20 @@ struct CapacityDemand {
     /// - Parameter terms: Returns the deadline terms for pods that share a purchase, given their positions in the
     ///   snapshot.
     init(
-        snapshot: ClusterSnapshot, pending: [PendingPod], terms: ([Int]) -> DeadlineTerms = { _ in .cheapest }
+        snapshot: ClusterSnapshot, pending: [PendingPod], pools: [NodePool],
+        terms: ([Int]) -> DeadlineTerms = { _ in .cheapest }
     ) {
         self.isPending = Array(repeating: false, count: snapshot.pods.count)
+        let rollouts = RolloutPurchases(pending, in: snapshot, pools: pools)
+        func lacksNodes(_ pod: PendingPod) -> Bool {
+            Self.isForLackOfNodes(pod.reason) && rollouts.allowsNode(for: pod)
+        }
         var byGang: [PodGroupKey: [PendingPod]] = [:]
         for pod in pending {
             if let index = snapshot.podIndex(of: pod.pod) { self.isPending[index] = true }
             if let group = pod.group {
                 byGang[group, default: []].append(pod)
-            } else if Self.isForLackOfNodes(pod.reason), !pod.waitsForRollout,
-                let index = snapshot.podIndex(of: pod.pod)
-            {
+            } else if lacksNodes(pod), let index = snapshot.podIndex(of: pod.pod) {
                 self.singles.append(index)
             } else {
                 self.notForLackOfNodes.insert(pod.pod)
@@ -52,7 +55,7 @@ struct CapacityDemand {
         let placed = Self.placedMembers(of: Set(byGang.keys), in: snapshot)
         for (key, members) in byGang {
             // One invalid member blocks the whole gang.
-            guard members.allSatisfy({ Self.isForLackOfNodes($0.reason) }) else {
+            guard members.allSatisfy(lacksNodes) else {
                 self.notForLackOfNodes.formUnion(members.map(\.pod))
                 continue
             }

@@ -46,7 +46,7 @@ public struct CapacityPlanner: Sendable {
         _ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool], blocked: Set<OfferingKey> = [],
         atSeconds now: Int64? = nil
     ) throws(RefusedPlan) -> PurchasePlan {
-        let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending) {
+        let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending, pools: pools) {
             DeadlineTerms(of: $0, in: snapshot, interruptions: self.interruptions, atSeconds: now)
         }
         let start = AvailableOfferings(pools: pools, blocked: blocked, atSeconds: now)
@@ -197,7 +197,7 @@ public struct CapacityPlanner: Sendable {
     /// The launches that `plan` would choose for single pods, before the planner places anything on them. For
     /// benchmarks of the search.
     public func search(_ snapshot: ClusterSnapshot, leaving plan: Plan, pools: [NodePool]) -> [OfferingKey: Int] {
-        let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending)
+        let demand = CapacityDemand(snapshot: snapshot, pending: plan.pending, pools: pools)
         let available = AvailableOfferings(pools: pools, blocked: [])
         var refusals = UnservedReasons()
         let choice = self.choice(for: demand.singles, in: snapshot, available, &refusals)
