@@ -44,6 +44,8 @@ struct DroppedWorkTests {
         [kind("kubeflow.org/v1/Notebook", "template: \(template)")],
         [kind("ray.io/v1/RayCluster", "\(ray), enableInTreeAutoscaling: true, autoscalerOptions: {resources: @}")],
         [kind("ray.io/v1/RayJob", "rayClusterSpec: {\(ray)}, submitterPodTemplate: \(template)")],
+        [kind("ray.io/v1/RayJob", "clusterSelector: {ray.io/cluster: r}, submitterPodTemplate: \(template)")],
+        [kind("serving.knative.dev/v1/Configuration", "template: \(template)")],
         [kind("ray.io/v1/RayService", "rayClusterConfig: {\(ray)}")],
         [kind("batch.volcano.sh/v1alpha1/Job", "tasks: [{name: t, replicas: 1, template: \(template)}]")],
         [
@@ -129,7 +131,11 @@ struct DroppedWorkTests {
         arguments: [
             kind("apps.nvidia.com/v1alpha1/NIMService", "replicas: 2"),
             kind("example.com/v1/Model", "draResources: [{resourceClaimTemplateName: t}]"),
-            kind("example.com/v1/Model", "gpuCount: 2"),
+            kind("example.com/v1/Model", "gpuCount: 2"), kind("example.com/v1/Model", "values: {requestGPU: 0.5}"),
+            kind("example.com/v1/Model", "resources: {claims: [{name: gpu}]}"),
+            kind("helm.cattle.io/v1/HelmChart", "valuesContent: 'limits: {nvidia.com/gpu: 1}'"),
+            kind("kubevirt.io/v1/VirtualMachine", "hostDevices: [{deviceName: nvidia.com/GA100}]"),
+            kind("ome.io/v1beta1/InferenceService", "model: {name: llama}"),
             kind(
                 "sparkoperator.k8s.io/v1beta2/SparkApplication", "executor: {gpu: {name: nvidia.com/gpu, quantity: 1}}"),
             kind("serving.kserve.io/v1beta1/InferenceService", "predictor: {model: {runtime: missing}}"),
@@ -141,6 +147,39 @@ struct DroppedWorkTests {
     func named(manifest: String) {
         let other = Plan.pod("w-ui-1", on: "a", gpus: 0, owner: "ReplicaSet/w-ui", labels: "app: w-ui")
         #expect(Plan([Plan.node("a"), other, manifest]).status == .incompleteInput)
+    }
+
+    @Test("the manifest of a pod without GPUs does not stand for the pods of an unknown kind")
+    func similarManifest() {
+        let notebook = Self.kind("kubeflow.org/v1/Notebook", "template: {spec: {\(Plan.containers(gpus: 1))}}")
+        let client = Plan.object("v1/Pod", "w-client", Plan.containers(gpus: 0))
+        #expect(Plan([Plan.node("a"), notebook, client]).status == .incompleteInput)
+    }
+
+    @Test("GPUs of a role without replicas are named")
+    func noReplicas() {
+        let spec = """
+            headGroupSpec: {template: {spec: {containers: [{name: c}]}}},
+            workerGroupSpecs: [{groupName: w, replicas: 0, template: {spec: {\(Plan.containers(gpus: 9))}}}]
+            """
+        let plan = Plan([Plan.node("a"), Self.kind("ray.io/v1/RayCluster", spec)])
+        #expect(plan.standardError.contains("a GPU request that none of its pods has"))
+    }
+
+    @Test("the submitter of a RayJob is pending if it fits nowhere")
+    func submitter() {
+        let spec = """
+            rayClusterSpec: {\(Self.ray.replacing("@", with: "{}"))},
+            submitterPodTemplate: {spec: {nodeSelector: {pool: none}, containers: [{name: c}]}}
+            """
+        #expect(Plan([Plan.node("a"), Self.kind("ray.io/v1/RayJob", spec)]).pending == ["w-submitter"])
+    }
+
+    @Test("no fix suggests that workers start without their master")
+    func oneByOne() {
+        let roles = Self.roles.replacing("@", with: Plan.resources(gpus: 8))
+        let plan = Plan([Plan.node("a"), Self.kind("kubeflow.org/v1/PyTorchJob", "pytorchReplicaSpecs: \(roles)")])
+        #expect(plan.fixes == ["AddNodes", "AddNodes"] && !plan.table.contains("min-member"), "\(plan.table)")
     }
 
     @Test("a manifest between lines of dashes is read, also where they look like the end of a code block")

@@ -86,7 +86,22 @@ struct PlanRunTests {
         #expect(unknown.standardOutput == "")
         #expect(
             unknown.standardError
-                == "error: found no pod or group ml/nobody, expected the namespace/name of one that has not ended\n")
+                == "error: found no pod or group nobody in namespace ml, expected one that has not ended\n")
+    }
+
+    @Test(
+        "a name that is not found gets the namespace that was searched, and the node or pod that may be meant",
+        arguments: [
+            ("gpu-0", "web", "gpu-0 in namespace web; there is node/gpu-0"),
+            ("gpu-0", nil, "gpu-0 in any namespace; there is node/gpu-0"),
+            ("pod/p", "web", "p in namespace web; there is default/p"),
+            ("web/p", nil, "p in namespace web; there is default/p"),
+        ] as [(String, String?, String)])
+    func notFound(name: String, namespace: String?, message: String) {
+        let objects = SmallPlan.node("gpu-0") + "\n---\n" + SmallPlan.pod("p", on: nil, gpus: 1)
+        let response = PlanRun(request: .init(explain: name, explainNamespace: namespace))
+            .respond(to: [Manifest.file(objects, name: "input.yaml")])
+        #expect(response.standardError == "error: found no pod or group \(message)\n")
     }
 
     @Test("--namespace leaves out pending pods of other namespaces")

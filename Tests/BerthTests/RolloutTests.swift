@@ -93,7 +93,16 @@ struct RolloutTests {
         let strict = Self.deployment(4, gpus: 1, strategy: "rollingUpdate: {maxUnavailable: 0}", isExported: true)
         let blocked = Plan(cluster + [strict], configuration: Self.pool)
         #expect(blocked.fixes == ["ChangeRollout"])
-        #expect(blocked.purchaseCount == 1)
+        #expect(blocked.purchaseCount == 0)
+        #expect(blocked.table.contains("No node is bought for it: it fits in place of an old pod"))
+    }
+
+    @Test("a rollout that blocks itself on a node of a pool gets a node")
+    func blockedInPool() {
+        let node = Plan.node("a", gpus: 1, labels: "berth.dev/pool: gpu")
+        let plan = Plan([node, Self.replica("0", on: "a"), Self.deployment(1, gpus: 1)], configuration: Self.pool)
+        #expect(plan.fixes == ["ChangeRollout"])
+        #expect(plan.purchaseCount == 1 && plan.table.contains("A node is bought for it, because"))
     }
 
     @Test("scaling to zero frees the GPUs, also if the export has only pods")
@@ -130,6 +139,45 @@ struct RolloutTests {
     func statefulSetOrder() {
         let plan = Plan([Plan.node("a", gpus: 4), Self.statefulSet(12, gpus: 1)])
         #expect(plan.placed.keys.sorted() == ["db-0", "db-1", "db-2", "db-3"])
+    }
+
+    @Test(
+        "a StatefulSet creates no pod behind one that fits nowhere, unless it creates them in parallel",
+        arguments: [("OrderedReady", ["db-0"]), ("Parallel", ["db-0", "db-2", "db-3"])])
+    func statefulSetBlocked(policy: String, placed: [String]) {
+        let stuck = Plan.pod("db-1", on: nil, gpus: 1, owner: "StatefulSet/db", spec: "nodeSelector: {disk: lost},")
+        let set = Self.statefulSet(4, gpus: 1)
+            .replacing("replicas:", with: "podManagementPolicy: \(policy), updateStrategy: {type: OnDelete}, replicas:")
+        let plan = Plan([Plan.node("a"), stuck, set])
+        #expect(plan.placed.keys.sorted() == placed)
+        #expect(plan.pending == ["db-1"])
+        #expect(plan.table.contains("does not create db-2 and db-3 while db-1 is pending") == (placed.count == 1))
+    }
+
+    @Test("no strategy is named for a StatefulSet whose added replicas wait for its old pods")
+    func statefulSetGrows() {
+        let pods = (0..<2).map { Plan.pod("db-\($0)", on: "a", gpus: 2, owner: "StatefulSet/db") }
+        let plan = Plan([Plan.node("a", gpus: 4)] + pods + [Self.statefulSet(4, gpus: 1)])
+        #expect(plan.placed.isEmpty && !plan.fixes.contains("ChangeRollout"), "\(plan.table)")
+    }
+
+    @Test("a LeaderWorkerSet whose surge group waits for an old group blocks itself")
+    func leaderWorkerSetSurge() {
+        let pods = [(0, "a", "v1"), (1, nil, "v2")].map { (group: Int, node: String?, revision: String) in
+            let labels = [
+                "name: llm", "group-index: '\(group)'", "worker-index: '0'", "template-revision-hash: \(revision)",
+            ]
+            return Plan.pod(
+                "llm-\(group)", on: node, gpus: 8,
+                labels: labels.map { "leaderworkerset.sigs.k8s.io/\($0)" }.joined(separator: ", "))
+        }
+        let set = Plan.object(
+            "leaderworkerset.x-k8s.io/v1/LeaderWorkerSet", "llm", isExported: true,
+            """
+            replicas: 1, rolloutStrategy: {rollingUpdateConfiguration: {maxSurge: 1, maxUnavailable: 0}},
+            leaderWorkerTemplate: {size: 1, workerTemplate: {spec: {\(Plan.containers(gpus: 8))}}}
+            """)
+        #expect(Plan([Plan.node("a"), set] + pods).fixes == ["ChangeRollout"])
     }
 
     private static func leaderWorkerSet(_ replicas: Int, gpus: Int, image: String = "v1") -> String {

@@ -81,6 +81,32 @@ struct ServingKindsTests {
         #expect(Plan(Self.racks + [prefill, Self.role("decode", replicas: 2)]).pending.count == 3)
     }
 
+    private static func set(_ name: String, slices: Int = 1, policy: String, gpus: Int) -> String {
+        let roles = ["prefill", "decode"].map {
+            "{name: \($0), spec: {leaderWorkerTemplate: {workerTemplate: {spec: {\(Plan.containers(gpus: gpus))}}}}}"
+        }
+        return Plan.object(
+            "disaggregatedset.x-k8s.io/v1/DisaggregatedSet", name,
+            "slices: \(slices), placementPolicy: {type: \(policy), topology: rack}, roles: [\(roles.joined(separator: ", "))]"
+        )
+    }
+
+    @Test("the manifest of a DisaggregatedSet gives whole slices, each in a domain of its own")
+    func slicesFromManifest() {
+        let large = Plan(Self.racks + [Self.set("d", slices: 2, policy: "ExclusiveSlice", gpus: 8)])
+        #expect(Set(large.placed.values) == ["b", "c"], "\(large.table)\(large.standardError)")
+        #expect(large.pending == ["d-1-decode-0", "d-1-prefill-0"])
+        #expect(Plan(Self.racks + [Self.set("d", slices: 3, policy: "ExclusiveSlice", gpus: 1)]).placed.count == 4)
+        #expect(Plan(Self.racks + [Self.set("d", slices: 3, policy: "None", gpus: 1)]).placed.count == 6)
+    }
+
+    @Test("only ExclusiveTopology keeps other sets out", arguments: [("ExclusiveSlice", 6), ("ExclusiveTopology", 4)])
+    func otherSets(policy: String, placedCount: Int) {
+        #expect(
+            Plan(Self.racks + ["d", "e", "f"].map { Self.set($0, policy: policy, gpus: 1) }).placed.count == placedCount
+        )
+    }
+
     // MARK: KServe
 
     @Test("the head and the workers of a running multi-node InferenceService are one gang")

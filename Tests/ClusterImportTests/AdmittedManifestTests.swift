@@ -83,7 +83,7 @@ struct AdmittedManifestTests {
         #expect(paused.doubts.contains { $0.message.contains("paused") && $0.isLoss })
     }
 
-    @Test("a new Deployment gets the minimum of its autoscaler, an existing one keeps its replicas")
+    @Test("a new or existing Deployment gets the minimum of its autoscaler")
     func autoscaler() {
         let autoscaler = """
             apiVersion: autoscaling/v2
@@ -94,7 +94,7 @@ struct AdmittedManifestTests {
         let new = Self.workload("Deployment", "replicas: 1")
         #expect(ManifestImport.cluster(ManifestImport.node(), autoscaler, new).snapshot.pods.count == 4)
         let live = new.replacing("{name: w}", with: "{name: w, uid: u}")
-        #expect(ManifestImport.cluster(ManifestImport.node(), autoscaler, live).snapshot.pods.count == 1)
+        #expect(ManifestImport.cluster(ManifestImport.node(), autoscaler, live).snapshot.pods.count == 4)
     }
 
     @Test(

@@ -152,6 +152,8 @@ struct ChangingWorld {
             "spec: {failurePolicy: {maxRestarts: \(number / 2)}, replicatedJobs: [{name: r, replicas: \(number), template: {spec: {parallelism: 2, completions: 2, \(template)}}}]}"
         case .leaderWorkerSet:
             "spec: {replicas: \(number), leaderWorkerTemplate: {size: 2, workerT\(template.dropFirst())}}"
+        case .disaggregatedSet:
+            "spec: {slices: \(number), roles: [{name: r, spec: {leaderWorkerTemplate: {size: 2, workerT\(template.dropFirst())}}}]}"
         case .jaxJob: "spec: {jaxReplicaSpecs: {Worker: \(replicas)}}"
         case .mpiJob: "spec: {mpiReplicaSpecs: {Worker: \(replicas)}}"
         case .paddleJob: "spec: {paddleReplicaSpecs: {Worker: \(replicas)}}"

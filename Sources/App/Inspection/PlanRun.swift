@@ -6,7 +6,6 @@ import Controller
 import KubernetesAPI
 import KueueAdmission
 import PlacementVerifier
-import PlanPage
 package import PlanReport
 import SchedulingCycle
 import SchedulingModel
@@ -27,8 +26,8 @@ package struct PlanRun: Sendable {
         /// The time for which to plan, in seconds since 1970. Deadlines and schedules depend on it.
         var atSeconds: Int64 = 0
         /// Whether to print the queue in place of the plan, and of which namespace; nil for all.
-        fileprivate var listsQueue = false
-        fileprivate var queueNamespace: String?
+        private(set) var listsQueue = false
+        private(set) var queueNamespace: String?
 
         /// Asks for the output of `berth queue`.
         package mutating func listQueue(in namespace: String?) {
@@ -195,7 +194,7 @@ package struct PlanRun: Sendable {
         _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
         omissions: [String], faults: FaultMemory?, stranded: [PodKey: ManifestObject], objects: [ManifestObject]
     ) -> CommandResponse {
-        let snapshot = self.restricted(cluster.snapshot)
+        var snapshot = self.restricted(cluster.snapshot)
         let (pools, findings) = NodePoolBuilder(
             configuration: settings, topology: snapshot.topology, surroundings: cluster.surroundings
         ).pools()
@@ -204,6 +203,11 @@ package struct PlanRun: Sendable {
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
             var published = try self.oneTick(snapshot, pools, claims, settings, faults: faults, stranded: stranded)
+            var notices: [InputDoubt] = []
+            while let fewer = snapshot.withoutPods(behindPendingOnesOf: cluster.orderedSets, in: published, &notices) {
+                snapshot = fewer
+                published = try self.oneTick(snapshot, pools, claims, settings, faults: faults, stranded: stranded)
+            }
             if !pools.isEmpty, let fewer = snapshot.withoutUncreatedPods(of: cluster.queued, in: published.plan) {
                 let real = try self.oneTick(fewer, pools, claims, settings, faults: faults, stranded: stranded)
                 (published.purchases, published.newNodes) = (real.purchases, real.newNodes)
@@ -225,12 +229,12 @@ package struct PlanRun: Sendable {
                 FoundPool.doubt(omitting: omissions, published.plan, published.purchases),
                 found.isEmpty ? InputDoubt.noSpendLimit(settings, buyingFrom: bought) : nil,
             ].compactMap(\.self)
-            let doubts = (cluster.doubts + ofSettings).filter { $0.concerns(published.plan) }
+            let doubts = (cluster.doubts + notices + ofSettings).filter { $0.concerns(published.plan) }
             report.warnings += doubts.map(PlanWarning.init)
             report.warnOfUngatedClaims(settings, in: objects)
             report.warnOfCopiedDevices()
             self.progress("writing the plan")
-            var response = self.report(report)
+            var response = self.response(with: report)
             if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }
             response.standardError = Self.text(of: findings) + response.standardError
             return response
@@ -307,63 +311,6 @@ package struct PlanRun: Sendable {
             groups: snapshot.groups, topology: snapshot.topology, budgets: snapshot.budgets)
     }
 
-    private func report(_ report: PlanReport) -> CommandResponse {
-        if self.request.listsQueue {
-            let namespace = self.request.queueNamespace
-            let isJSON = self.request.output == .json
-            return CommandResponse(
-                standardOutput: isJSON
-                    ? report.queueJSON(in: namespace) : report.queueTable(in: namespace, style: self.request.style),
-                status: .success)
-        }
-        let status =
-            report.plan.pending.isEmpty && report.heldByKueueCount == 0 ? ExitStatus.success : .somethingPending
-        if let node = self.request.explain.flatMap(report.nodeName) {
-            return report.explanation(ofNode: node).map { CommandResponse(standardOutput: $0, status: status) }
-                ?? .failed(.badInput, ["error: found no node \(node)"])
-        }
-        if let name = self.request.explain {
-            let subjects = report.subjects(called: name, in: self.request.explainNamespace)
-            let queued = report.explanation(
-                ofQueued: name, in: self.request.explainNamespace, style: self.request.style)
-            if let queued, subjects.isEmpty { return CommandResponse(standardOutput: queued, status: status) }
-            guard subjects.count == 1 else {
-                return .failed(.badInput, [self.unclear(name, subjects, in: report)])
-            }
-            let text = report.explanation(of: subjects[0], style: self.request.style)
-            return CommandResponse(standardOutput: (queued.map { $0 + "\n" } ?? "") + text, status: status)
-        }
-        return CommandResponse(standardOutput: self.text(of: report), status: status)
-    }
-
-    /// - Parameter subjects: What the name may refer to; empty if nothing has this name.
-    private func unclear(_ name: String, _ subjects: [PlanReport.Subject], in report: PlanReport) -> String {
-        func list(_ subjects: [PlanReport.Subject]) -> String {
-            subjects.prefix(4).map(\.name).joined(separator: ", ") + (subjects.count > 4 ? ", …" : "")
-        }
-        if !subjects.isEmpty { return "error: \(name) could mean \(list(subjects)); name its namespace with -n" }
-        guard let namespace = self.request.explainNamespace, !name.contains("/") else {
-            return "error: found no pod or group \(name), expected the namespace/name of one that has not ended"
-        }
-        let others = report.subjects(called: name, in: nil)
-        return "error: found no pod or group \(name) in namespace \(namespace)"
-            + (others.isEmpty ? ", expected one that has not ended" : "; there is \(list(others))")
-    }
-
-    /// The report in the requested format.
-    func text(of report: PlanReport) -> String {
-        switch self.request.output {
-        case .table: report.table(style: self.request.style)
-        case .wide: report.rows(style: self.request.style)
-        case .json: report.json()
-        case .yaml: report.yaml()
-        case .name: report.names()
-        case .html:
-            PlanPage.html(
-                document: report.pageDocument(title: self.request.title, atSeconds: self.request.atSeconds).text)
-        }
-    }
-
     static func response(to refusal: RefusedPlan) -> CommandResponse {
         let head = "internal error: the verifier refused the plan, so it is not printed; please report this:"
         return .failed(.internalError, [head] + refusal.violations.map { "  \($0)" })
@@ -374,7 +321,7 @@ extension PlanWarning {
     fileprivate init(_ doubt: InputDoubt) {
         self.init(code: doubt.code.rawValue, message: doubt.message, objects: doubt.objects)
         self.isLoss = doubt.isLoss
-        self.leavesOutWork = doubt.code == .unplannedWorkloads || doubt.code == .unplannedPods
+        self.leavesOutWork = [.unplannedWorkloads, .unplannedPods, .unplannedChanges].contains(doubt.code)
     }
 }
 

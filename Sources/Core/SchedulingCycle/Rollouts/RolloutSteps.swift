@@ -37,7 +37,8 @@ package struct RolloutSteps {
         while trials.indices.count(where: { trials[$0].run(on: &state) }) > 0 {}
         var pods: [PodState?] = start.pods
         for (trial, rollout) in zip(trials, rollouts.map(\.rollout)) {
-            let blocksItself = !trial.isComplete && trial.workingMaxUnavailable(on: &state) != nil
+            let hasFix = rollout.strategyField != nil || rollout.maxSurge > 0
+            let blocksItself = hasFix && !trial.isComplete && trial.workingMaxUnavailable(on: &state) != nil
             for pod in trial.stoppedPods { pods[pod] = nil }
             if trial.isComplete {
                 for pod in trial.runningOldPods { pods[pod] = nil }

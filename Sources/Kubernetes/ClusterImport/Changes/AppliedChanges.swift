@@ -25,11 +25,14 @@ struct AppliedChanges {
             else { continue }
             if !change.pods.isEmpty { self.running.insert(workload.id) }
             guard var effect = change.effect(by: workload.rule) else {
-                self.doubts.append(Self.unplanned(change))
+                self.doubts.append(.unplannedChange(to: workload.object))
                 edited[key] = before
                 continue
             }
             edited[key] = effect.workload
+            if workload.rule.change != nil, effect.replaced.isEmpty, let label = change.unexplainedSelector {
+                self.doubts.append(.unclearSelector(label, of: workload.object))
+            }
             // A pod may belong to two changed workloads.
             effect.replaced.removeAll { ObjectKey($0).map(gone.contains) ?? false }
             let pods = (effect.removed + effect.replaced).filter { ObjectKind.of($0) == .pod }
@@ -56,14 +59,6 @@ struct AppliedChanges {
         doubt.workload = workload.planTitle
         return doubt
     }
-
-    private static func unplanned(_ change: WorkloadChange) -> InputDoubt {
-        InputDoubt(
-            .unplannedChanges,
-            "the change to the running \(change.workload.title) is not planned, and its pods count as they are; to plan "
-                + "it as a new workload, remove it and its pods from the export",
-            objects: [change.workload.title], isLoss: true)
-    }
 }
 
 extension WorkloadChange {
@@ -78,27 +73,53 @@ extension WorkloadChange {
         // Nothing runs, so the workload is planned as a new one.
         if self.pods.isEmpty { return ChangeEffect(removed: self.children) }
         guard let before = self.before else { return self.createsItsPods ? ChangeEffect() : nil }
-        let onlyGrows = TemplateComparison.isSame(self.spec, as: before.value["spec"], allowingMoreReplicas: true)
-        return onlyGrows && self.children.isEmpty ? ChangeEffect() : nil
+        let onlyGrows =
+            self.removedFields.isEmpty && self.children.isEmpty
+            && TemplateComparison.isSame(self.spec, as: before.value["spec"], allowingMoreReplicas: true)
+        return onlyGrows && self.addsPods ? ChangeEffect() : nil
     }
 
-    /// Whether the manifest would create pods like the running ones, and no fewer.
+    /// Whether the manifest would create pods like the running ones, and the plan gets those that are missing.
     var createsItsPods: Bool {
+        let wanted = self.createdPods(besides: [])
+        let living = self.pods.count { !$0.isBeingDeleted }
+        return (wanted.count == living || wanted.count > living && self.addsPods)
+            && self.podsMatch(Set(wanted.map(PodNeeds.init)))
+    }
+
+    /// Whether the plan has pods of the workload besides the running ones. It has none for kinds such as an
+    /// InferenceService, which are planned only before they start.
+    private var addsPods: Bool { !self.createdPods(besides: self.decodedPods).isEmpty }
+
+    private func createdPods(besides existing: [Pod]) -> [Pod] {
         let directory = ObjectDirectory()
         if let key = ObjectKey(self.workload) { _ = directory.put(self.workload, key) }
-        let wanted = WorkloadExpansion(
-            of: self.workload.planNamespace, in: directory, existingPods: [],
+        return WorkloadExpansion(
+            of: self.workload.planNamespace, in: directory, existingPods: existing,
             podLimit: WorkloadExpansion.maximumPodsPerObject
         ).pods
-        let living = self.pods.filter { !$0.isBeingDeleted }
-        return wanted.count >= living.count && self.podsMatch(Set(wanted.map(PodNeeds.init)))
+    }
+
+    private var decodedPods: [Pod] {
+        var findings: [Finding] = []
+        return self.pods.compactMap { $0.read(Pod.self, into: &findings) }
+    }
+
+    /// A key in a pod's node selector that the manifest lacks, if only the exported workload could show whether the
+    /// manifest removes it. RuntimeClasses and Kueue are known to add keys.
+    fileprivate var unexplainedSelector: String? {
+        guard self.before == nil, let spec = self.spec, self.workload.label(KueueKeys.queue) == nil,
+            spec["replicas"]?.integer != 0, !self.workload.isSuspended,
+            spec.hasMember(where: { key, _ in key == "containers" })
+        else { return nil }
+        let pods = self.pods.filter { $0.value["spec"]?["runtimeClassName"] == nil && $0.label(KueueKeys.queue) == nil }
+        let keys = Set(pods.flatMap { $0.value["spec"]?["nodeSelector"]?.members.map(\.key) ?? [] })
+        return keys.sorted().first { key in !spec.hasMember { $0 == "nodeSelector" && $1[key] != nil } }
     }
 
     /// Whether each running pod has the needs of one of the templates.
     func podsMatch(_ templates: Set<PodNeeds>) -> Bool {
-        var findings: [Finding] = []
-        let running = Set(self.pods.compactMap { $0.read(Pod.self, into: &findings).map(PodNeeds.init) })
-        return running.allSatisfy { pod in templates.contains { $0.isStated(in: pod) } }
+        Set(self.decodedPods.map(PodNeeds.init)).allSatisfy { pod in templates.contains { $0.isStated(in: pod) } }
     }
 }
 

@@ -3,18 +3,17 @@ import KubernetesAPI
 /// Finds the exported pods and workloads that belong to a workload.
 struct OwnedObjects {
     private var byOwner: [WorkloadID: [ManifestObject]] = [:]
-    private var podsByNamespace: [String: [ManifestObject]] = [:]
 
     init(_ objects: [ManifestObject]) {
         for object in objects where !object.uid.isEmpty {
             let controller = object.controller
             if let controller { self.byOwner[controller, default: []].append(object) }
             guard ObjectKind.of(object) == .pod else { continue }
-            self.podsByNamespace[object.planNamespace, default: []].append(object)
             // The export may lack the objects between a workload and its pods.
             var owners = WorkloadRule.podLabels.compactMap { kind, label in
                 object.label(label).map { WorkloadID(namespace: object.planNamespace, kind: kind.name, name: $0) }
             }
+            owners += WorkloadRule.owners(ofPodWith: object.labels, in: object.planNamespace)
             if let deployment = controller?.deployment(hash: object.label(AppsKeys.templateHash)) {
                 owners.append(deployment)
             }
@@ -32,9 +31,6 @@ struct OwnedObjects {
         var seen: Set = [workload.id]
         var (children, pods): ([ManifestObject], [ManifestObject]) = ([], [])
         var open = self.byOwner[workload.id] ?? []
-        if let ownsPod = workload.rule.ownsPod {
-            open += self.podsByNamespace[workload.namespace]?.filter { ownsPod(workload.name, $0.labels) } ?? []
-        }
         while let object = open.popLast() {
             guard seen.insert(object.workloadID).inserted else { continue }
             if ObjectKind.of(object) == .pod {
@@ -47,7 +43,8 @@ struct OwnedObjects {
         guard !(pods.isEmpty && children.isEmpty) else { return nil }
         return WorkloadChange(
             workload: workload.object, before: before, children: children.sorted { $0.key < $1.key },
-            pods: pods.sorted { ($0.key.name.count, $0.key.name) < ($1.key.name.count, $1.key.name) })
+            pods: pods.sorted { ($0.key.name.count, $0.key.name) < ($1.key.name.count, $1.key.name) },
+            removedFields: before.map { RemovedFields(from: $0, by: workload.object).paths } ?? [])
     }
 }
 

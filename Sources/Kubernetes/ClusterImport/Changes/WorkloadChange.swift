@@ -11,18 +11,25 @@ struct WorkloadChange {
     let children: [ManifestObject]
     /// Its pods that have not finished, sorted by name.
     let pods: [ManifestObject]
+    /// The paths of the fields below `spec` that the manifest removes from `before`.
+    let removedFields: [[String]]
 
     var spec: JSONValue? { self.workload.value["spec"] }
 
     /// Whether the export shows that the manifest leaves this part of the spec as it is.
     func keeps(_ path: String...) -> Bool {
-        guard let before = self.before else { return false }
+        guard let before = self.before, !self.removedFields.contains(where: { $0.starts(with: path) }) else {
+            return false
+        }
         return TemplateComparison.isSame(self.spec?[path: path], as: before.value["spec"]?[path: path])
     }
 
     /// Whether the export shows that the manifest changes this part of the spec. Unlike a comparison with the pods, this
     /// also notices a removed argument or toleration.
     func changes(_ key: String) -> Bool { self.before != nil && !self.keeps(key) }
+
+    /// Whether the manifest removes a field from any pod template.
+    var removesFromTemplate: Bool { self.removedFields.contains { $0.contains("template") } }
 
     /// The number in `spec.replicas`; nil if the API server refuses it. Without the field, applying the manifest leaves
     /// the `running` replicas as they are.

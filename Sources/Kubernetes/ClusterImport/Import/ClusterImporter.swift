@@ -41,6 +41,7 @@ public struct ClusterImporter: Sendable {
                 })
             cluster.rollouts = update.declaredRollouts(importer, cluster.snapshot, before: before.cluster.snapshot)
         }
+        cluster.orderedSets = OrderedStatefulSet.all(in: objects, exported: inventory.objects, cluster.snapshot)
         var further = inventory.findings + inventory.lost + (jobs.kueue?.findings ?? [])
         var nameless: [Finding] = []
         for object in inventory.nameless {
@@ -58,7 +59,7 @@ public struct ClusterImporter: Sendable {
         if !further.isEmpty { cluster.findings = (cluster.findings + further).sorted(by: isOrdered) }
         cluster.ignoredKinds = inventory.ignoredKinds
         cluster.doubts =
-            update.doubts + standInDoubts
+            inventory.doubts + update.doubts + standInDoubts
             + self.doubts(
                 inventory, importer, jobs, running: update.running,
                 lost: nameless + importer.lostObjects(cluster.findings))

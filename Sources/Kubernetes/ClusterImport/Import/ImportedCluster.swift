@@ -15,6 +15,8 @@ public struct ImportedCluster: Sendable {
     public var doubts: [InputDoubt] = []
     /// The rollouts that changed manifests would start. `snapshot` shows the state after them.
     package var rollouts: [DeclaredRollout] = []
+    /// The StatefulSets that have yet to create pods, and create them one after the other.
+    package var orderedSets: [OrderedStatefulSet] = []
     /// What Kueue does with the workloads that have not started. The snapshot already shows the result.
     package var queued: [AdmissionAnswer] = []
 

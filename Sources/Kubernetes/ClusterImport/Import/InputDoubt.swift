@@ -29,6 +29,8 @@ public struct InputDoubt: Hashable, Sendable {
         case replacedPods = "ReplacedPods"
         /// A rollout that cannot complete, so that old pods keep running.
         case stalledRollout = "StalledRollout"
+        /// Pods that a StatefulSet does not create, because an earlier one stays pending.
+        case uncreatedPods = "UncreatedPods"
         /// Manifests that change a running workload in a way that Berth cannot plan.
         case unplannedChanges = "UnplannedChanges"
         /// Pods that are held by another scheduler or another scheduling gate.

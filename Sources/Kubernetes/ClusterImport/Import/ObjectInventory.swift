@@ -14,6 +14,8 @@ struct ObjectInventory {
     /// kubeconfig.
     private(set) var lost: [Finding] = []
     private(set) var findings: [Finding] = []
+    /// Warnings about manifests that have no effect on the plan, sorted.
+    private(set) var doubts: [InputDoubt] = []
     /// Names for which there are several different manifests and no existing object.
     private(set) var conflicts: [String] = []
     /// Workloads that have a manifest, each with the exported object that the manifest changes, if there is one.
@@ -43,6 +45,7 @@ struct ObjectInventory {
             }
         }
         for (place, objects) in doubles { self.objects[place] = self.chosen(objects) }
+        self.doubts.sort { $0.message < $1.message }
         let copies = CopiedObjects(self.objects)
         self.objects = copies.objects
         self.findings += copies.findings
@@ -102,6 +105,7 @@ struct ObjectInventory {
         let live = all.filter { !$0.uid.isEmpty }
         if !live.isEmpty, !typed.isEmpty {
             let existing = self.newest(live)
+            self.doubts += typed.compactMap { InputDoubt.ignored($0, for: existing) }.prefix(1)
             if [.pod, .node].contains(ObjectKind.of(existing)) {
                 self.noteUnchangeable(typed, existing)
                 return existing
@@ -225,15 +229,6 @@ struct ObjectInventory {
 }
 
 extension ManifestObject {
-    /// The existing object after the manifest is applied. Fields that the manifest lacks keep their value.
-    fileprivate func applying(_ manifest: ManifestObject) -> ManifestObject? {
-        var tree = JSONTree(self.value)
-        tree.merge(JSONTree(manifest.value))
-        guard let document = try? JSONDocument.parse(tree.text) else { return nil }
-        return ManifestObject(
-            apiVersion: self.apiVersion, kind: self.kind, value: document.root, origin: manifest.origin)
-    }
-
     fileprivate var isWorkload: Bool { ObjectKind.of(self)?.workload != nil }
 
     fileprivate var namePrefix: String? {

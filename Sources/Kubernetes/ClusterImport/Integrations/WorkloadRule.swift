@@ -9,8 +9,8 @@ struct WorkloadRule: Sendable {
     var podLabel: String?
     /// The kinds of workloads that this one creates, and whose pods `expand` includes. They are not expanded again.
     var plansPodsOf: [ObjectKind] = []
-    /// Whether a pod with these labels belongs to the workload with this name, if `podLabel` cannot say so.
-    var ownsPod: (@Sendable (_ name: String, _ labels: [String: String]) -> Bool)?
+    /// The names of the workloads that a pod with these labels may belong to, if `podLabel` cannot say so.
+    var podOwners: (@Sendable (_ labels: [String: String]) -> [String?])?
     /// What the controller does with the running pods when a manifest is applied. Nil, or a result of nil, if Berth does
     /// not know: the plan then says that the change is not planned.
     var change: (@Sendable (WorkloadChange) -> ChangeEffect?)?
@@ -21,4 +21,15 @@ struct WorkloadRule: Sendable {
     static let podLabels: [(kind: ObjectKind, label: String)] = ObjectKind.allCases
         .sorted { $0.workload?.order ?? .max < $1.workload?.order ?? .max }
         .compactMap { kind in kind.workload?.podLabel.map { (kind, $0) } }
+
+    private static let ownerRules = ObjectKind.allCases.compactMap { kind in
+        kind.workload?.podOwners.map { (kind: kind.name, names: $0) }
+    }
+
+    /// The workloads that a pod belongs to according to `podOwners`.
+    static func owners(ofPodWith labels: [String: String], in namespace: String) -> [WorkloadID] {
+        self.ownerRules.flatMap { rule in
+            rule.names(labels).compactMap(\.self).map { WorkloadID(namespace: namespace, kind: rule.kind, name: $0) }
+        }
+    }
 }

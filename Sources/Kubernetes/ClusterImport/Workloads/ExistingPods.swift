@@ -7,11 +7,10 @@ struct ExistingPods {
     private var byController: [WorkloadID: [Pod]] = [:]
     private var byLabel: [WorkloadID: [Pod]] = [:]
     private var replicaSetsByDeployment: [PodKey: Set<WorkloadID>] = [:]
-
-    let all: [Pod]
+    /// The workloads that have unfinished pods according to `WorkloadRule.podOwners`.
+    private(set) var owners: Set<WorkloadID> = []
 
     init(_ pods: [Pod]) {
-        self.all = pods
         for pod in pods {
             let namespace = pod.metadata.planNamespace
             self.keys.insert(PodKey(namespace: namespace, name: pod.metadata.name))
@@ -19,6 +18,9 @@ struct ExistingPods {
                 let id = WorkloadID(namespace: namespace, kind: controller.kind, name: controller.name)
                 self.byController[id, default: []].append(pod)
                 self.noteReplicaSet(id, hash: pod.metadata.labels["pod-template-hash"])
+            }
+            if !pod.isTerminal {
+                self.owners.formUnion(WorkloadRule.owners(ofPodWith: pod.metadata.labels, in: namespace))
             }
             for (kind, label) in WorkloadRule.podLabels {
                 guard let name = pod.metadata.labels[label] else { continue }

@@ -37,6 +37,16 @@ extension ManifestObject {
 extension JSONValue {
     subscript(path path: [String]) -> JSONValue? { path.reduce(Optional(self)) { $0?[$1] } }
 
+    /// Whether an object at any depth has such a member.
+    func hasMember(where matches: (_ key: String, _ value: JSONValue) -> Bool) -> Bool {
+        var open = [self]
+        while let value = open.popLast() {
+            if value.members.contains(where: { matches($0.key, $0.value) }) { return true }
+            open += value.members.map(\.value) + value.elements.map(\.self)
+        }
+        return false
+    }
+
     /// The value as a count, which the API limits to 32 bits; nil if it is none.
     var countValue: Int? { self.integer.flatMap { (0...Int64(Int32.max)).contains($0) ? Int($0) : nil } }
 }

@@ -81,9 +81,14 @@ struct UnplannedWorkloads {
         return object.value["spec"]?[field]?.integer == 0 && !self.isFinished(object)
     }
 
-    private static func isFinished(_ object: ManifestObject) -> Bool {
-        object.value["status"]?["conditions"]?.elements.contains { condition in
-            ["Complete", "Completed", "Failed", "Succeeded"].contains(condition["type"]?.string)
+    static func isFinished(_ object: ManifestObject) -> Bool {
+        let status = object.value["status"]
+        // A pod, a Volcano Job and a RayJob have no such condition.
+        let states = [status?["phase"], status?["state"]?["phase"], status?["jobDeploymentStatus"]]
+        let ends = ["Complete", "Completed", "Failed", "Succeeded"]
+        if states.contains(where: { $0?.string.map(ends.contains) ?? false }) { return true }
+        return status?["conditions"]?.elements.contains { condition in
+            ends.contains(condition["type"]?.string ?? "")
                 && condition["status"]?.string == "True"
         } ?? false
     }
@@ -91,7 +96,10 @@ struct UnplannedWorkloads {
     /// Whether the object is only a template, a copy or a limit, so that it creates no pods itself.
     private static func isDeclaration(_ object: ManifestObject) -> Bool {
         // An OpenShift Template looks like a declaration, but contains objects to apply.
-        if object.group == "template.openshift.io" { return false }
+        // Knative runs the pods of a Configuration.
+        if ["template.openshift.io", "serving.knative.dev"].contains(object.group), object.kind != "Revision" {
+            return false
+        }
         let endings = [
             "Template", "TrainingRuntime", "ServingRuntime", "Revision", "Class", "Quota", "Policy", "Queue", "Flavor",
             "Definition",
@@ -119,19 +127,30 @@ struct UnplannedWorkloads {
         return false
     }
 
-    /// Whether the object needs accelerators. KAITO and NIM objects always do, but may name a machine type or a
-    /// model profile instead of a GPU resource.
+    /// Whether the object needs accelerators. Some kinds always do, but may name a machine type, a model or a profile
+    /// instead of a GPU resource.
     private static func runsOnAccelerators(_ object: ManifestObject) -> Bool {
-        object.group == "kaito.sh" || ["NIMService", "NIMPipeline"].contains(object.kind)
-            || self.requestsAccelerator(object.value)
+        let kinds = ["NIMService", "NIMPipeline", "DynamoGraphDeploymentRequest", "InferenceService", "ModelService"]
+        return object.group == "kaito.sh" || kinds.contains(object.kind) || self.requestsAccelerator(object.value)
     }
 
-    /// KAI's annotations, which replace a resource request.
-    private static let shareAnnotations = [DeclaredShare.kaiFractionAnnotation, DeclaredShare.kaiMemoryAnnotation]
-    /// Fields that give a number of GPUs, in lower case.
-    private static let countKeys: Set = ["gpu", "gpus", "gpucount", "numgpus", "gpuspernode", "acceleratorcount"]
-    /// Fields whose text may name an accelerator: KubeAI's resource profiles, and manifests embedded by Fleet and Argo.
-    private static let textKeys: Set = ["resourceProfile", "content", "podSpecPatch", "manifest"]
+    /// Fields whose text may name an accelerator: KubeAI's resource profiles, KubeVirt's devices, and the manifests or chart
+    /// values that Fleet, Argo and k3s embed.
+    private static let textKeys: Set = [
+        "resourceProfile", "deviceName", "content", "podSpecPatch", "manifest", "values", "valuesContent",
+    ]
+
+    private static let claimKeys: Set = ["resourceClaims", "draResources"]
+
+    /// Whether the field gives a number of GPUs, as `gpuCount`, `requestGPU` and `spark.executor.resource.gpu.amount` do.
+    /// Run:ai writes `gpu: {value: 2}`.
+    private static func countsAccelerators(_ key: String, _ member: JSONValue) -> Bool {
+        let amount = member["value"] ?? member
+        guard amount.number ?? amount.string.flatMap({ Double($0) }) ?? 0 > 0 else { return false }
+        // Keys with a domain are labels or annotations, which describe machines.
+        let name = key.lowercased()
+        return name.contains("gpu") && !name.contains("/") || name == "acceleratorcount"
+    }
 
     /// Whether any `resources` field, at any depth, requests an accelerator.
     static func requestsAccelerator(_ root: JSONValue) -> Bool {
@@ -144,18 +163,13 @@ struct UnplannedWorkloads {
             for (key, member) in value.members where key != "status" {
                 // Also matches `computeResources` and `resourcesPerNode`, which some projects use.
                 if key.lowercased().contains("resource"), self.namesAccelerator(member) { return true }
-                // Run:ai writes `gpu: {value: 2}`.
-                if key == "gpu", let value = member["value"], value.integer != 0, value.string != "0" { return true }
+                if Self.countsAccelerators(key, member) { return true }
                 if key == "gpus", member.elements.contains(where: \.isObject) { return true }
-                if Self.countKeys.contains(key.lowercased()),
-                    member.integer ?? member.string.flatMap({ Int64($0) }) ?? 0 > 0
-                {
+                if Self.claimKeys.contains(key), member.elements.contains(where: \.isObject) { return true }
+                if key == "resources", member["claims"] != nil { return true }
+                if key == "annotations", DeclaredShare.kaiAnnotations.contains(where: { member[$0] != nil }) {
                     return true
                 }
-                if key == "resourceClaims" || key == "draResources", member.elements.contains(where: \.isObject) {
-                    return true
-                }
-                if key == "annotations", Self.shareAnnotations.contains(where: { member[$0] != nil }) { return true }
                 if Self.textKeys.contains(key), Self.mentionsAccelerator(member.string) { return true }
                 if member.isObject || member.kind == .array { open.append(member) }
             }
@@ -164,9 +178,15 @@ struct UnplannedWorkloads {
         return false
     }
 
+    /// Whether a field named `resources`, at any depth, names an accelerator.
+    static func hasAcceleratorResources(_ value: JSONValue) -> Bool {
+        value.hasMember { $0 == "resources" && self.namesAccelerator($1) }
+    }
+
     private static func mentionsAccelerator(_ text: String?) -> Bool {
         guard let text else { return false }
         return text.contains("-gpu-") || text.contains("nvidia.com/gpu") || text.contains("amd.com/gpu")
+            || text.hasPrefix("nvidia.com/")
     }
 
     /// Whether `resources` asks for an accelerator: directly, in `limits` or `requests`, or in the `custom` map that
@@ -207,12 +227,13 @@ private struct Makers {
     /// Whether the input has pods of this object. A pod counts if its name starts with the object's, and it has no
     /// controller or a label with the object's name.
     ///
-    /// - Parameter countsRunningPods: False if only manifests of pods count.
+    /// - Parameter countsRunningPods: False if only manifests of pods with accelerators count.
     func hasPods(_ object: ManifestObject, countsRunningPods: Bool) -> Bool {
         if countsRunningPods, self.owners.contains(object.workloadID) { return true }
         let name = object.key.name
         return self.pods[object.planNamespace]?.contains { pod in
-            pod.key.name.hasPrefix("\(name)-") && (countsRunningPods || pod.uid.isEmpty)
+            pod.key.name.hasPrefix("\(name)-")
+                && (countsRunningPods || pod.uid.isEmpty && UnplannedWorkloads.requestsAccelerator(pod.value))
                 && (pod.controller.map { $0.name == name } ?? true || pod.labels.values.contains(name))
         } ?? false
     }

@@ -3,13 +3,16 @@ import KubernetesAPI
 /// For controllers that create other workloads and leave the pods to theirs.
 extension WorkloadExpander {
     /// Adds the pods of a workload that `creator` would create, unless the input has that workload.
+    ///
+    /// - Parameter own: Metadata that it has in addition to the creator's.
     mutating func expand(
-        _ kind: ObjectKind, version: String, named name: String, spec: JSONTree, createdBy creator: WorkloadObject
+        _ kind: ObjectKind, version: String, named name: String, metadata own: JSONTree? = nil, spec: JSONTree,
+        createdBy creator: WorkloadObject
     ) {
         guard !self.present.contains(WorkloadID(namespace: creator.namespace, kind: kind.name, name: name)) else {
             return
         }
-        var metadata = JSONTree(creator.object.value)["metadata"] ?? [:]
+        var metadata = (JSONTree(creator.object.value)["metadata"] ?? [:]).mergedByName(own)
         metadata["name"] = .string(name)
         metadata["ownerReferences"] = nil
         let tree: JSONTree = ["metadata": metadata, "spec": spec]
@@ -22,11 +25,8 @@ extension WorkloadExpander {
         created.rule.expand(&self, created)
     }
 
-    /// Whether the input has pods of the workload, according to `WorkloadRule.ownsPod`.
-    func hasPods(_ workload: WorkloadObject) -> Bool {
-        guard let ownsPod = workload.rule.ownsPod else { return false }
-        return self.existing.all.contains { !$0.isTerminal && ownsPod(workload.name, $0.metadata.labels) }
-    }
+    /// Whether the input has pods of the workload, according to `WorkloadRule.podOwners`.
+    func hasPods(_ workload: WorkloadObject) -> Bool { self.existing.owners.contains(workload.id) }
 
     mutating func report(
         _ severity: Finding.Severity, _ workload: WorkloadObject, field: String?, found: String, expected: String

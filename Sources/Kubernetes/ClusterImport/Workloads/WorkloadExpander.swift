@@ -51,6 +51,7 @@ struct WorkloadExpander {
         let first = self.pods.count
         workload.rule.expand(&self, workload)
         guard first < self.pods.count else { return }
+        self.reportUnusedAccelerators(of: workload, self.pods[first...])
         for amend in Integration.podAmendments { amend(&self.pods[first...], workload, self.existing) }
         if let mark = workload.object.queueMark {
             for index in first..<self.pods.count {
@@ -63,6 +64,17 @@ struct WorkloadExpander {
         for index in first..<self.pods.count {
             self.pods[index].refusal = refusal ?? self.quota.admit(claimsOf: self.pods[index])
         }
+    }
+
+    /// Warns of a new workload that requests accelerators for none of the pods that it starts with.
+    private mutating func reportUnusedAccelerators(of workload: WorkloadObject, _ pods: ArraySlice<Pod>) {
+        guard workload.object.uid.isEmpty, !pods.contains(where: { $0.requestsAccelerator || $0.hasErrors }),
+            self.existing.pods(madeBy: workload.id).isEmpty, self.existing.pods(labelledFor: workload.id).isEmpty,
+            UnplannedWorkloads.hasAcceleratorResources(workload.object.value)
+        else { return }
+        self.report(
+            .warning, workload, field: "spec", found: "a GPU request that none of its pods has",
+            expected: "the request in a container of a role with replicas; only the first pods are planned")
     }
 
     /// Whether the controller of this workload is in the input, and its rule plans this workload's pods.

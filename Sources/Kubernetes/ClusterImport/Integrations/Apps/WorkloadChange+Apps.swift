@@ -42,6 +42,8 @@ extension WorkloadChange {
         }
         effect.rollout = Rollout(
             of: self.workload, replicas: replicas, at: ["updateStrategy", "rollingUpdate"], defaults: ("0", "1"))
+        // It stops old pods first, but only after the pods that it has added are ready. No setting changes that.
+        effect.rollout?.strategyField = nil
         return effect
     }
 

@@ -40,10 +40,10 @@ extension WorkloadExpander {
         }
     }
 
-    /// The number of replicas. For a new workload it is raised to the HorizontalPodAutoscaler's `minReplicas`. Existing
-    /// workloads have already been scaled, and the autoscaler ignores workloads with 0 replicas.
+    /// The number of replicas, raised to the HorizontalPodAutoscaler's `minReplicas`. The autoscaler ignores workloads
+    /// with 0 replicas.
     private func replicas(_ count: Int, of workload: WorkloadObject) -> Int {
-        guard workload.object.uid.isEmpty, count > 0, let minimum = self.minimums[workload.id] else { return count }
+        guard count > 0, let minimum = self.minimums[workload.id] else { return count }
         return max(count, minimum)
     }
 

@@ -2,9 +2,10 @@ import KubernetesAPI
 import SchedulingModel
 
 extension Integration {
-    /// DisaggregatedSet, which creates a LeaderWorkerSet for each role of each slice. The pods' labels and affinities say
-    /// all that a plan needs, so the object itself is not read.
+    /// DisaggregatedSet, which creates a LeaderWorkerSet for each role of each slice. In a running cluster the pods'
+    /// labels and affinities say all that a plan needs, so the object itself is only read from files.
     static let disaggregatedSet = Integration(
+        kinds: [.disaggregatedSet],
         gangs: [
             GangRule(
                 .disaggregatedSet, isInferred: true, hasFixedSize: true, serves: { _ in true },
@@ -13,7 +14,15 @@ extension Integration {
         ])
 }
 
-private enum DisaggregatedSetKeys {
+extension ObjectKind {
+    static let disaggregatedSet = ObjectKind(
+        "DisaggregatedSet.disaggregatedset.x-k8s.io", plural: "disaggregatedsets", isWatched: false,
+        workload: WorkloadRule(scaleField: "slices", podOwners: { [$0[DisaggregatedSetKeys.name]] }) {
+            $0.expandDisaggregatedSet($1)
+        })
+}
+
+enum DisaggregatedSetKeys {
     static let name = "disaggregatedset.x-k8s.io/name"
     static let role = "disaggregatedset.x-k8s.io/role"
     static let slice = "disaggregatedset.x-k8s.io/slice"

@@ -18,7 +18,7 @@ extension ObjectKind {
     static let podCliqueSet = ObjectKind(
         "PodCliqueSet.grove.io", plural: "podcliquesets", isWatched: false,
         workload: WorkloadRule(
-            scaleField: "replicas", ownsPod: { $1[GroveKeys.set] == $0 && $1[GroveKeys.clique] != nil }
+            scaleField: "replicas", podOwners: { $0[GroveKeys.clique] == nil ? [] : [$0[GroveKeys.set]] }
         ) {
             $0.expandPodCliqueSet($1)
         })

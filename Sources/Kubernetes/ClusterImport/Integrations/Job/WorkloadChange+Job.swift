@@ -6,7 +6,9 @@ extension WorkloadChange {
     var ofJob: ChangeEffect? {
         var findings: [Finding] = []
         guard let job = self.workload.read(Job.self, into: &findings) else { return ChangeEffect() }
-        guard self.before != nil || self.podsMatch([PodNeeds(job.spec.template.spec)]) else { return nil }
+        guard !self.removesFromTemplate, self.before != nil || self.podsMatch([PodNeeds(job.spec.template.spec)]) else {
+            return nil
+        }
         return ChangeEffect(removed: Self.surplus(self.pods, over: job.spec.parallelism))
     }
 }

@@ -26,7 +26,7 @@ extension Integration {
 extension ObjectKind {
     static let inferenceService = ObjectKind(
         "InferenceService.serving.kserve.io", plural: "inferenceservices", isWatched: false,
-        workload: WorkloadRule(ownsPod: { $1[KServeKeys.service] == $0 }) { $0.expandInferenceService($1) })
+        workload: WorkloadRule(podOwners: { [$0[KServeKeys.service]] }) { $0.expandInferenceService($1) })
     static let servingRuntime = ObjectKind(
         "ServingRuntime.serving.kserve.io", plural: "servingruntimes", isWatched: false)
     static let clusterServingRuntime = ObjectKind(
@@ -34,7 +34,8 @@ extension ObjectKind {
         isWatched: false)
     static let llmInferenceService = ObjectKind(
         "LLMInferenceService.serving.kserve.io", plural: "llminferenceservices", isWatched: false,
-        workload: WorkloadRule(ownsPod: { $1[KServeKeys.llmName] == $0 && $1[KServeKeys.llmPart] == KServeKeys.llm }) {
+        workload: WorkloadRule(podOwners: { $0[KServeKeys.llmPart] == KServeKeys.llm ? [$0[KServeKeys.llmName]] : [] })
+        {
             $0.expandLLMInferenceService($1)
         })
     static let llmInferenceServiceConfig = ObjectKind(

@@ -10,7 +10,7 @@ extension Integration {
 extension ObjectKind {
     static let trainJob = ObjectKind(
         "TrainJob.trainer.kubeflow.org", plural: "trainjobs",
-        workload: WorkloadRule(order: 7, ownsPod: { $1[JobSetKeys.jobSetName] == $0 }) { $0.expandTrainJob($1) })
+        workload: WorkloadRule(order: 7, podOwners: { [$0[JobSetKeys.jobSetName]] }) { $0.expandTrainJob($1) })
     /// In a running cluster the JobSet exists as soon as the TrainJob does, so runtimes are only read from files.
     static let trainingRuntime = ObjectKind(
         "TrainingRuntime.trainer.kubeflow.org", plural: "trainingruntimes", isWatched: false)

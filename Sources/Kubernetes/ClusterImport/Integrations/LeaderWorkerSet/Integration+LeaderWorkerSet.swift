@@ -12,7 +12,8 @@ extension Integration {
                 claim: { $0.leaderWorkerSetClaim($1) }, declaration: { $0.leaderWorkerSet($1) })
         ],
         members: MemberRule(
-            .groupIndex, indexLabel: LeaderWorkerSetKeys.workerIndex, podSet: { $0.leaderPodSet(of: $1) }))
+            .groupIndex, indexLabel: LeaderWorkerSetKeys.workerIndex, podSet: { $0.leaderPodSet(of: $1) }),
+        rollout: { $1.leaderWorkerSetRollout(of: $0) })
 }
 
 extension ObjectKind {
@@ -32,6 +33,7 @@ enum LeaderWorkerSetKeys {
     static let subgroupIndex = "leaderworkerset.sigs.k8s.io/subgroup-index"
     static let subgroupSize = "leaderworkerset.sigs.k8s.io/subgroup-size"
     static let size = "leaderworkerset.sigs.k8s.io/size"
+    static let revision = "leaderworkerset.sigs.k8s.io/template-revision-hash"
     static let leaderName = "leaderworkerset.sigs.k8s.io/leader-name"
     static let exclusiveTopology = "leaderworkerset.sigs.k8s.io/exclusive-topology"
     static let subgroupExclusiveTopology = "leaderworkerset.sigs.k8s.io/subgroup-exclusive-topology"

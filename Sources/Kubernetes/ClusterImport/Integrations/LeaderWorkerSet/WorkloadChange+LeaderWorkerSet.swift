@@ -8,8 +8,7 @@ extension WorkloadChange {
             $0.label(LeaderWorkerSetKeys.groupIndex).flatMap(Int.init(index:)) ?? 0
         }
         guard let replicas = self.replicas(running: groups.count) else { return ChangeEffect() }
-        let strategy = ["rolloutStrategy", "rollingUpdateConfiguration"]
-        let partition = self.spec?[path: strategy + ["partition"]]?.countValue ?? 0
+        let partition = self.spec?[path: Rollout.leaderWorkerSetStrategy + ["partition"]]?.countValue ?? 0
         let keepsTemplate = self.keeps("leaderWorkerTemplate")
         let isNew = self.changes("leaderWorkerTemplate")
         var effect = ChangeEffect(workload: self.scaled(to: replicas))
@@ -20,8 +19,7 @@ extension WorkloadChange {
                 effect.replaced += pods
             }
         }
-        effect.rollout = Rollout(of: self.workload, replicas: replicas, at: strategy, defaults: ("0", "1"))
-        effect.rollout?.replacesGangs = true
+        effect.rollout = Rollout(ofLeaderWorkerSet: self.workload, replicas: replicas)
         return effect
     }
 
@@ -31,5 +29,34 @@ extension WorkloadChange {
         if let size, size != group?["size"]?.countValue ?? 1 { return false }
         let leader = pod.label(LeaderWorkerSetKeys.workerIndex) == "0" ? group?["leaderTemplate"] : nil
         return (leader ?? group?["workerTemplate"]).map { TemplateComparison.isMade(pod, from: $0) } ?? true
+    }
+}
+
+extension Rollout {
+    fileprivate static let leaderWorkerSetStrategy = ["rolloutStrategy", "rollingUpdateConfiguration"]
+
+    fileprivate init(ofLeaderWorkerSet set: ManifestObject, replicas: Int) {
+        self.init(of: set, replicas: replicas, at: Self.leaderWorkerSetStrategy, defaults: ("0", "1"))
+        self.replacesGangs = true
+    }
+}
+
+extension ObjectDirectory {
+    /// The rollout of the pod's LeaderWorkerSet, if the pod is in a surge group that must be ready before an old group
+    /// stops. With any other strategy the controller stops an old group first.
+    func leaderWorkerSetRollout(of pod: Pod) -> Rollout? {
+        let labels = pod.metadata.labels
+        guard let name = labels[LeaderWorkerSetKeys.name], let revision = labels[LeaderWorkerSetKeys.revision],
+            let index = pod.index(inLabel: LeaderWorkerSetKeys.groupIndex),
+            let set = self.entry(.leaderWorkerSet, pod.metadata.planNamespace, name)?.object
+        else { return nil }
+        var rollout = Rollout(ofLeaderWorkerSet: set, replicas: set.value["spec"]?["replicas"]?.countValue ?? 1)
+        guard rollout.maxUnavailable == 0, index >= rollout.replicas else { return nil }
+        let own = LabelRequirement(key: LeaderWorkerSetKeys.name, .isIn([name]))
+        rollout.newPods = LabelSelector([own, LabelRequirement(key: LeaderWorkerSetKeys.revision, .isIn([revision]))])
+        rollout.oldPods = LabelSelector([
+            own, LabelRequirement(key: LeaderWorkerSetKeys.revision, .isNotIn([revision])),
+        ])
+        return rollout
     }
 }

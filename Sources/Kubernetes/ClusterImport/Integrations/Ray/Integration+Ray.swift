@@ -32,9 +32,8 @@ extension ObjectKind {
         "RayService.ray.io", plural: "rayservices",
         workload: WorkloadRule(
             order: 9,
-            ownsPod: { name, labels in
-                labels[RayKeys.serve] != nil && RayKeys.isCluster(labels[RayKeys.cluster], ofService: name)
-            }, change: { $0.ofRayService }
+            podOwners: { $0[RayKeys.serve] == nil ? [] : RayKeys.services(ofCluster: $0[RayKeys.cluster] ?? "") },
+            change: { $0.ofRayService }
         ) { $0.expandRayClusterOwner($1) })
 }
 
@@ -50,7 +49,8 @@ enum RayKeys {
     static let headGroup = "headgroup"
 
     /// KubeRay names a service's cluster `<service>-<five letters>`, formerly `<service>-raycluster-<five letters>`.
-    static func isCluster(_ cluster: String?, ofService service: String) -> Bool {
-        cluster.map { ["\(service)-", "\(service)-raycluster-"].contains(String($0.dropLast(5))) } ?? false
+    static func services(ofCluster cluster: String) -> [String] {
+        let prefix = cluster.dropLast(5)
+        return ["-", "-raycluster-"].filter { prefix.hasSuffix($0) }.map { String(prefix.dropLast($0.count)) }
     }
 }

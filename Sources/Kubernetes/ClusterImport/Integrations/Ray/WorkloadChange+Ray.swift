@@ -2,7 +2,8 @@ import KubernetesAPI
 import SchedulingModel
 
 extension WorkloadChange {
-    /// A RayCluster scales its worker groups. Nil for a new template, and if Ray's autoscaler decides on the replicas.
+    /// A RayCluster scales its worker groups. Nil for a new template or a removed group, and if Ray's autoscaler decides
+    /// on the replicas.
     var ofRayCluster: ChangeEffect? {
         var findings: [Finding] = []
         guard self.spec?["enableInTreeAutoscaling"]?.boolean != true,
@@ -10,6 +11,8 @@ extension WorkloadChange {
             self.podsMatch(cluster.podNeeds)
         else { return nil }
         if self.before != nil, !self.keepsRayTemplates(self.spec, self.before?.value["spec"]) { return nil }
+        let groups = Set(cluster.workerGroups.map(\.name) + [RayKeys.headGroup])
+        guard self.pods.allSatisfy({ $0.label(RayKeys.group).map(groups.contains) ?? true }) else { return nil }
         let removed = cluster.workerGroups.flatMap { group in
             Self.surplus(
                 self.pods.filter { $0.label(RayKeys.group) == group.name },
@@ -49,7 +52,8 @@ extension WorkloadChange {
         let pairs = (wanted?["workerGroupSpecs"]?.elements.map(\.self) ?? []).compactMap { group in
             groups.first { $0["groupName"]?.string == group["groupName"]?.string }.map { (group, $0) }
         }
-        return ["headGroupSpec", "rayVersion"].allSatisfy { TemplateComparison.isSame(wanted?[$0], as: found?[$0]) }
+        return !self.removesFromTemplate
+            && ["headGroupSpec", "rayVersion"].allSatisfy { TemplateComparison.isSame(wanted?[$0], as: found?[$0]) }
             && pairs.allSatisfy { group, other in
                 ["template", "rayStartParams", "numOfHosts"].allSatisfy { key in
                     TemplateComparison.isSame(group[key], as: other[key])

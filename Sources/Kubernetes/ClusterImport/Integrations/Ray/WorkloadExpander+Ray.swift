@@ -6,14 +6,15 @@ extension WorkloadExpander {
         self.expand(cluster, of: workload)
     }
 
-    /// Adds the pods of the Ray cluster that the object will create. Adds none if that cluster is in the input or the
-    /// object uses an existing one.
+    /// Adds the pods of the Ray cluster that the object will create. Adds none if that cluster is in the input, and only
+    /// the submitter if the object uses an existing one.
     mutating func expandRayClusterOwner(_ workload: WorkloadObject) {
         let clusters = (self.children[workload.id] ?? []).filter { $0.kind == "RayCluster" }
         guard clusters.isEmpty, let owner = workload.object.read(RayClusterOwner.self, into: &self.findings),
-            !owner.isSuspended, !owner.isFinished, let cluster = owner.cluster
+            !owner.isSuspended, !owner.isFinished
         else { return }
-        var served = cluster
+        self.addSubmitter(of: workload, owner.metadata)
+        guard var served = owner.cluster else { return }
         if workload.kind == .rayService {
             served.headTemplate.metadata.labels[RayKeys.serve] = "true"
             for index in served.workerGroups.indices {
@@ -21,14 +22,13 @@ extension WorkloadExpander {
             }
         }
         self.expand(served, of: workload)
-        self.addSubmitter(of: workload, owner.metadata)
     }
 
-    /// Adds the pod that submits a new RayJob, if it requests an accelerator. Otherwise it is too small to matter.
+    /// Adds the pod that submits a new RayJob, if the job has a template for it. KubeRay's own is too small to matter.
     private mutating func addSubmitter(of workload: WorkloadObject, _ metadata: ObjectMeta) {
         guard workload.object.uid.isEmpty,
-            let template = workload.object.read(RaySubmitter.self, into: &self.findings)?.template,
-            template.spec.requestsAccelerator
+            workload.object.value["spec"]?["submissionMode"]?.string ?? "K8sJobMode" == "K8sJobMode",
+            let template = workload.object.read(RaySubmitter.self, into: &self.findings)?.template
         else { return }
         let owner = OwnerReference(controllerOf: "ray.io/v1", kind: "RayJob", name: workload.name)
         self.add(template.pod(named: "\(workload.name)-submitter", ownedBy: owner, of: metadata))
