@@ -25,6 +25,13 @@ struct JobsRunTests {
         return (run.respond(), try? String(contentsOfFile: path + ".out", encoding: .utf8))
     }
 
+    @Test("an owner's name cannot control the terminal or begin a line")
+    func oddOwner() throws {
+        let list = "user,submit_s,duration_s,gpus\n\"x\u{1B}[31m\ny\",0,10,1\n"
+        let text = try Self.respond(Array(list.utf8), nodes: 1).response.standardOutput
+        #expect(text.contains(#"  x\u{1B}[31m\ny  "#), "\(text)")
+    }
+
     @Test("a list in UTF-16 gives the waits, a warning for what is left out, and a schedule without formulas")
     func report() throws {
         let list = "job,user,submit_s,duration_s,gpus\n=A1,ann,0,3600,8\n\"b,2\",bo,1800,1800,1\nc,bo,0,5,64\n"

@@ -1,6 +1,9 @@
-/// Aligns columns: the first and the last to the left, those between them to the right.
+import Primitives
+
+/// Aligns columns: the first and the last to the left, those between them to the right. Control characters are escaped.
 package enum TextTable {
     package static func lines(_ header: [String], _ rows: [[String]], lastIsText: Bool = false) -> [String] {
+        let rows = rows.map { $0.map { SafeText.line($0) } }
         let widths = header.indices.map { column in ([header] + rows).map { $0[column].count }.max() ?? 0 }
         return ([header] + rows).map { row in
             let cells = row.indices.map { column in
