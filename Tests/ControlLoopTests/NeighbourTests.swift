@@ -139,6 +139,16 @@ struct NeighbourTests {
             machines: [.init(id: MachineID("m1"), offering: CapacityWorld.spot, token: "old")])
     }
 
+    @Test("a pod avoids a bought node that ends before it does", arguments: [(600, "m1"), (7200, "m2")])
+    func placementBeforeEnd(runSeconds: Int64, expected: String) {
+        var world = Self.ending(Self.pod("p", gpus: 4, on: "m1", .scheduler), Self.pool())
+        let pod = Self.pod("new", gpus: 4, .binding) { $0.runTime.limitSeconds = runSeconds }
+        world.apply([.nodeChanged(.gpu("m2", count: 8)), .podChanged(pod)])
+        world.pass(0)
+        let nodes = world.actions.compactMap { if case .bind(_, let place) = $0.kind { place.node } else { nil } }
+        #expect(nodes == [NodeName(expected)])
+    }
+
     @Test("at expireAfter a protected pod is left to Karpenter", arguments: [false, true])
     func protectedAtExpiry(isProtected: Bool) {
         let pod = Self.pod("p", on: "m1", .scheduler) { $0.refusesDisruption = isProtected }

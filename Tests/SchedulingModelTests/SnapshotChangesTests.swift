@@ -43,6 +43,7 @@ struct SnapshotChangesTests {
         "topologyPath": { $0.topologyPath.append("r") },
         "nvlinkDomain": { $0.nvlinkDomain = "d" },
         "providerID": { $0.providerID = "aws:///i-1" },
+        "endSeconds": { $0.endSeconds = 1 },
         "refusesDisruption": { $0.refusesDisruption.toggle() },
         "creationSeconds": { $0.creationSeconds += 1 },
         "notReadySinceSeconds": { $0.notReadySinceSeconds += 1 },

@@ -35,6 +35,7 @@ struct PlanningCycle {
     ) {
         self.rules = QueueRules(configuration, atSeconds: now)
         self.state = facts
+        self.state.nowSeconds = now
         self.state.compileShapesOfDemand()
         self.facts = self.state
         self.configuration = configuration

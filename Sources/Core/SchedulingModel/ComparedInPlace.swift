@@ -33,6 +33,7 @@ extension NodeState: ComparedInPlace {
             && lhs.pointee.topologyPath == rhs.pointee.topologyPath
             && lhs.pointee.nvlinkDomain == rhs.pointee.nvlinkDomain
             && lhs.pointee.providerID == rhs.pointee.providerID
+            && lhs.pointee.endSeconds == rhs.pointee.endSeconds
             && lhs.pointee.volumeLimits == rhs.pointee.volumeLimits
             && lhs.pointee.declaredFeatures == rhs.pointee.declaredFeatures
             && lhs.pointee.unreportedDevices == rhs.pointee.unreportedDevices

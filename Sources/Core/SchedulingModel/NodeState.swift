@@ -20,6 +20,9 @@ public struct NodeState: Hashable, Sendable {
     public var creationSeconds: Int64 = 0
     /// When the node became not ready, in seconds since 1970; 0 if it is ready, or if the time is unknown.
     public var notReadySinceSeconds: Int64 = 0
+    /// When the node's machine is known to end, in seconds since 1970. Only the control loop knows this, and only for
+    /// the machines that it bought.
+    package var endSeconds: Int64?
     /// Host ports of DaemonSet pods that will run on the node but do not exist yet.
     public var reservedPorts: [HostPort] = []
     /// The maximum number of volumes attached to the node, by CSI driver. A driver that is not listed has no limit.

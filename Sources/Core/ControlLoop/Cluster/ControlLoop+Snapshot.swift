@@ -52,6 +52,11 @@ extension ControlLoop {
             if let state { changes.pods.append(state) } else { changes.removedPods.append(key) }
         }
         var nodes = self.kept.changedNodes.union(before.closedNodes).union(decided.closedNodes)
+        let (ends, formerEnds) = (decided.endSecondsByMachine, before.endSecondsByMachine)
+        if ends != formerEnds {
+            let machines = (Array(ends.keys) + formerEnds.keys).filter { ends[$0] != formerEnds[$0] }
+            nodes.formUnion(machines.compactMap { self.cluster.nodeByMachine[$0] })
+        }
         if before.spares != decided.spares {
             nodes.formUnion(Array(before.spares.gangByNode.keys) + decided.spares.gangByNode.keys)
         }
@@ -70,6 +75,7 @@ extension ControlLoop {
 
     private mutating func decidedFacts(_ now: Instant) -> DecidedFacts {
         var facts = DecidedFacts()
+        facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
         let gathering = self.gatheringGroups(now)
         facts.gatheringGroups = gathering
         let settling = Set(self.decisions.byPod.keys).union(self.pinned.holds.keys).union(
@@ -89,6 +95,9 @@ extension ControlLoop {
 
     private static func state(_ node: NodeState, _ decided: DecidedFacts) -> NodeState {
         var node = node
+        if !decided.endSecondsByMachine.isEmpty, let machine = node.machine {
+            node.endSeconds = decided.endSecondsByMachine[machine]
+        }
         if let gang = decided.spares.gangByNode[node.name] { node.taints.append(.spare(of: gang)) }
         guard decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }
         node.taints.append(.scaleDown)

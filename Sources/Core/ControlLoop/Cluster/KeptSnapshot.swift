@@ -50,6 +50,7 @@ struct DecidedFacts {
     /// Gangs with a member that has a node but is not bound yet. The binding may still fail, so no member of these
     /// gangs is chosen as a victim.
     var unsettledGroups: Set<PodGroupKey> = []
+    var endSecondsByMachine: [MachineID: Int64] = [:]
     /// Leaf groups (groups without subgroups) whose member pods may still be being created.
     var gatheringGroups: Set<PodGroupKey> = []
     /// Nodes that are being scaled down or are interrupted. They get no new pods, even before the watch shows their

@@ -101,6 +101,7 @@ struct SnapshotDigest {
         for claim in node.heldClaims { self.mix(claim.isAbandoned ? "\(claim.name)?" : claim.name) }
         for value in node.topologyPath { self.mix(value ?? "?") }
         self.mix(node.nvlinkDomain ?? "?")
+        if let end = node.endSeconds { self.mix(UInt64(bitPattern: end)) }
     }
 
     private mutating func mix(_ pod: PodState) {

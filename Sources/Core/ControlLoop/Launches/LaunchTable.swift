@@ -9,6 +9,9 @@ struct LaunchTable: Sendable {
     private(set) var busyTokens: Set<String> = []
     /// The number of machines of each offering and launch price that has any.
     private(set) var machineCounts: [PricedOffering: Int] = [:]
+    /// The known ends of machines, in seconds since 1970. It is written only if an end changes, so that comparing it
+    /// with an earlier copy is usually O(1).
+    private(set) var endSecondsByMachine: [MachineID: Int64] = [:]
 
     struct PricedOffering: Hashable {
         var offering: NodeOffering.ID
@@ -21,6 +24,7 @@ struct LaunchTable: Sendable {
             let before = self.byToken[token]?.claim.machines ?? []
             self.count(self.byToken[token]?.claim, by: -1)
             self.count(newValue?.claim, by: 1)
+            self.noteEnds(of: newValue?.claim, replacing: self.byToken[token]?.claim)
             self.byToken[token] = newValue
             if newValue == nil { self.busyTokens.remove(token) } else { self.busyTokens.insert(token) }
             let machines = newValue?.claim.machines ?? []
@@ -39,6 +43,14 @@ struct LaunchTable: Sendable {
             pricePerHourMicroUSD: claim.pricePerHourMicroUSD)
         let count = self.machineCounts[offering, default: 0] + sign * claim.machines.count
         self.machineCounts[offering] = count == 0 ? nil : count
+    }
+
+    private mutating func noteEnds(of claim: LaunchClaim?, replacing before: LaunchClaim?) {
+        guard claim?.endMillis != before?.endMillis || claim?.endMillis != nil && claim?.machines != before?.machines
+        else { return }
+        for machine in before?.machines ?? [] { self.endSecondsByMachine[machine.id] = nil }
+        guard let claim, let end = claim.endMillis else { return }
+        for machine in claim.machines { self.endSecondsByMachine[machine.id] = end / 1000 }
     }
 
     func token(of machine: MachineID) -> String? { self.tokenByMachine[machine] }

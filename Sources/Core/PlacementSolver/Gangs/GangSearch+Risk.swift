@@ -44,7 +44,7 @@ extension GangSearch {
     }
 
     /// The number of axes on which the members that have a node are in different domains.
-    private func width(of members: [Int], _ state: inout SolverState) -> Int {
+    func width(of members: [Int], _ state: inout SolverState) -> Int {
         let nodes = members.compactMap { state.node(of: $0) }
         return self.axisOrder(self.top, state).compactMap(\.self).count { axis in
             let domains = state.domainNumbers(axis)

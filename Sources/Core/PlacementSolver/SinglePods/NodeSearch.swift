@@ -16,6 +16,22 @@ struct NodeSearch {
         }
         var candidates = state.classes.shapes[self.shape].allowedNodes
         if let allowed { candidates.formIntersection(allowed) }
+        if let lasting = self.lastingNodes(among: candidates, state), let found = self.soundNode(in: lasting, &state) {
+            return found
+        }
+        return self.soundNode(in: candidates, &state)
+    }
+
+    /// Nil if the ends of nodes do not influence this choice. `placeGroup` weighs them for a gang as a whole.
+    fileprivate func lastingNodes(among candidates: NodeBitset, _ state: SolverState) -> NodeBitset? {
+        guard state.groups.topGroupByPod[self.pod] < 0, var nodes = state.lastingNodes(for: CollectionOfOne(self.pod))
+        else { return nil }
+        nodes.formIntersection(candidates)
+        return nodes
+    }
+
+    /// The best node, with regard to the risk of faults.
+    private func soundNode(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
         if let healthy = self.healthyNodes(among: candidates, state) {
             if let found = self.repairedNode(in: healthy, state) { return found }
             if healthy != candidates, let found = self.bestNode(among: healthy, &state) { return found }
@@ -144,6 +160,7 @@ extension SolverState {
     /// pod with a nominated node goes there if it fits.
     ///
     /// A single pod with devices uses recently repaired nodes first, and unhealthy nodes last. See `RiskTiers`.
+    /// Before all that, a pod with a known run time tries the nodes that last long enough. See `lastingNodes`.
     ///
     /// - Parameter allowed: The nodes to consider; nil for all.
     /// - Complexity: Nearly constant for the first fitting node of the fullest bucket. O(*n*) with preferences.
@@ -158,8 +175,9 @@ extension SolverState {
         guard !self.classes.rules[shape].hasPreferences, self.snapshot.pods[pod].nominatedNode == nil else {
             return nil
         }
-        let allowed = self.classes.shapes[shape].allowedNodes
         let search = NodeSearch(pod: pod, shape: shape)
+        let suitable = self.classes.shapes[shape].allowedNodes
+        let allowed = search.lastingNodes(among: suitable, self) ?? suitable
         guard let healthy = search.healthyNodes(among: allowed, self) else { return search.ownPlace(in: allowed, self) }
         return search.repairedNode(in: healthy, self) ?? search.ownPlace(in: healthy, self)
     }

@@ -18,6 +18,7 @@ struct ClusterTables: Sendable {
     let replacedResources: Set<ResourceName>
     private(set) var nodeKinds: NodeKinds
     private(set) var riskTiers: RiskTiers
+    private(set) var nodeEnds: NodeEnds
     /// The number of pods that request each row's resource. Nil until an update needs it.
     private var requestCounts: [Int]?
 
@@ -42,6 +43,7 @@ struct ClusterTables: Sendable {
         self.replacedResources = hasClaimableDevices ? Self.replacedResources(snapshot) : []
         self.nodeKinds = NodeKinds(snapshot.nodes)
         self.riskTiers = RiskTiers(snapshot.nodes)
+        self.nodeEnds = NodeEnds(snapshot.nodes)
         self.hasNVLinkDomains = snapshot.nodes.contains { $0.nvlinkDomain != nil }
         self.nodesAlongTree = Self.nodesAlongTree(snapshot)
         self.treePosition = Self.positions(self.nodesAlongTree)
@@ -62,6 +64,7 @@ struct ClusterTables: Sendable {
         self.writeAllocatable(of: node, in: nodes)
         self.nodeKinds.update(node, to: nodes[node])
         self.riskTiers.update(node, to: nodes[node].faultRisk)
+        self.nodeEnds.update(node, to: nodes[node].endSeconds)
     }
 
     /// - Precondition: The node's amounts are 0.

@@ -17,6 +17,8 @@ public struct SolverState: Sendable {
     public let nodeCount: Int
     public let everyNode: NodeBitset
     public internal(set) var groups: GroupTree
+    /// The time of the decisions, in seconds since 1970; 0 if unknown.
+    package var nowSeconds: Int64 = 0
 
     /// Tables that do not change while pods are placed.
     var cluster: ClusterTables
