@@ -58,6 +58,21 @@ struct NodePoolRuleTests {
         #expect(FoundPool.omissions(in: objects, BerthConfiguration()).isEmpty)
     }
 
+    @Test(
+        "a requirement of an unknown provider is no label of the user",
+        arguments: [("In", "p5", true), ("In", "m5", false), ("NotIn", "p5", false)])
+    func unknownProvider(operation: String, family: String, isAllowed: Bool) {
+        let key = "karpenter.kwok.sh/instance-family"
+        let objects = self.objects(
+            "{key: \(key), operator: \(operation), values: [\(family)]}",
+            nodeClass: "{group: karpenter.kwok.sh, kind: KWOKNodeClass, name: c}",
+            more: [self.node("p5.48xlarge", "karpenter.sh/nodepool: gpu, \(key): p5,", gpus: 8)])
+        let keys = FoundPool.all(in: objects).compactMap { pool in
+            if case .nodeClaims(let claims)? = pool.settings.provider { claims.requirements.map(\.key) } else { nil }
+        }
+        #expect(keys == (isAllowed ? [[key]] : []))
+    }
+
     @Test("in doubt nothing is bought, until a node shows that the type meets the requirement")
     func doubt() throws {
         let requirements = Self.p5 + ", {key: karpenter.k8s.aws/instance-new, operator: In, values: [x]}"

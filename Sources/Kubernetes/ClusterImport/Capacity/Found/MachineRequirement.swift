@@ -21,6 +21,8 @@ extension MachineRequirement {
         let domain = self.key[..<slash]
         func isIn(_ domains: [String]) -> Bool { domains.contains { domain == $0 || domain.hasSuffix(".\($0)") } }
         if domain == "node.kubernetes.io" { return !["/instance-type", "/windows-build"].contains(self.key[slash...]) }
+        // Each provider describes its machines in a domain of its own, such as `karpenter.k8s.gcp`.
+        if domain.hasPrefix("karpenter.") || domain.hasPrefix("karpenter-") { return false }
         return isIn(Self.usersDomains) || !isIn(Self.knownDomains)
     }
 
