@@ -185,6 +185,25 @@ struct NodePoolRuleTests {
         #expect(Set(offerings.map(\.pricePerHourMicroUSD)).count == 2)
     }
 
+    @Test(
+        "a guessed price is marked as an estimate",
+        arguments: [("p5.48xlarge", []), ("g7e.12xlarge", [.spot]), ("p5e.48xlarge", [.spot, .onDemand])]
+            as [(String, [CapacityType])])
+    func guessedPrice(type: String, guessed: [CapacityType]) throws {
+        let offerings = try self.offerings(self.objects(Self.p5.replacing("p5.48xlarge", with: type)))
+        #expect(offerings.filter(\.isPriceEstimated).map(\.key.capacityType) == guessed)
+    }
+
+    @Test("a hand-written pool of NodeClaims has spot, unless it lists other prices", arguments: [false, true])
+    func handWrittenSpot(hasPrice: Bool) {
+        let price = hasPrice ? "{instanceType: g7e.12xlarge, capacityType: on-demand, usdPerHour: 1}" : ""
+        let read = BerthConfiguration.read(
+            "pools: [{name: p, instanceTypes: [g7e.12xlarge], zones: [a], prices: [\(price)], "
+                + "provider: {nodeClaims: {nodeClass: \(Self.aws)}}}]", file: "f")
+        let pools = NodePoolBuilder(configuration: read.configuration, topology: Topology()).pools().pools
+        #expect(pools.flatMap(\.offerings).map(\.isPriceEstimated) == (hasPrice ? [false] : [true, false]))
+    }
+
     @Test("an unreadable limit in dollars allows nothing", arguments: ["-1", "many", "1e300"])
     func badLimit(text: String) {
         let read = BerthConfiguration.read("capacity: {maxUSDPerHour: \(text)}", file: "f")

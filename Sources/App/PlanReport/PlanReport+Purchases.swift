@@ -131,7 +131,7 @@ public struct PurchaseReport: Sendable {
             "  \(Self.text(self.plan.pricePerHourMicroUSD)) USD per hour, "
                 + "\(Self.text(self.plan.expectedCostPerHourMicroUSD)) with expected interruptions\(bound)",
             "  \(month) per month at \(hours.joined(separator: " or ")) hours a week\(onDemand)",
-        ] + (hasEstimate ? ["  ~ estimated from the average saving that the cloud publishes for spot"] : [])
+        ] + (hasEstimate ? ["  ~ an estimate: set the real price under prices in berth.yaml"] : [])
     }
 
     /// Dollars with two decimals.

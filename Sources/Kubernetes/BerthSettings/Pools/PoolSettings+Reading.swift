@@ -66,7 +66,7 @@ extension PoolSettings: ObjectReadable {
 
 extension PoolSettings.PriceSetting: ObjectReadable {
     public init?(reading fields: ObjectReader) {
-        fields.refuseFields(besides: ["instanceType", "capacityType", "zone", "usdPerHour"])
+        fields.refuseFields(besides: ["instanceType", "capacityType", "zone", "usdPerHour", "isEstimate"])
         guard let type = fields.requiredString("instanceType"),
             let capacity = fields.requiredChoice("capacityType", as: CapacityType.self)
         else { return nil }
@@ -77,6 +77,7 @@ extension PoolSettings.PriceSetting: ObjectReadable {
         self.init(
             instanceType: type, capacityType: capacity, zone: fields.string("zone"),
             microUSDPerHour: Int64((price * 1e6).rounded()))
+        self.isEstimate = fields.boolean("isEstimate") ?? false
     }
 }
 

@@ -62,6 +62,8 @@ public struct PoolSettings: Hashable, Sendable {
         public var capacityType: CapacityType
         public var zone: String?
         public var microUSDPerHour: Int64
+        /// Whether the price is a guess, which plans mark.
+        package var isEstimate = false
 
         public init(instanceType: String, capacityType: CapacityType, zone: String? = nil, microUSDPerHour: Int64) {
             self.instanceType = instanceType

@@ -120,8 +120,18 @@ public struct NodePoolBuilder: Sendable {
         settings.machineTypes.first { $0.name == name }.map(MachineType.init) ?? settings.catalog[name]
     }
 
+    /// Published savings are far above a tenth. Without any saving, spot would never be chosen.
+    static func guessedSpotPrice(_ onDemandMicroUSD: Int64) -> Int64 { onDemandMicroUSD / 10 * 9 }
+
     private func offerings(of machine: MachineType, _ settings: PoolSettings) -> [NodeOffering] {
-        settings.zones.flatMap { zone in
+        var machine = machine
+        // Karpenter sells every type on spot, but does not publish its prices.
+        if case .nodeClaims? = settings.provider, machine.prices[.spot] == nil, let price = machine.prices[.onDemand],
+            !settings.prices.contains(where: { $0.instanceType == machine.name })
+        {
+            (machine.prices[.spot], machine.isSpotPriceEstimated) = (Self.guessedSpotPrice(price), true)
+        }
+        return settings.zones.flatMap { zone in
             settings.capacityTypes.compactMap { capacityType in
                 let own = settings.prices.last {
                     $0.instanceType == machine.name && $0.capacityType == capacityType && $0.zone ?? zone == zone
@@ -137,7 +147,7 @@ public struct NodePoolBuilder: Sendable {
                     interruptionsPerHour: capacityType == .spot ? machine.interruptionsPerHour : 0,
                     template: self.template(machine, key, settings))
                 offering.capacity = machine.capacity
-                offering.isPriceEstimated = own == nil && capacityType == .spot && machine.isSpotPriceEstimated
+                offering.isPriceEstimated = own?.isEstimate ?? (capacityType == .spot && machine.isSpotPriceEstimated)
                 let counts = reservations.compactMap(\.count)
                 if !counts.isEmpty, counts.count == reservations.count { offering.reservedCount = counts.reduce(0, +) }
                 // Karpenter chooses among the reservations, so a machine's end is known only if all end together.

@@ -52,7 +52,7 @@ extension FoundPool {
             let dollars = "\(Double(price.microUSDPerHour) / 1e6)"
             lines.append(
                 "  - {instanceType: \(YAMLScalar(price.instanceType)), capacityType: \(price.capacityType.rawValue), "
-                    + "usdPerHour: \(dollars)}")
+                    + "usdPerHour: \(dollars)\(price.isEstimate ? ", isEstimate: true" : "")}")
         }
         lines += settings.provider?.yaml ?? []
         return SafeText.lines(lines)

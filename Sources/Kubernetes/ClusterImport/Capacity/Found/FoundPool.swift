@@ -119,10 +119,11 @@ public struct FoundPool: Hashable, Sendable {
             let assumed = known?.prices[.onDemand] ?? Self.dearestPerDevice * devices
             for capacityType in self.settings.capacityTypes where known?.prices[capacityType] == nil {
                 guard capacityType != .reserved || self.settings.reservations.isEmpty else { continue }
-                // Published savings are far above a tenth. Without any saving, spot would never be chosen.
-                let price = capacityType == .spot ? assumed / 10 * 9 : assumed
-                self.settings.prices.append(
-                    .init(instanceType: type, capacityType: capacityType, microUSDPerHour: price))
+                var price = PoolSettings.PriceSetting(
+                    instanceType: type, capacityType: capacityType,
+                    microUSDPerHour: capacityType == .spot ? NodePoolBuilder.guessedSpotPrice(assumed) : assumed)
+                price.isEstimate = true
+                self.settings.prices.append(price)
                 self.notes.append("the price of \(type) \(capacityType.rawValue) is unknown, so an estimate is used")
             }
         }
