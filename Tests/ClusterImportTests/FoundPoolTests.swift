@@ -109,6 +109,27 @@ struct FoundPoolTests {
         #expect(self.pools(text).isEmpty)
     }
 
+    @Test("a GKE node pool with a reservation costs nothing more, and can be bought from", arguments: [false, true])
+    func gkeReservation(isQueued: Bool) throws {
+        let labels = [
+            "cloud.google.com/gke-nodepool": "held", "cloud.google.com/gke-queued": "\(isQueued)",
+            "cloud.google.com/reservation-name": "r1", "cloud.google.com/reservation-affinity": "specific",
+        ]
+        let text = labels.map { "\($0): \"\($1)\"" }.joined(separator: ", ")
+        let found = self.pools(self.node("n", type: "a4-highgpu-8g", zone: "us-central1-a", labels: text))
+        let configuration = BerthConfiguration.read(FoundPool.yaml(found), file: "berth.yaml").configuration
+        #expect(configuration.pools == found.map(\.settings))
+        let pools = NodePoolBuilder(configuration: configuration, topology: Topology()).pools().pools
+        let offerings = pools.flatMap(\.offerings)
+        #expect(offerings.map(\.key.capacityType) == [.reserved])
+        #expect(offerings.map(\.pricePerHourMicroUSD) == [0])
+        #expect(offerings.first?.template.labels.filter { labels[$0.key] != nil } == labels)
+        let classes = configuration.pools.compactMap {
+            if case .provisioningRequests(let requests)? = $0.provider { requests.provisioningClass } else { nil }
+        }
+        #expect(classes == [isQueued ? .queued : .atomic])
+    }
+
     @Test("node groups of EKS, AKS and GKE are found by their nodes' labels, with a provider if one is supported")
     func labels() {
         let manifests =

@@ -129,15 +129,15 @@ struct ProvisioningRequestTests {
         #expect(try await provider.grow(self.request("t", 1)).map(\.id.rawValue) == ["new-2"])
     }
 
-    @Test("the template's pod selects GKE's labels by nodeSelector")
-    func selector() async throws {
+    @Test("the template's pod selects GKE's labels by nodeSelector", arguments: ["gke-flex-start", "reservation-name"])
+    func selector(name: String) async throws {
         let world = RecordedWorld()
         var pool = self.pool(.queued)
-        pool.labels = ["cloud.google.com/gke-flex-start": "true", "team": "ml"]
+        pool.labels = ["cloud.google.com/\(name)": "true", "team": "ml"]
         _ = try? await world.provider(of: pool).grow(self.request("t", 1))
         let path = ResourcePath(apiVersion: "v1", plural: "podtemplates", namespace: "default", name: "t")
         let selector = JSONTree(try await world.client.get(path).root)[path: ["template", "spec", "nodeSelector"]]
-        #expect(selector == ["cloud.google.com/gke-flex-start": "true"])
+        #expect(selector == .object([.init("cloud.google.com/\(name)", "true")]))
     }
 
     @Test("a refused request is deleted, and the nodes that have already joined are returned", arguments: [0, 2])

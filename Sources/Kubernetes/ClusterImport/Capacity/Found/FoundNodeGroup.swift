@@ -120,8 +120,9 @@ struct FoundNodeGroup {
         case .aks: requests = .init(provisioningClass: .atomic, namespace: "berth-system")
         case .gke:
             // GKE refuses the queued class for a node pool that has flex-start alone.
-            guard nodes.contains(where: \.isQueued) else { return nil }
-            requests = .init(provisioningClass: .queued, namespace: "berth-system")
+            let isQueued = nodes.contains(where: \.isQueued)
+            guard isQueued || nodes.allSatisfy({ $0.capacityType == .reserved }) else { return nil }
+            requests = .init(provisioningClass: isQueued ? .queued : .atomic, namespace: "berth-system")
         }
         guard Set(nodes.map(\.capacityType)).count == 1 else { return nil }
         requests.nodeSelector = [platform.label: name]
