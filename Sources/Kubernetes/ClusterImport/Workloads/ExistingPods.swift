@@ -10,7 +10,8 @@ struct ExistingPods {
     /// The workloads that have unfinished pods according to `WorkloadRule.podOwners`.
     private(set) var owners: Set<WorkloadID> = []
 
-    init(_ pods: [Pod]) {
+    init(_ pods: [Pod], of workloads: [WorkloadObject]) {
+        let needsOwners = workloads.contains { $0.rule.podOwners != nil }
         for pod in pods {
             let namespace = pod.metadata.planNamespace
             self.keys.insert(PodKey(namespace: namespace, name: pod.metadata.name))
@@ -19,7 +20,7 @@ struct ExistingPods {
                 self.byController[id, default: []].append(pod)
                 self.noteReplicaSet(id, hash: pod.metadata.labels["pod-template-hash"])
             }
-            if !pod.isTerminal {
+            if needsOwners, !pod.isTerminal {
                 self.owners.formUnion(WorkloadRule.owners(ofPodWith: pod.metadata.labels, in: namespace))
             }
             for (kind, label) in WorkloadRule.podLabels {

@@ -24,7 +24,8 @@ struct WorkloadExpansion {
         let workloads = objects.compactMap(WorkloadObject.init).sorted(by: <)
         guard !workloads.isEmpty else { return }
         var expander = WorkloadExpander(
-            namespace: namespace, objects: directory, existing: ExistingPods(existingPods()), workloads: workloads,
+            namespace: namespace, objects: directory, existing: ExistingPods(existingPods(), of: workloads),
+            workloads: workloads,
             claims: Self.claims(objects),
             minimums: Self.minimums(objects), quotas: Self.quotas(objects),
             podLimit: podLimit)
