@@ -56,7 +56,7 @@ struct SavedClusterTests {
     func spread() throws {
         let plan = try SavedPlan("spread-counts-control-plane", "nodes.yaml", "deployment.yaml")
         #expect((plan.placed.count, plan.pending.count) == (3, 4))
-        #expect(plan.table.contains("node main-0 counts as a domain"))
+        #expect(plan.table.contains("node main-0 counts with 0 matching pods, but has the taint"))
     }
 
     @Test("a fix moves each pod to a node on which it fits, also a pod in a group of one")

@@ -66,7 +66,7 @@ extension PlanReport {
     private func answer(to pending: PendingPod) -> Answer {
         var answer = Answer(
             reason: pending.reason, message: self.message(for: pending),
-            purchase: self.whyNotBought(pending).map(ReasonText.shortened),
+            purchase: self.whyNotBought(pending),
             fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false)
         if case .changeRollout? = pending.fix, self.newNodes[pending.pod] != nil {
             answer.purchase = "A node is bought for it, because an old pod runs in a pool, which keeps no spare nodes"

@@ -1,6 +1,6 @@
 extension ReasonText {
     /// The most characters of a reason. With its code it then fits two lines of 120 columns.
-    static let lengthLimit = 200
+    static let lengthLimit = 210
 
     private static let quoteLimit = 48
     private static let cutMark = " … (see berth explain)"

@@ -238,8 +238,8 @@ struct ReasonText: Sendable {
     private static func obstacle(_ evidence: Evidence) -> String {
         guard let domain = evidence.unreachableDomain else { return "" }
         return
-            "; node \(domain.node) counts as a domain with \(AmountText.count(domain.matchingPods, "matching pod")), "
-            + "and its taint \(Self.text(of: domain.taint)) keeps the pod away"
+            "; node \(domain.node) counts with \(AmountText.count(domain.matchingPods, "matching pod")), "
+            + "but has the taint \(Self.text(of: domain.taint))"
     }
 
     func nodeCount(_ reason: ReasonCode, _ evidence: Evidence) -> String {
