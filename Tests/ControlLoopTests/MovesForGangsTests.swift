@@ -73,6 +73,23 @@ struct MovesForGangsTests {
         #expect(Self.analyse(&world) == ["move successor for next"])
     }
 
+    @Test("marks the successor, and a restarted loop does not move a marked pod")
+    func restart() {
+        var world = Self.world()
+        _ = Self.analyse(&world)
+        world.apply(.podChanged(Self.pod("successor", 2, created: Self.epoch)))
+        let marks = world.actions.compactMap {
+            if case .bind(_, let place) = $0.kind { place.followsMove } else { nil }
+        }
+        #expect(marks == [true])
+
+        var restarted = Self.world { $0.followsMove = true }
+        #expect(Self.analyse(&restarted).isEmpty)
+        restarted.now += restarted.loop.configuration.restMillis
+        restarted.apply(.podChanged(Self.pod("news", 0, on: "a")))
+        #expect(Self.analyse(&restarted) == ["move small for g"])
+    }
+
     @Test("moves nothing unless it is turned on")
     func off() {
         var world = Self.world(movesPods: false)

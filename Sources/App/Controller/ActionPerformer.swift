@@ -151,7 +151,8 @@ struct ActionPerformer: Sendable {
                 return .conflict
             }
         }
-        let annotations = DeviceAnnotation(assignment.devices).map { [(DeviceAnnotation.key, $0.text)] } ?? []
+        var annotations = DeviceAnnotation(assignment.devices).map { [(DeviceAnnotation.key, $0.text)] } ?? []
+        if assignment.followsMove { annotations.append((ObservedPodReader.moveAnnotation, "true")) }
         try await self.client.bind(
             target.key.namespace, target.key.name, uid: target.uid, to: assignment.node.rawValue,
             annotations: annotations)

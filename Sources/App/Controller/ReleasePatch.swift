@@ -22,6 +22,7 @@ struct ReleasePatch {
             (ObservedPodReader.pinAnnotation, Optional(assignment.node.rawValue)),
             (DeviceAnnotation.key, DeviceAnnotation(assignment.devices)?.text),
         ]
+        if assignment.followsMove { annotations.append((ObservedPodReader.moveAnnotation, "true")) }
         // Kueue's annotations stay, unless cluster-autoscaler needs the name of its own request.
         let used = ProvisioningClass.request(usedBy: pod.value)
         if provisioned?.request != nil || used == nil {

@@ -13,7 +13,7 @@ extension ReasonText {
                 ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
-                + self.objection(to: fix) + self.inferredGangAdvice(fix, pending)
+                + self.objection(to: fix) + self.moveAdvice(fix) + self.inferredGangAdvice(fix, pending)
         }
     }
 

@@ -62,6 +62,8 @@ public struct ObservedPod: Hashable, Sendable {
     public var asksExtender = false
     /// Whether a controller creates the pod again when it is deleted.
     public var isRecreated: Bool
+    /// Whether Berth has marked the pod as a possible successor of a pod that it moved.
+    package var followsMove = false
     /// Whether the pod's gang cannot continue with a re-created member and must start again as a whole.
     public var restartsWithGang = false
     /// Until when a terminating pod may still run (`metadata.deletionTimestamp`), in seconds since 1970; nil if

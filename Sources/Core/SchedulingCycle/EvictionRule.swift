@@ -7,6 +7,8 @@ import SchedulingModel
 struct EvictionRule {
     /// Whether Berth may evict by itself. If not, a fix can still name the pods to evict by hand.
     let mayPreempt: Bool
+    /// Whether a fix may ask to move a pod that its owner would have to create again.
+    private var movesPodsWithoutController = false
     private let lowestPriority: Int32
     /// The highest priority of a pod that may be asked to move.
     private let movablePriority: Int32
@@ -30,7 +32,20 @@ struct EvictionRule {
     /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
     func mayMove(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
         pod.isEvictable && !pod.refusesDisruption && pod.priority <= self.movablePriority
+            && (self.movesPodsWithoutController || pod.succession != .notRecreated)
             && Self.mayMoveTogether([pod], under: budgets)
+    }
+
+    /// A move that `search` finds. It names pods without a controller only if no other move is found.
+    func bestMove(in snapshot: ClusterSnapshot, _ search: (EvictionRule) -> Fix?) -> Fix? {
+        var lenient = self
+        lenient.movesPodsWithoutController = true
+        // Most searches find nothing, so the wider one comes first.
+        let fix = search(lenient)
+        guard case .movePods(let pods, _)? = fix,
+            pods.compactMap(snapshot.podIndex).contains(where: { snapshot.pods[$0].succession == .notRecreated })
+        else { return fix }
+        return search(self) ?? fix
     }
 
     /// Whether the budgets allow evicting all these pods, and their Jobs replace them.

@@ -133,7 +133,11 @@ extension FixSearch {
 
     /// A fix that moves other pods to other nodes so that the gang fits.
     mutating func groupMove(_ top: Int) -> Fix? {
-        let (rule, budgets) = (self.rule(forGroup: top), self.snapshot.budgets)
+        self.rule(forGroup: top).bestMove(in: self.snapshot) { self.groupMove(top, under: $0) }
+    }
+
+    private mutating func groupMove(_ top: Int, under rule: EvictionRule) -> Fix? {
+        let budgets = self.snapshot.budgets
         let mayMove = { rule.mayMove($0, under: budgets) }
         guard let needed = self.releaseOnNearNodes(top, limit: 2 * Self.moveLimit, where: mayMove) else {
             return nil

@@ -246,7 +246,10 @@ struct FixSearch {
 
     /// Moves up to `moveLimit` pods off one node to others where they fit.
     private mutating func move(_ pod: Int, _ nodes: [Int]) -> Fix? {
-        let rule = EvictionRule(for: self.snapshot.pods[pod])
+        EvictionRule(for: self.snapshot.pods[pod]).bestMove(in: self.snapshot) { self.move(pod, nodes, under: $0) }
+    }
+
+    private mutating func move(_ pod: Int, _ nodes: [Int], under rule: EvictionRule) -> Fix? {
         var moves: [(pods: [Int], node: Int)] = []
         for node in nodes {
             let movable = self.victims(on: node) { rule.mayMove(self.snapshot.pods[$0], under: self.snapshot.budgets) }

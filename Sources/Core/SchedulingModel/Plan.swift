@@ -54,6 +54,8 @@ public struct Assignment: Hashable, Sendable {
     public var allocatedDevices: [AllocatedDevice] = []
     /// The pod's position in its gang's communication ring. If the pod already has a rank, the plan keeps it.
     public var rank: Int?
+    /// Whether the pod may be the successor of a pod that Berth has moved. The control loop sets this when it acts.
+    package var followsMove = false
 
     public init(pod: PodKey, node: NodeName, devices: [DeviceAssignment] = [], rank: Int? = nil) {
         self.pod = pod

@@ -24,6 +24,7 @@ extension PodState {
         var jobRetries: JobRetries?
         var runTime = RunTime()
         var queueStanding = QueueStanding.waiting
+        var succession = Succession.placedByBerth
         var boxedRollout: RolloutBox?
         var isTerminationOverdue: Bool = false
         var boxedOrigins: DemandOriginsBox?

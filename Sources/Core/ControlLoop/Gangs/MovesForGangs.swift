@@ -97,10 +97,17 @@ struct MovesForGangs: Sendable {
             pod.mechanism == .binding || pod.isPinnedByUs
         else { return false }
         let created = view.configuration.instant(at: WallTime(seconds: state.creationSeconds))
-        return !self.moved.contains { moved in
-            moved.namespace == state.key.namespace && moved.requests == state.requests
-                && created >= moved.time - Self.clockErrorMillis
-                && view.now < moved.time + view.configuration.restMillis
+        return !(pod.followsMove && view.now < created + view.configuration.restMillis)
+            && !self.maySucceedMovedPod(state, view.configuration, view.now)
+    }
+
+    /// Whether the pod may replace one that this process has moved recently. Such a pod is marked when it is placed.
+    func maySucceedMovedPod(_ pod: PodState, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Bool {
+        self.moved.contains { moved in
+            moved.namespace == pod.key.namespace && moved.requests == pod.requests
+                && configuration.instant(at: WallTime(seconds: pod.creationSeconds))
+                    >= moved.time - Self.clockErrorMillis
+                && now < moved.time + configuration.restMillis
         }
     }
 
