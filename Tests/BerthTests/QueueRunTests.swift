@@ -26,7 +26,7 @@ struct QueueRunTests {
         Self.pod(
             "runs", in: "a", gpus: 4, created: "2026-01-02T22:00:00Z", "nodeName: n1, activeDeadlineSeconds: 7200",
             status: "phase: Running, startTime: '2026-01-02T23:00:00Z'"),
-        Self.pod("large", in: "a", gpus: 8, created: "2026-01-01T00:00:00Z"),
+        Self.pod("large", in: "a", gpus: 8, created: "2026-01-01T00:00:00Z", "schedulerName: berth"),
         Self.pod("small", in: "b", gpus: 1, created: "2026-01-02T23:30:00Z"),
     ]
 

@@ -7,7 +7,7 @@ import Testing
 @Suite("Reservations in the running loop")
 struct LoopReservationTests {
     private static let epoch: Int64 = 1_000_000
-    private static let patience: Int64 = 18 * 3600
+    private static let patience: Int64 = 16 * 3600
 
     private static func pod(
         _ name: String, _ count: Int, on node: String? = nil, waited: Int64 = 0, limit: Int64? = nil,
@@ -97,6 +97,16 @@ struct LoopReservationTests {
         #expect(Self.settle(&world) == ["nominate large a"])
         world.apply(.podRemoved(PodKey(namespace: "ml", name: "few"), uid: "few"))
         #expect(Self.settle(&world) == ["place large a"])
+    }
+
+    @Test("a pod that kube-scheduler places reserves nothing, and its entry says so", arguments: [true, false])
+    func foreignPodAlone(inBackground: Bool) throws {
+        let pod = Self.pod("ordinary", 8, waited: Self.patience, by: .scheduler)
+        var world = Self.world(pod, inBackground: inBackground)
+        if let request = world.loop.takeAnalysisRequest(atMillis: world.now) { world.loop.receive(request.run()) }
+        world.apply(.tick)
+        let plan = try #require(world.loop.published?.plan)
+        #expect(plan.reservations.isEmpty && plan.queue.map(\.cannotReserve) == [true])
     }
 
     @Test("ends the reservation when a node is bought for the pod")

@@ -33,7 +33,7 @@ struct ReservationTests {
 
     @Test("a gang reserves nothing before its time, while nodes are bought for it, or before it is created")
     func noReservation() throws {
-        let early = try Self.draining(hours: 17).plan()
+        let early = try Self.draining(hours: 15).plan()
         #expect(early.reservations.isEmpty && early.reviewSeconds == Self.now + Self.hour)
         #expect(try Self.draining { $0.queueStanding = .awaitsNewNode }.plan().reservations.isEmpty)
         #expect(try Self.draining { $0.queueStanding = .notCreated }.plan().reservations.isEmpty)
@@ -116,8 +116,8 @@ struct ReservationTests {
     func stream() throws {
         var queued = QueuedCluster(nodes: 3)
         for number in 0..<24 { queued.run("p\(number)", 1, on: "n\(number % 3)") }
-        queued.gang("g", nodes: 2, hours: 17)
-        queued.gang("next", nodes: 2, hours: 17) { $0.creationSeconds += 1 }
+        queued.gang("g", nodes: 2, hours: 15)
+        queued.gang("next", nodes: 2, hours: 15) { $0.creationSeconds += 1 }
         var cluster = try queued.placer().cluster
         #expect(cluster.reservations.isEmpty && cluster.placer.nextOverdueSeconds == Self.now + Self.hour)
         var running = (0..<24).map { "p\($0)" }
@@ -140,7 +140,7 @@ struct ReservationTests {
         queued.nodes.append(.gpu("n3", count: 8))
         queued.run("whole", 8, on: "n0")
         for number in 0..<2 { queued.run("other\(number)", 4, on: "n3") }
-        queued.wait("small", 1, hours: 1)
+        queued.wait("small", 2, hours: 1)
         var cluster = try queued.placer().cluster
         #expect(cluster.reservations.map(\.nodes) == [[NodeName("n0"), NodeName("n1")]])
         #expect(try cluster.change { $0.removedPods = [Self.key("other0"), Self.key("other1")] }.isEmpty)

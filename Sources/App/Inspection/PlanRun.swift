@@ -202,14 +202,19 @@ package struct PlanRun: Sendable {
         let waiting = snapshot.pods.count { $0.schedulingPhase == .pending }
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
-            var published = try self.oneTick(snapshot, pools, claims, settings, faults: faults, stranded: stranded)
+            let foreign = snapshot.foreignPods(among: objects, settings)
+            func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
+                try self.oneTick(
+                    snapshot, pools, claims, settings, faults: faults, stranded: stranded, foreign: foreign)
+            }
+            var published = try plan(snapshot)
             var notices: [InputDoubt] = []
             while let fewer = snapshot.withoutPods(behindPendingOnesOf: cluster.orderedSets, in: published, &notices) {
                 snapshot = fewer
-                published = try self.oneTick(snapshot, pools, claims, settings, faults: faults, stranded: stranded)
+                published = try plan(snapshot)
             }
             if !pools.isEmpty, let fewer = snapshot.withoutUncreatedPods(of: cluster.queued, in: published.plan) {
-                let real = try self.oneTick(fewer, pools, claims, settings, faults: faults, stranded: stranded)
+                let real = try plan(fewer)
                 (published.purchases, published.newNodes) = (real.purchases, real.newNodes)
             }
             var report = PlanReport(
@@ -260,13 +265,14 @@ package struct PlanRun: Sendable {
     /// Runs one cycle of the controller's loop as a leader, without performing its actions.
     private func oneTick(
         _ snapshot: ClusterSnapshot, _ pools: [NodePool], _ claims: [LaunchClaim], _ settings: BerthConfiguration,
-        faults: FaultMemory?, stranded: [PodKey: ManifestObject]
+        faults: FaultMemory?, stranded: [PodKey: ManifestObject], foreign: Set<PodKey>
     ) throws(RefusedPlan) -> PublishedPlan {
         var configuration = ControlLoopConfiguration(settings)
         configuration.epochMillis = self.request.atSeconds * 1000
         configuration.debounceMillis = 0
         configuration.purchaseDelayMillis = 0
         configuration.trustsClaims = true
+        configuration.foreignPods = foreign
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
@@ -300,7 +306,7 @@ package struct PlanRun: Sendable {
         }
         var next = snapshot
         next.apply(changes)
-        return try self.oneTick(next, pools, claims, settings, faults: faults, stranded: stranded)
+        return try self.oneTick(next, pools, claims, settings, faults: faults, stranded: stranded, foreign: foreign)
     }
 
     /// Removes the pending pods of other namespaces if only one namespace was requested.

@@ -36,6 +36,7 @@ enum WaitText {
         switch obstacle {
         case .doesNotFit: "it would not start even on empty nodes"
         case .heldForGood: "services or notebooks hold the capacity that it needs"
+        case .limitReached: "it needs new nodes, and a limit on spending or on a pool holds them back"
         case .awaitsNewNode: "it waits for a new node"
         case .awaitsTermination: "it waits for pods to terminate"
         case .noRunTimes: "no running pod has a start time or a run time"

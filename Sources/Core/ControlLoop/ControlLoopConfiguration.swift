@@ -93,6 +93,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var worksInBackground = false
     /// Whether this process never leads, and only shows its plans.
     package var isDryRun = false
+    /// The waiting pods that cannot reserve nodes. Nil if each pod's mechanism says so; `berth plan` passes none.
+    package var foreignPods: Set<PodKey>?
 
     public init() {}
 }

@@ -37,15 +37,13 @@ extension ControlLoop {
         return Set(self.preemptions.nominations.values).filter(self.isContested)
     }
 
-    /// The waiting pods whose nominations belong to kube-scheduler: all that it places, except the gangs for which it asks
-    /// the extender. Empty for `berth plan` and a dry run, which plan every pod as if Berth placed it.
+    /// The waiting pods whose nominations belong to kube-scheduler.
     var foreignPods: Set<PodKey> {
-        guard self.configuration.worksInBackground, !self.configuration.isDryRun,
-            self.configuration.planner.queue.reserveAfterSeconds != nil
-        else { return [] }
-        let rivals = self.cluster.rivals
-        guard self.configuration.planner.preempts, rivals.count <= Self.rivalLimit else { return rivals }
-        return rivals.filter { key in self.pods[key].map { $0.state.group == nil || !$0.asksExtender } ?? true }
+        guard self.configuration.planner.queue.reserveAfterSeconds != nil else { return [] }
+        if let pods = self.configuration.foreignPods { return pods }
+        let (rivals, preempts) = (self.cluster.rivals, self.configuration.planner.preempts)
+        guard preempts, rivals.count <= Self.rivalLimit else { return rivals }
+        return rivals.filter { self.pods[$0]?.isForeign(ifBerthPreempts: preempts) ?? true }
     }
 
     /// The planner's configuration for the present cluster.
@@ -73,5 +71,14 @@ extension ControlLoop {
         [self.placer.nextOverdueSeconds, self.published?.plan.reviewSeconds].compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
         } + [self.moves.deadline].compactMap(\.self)
+    }
+}
+
+extension ObservedPod {
+    /// Whether the nomination of this waiting pod belongs to kube-scheduler, so that the pod cannot reserve nodes. That
+    /// holds for all pods that it places, except the gangs for which it asks an extender that preempts.
+    package func isForeign(ifBerthPreempts preempts: Bool) -> Bool {
+        self.mechanism == .scheduler && !self.isPinnedByUs
+            && !(preempts && self.state.group != nil && self.asksExtender)
     }
 }

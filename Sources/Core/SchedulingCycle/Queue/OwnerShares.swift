@@ -4,6 +4,7 @@ import SchedulingModel
 struct OwnerShares: Sendable {
     private let policy: QueuePolicy
     private var thousandthsByOwner: [String: Int] = [:]
+    private var small = SmallShares()
 
     init(_ policy: QueuePolicy, of pods: [PodState] = []) {
         self.policy = policy
@@ -12,11 +13,17 @@ struct OwnerShares: Sendable {
 
     /// Adds or removes a pod. Only a pod that has a node and is not terminating counts.
     mutating func count(_ pod: PodState, sign: Int) {
-        guard self.policy.order == .fair, pod.node != nil, !pod.isTerminating else { return }
-        self.add(sign * pod.deviceThousandths, to: self.policy.owner(of: pod))
+        if pod.node != nil, !pod.isTerminating { self.count(placed: pod, sign: sign) }
     }
 
-    mutating func add(_ thousandths: Int, to owner: String) {
+    /// Adds or removes a pod, whether or not it has a node yet.
+    mutating func count(placed pod: PodState, sign: Int) {
+        guard self.policy.order == .fair else { return }
+        self.add(sign * pod.deviceThousandths, to: self.policy.owner(of: pod))
+        self.small.count(pod, sign: sign)
+    }
+
+    private mutating func add(_ thousandths: Int, to owner: String) {
         guard thousandths != 0 else { return }
         let sum = self.thousandthsByOwner[owner, default: 0] + thousandths
         self.thousandthsByOwner[owner] = sum == 0 ? nil : sum
@@ -64,8 +71,33 @@ struct OwnerShares: Sendable {
         }
     }
 
-    /// `takeTurns` for units in any order. Units with equal tickets keep their order.
+    /// Offers each unit to `starts` once: first the brief ones within their share, then all others in their turns.
     func takeTurns(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
+        var shares = self
+        let offered = shares.offerSmall(units.filter { $0.ticket.smallKind == .brief }, starts: starts)
+        shares.offer(offered.isEmpty ? units : units.filter { !offered.contains($0.subject) }, starts: starts)
+    }
+
+    /// Offers small units in their turns while their kind is within its share, and counts those that start.
+    ///
+    /// - Returns: The units that were offered.
+    @discardableResult
+    mutating func offerSmall(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) -> Set<DemandUnit.Subject> {
+        var offered: Set<DemandUnit.Subject> = []
+        let before = self
+        before.offer(units) { unit in
+            guard self.small.admits(unit.ticket) else { return false }
+            offered.insert(unit.subject)
+            guard starts(unit) else { return false }
+            self.add(unit.ticket.thousandths, to: unit.ticket.owner)
+            self.small.add(unit.ticket.thousandths, of: unit.ticket.smallKind)
+            return true
+        }
+        return offered
+    }
+
+    /// `takeTurns` for units in any order. Units with equal tickets keep their order.
+    private func offer(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
         let lines = Dictionary(grouping: units, by: \.ticket.owner).values
         self.takeTurns(lines.map { $0.sorted { $0.ticket.precedes($1.ticket) } }, ticket: \.ticket, starts: starts)
     }

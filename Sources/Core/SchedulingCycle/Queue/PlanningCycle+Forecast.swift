@@ -11,6 +11,8 @@ extension PlanningCycle {
 
     /// The most different workloads that are tried on emptied nodes. The others are assumed to fit there.
     private static let emptiedTrialLimit = 256
+    /// The most nodes for which a rare selection of nodes gets an estimate of its own.
+    private static let ownEstimateNodeLimit = 64
 
     /// Call it after the reserved pods have been withdrawn, and after `plan.pending` is filled in.
     mutating func addQueue(to plan: inout Plan) {
@@ -18,13 +20,7 @@ extension PlanningCycle {
         var waiting = self.waitingInOrder(preempting: Set(plan.preemptions.flatMap(\.reservations).map(\.pod)))
         self.findObstacles(&waiting)
         plan.queue = waiting.map(self.entry)
-        let devices = waiting.indices.filter {
-            waiting[$0].obstacle == nil || waiting[$0].obstacle == .awaitsTermination
-        }
-        for (nodes, _) in Dictionary(grouping: devices, by: { waiting[$0].nodes }) {
-            let rivals = devices.filter { !waiting[$0].nodes.isDisjoint(with: nodes) }
-            self.forecast(rivals, of: waiting, on: nodes, in: &plan.queue)
-        }
+        self.forecast(waiting, in: &plan.queue)
         var times = waiting.compactMap { self.rules.overdueSeconds(of: $0.unit.ticket) }
         if self.rules.policy.minRunSeconds > 0, let top = waiting.first?.unit.priority {
             times += self.snapshot.pods.filter { $0.isEvictable && $0.priority < top }.compactMap(
@@ -50,7 +46,10 @@ extension PlanningCycle {
                 unit.isBegun || holders.contains(unit.subject) || preempts(unit)
             }
             var turns = units.filter(preempts) + units.filter { isFirst($0) && !preempts($0) }
-            let others = units.filter { !isFirst($0) }
+            func isOverdue(_ unit: DemandUnit) -> Bool { self.rules.isOverdue(unit.ticket) && !self.isForeign(unit) }
+            turns += units.filter { !isFirst($0) && isOverdue($0) }
+                .sorted { $0.ticket.sinceSeconds < $1.ticket.sinceSeconds }
+            let others = units.filter { !isFirst($0) && !isOverdue($0) }
             if self.rules.policy.order == .size {
                 turns += others
             } else {
@@ -106,32 +105,53 @@ extension PlanningCycle {
     private func entry(_ waiting: Waiting) -> QueueEntry {
         let pods = waiting.unit.pods.filter { self.state.node(of: $0) == nil }.sorted().map { self.snapshot.pods[$0] }
         let since = waiting.unit.ticket.sinceSeconds
-        return QueueEntry(
+        var entry = QueueEntry(
             group: waiting.unit.group(in: self.state), pods: pods.map(\.key),
             owner: pods.first.map(self.rules.policy.owner(of:)) ?? "", priority: Int32(clamping: waiting.unit.priority),
             deviceCount: pods.reduce(0) { $0 + $1.deviceCount }, waitingSinceSeconds: since < .max ? since : nil,
             start: .unknown(waiting.obstacle ?? .noRunTimes))
+        entry.cannotReserve =
+            waiting.obstacle == nil && self.rules.isOverdue(waiting.unit.ticket) && self.isForeign(waiting.unit)
+        return entry
     }
 
-    /// Fills in the position and the start of the workloads that can use exactly these nodes.
-    ///
-    /// - Parameter rivals: The workloads that can use any of the nodes, in order.
-    private func forecast(_ rivals: [Int], of waiting: [Waiting], on nodes: NodeBitset, in queue: inout [QueueEntry]) {
-        var running: [PodState] = []
-        nodes.forEach { running += self.state.pods(on: $0).map { self.snapshot.pods[$0] } }
-        let estimate = StartEstimate(
-            running.filter { $0.deviceCount > 0 && !$0.runsForGood }, atSeconds: self.rules.now)
-        var devices = 0.0
-        for (turn, position) in rivals.enumerated() {
-            let unit = waiting[position].unit
-            devices += Double(unit.ticket.thousandths) / 1000
-            guard waiting[position].nodes == nodes else { continue }
-            queue[position].position = turn + 1
-            queue[position].ahead = rivals[..<turn].suffix(QueueEntry.listedAheadLimit)
-            guard waiting[position].obstacle == nil else { continue }
-            let hold = self.holds.all.first { $0.unit.subject == unit.subject }
-            queue[position].start = hold.map(self.start) ?? estimate?.start(needing: devices) ?? .unknown(.noRunTimes)
+    /// Fills in the position and the start of the workloads that wait for their turn.
+    private func forecast(_ waiting: [Waiting], in queue: inout [QueueEntry]) {
+        func devices(_ position: Int) -> Double { Double(waiting[position].unit.ticket.thousandths) / 1000 }
+        let inLine = waiting.indices.filter { [nil, .awaitsTermination].contains(waiting[$0].obstacle) }
+        let places = QueuePlaces(inLine.map { ($0, waiting[$0].nodes, devices($0)) })
+        let nodeCount = self.state.nodeCount
+        var ofCluster: StartEstimate??
+        for (line, (nodes, workloads)) in places.lines.enumerated() {
+            // Rare lines with many nodes share the estimate for the whole cluster, in proportion to their nodes.
+            let isShared = line >= QueuePlaces.commonLineLimit && nodes.count > Self.ownEstimateNodeLimit
+            if isShared, ofCluster == nil {
+                ofCluster = .some(self.estimate(on: NodeBitset(capacity: nodeCount) { _ in true }))
+            }
+            let estimate = isShared ? ofCluster ?? nil : self.estimate(on: nodes)
+            let scale = isShared ? Double(nodeCount) / Double(nodes.count) : 1
+            for position in workloads {
+                guard let ahead = places.ahead[position] else { continue }
+                (queue[position].position, queue[position].ahead) = (ahead.count + 1, ahead.last)
+                guard waiting[position].obstacle == nil else { continue }
+                let hold = self.holds.all.first { $0.unit.subject == waiting[position].unit.subject }
+                queue[position].start =
+                    hold.map(self.start) ?? estimate?.start(needing: scale * (ahead.devices + devices(position)))
+                    ?? .unknown(.noRunTimes)
+            }
         }
+    }
+
+    private func estimate(on nodes: NodeBitset) -> StartEstimate? {
+        var running: [PodState] = []
+        var idleCount = 0
+        nodes.forEach { node in
+            running += self.state.pods(on: node).map { self.snapshot.pods[$0] }
+            idleCount += self.state.deviceCounts(on: node).idle
+        }
+        return StartEstimate(
+            running.filter { $0.deviceCount > 0 && !$0.runsForGood }, idleDeviceCount: idleCount,
+            atSeconds: self.rules.now)
     }
 
     private func start(of hold: NodeHolds.Hold) -> ExpectedStart {

@@ -9,9 +9,10 @@ extension PlanningCycle {
     /// Tries each unit of one priority once. Returns those that found no node.
     ///
     /// 1. Gangs that have partly started, and pods with a nominated node, keep their precedence.
-    /// 2. Workloads that have waited too long follow, oldest first. The first that does not fit reserves nodes.
-    /// 3. The others take turns.
-    /// 4. Those that still wait may borrow reserved nodes, preempt, or reserve nodes against lower priorities.
+    /// 2. If one of the next has reserved nodes already, small pods take their share of the other nodes.
+    /// 3. Workloads that have waited too long follow, oldest first. The first that does not fit reserves nodes.
+    /// 4. The others take turns.
+    /// 5. Those that still wait may borrow reserved nodes, preempt, or reserve nodes against lower priorities.
     mutating func placedInOrder(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
         var (promised, overdue, others): ([DemandUnit], [DemandUnit], [DemandUnit]) = ([], [], [])
         var resting: [DemandUnit] = []
@@ -27,6 +28,7 @@ extension PlanningCycle {
             }
         }
         var waiting = self.packed(promised[...])
+        others = self.placingSmall(others, aheadOf: overdue)
         let (refused, passed) = self.placeOverdue(overdue)
         if !passed.isEmpty { others = (others + passed).sorted { $0.precedes($1) } }
         waiting += self.placedInTurn(others)
@@ -34,6 +36,39 @@ extension PlanningCycle {
         self.explainReservedCapacity(to: waiting)
         self.reserveAgainstLowerPriorities(resting + waiting)
         return waiting
+    }
+
+    /// Places small single pods outside the nodes that the overdue units have reserved. Returns the other units.
+    ///
+    /// Under overload the overdue workloads would take all capacity, until every small pod is overdue too. The reserved
+    /// nodes still drain, so the oldest workload starts no later than it was told.
+    private mutating func placingSmall(_ units: [DemandUnit], aheadOf overdue: [DemandUnit]) -> [DemandUnit] {
+        let pods = self.snapshot.pods
+        let holders = overdue.filter { $0.isNominated || self.keptReservation(of: $0) != nil }
+        // Affinity reaches beyond a node, so a pod on another node could still be in a holder's way.
+        let hasAffinity = holders.flatMap(\.pods).contains { pods[$0].keepsOthersAway || pods[$0].followsOtherPods }
+        guard !holders.isEmpty, !hasAffinity else { return units }
+        let small = units.filter { unit in
+            guard case .pod(let pod) = unit.subject, unit.ticket.smallKind != nil else { return false }
+            return !pods[pod].keepsOthersAway && !self.isForeign(unit)
+        }
+        guard !small.isEmpty else { return units }
+        let reserved = Set(holders.flatMap(self.reservedNodes))
+        let open = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+        var refusals = RefusedWorkloads()
+        var shares = self.shares(for: small, countingSmall: true)
+        shares.offerSmall(small) { unit in
+            let isPlaced = refusals.attempt(unit, in: &self.state) { state in
+                guard let candidate = state.bestNode(for: unit.pods[0], in: open) else { return false }
+                state.assume(unit.pods[0], candidate)
+                return true
+            }
+            guard isPlaced else { return false }
+            self.placedPods += unit.pods
+            self.explainer.forget(unit.pods)
+            return true
+        }
+        return units.filter { unit in unit.pods.contains { self.state.node(of: $0) == nil } }
     }
 
     /// Places the units that the order admits. Returns the others, in the order of their turns.
@@ -87,17 +122,14 @@ extension PlanningCycle {
         return passed
     }
 
-    /// The owners' shares with the pods that this plan has placed. Empty if the units have only one owner.
-    mutating func shares(for units: [DemandUnit]) -> OwnerShares {
-        let policy = self.rules.policy
-        guard units.contains(where: { $0.ticket.owner != units.first?.ticket.owner }) else {
-            return OwnerShares(policy)
-        }
+    /// The owners' shares with the pods that this plan has placed. Empty if they cannot change the units' order.
+    mutating func shares(for units: [DemandUnit], countingSmall: Bool = false) -> OwnerShares {
+        let (policy, owner) = (self.rules.policy, units.first?.ticket.owner)
+        guard countingSmall || units.contains(where: { $0.ticket.owner != owner || $0.ticket.smallKind == .brief })
+        else { return OwnerShares(policy) }
         var shares = self.memory.shares ?? OwnerShares(policy, of: self.snapshot.pods)
         self.memory.shares = shares
-        for pod in self.placedPods.map({ self.snapshot.pods[$0] }) {
-            shares.add(pod.deviceThousandths, to: policy.owner(of: pod))
-        }
+        for pod in self.placedPods { shares.count(placed: self.snapshot.pods[pod], sign: 1) }
         return shares
     }
 

@@ -67,7 +67,13 @@ extension PlanningCycle {
         unit.pods.contains { self.configuration.foreignPods.contains(self.snapshot.pods[$0].key) }
     }
 
-    private func keptReservation(of unit: DemandUnit) -> Reservation? {
+    /// The nodes of the unit's last reservation, and those to which its pods are nominated.
+    func reservedNodes(of unit: DemandUnit) -> [Int] {
+        let nominated = unit.pods.compactMap { self.snapshot.pods[$0].nominatedNode }
+        return ((self.keptReservation(of: unit)?.nodes ?? []) + nominated).compactMap(self.snapshot.nodeIndex)
+    }
+
+    func keptReservation(of unit: DemandUnit) -> Reservation? {
         self.memory.reservations.first { reservation in
             (reservation.places.first?.pod).flatMap(self.snapshot.podIndex).map(unit.pods.contains) ?? false
         }
@@ -79,14 +85,13 @@ extension PlanningCycle {
         else {
             return false
         }
-        let kept = self.keptReservation(of: unit)?.nodes ?? []
-        let favoured = Set(
-            (kept + unit.pods.compactMap { self.snapshot.pods[$0].nominatedNode }).compactMap(self.snapshot.nodeIndex))
+        let favoured = Set(self.reservedNodes(of: unit))
         var search = ReservationSearch(
             unit: unit, now: self.rules.now, favoured: favoured, reserved: Set(self.reservations.pods),
             canEvict: self.evictionTest(for: unit))
         let nodes = self.holds.openNodes(for: unit, in: &self.state)
-        let near = kept.isEmpty ? [] : favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
+        let isNew = self.keptReservation(of: unit) == nil
+        let near = isNew ? [] : favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
         guard var found = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return false }
         let awaited = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving }
         if !awaited.isEmpty, awaited.allSatisfy(search.canEvict) {

@@ -13,6 +13,8 @@ struct QueueTicket: Hashable, Sendable {
     private(set) var sinceSeconds = Int64.max
     private(set) var standing = QueueStanding.waiting
     private(set) var mayPreempt = true
+    /// Nil if the workload is not small, or if the order is not `fair`.
+    private(set) var smallKind: SmallShares.Kind?
 
     /// The run time of a workload that states none. Longer ones count as this too, so stating one is never a loss.
     private static let longestRunSeconds: Int64 = 86_400
@@ -31,7 +33,9 @@ struct QueueTicket: Hashable, Sendable {
             }
             runSeconds = max(runSeconds, min(pod.runTime.statedSeconds ?? .max, Self.longestRunSeconds))
         }
-        if isFair { self.work = Double(self.thousandths) * Double(runSeconds) }
+        guard isFair else { return }
+        self.work = Double(self.thousandths) * Double(runSeconds)
+        self.smallKind = SmallShares.Kind(thousandths: self.thousandths, statedSeconds: runSeconds)
     }
 
     func precedes(_ other: QueueTicket) -> Bool { (self.work, self.sinceSeconds) < (other.work, other.sinceSeconds) }

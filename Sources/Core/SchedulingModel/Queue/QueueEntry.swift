@@ -16,6 +16,8 @@ package struct QueueEntry: Hashable, Sendable {
     /// The nearest workloads ahead, as positions in `Plan.queue`, in order; at most `listedAheadLimit`.
     package var ahead: [Int] = []
     package var start: ExpectedStart
+    /// Whether the workload would reserve nodes by now if Berth placed it.
+    package var cannotReserve = false
 
     package static let listedAheadLimit = 3
 
@@ -43,6 +45,8 @@ package enum ExpectedStart: Hashable, Sendable {
         case doesNotFit = "DoesNotFit"
         /// The capacity that it needs belongs to pods that do not end by themselves.
         case heldForGood = "HeldForGood"
+        /// It needs new nodes, which a limit on spending or on a pool's size forbids for now.
+        case limitReached = "LimitReached"
         /// It starts when a new node is ready.
         case awaitsNewNode = "AwaitsNewNode"
         /// It starts when the pods that are terminating are gone.

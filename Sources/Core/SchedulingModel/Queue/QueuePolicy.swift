@@ -28,7 +28,7 @@ package struct QueuePolicy: Hashable, Sendable {
     package static let standard: QueuePolicy = {
         var policy = QueuePolicy()
         policy.order = .fair
-        policy.reserveAfterSeconds = 18 * 3600
+        policy.reserveAfterSeconds = 16 * 3600
         return policy
     }()
 
