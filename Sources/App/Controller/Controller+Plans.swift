@@ -33,7 +33,7 @@ extension Controller {
         self.noteShortfalls(published, report)
         self.bookings.note(
             published, buysNodes: self.buysNodes && self.loop.hasPools, atMillis: self.nowMillis,
-            explanation: report.sentence)
+            explanation: report.confined.sentence)
         if self.bookings.nextMillis != nil { self.sleepUntilDeadline() }
         self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))
         self.reportHealth(report)

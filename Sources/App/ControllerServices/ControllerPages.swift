@@ -76,7 +76,10 @@ struct ControllerPages: Sendable {
     /// - Parameter isConfined: Whether the client may read only the namespace that the request names.
     func queue(_ request: ServedRequest, isConfined: Bool = false) async -> ServedAnswer {
         guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
-        if isConfined { report.warnings = [] }
+        if isConfined {
+            report = report.confined
+            report.warnings = []
+        }
         let namespace = Self.namespace(ofQueue: request)
         guard request.path == "/queue" else { return .json(Array(report.queueJSON(in: namespace).utf8)) }
         return .text(report.queueTable(in: namespace))
@@ -137,7 +140,8 @@ struct ControllerPages: Sendable {
     ///   accepts.
     /// - Parameter isConfined: Whether the client may ask only about the pods and gangs of `namespace`.
     func explain(_ name: String, in namespace: String?, isConfined: Bool = false) async -> ServedAnswer {
-        guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+        guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
+        if isConfined { report = report.confined }
         if !isConfined, let node = report.nodeName(in: name) {
             return report.explanation(ofNode: node).map { .text($0) }
                 ?? .text(SafeText.lines(["no node \(node) in the newest plan"]), status: 404)

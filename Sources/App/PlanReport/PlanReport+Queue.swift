@@ -11,14 +11,40 @@ extension PlanReport {
     /// The node that is reserved for the pod, or that it gets by preemption.
     package func reservedNode(of pod: PodKey) -> NodeName? { self.reservedNodeByPod[pod] }
 
+    /// The report for readers of one namespace. Of the workloads of other namespaces that are ahead or have reserved
+    /// nodes, it names only the owner.
+    package var confined: PlanReport {
+        var report = self
+        report.isConfined = true
+        return report
+    }
+
+    /// The pod with a reason that names no reservation's workload that the reader may not see.
+    func readable(_ pending: PendingPod) -> PendingPod {
+        guard self.isConfined, pending.reason == .nodesReserved else { return pending }
+        var pending = pending
+        for pod in self.plan.reservations.compactMap(\.places.first?.pod) where pod.namespace != pending.pod.namespace {
+            let holder = self.queueEntry(of: pod)
+            pending.evidence.detail = pending.evidence.detail?.replacing(
+                " \(holder?.name ?? pod.description),", with: " a workload of \(holder?.owner ?? pod.namespace),")
+        }
+        return pending
+    }
+
     private func reservedNodes(of entry: QueueEntry) -> [NodeName] {
         Set(entry.pods.compactMap(self.reservedNode)).sorted()
     }
 
     /// A purchase may have been decided after the queue was worked out.
     private func start(of entry: QueueEntry) -> ExpectedStart {
-        entry.pods.contains { self.newNodes[$0] != nil || self.startingNodes[$0] != nil }
-            ? .unknown(.awaitsNewNode) : entry.start
+        if entry.pods.contains(where: { self.newNodes[$0] != nil || self.startingNodes[$0] != nil }) {
+            return .unknown(.awaitsNewNode)
+        }
+        guard [.unknown(.doesNotFit), .unknown(.heldForGood)].contains(entry.start),
+            let unserved = entry.pods.first.flatMap({ self.purchases?.unserved($0) }),
+            unserved.reason == .spendLimitReached || !unserved.fullPools.isEmpty
+        else { return entry.start }
+        return .unknown(.limitReached)
     }
 
     private func waitedSeconds(_ entry: QueueEntry) -> Int64? {
@@ -29,14 +55,30 @@ extension PlanReport {
     private func positionText(of entry: QueueEntry) -> String? {
         guard let position = entry.position else { return nil }
         guard position > 1 else { return "1" }
+        let (names, hidden) = self.ahead(of: entry)
         let others = position - 1 - entry.ahead.count
-        let names = entry.ahead.map { self.plan.queue[$0].name }
-        return "\(position), behind " + AmountText.list(others > 0 ? names + ["\(others) more"] : names)
+        let counts = Set(hidden).sorted().map { owner in
+            "\(AmountText.count(hidden.count { $0 == owner }, "workload")) of \(owner)"
+        }
+        return "\(position), behind " + AmountText.list(names + counts + (others > 0 ? ["\(others) more"] : []))
+    }
+
+    /// The nearest workloads ahead: the names of those that the reader may see, and the owners of the others.
+    private func ahead(of entry: QueueEntry) -> (names: [String], hiddenOwners: [String]) {
+        func isHidden(_ other: QueueEntry) -> Bool {
+            self.isConfined && other.pods.first?.namespace != entry.pods.first?.namespace
+        }
+        let ahead = entry.ahead.map { self.plan.queue[$0] }
+        return (ahead.filter { !isHidden($0) }.map(\.name), ahead.filter(isHidden).map(\.owner))
     }
 
     private func reservedText(of entry: QueueEntry) -> String? {
         let nodes = self.reservedNodes(of: entry)
         return nodes.isEmpty ? nil : AmountText.list(NameFolding.fold(nodes.map(\.rawValue)))
+    }
+
+    private static func refusalText(of entry: QueueEntry) -> String? {
+        entry.cannotReserve ? "nothing, because its pods lack Berth's scheduling gate" : nil
     }
 
     // MARK: Text
@@ -49,7 +91,7 @@ extension PlanReport {
         return [
             entry.waitingSinceSeconds.map { "Waiting since \(WaitText.time($0))" },
             "Position in the queue: \(position)",
-            self.reservedText(of: entry).map { "Reserved: \($0)" },
+            (self.reservedText(of: entry) ?? Self.refusalText(of: entry)).map { "Reserved: \($0)" },
             "Expected start: \(WaitText.start(start, atSeconds: nil))",
         ].compactMap(\.self).joined(separator: ". ")
     }
@@ -61,7 +103,7 @@ extension PlanReport {
         columns.add("owner", entry.owner)
         if let waited = self.waitedSeconds(entry) { columns.add("waited", WaitText.duration(waited)) }
         if let position = self.positionText(of: entry) { columns.add("position", position) }
-        if let nodes = self.reservedText(of: entry) { columns.add("reserved", nodes) }
+        if let nodes = self.reservedText(of: entry) ?? Self.refusalText(of: entry) { columns.add("reserved", nodes) }
         columns.add("start", WaitText.start(self.start(of: entry), atSeconds: self.atSeconds))
         return ["", "In the queue"] + columns.lines(indentation: 2)
     }
@@ -116,7 +158,8 @@ extension PlanReport {
             columns.add(
                 entry.position.map(String.init) ?? "-", entry.name, entry.owner, String(entry.priority),
                 String(entry.deviceCount), self.waitedSeconds(entry).map { WaitText.duration($0) } ?? "-",
-                self.reservedText(of: entry) ?? "-", WaitText.start(self.start(of: entry), atSeconds: self.atSeconds))
+                self.reservedText(of: entry) ?? (entry.cannotReserve ? "no gate" : "-"),
+                WaitText.start(self.start(of: entry), atSeconds: self.atSeconds))
         }
         return columns
     }
@@ -150,7 +193,7 @@ extension PlanReport {
             .init("waitingSince", .optional(entry.waitingSinceSeconds.map(WaitText.time))),
             .init("waitedSeconds", .optional(self.waitedSeconds(entry))),
             .init("position", .optional(entry.position.map(Int64.init))),
-            .init("ahead", .strings(entry.ahead.map { self.plan.queue[$0].name })),
+            .init("ahead", .strings(self.ahead(of: entry).names)),
             .init("reservedNodes", .strings(self.reservedNodes(of: entry).map(\.rawValue))),
             .init("start", self.value(of: self.start(of: entry))),
         ])

@@ -30,6 +30,8 @@ public struct PlanReport: Sendable {
     package var impairedGangs: [ImpairedGang] = []
     /// The time of the plan, in seconds since 1970.
     package var atSeconds: Int64 = 0
+    /// Whether the reader may list only the pods of the namespace that a text is about. See `confined`.
+    var isConfined = false
 
     let reasons: ReasonText
     /// For each waiting pod, the position of its workload in `plan.queue`.

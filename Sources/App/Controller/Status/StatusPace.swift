@@ -75,7 +75,7 @@ struct StatusPace {
         {
             reported.start = wait.reported?.start
         }
-        // A reservation comes after hours of waiting, when the next report would be hours away.
+        // A reservation is news, and it may be over before the next report is due.
         if let last = wait.reported, (last.reservedNode == nil) != (reservedNode == nil) {
             wait.dueMillis = min(wait.dueMillis, now + Self.firstMillis)
         }

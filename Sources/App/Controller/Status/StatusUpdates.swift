@@ -109,6 +109,7 @@ struct StatusUpdates {
             start: report.queueEntry(of: pending.pod).map { (expected: $0.start, atSeconds: report.atSeconds) },
             at: now)
         guard isDue else { return }
+        let report = report.confined
         let text = report.sentence(for: pending) + (report.queueSentences(for: pending.pod).map { ". \($0)" } ?? "")
         var update = StatusUpdate(subject, reason: pending.reason.rawValue, text: text)
         update.isForOtherPools = report.isForOtherPools(pending.pod)
