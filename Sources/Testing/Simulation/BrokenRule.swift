@@ -1,4 +1,6 @@
 import ControlLoop
+import SchedulingCycle
+import SchedulingModel
 
 /// Rules that the simulated Berth can be made to break on purpose, to test that the auditor notices.
 public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
@@ -14,6 +16,10 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case keepsRequests
     /// ResourceClaims get the first devices of their node, even if those devices are allocated to other pods.
     case takesDevicesOfOthers
+    /// No workload reserves nodes, however long it has waited.
+    case reservesNothing
+    /// Berth does not see that a pod with a reservation is deleted.
+    case reservesForDeletedPods
     /// Berth does not see the faults that nodes report.
     case ignoresFaults
     /// Berth's plans do not name the gangs that a dead node stalls.
@@ -28,6 +34,8 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     func apply(to configuration: inout ControlLoopConfiguration) {
         switch self {
         case .forgetsRefusals: (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = (0, 0)
+        case .reservesNothing: configuration.planner.queue.reserveAfterSeconds = nil
+        case .reservesForDeletedPods: break
         case .keepsIdleNodes: configuration.idleMillis = Self.neverMillis
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break
         case .ignoresFaults, .hidesStalledGangs: break

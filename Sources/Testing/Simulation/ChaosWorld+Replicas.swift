@@ -61,7 +61,7 @@ extension ChaosWorld {
         let time = self.now + self.replicas[index].clockOffset
         let placed = self.replicas[index].loop.placements?.cycle
         let events = self.options.brokenRule == .ignoresFaults ? events.map(\.withoutHealthReports) : events
-        let output = self.replicas[index].loop.step(events, atMillis: time)
+        let output = self.replicas[index].loop.step(self.noticed(events, by: index), atMillis: time)
         let (actions, poolActions) = (output.actions, output.poolActions)
         if self.replicas[index].loop.placements?.cycle != placed {
             self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
