@@ -74,6 +74,40 @@ struct RemovedFieldTests {
         #expect(!plan.warnings.contains("UnplannedChanges"))
     }
 
+    @Test("without its partition, a StatefulSet updates all its pods")
+    func partition() {
+        func set(_ spec: String, isExported: Bool) -> String {
+            Plan.object(
+                "apps/v1/StatefulSet", "s", isExported: isExported,
+                "\(spec) template: {spec: {\(Plan.containers(gpus: 4, image: "v2"))}}")
+        }
+        let canary = set("updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 1}},", isExported: true)
+        let old = Plan.pod("s-0", on: "a", gpus: 4, owner: "StatefulSet/s")
+        #expect(Plan([Self.nodes[0], old, canary, set("", isExported: false)]).placed == ["s-0": "a"])
+    }
+
+    @Test("any field that the last applied manifest had is removed")
+    func lastApplied() {
+        let record = #"{"spec":{"template":{"spec":{"serviceAccountName":"x"}}}}"#
+        let exported = Self.deployment(
+            "serviceAccountName: x,", isExported: true,
+            metadata: "annotations: {kubectl.kubernetes.io/last-applied-configuration: '\(record)'}")
+        #expect(
+            Plan(Self.nodes + [Self.replica("serviceAccountName: x,"), exported, Self.deployment()]).placed.count == 1)
+    }
+
+    @Test("an annotation that is removed from the workload no longer applies")
+    func annotation() {
+        func set(_ metadata: String, isExported: Bool) -> String {
+            Plan.object(
+                "leaderworkerset.x-k8s.io/v1/LeaderWorkerSet", "l", isExported: isExported, metadata: metadata,
+                "leaderWorkerTemplate: {size: 2, workerTemplate: {spec: {\(Plan.containers(gpus: 4))}}}")
+        }
+        let exported = set("annotations: {berth.dev/topology-required: kubernetes.io/hostname}", isExported: true)
+        #expect(Plan(Self.nodes + [exported]).placed.isEmpty)
+        #expect(Plan(Self.nodes + [exported, set("", isExported: false)]).placed.count == 2)
+    }
+
     // MARK: Changes that are not planned
 
     private static func training(_ roles: [String], spec: String = "", isExported: Bool = false) -> String {
@@ -130,6 +164,7 @@ struct RemovedFieldTests {
         "an unchanged manifest is no change",
         arguments: [
             [predictor, service(1, isExported: true), service(1)], [predictor, service(1)],
+            [replica("nodeSelector: {autoscaling.gke.io/provisioning-request: r},"), deployment()],
             [simple("apps/v1/DaemonSet", gpus: 1, isExported: true), simple("apps/v1/DaemonSet", gpus: 1)],
             [Plan.pod("p", on: "a", gpus: 1), Plan.object("v1/Pod", "p", Plan.containers(gpus: 1))],
         ])
@@ -154,5 +189,14 @@ struct RemovedFieldTests {
         )
         #expect(
             Plan(Self.nodes + [Self.replica(), Self.deployment(isExported: true), autoscaler]).placed == ["w-0": "b"])
+    }
+
+    @Test("a rollout replaces as many replicas as the autoscaler keeps")
+    func autoscaledRollout() {
+        let autoscaler = Plan.object(
+            "autoscaling/v2/HorizontalPodAutoscaler", "w", isExported: true,
+            "minReplicas: 4, scaleTargetRef: {kind: Deployment, name: w}")
+        let plan = Plan(Self.nodes + [Self.replica(), autoscaler, Self.deployment(more: "replicas: 1,", gpus: 1)])
+        #expect(plan.placed.count == 4 && plan.status == .success, "\(plan.table)")
     }
 }

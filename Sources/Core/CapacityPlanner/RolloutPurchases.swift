@@ -1,4 +1,4 @@
-import SchedulingModel
+package import SchedulingModel
 
 /// Decides whether a node may be bought for a pod that would fit without the old pods of its own workload.
 ///
@@ -19,7 +19,8 @@ struct RolloutPurchases {
         guard !blocked.isEmpty else { return }
         for pod in snapshot.pods {
             for rollout in blocked[pod.key.namespace] ?? [] where rollout.oldPods.matches(pod.labels) {
-                guard let node = pod.node.flatMap(snapshot.nodeIndex), pools.contains(where: snapshot.nodes[node].isIn)
+                guard let node = pod.node.flatMap(snapshot.nodeIndex).map({ snapshot.nodes[$0] }),
+                    pools.contains(where: { node.labels[NodePool.label] == $0.name || $0.hasPeer(node) })
                 else { continue }
                 self.served.insert(rollout.workload)
             }
@@ -32,10 +33,9 @@ struct RolloutPurchases {
     }
 }
 
-extension NodeState {
-    /// Whether Berth or another autoscaler has added the node to the pool.
-    fileprivate func isIn(_ pool: NodePool) -> Bool {
-        self.labels[NodePool.label] == pool.name
-            || !pool.peerLabels.isEmpty && pool.peerLabels.allSatisfy { self.labels[$0.key] == $0.value }
+extension NodePool {
+    /// Whether the node is in the same NodePool or node group as the pool's own nodes.
+    package func hasPeer(_ node: NodeState) -> Bool {
+        !self.peerLabels.isEmpty && self.peerLabels.allSatisfy { node.labels[$0.key] == $0.value }
     }
 }

@@ -108,7 +108,7 @@ extension ClusterView {
         let shared = self.templates.pools.filter { !$0.peerLabels.isEmpty }
         for node in snapshot.nodes where !claimed.contains(node.name) {
             let isPeer = node.labels[NodePool.label] == nil
-            guard let pool = node.labels[NodePool.label] ?? shared.first(where: node.isPeer)?.name,
+            guard let pool = node.labels[NodePool.label] ?? shared.first(where: { $0.hasPeer(node) })?.name,
                 let kind = node.kind(in: pool), !isPeer || !node.isClosed
             else { continue }
             var like = SeenNode(kind: kind, node: node)
@@ -132,10 +132,6 @@ extension ClusterView {
 }
 
 extension NodeState {
-    fileprivate func isPeer(of pool: NodePool) -> Bool {
-        pool.peerLabels.allSatisfy { self.labels[$0.key] == $0.value }
-    }
-
     /// Completes a node that has registered: adds the missing labels and devices, reserves capacity for the missing
     /// DaemonSet and static pods, and removes the start-up taints.
     ///

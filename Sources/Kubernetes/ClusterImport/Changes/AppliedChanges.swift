@@ -17,11 +17,12 @@ struct AppliedChanges {
         self.objects = objects
         guard !declared.isEmpty else { return }
         let owned = OwnedObjects(objects)
+        let minimums = WorkloadExpansion.minimums(objects)
         var gone: Set<ObjectKey> = []
         var edited: [ObjectKey: ManifestObject] = [:]
         for workload in objects.compactMap(WorkloadObject.init).sorted(by: <) {
             guard let key = ObjectKey(workload.object), let before = declared[key],
-                let change = owned.change(to: workload, before: before)
+                let change = owned.change(to: workload, before: before, minReplicas: minimums[workload.id] ?? 0)
             else { continue }
             if !change.pods.isEmpty { self.running.insert(workload.id) }
             guard var effect = change.effect(by: workload.rule) else {
@@ -106,7 +107,7 @@ extension WorkloadChange {
     }
 
     /// A key in a pod's node selector that the manifest lacks, if only the exported workload could show whether the
-    /// manifest removes it. RuntimeClasses and Kueue are known to add keys.
+    /// manifest removes it. RuntimeClasses, Kueue and Berth are known to add keys.
     fileprivate var unexplainedSelector: String? {
         guard self.before == nil, let spec = self.spec, self.workload.label(KueueKeys.queue) == nil,
             spec["replicas"]?.integer != 0, !self.workload.isSuspended,
@@ -114,7 +115,9 @@ extension WorkloadChange {
         else { return nil }
         let pods = self.pods.filter { $0.value["spec"]?["runtimeClassName"] == nil && $0.label(KueueKeys.queue) == nil }
         let keys = Set(pods.flatMap { $0.value["spec"]?["nodeSelector"]?.members.map(\.key) ?? [] })
-        return keys.sorted().first { key in !spec.hasMember { $0 == "nodeSelector" && $1[key] != nil } }
+        return keys.subtracting([ProvisionedNode.label]).sorted().first { key in
+            !spec.hasMember { $0 == "nodeSelector" && $1[key] != nil }
+        }
     }
 
     /// Whether each running pod has the needs of one of the templates.

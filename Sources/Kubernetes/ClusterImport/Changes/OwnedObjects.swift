@@ -27,7 +27,7 @@ struct OwnedObjects {
     }
 
     /// Nil if the workload has neither pods nor workloads of its own.
-    func change(to workload: WorkloadObject, before: ManifestObject?) -> WorkloadChange? {
+    func change(to workload: WorkloadObject, before: ManifestObject?, minReplicas: Int) -> WorkloadChange? {
         var seen: Set = [workload.id]
         var (children, pods): ([ManifestObject], [ManifestObject]) = ([], [])
         var open = self.byOwner[workload.id] ?? []
@@ -44,7 +44,8 @@ struct OwnedObjects {
         return WorkloadChange(
             workload: workload.object, before: before, children: children.sorted { $0.key < $1.key },
             pods: pods.sorted { ($0.key.name.count, $0.key.name) < ($1.key.name.count, $1.key.name) },
-            removedFields: before.map { RemovedFields(from: $0, by: workload.object).paths } ?? [])
+            removedFields: before.map { RemovedFields(from: $0, by: workload.object).paths } ?? [],
+            minReplicas: minReplicas)
     }
 }
 

@@ -13,6 +13,8 @@ struct WorkloadChange {
     let pods: [ManifestObject]
     /// The paths of the fields below `spec` that the manifest removes from `before`.
     let removedFields: [[String]]
+    /// The `minReplicas` of its HorizontalPodAutoscaler; 0 without one.
+    let minReplicas: Int
 
     var spec: JSONValue? { self.workload.value["spec"] }
 
@@ -32,10 +34,11 @@ struct WorkloadChange {
     var removesFromTemplate: Bool { self.removedFields.contains { $0.contains("template") } }
 
     /// The number in `spec.replicas`; nil if the API server refuses it. Without the field, applying the manifest leaves
-    /// the `running` replicas as they are.
+    /// the `running` replicas as they are. An autoscaler raises any number but 0 to its minimum.
     func replicas(running: Int) -> Int? {
-        guard let replicas = self.spec?["replicas"], !replicas.isNull else { return running }
-        return replicas.countValue
+        let stated = self.spec?["replicas"].flatMap { $0.isNull ? nil : $0 }
+        guard let count = stated == nil ? running : stated?.countValue else { return nil }
+        return count > 0 ? max(count, self.minReplicas) : 0
     }
 
     /// The pods that a controller stops to keep only `count`: first those without a node, then the last by name.

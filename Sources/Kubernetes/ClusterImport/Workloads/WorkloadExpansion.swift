@@ -42,14 +42,15 @@ struct WorkloadExpansion {
             .compactMap { $0.read(ResourceQuota.self, into: &findings) }
     }
 
-    private static func minimums(_ objects: [ManifestObject]) -> [WorkloadID: Int] {
+    /// The `minReplicas` of each HorizontalPodAutoscaler, by the workload that it scales.
+    static func minimums(_ objects: [ManifestObject]) -> [WorkloadID: Int] {
         var minimums: [WorkloadID: Int] = [:]
         for object in objects where ObjectKind.of(object) == .autoscaler {
             let (spec, target) = (object.value["spec"], object.value["spec"]?["scaleTargetRef"])
             guard let kind = target?["kind"]?.string, let name = target?["name"]?.string else { continue }
             let namespace = object.key.namespace.nonEmpty ?? "default"
             minimums[WorkloadID(namespace: namespace, kind: kind, name: name)] =
-                spec?["minReplicas"]?.integer.map(Int.init(clamping:)) ?? 1
+                spec?["minReplicas"]?.countValue ?? 1
         }
         return minimums
     }

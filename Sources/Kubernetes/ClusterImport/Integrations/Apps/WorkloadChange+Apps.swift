@@ -55,9 +55,9 @@ extension WorkloadChange {
         pod.value["metadata"]?["creationTimestamp"]?.string ?? ""
     }
 
-    /// The workload with this number of replicas; nil if it states a number.
+    /// The workload with this number of replicas; nil if it states that number.
     func scaled(to replicas: Int) -> ManifestObject? {
-        guard self.spec?["replicas"]?.integer == nil else { return nil }
+        guard self.spec?["replicas"]?.countValue != replicas else { return nil }
         return self.workload.edited { $0[path: ["spec", "replicas"]] = .integer(Int64(replicas)) }
     }
 }
