@@ -89,6 +89,41 @@ struct BookingTests {
         #expect(world.standIns.isEmpty)
     }
 
+    @Test(
+        "a preemptor that can never get its nodes is revoked, because each retry would evict again",
+        arguments: [(buys: false, problem: String?.none), (true, nil), (false, "too many pods")])
+    func impossiblePreemptor(buys: Bool, problem: String?) {
+        var world = BookingWorld(racks: ["r1"], cloud: buys ? Cloud() : nil)
+        world.request("train", pods: problem == nil ? Cloud.pool.maxNodes + 2 : 0, problem: problem, hasPreempted: true)
+        world.pass(seconds: 290)
+        #expect(world.status("train")?.phase == .waiting)
+        world.pass(seconds: 20)
+        #expect(world.status("train")?.phase == .revoked)
+        #expect(world.status("train")?.message.hasPrefix("it has preempted other workloads") == true)
+        #expect(world.standIns.isEmpty)
+    }
+
+    @Test("a preemptor whose nodes are busy keeps its quota for half an hour, and may then ask again")
+    func waitingPreemptor() {
+        var world = BookingWorld(racks: ["r1"])
+        world.add(.gpu("other", count: 8, on: "n0"))
+        world.request("train", pods: 1, created: BookingWorld.epochSeconds, hasPreempted: true)
+        world.pass(seconds: 1790)
+        #expect(world.status("train")?.phase == .waiting)
+        world.pass(seconds: 20)
+        #expect(world.status("train")?.phase == .failed)
+    }
+
+    @Test("a preemptor is not revoked because a node is away for a few minutes")
+    func restartingNode() {
+        var world = BookingWorld(racks: ["r1"])
+        world.request("train", pods: 2, hasPreempted: true)
+        world.pass(seconds: 200)
+        world.change(NodeName("n1"), to: .gpu("n1", count: 8))
+        world.pass(seconds: 200)
+        #expect(world.status("train")?.phase == .provisioned)
+    }
+
     @Test("a request waits for the terminating pods of Kueue's victims, and preempts nothing itself")
     func victims() {
         var world = BookingWorld(racks: ["r1", "r1"])

@@ -51,11 +51,12 @@ struct BookingWorld {
 
     /// Creates a request for pods of 8 GPUs, or replaces the one with this name.
     mutating func request(
-        _ name: String, pods count: Int, priority: Int32 = 0, created: Int64 = 0, problem: String? = nil
+        _ name: String, pods count: Int, priority: Int32 = 0, created: Int64 = 0, problem: String? = nil,
+        hasPreempted: Bool = false
     ) {
         self.version += 1
         var request = CapacityRequest(key: .init(namespace: "ml", name: name), uid: "uid-\(self.version)")
-        request.problem = problem
+        (request.problem, request.hasPreempted) = (problem, hasPreempted)
         request.labelsByDetail = ["domain": "rack"]
         request.standIns = (0..<count).map { number in
             let key = CapacityRequest.standIn(number, of: request.key)

@@ -12,7 +12,7 @@ struct Cloud {
             NodeOffering(
                 pool: "gpus", key: Self.offering, pricePerHourMicroUSD: 1_000_000,
                 template: .gpu("template", count: 8, labels: [NodePool.label: "gpus"]))
-        ])
+        ], maxNodes: 4)
 
     private(set) var claims: [String: LaunchClaim] = [:]
     /// The token of each machine's launch.

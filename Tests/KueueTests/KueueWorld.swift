@@ -69,7 +69,7 @@ struct KueueWorld {
         buys: Bool = false, patienceMillis: Int64 = 600_000, _ body: (Controller) async throws -> Void
     ) async throws {
         var (options, configuration) = (ControllerOptions(), BerthConfiguration())
-        options.bookingTimes.patienceMillis = patienceMillis
+        (options.bookingTimes.patienceMillis, options.bookingTimes.impossibleMillis) = (patienceMillis, patienceMillis)
         if buys {
             var pool = PoolSettings(name: "gpus", instanceTypes: ["gpu-8"], zones: ["z"])
             (pool.capacityTypes, pool.provider) = ([.spot], .simulated)

@@ -22,7 +22,9 @@ struct ProvisioningClassTests {
     }
 
     /// Asks for two pods of 8 GPUs.
-    private func ask(_ world: KueueWorld, _ name: String, of provisioningClass: String = "berth.dev") async throws {
+    private func ask(
+        _ world: KueueWorld, _ name: String, of provisioningClass: String = "berth.dev", metadata: String = ""
+    ) async throws {
         try await world.create(
             KueueWorld.object(
                 """
@@ -32,7 +34,7 @@ struct ProvisioningClassTests {
         try await world.create(
             KueueWorld.object(
                 """
-                {apiVersion: autoscaling.x-k8s.io/v1, kind: ProvisioningRequest, metadata: {name: \(name), namespace: vision},
+                {apiVersion: autoscaling.x-k8s.io/v1, kind: ProvisioningRequest, metadata: {\(metadata)name: \(name), namespace: vision},
                  spec: {provisioningClassName: \(provisioningClass), podSets: [{count: 2, podTemplateRef: {name: ppt-\(name)-main}}]}}
                 """))
     }
@@ -117,6 +119,29 @@ struct ProvisioningClassTests {
         }
         #expect(try await world.status("foreign").phase == .new)
         #expect(try await world.cloud.machines(of: "gpus").isEmpty)
+    }
+
+    @Test("an impossible request is revoked only if its own Workload has preempted", arguments: ["w", "other"])
+    func preemptor(uid: String) async throws {
+        let world = try KueueWorld()
+        try await self.configure(world)
+        try await world.create(
+            KueueWorld.object(
+                """
+                {apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload, metadata: {name: victim, namespace: vision},
+                 spec: {queueName: team, podSets: [{name: main, count: 1, template: {spec: {\(Self.containers)}}}]},
+                 status: {conditions: [{type: Preempted, status: "True", reason: InClusterQueue, message:
+                 "Preempted to accommodate a workload (UID: \(uid), JobUID: j) due to prioritization in the ClusterQueue"}]}}
+                """))
+        let owner = "{apiVersion: kueue.x-k8s.io/v1beta2, kind: Workload, name: w, uid: w, controller: true}"
+        try await world.run(patienceMillis: 200) { _ in
+            try await self.ask(world, "train", metadata: "ownerReferences: [\(owner)], ")
+            try await eventually("the request ends") { try await world.status("train").phase.isFinal }
+        }
+        let conditions = try await world.client.get(KueueWorld.request("train")).root["status"]?["conditions"]
+        #expect(
+            conditions?.elements.filter { $0["status"]?.string == "True" }.compactMap { $0["type"]?.string }
+                == ["Accepted", uid == "w" ? "CapacityRevoked" : "Failed"])
     }
 
     @Test("a pod on a node from cluster-autoscaler names that request, and is still known to use Kueue's")

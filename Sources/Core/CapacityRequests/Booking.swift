@@ -43,6 +43,8 @@ struct Booking: Sendable {
     private var gathering: (count: Int, sinceMillis: Int64)?
 
     private var prospect: (value: Prospect, sinceMillis: Int64)
+    /// Since when every analysis has found that the stand-ins can never fit.
+    private var impossibleSinceMillis: Int64?
     /// The reason and message to report if the request fails.
     private var failure = (reason: "NotPlanned", message: "Berth could not decide whether it can get the nodes")
     private var provisionedMillis: Int64?
@@ -80,7 +82,7 @@ struct Booking: Sendable {
         (self.successors, self.entitled, self.formerPods, self.gathering) = ([], [:], [], nil)
         self.status = self.request.status
         self.provisionedMillis = self.status.phase == .provisioned ? self.provisionedMillis ?? now : nil
-        self.prospect = (.undecided, now)
+        (self.prospect, self.impossibleSinceMillis) = ((.undecided, now), nil)
         // The status does not say which claimed devices were reserved, so such a gang is planned again.
         let standIns = self.request.standIns
         guard self.status.nodes.count == standIns.count, !standIns.contains(where: \.state.claimsDevices) else {
@@ -134,7 +136,8 @@ struct Booking: Sendable {
         return .succeeded
     }
 
-    mutating func expect(_ prospect: Prospect, reason: String, message: String, _ now: Int64) {
+    mutating func expect(_ prospect: Prospect, neverFits: Bool, reason: String, message: String, _ now: Int64) {
+        self.impossibleSinceMillis = neverFits ? self.impossibleSinceMillis ?? now : nil
         // Nodes that are reserved while others still use them become free.
         let value = self.nominations.isEmpty ? prospect : .coming
         if value != self.prospect.value { self.prospect = (value, now) }
@@ -148,12 +151,19 @@ struct Booking: Sendable {
 
     private func failureMillis(_ times: BookingTimes) -> Int64? {
         guard self.isOpen, !self.isReserved, self.successors.isEmpty, self.gathering == nil else { return nil }
-        switch self.request.problem == nil ? self.prospect.value : .hopeless {
+        let since = self.prospect.sinceMillis
+        if self.mustNotRetry { return self.impossibleSinceMillis.map { $0 + times.impossibleMillis } }
+        if self.request.problem != nil { return since + times.patienceMillis }
+        // A preemptor would take the quota back at once, so its failure would only cause another eviction.
+        switch self.prospect.value {
         case .coming: return nil
-        case .undecided: return self.prospect.sinceMillis + times.undecidedMillis
-        case .hopeless: return self.prospect.sinceMillis + times.patienceMillis
+        case .undecided: return since + (self.request.hasPreempted ? times.preemptorMillis : times.undecidedMillis)
+        case .hopeless: return since + (self.request.hasPreempted ? times.preemptorMillis : times.patienceMillis)
         }
     }
+
+    /// Whether each retry would evict other workloads, and none could succeed.
+    private var mustNotRetry: Bool { self.request.hasPreempted && self.impossibleSinceMillis != nil }
 
     /// When `advance` has to be called without any change.
     func deadline(_ times: BookingTimes, isLeader: Bool) -> Int64? {
@@ -168,7 +178,8 @@ struct Booking: Sendable {
         guard self.isOpen else { return }
         if self.status.phase == .new { self.report(.waiting, "Planning", "Berth is planning the request") }
         if let problem = self.request.problem {
-            self.expect(.undecided, reason: "InvalidRequest", message: problem, now)
+            self.expect(
+                .undecided, neverFits: !self.request.lacksTemplate, reason: "InvalidRequest", message: problem, now)
         }
         if self.isReserved, self.successors.isEmpty { self.noteReserved(now) }
         let isDone =
@@ -180,7 +191,8 @@ struct Booking: Sendable {
         } else if isLate {
             self.report(.expired, "BookingExpired", "no pod came within \(times.expiryMillis / 1000) s")
         } else if let end = self.failureMillis(times), now >= end {
-            self.report(.failed, self.failure.reason, self.failure.message)
+            let cause = self.mustNotRetry ? "it has preempted other workloads, and can never get its nodes: " : ""
+            self.report(self.mustNotRetry ? .revoked : .failed, self.failure.reason, cause + self.failure.message)
         }
     }
 
@@ -198,7 +210,7 @@ struct Booking: Sendable {
         let length = nodes.reduce(0) { $0 + $1.name.rawValue.utf8.count + 1 }
         if length <= Self.detailLimit { self.status.nodes = nodes.map(\.name) }
         self.provisionedMillis = self.provisionedMillis ?? now
-        self.prospect = (.coming, now)
+        (self.prospect, self.impossibleSinceMillis) = ((.coming, now), nil)
     }
 
     private mutating func report(_ phase: RequestStatus.Phase, _ reason: String, _ message: String) {
@@ -317,6 +329,10 @@ package struct BookingTimes: Sendable {
     package var patienceMillis: Int64 = 15_000
     /// Until a request fails about which no analysis decides, for example because a provider does not answer.
     package var undecidedMillis: Int64 = 300_000
+    /// Until a request fails whose workload has preempted others. Kueue's own default for pods that do not start.
+    package var preemptorMillis: Int64 = 1_800_000
+    /// Until such a workload is deactivated, if it can never get its nodes. Long enough for a node to restart.
+    package var impossibleMillis: Int64 = 300_000
     /// How long the nodes are kept for pods that do not come.
     package var expiryMillis: Int64 = 600_000
     /// How long members of a gang wait for further pods. The loop must have stopped waiting for them by then.

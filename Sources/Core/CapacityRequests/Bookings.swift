@@ -233,7 +233,7 @@ package struct Bookings: Sendable {
         _ published: PublishedPlan, buysNodes: Bool, atMillis now: Int64, explanation: (PendingPod) -> String
     ) {
         guard self.isLeader, !self.active.isEmpty else { return }
-        let unserved = Dictionary((published.purchases?.unserved ?? []).map { ($0.pod, $0.reason) }) { $1 }
+        let unserved = Dictionary((published.purchases?.unserved ?? []).map { ($0.pod, $0) }) { $1 }
         let pending = Dictionary(grouping: published.plan.pending) { CapacityRequest.owner(of: $0.pod) }
         for key in self.active {
             guard let pods = pending[key],
@@ -242,7 +242,7 @@ package struct Bookings: Sendable {
             let offerings = pods.compactMap { published.newNodes[$0.pod] }
             var (prospect, reason) = (Booking.Prospect.undecided, first.reason.rawValue)
             var message = explanation(first)
-            if pods.contains(where: { unserved[$0.pod] == .waitsForSpot }) {
+            if pods.contains(where: { unserved[$0.pod]?.reason == .waitsForSpot }) {
                 (prospect, reason) = (.coming, "WaitsForSpot")
             } else if !offerings.isEmpty || pods.contains(where: { published.startingNodes[$0.pod] != nil }) {
                 (prospect, reason) = (.coming, "WaitsForNewNodes")
@@ -252,7 +252,10 @@ package struct Bookings: Sendable {
             } else if !buysNodes || pods.contains(where: { unserved[$0.pod] != nil }) {
                 prospect = .hopeless
             }
-            self.entries[key]?.booking.expect(prospect, reason: reason, message: message, now)
+            let neverFits =
+                prospect == .hopeless && self.entries[key]?.booking.request.hasPreempted == true
+                && published.neverFits(first.pod, unserved: pods.compactMap { unserved[$0.pod] })
+            self.entries[key]?.booking.expect(prospect, neverFits: neverFits, reason: reason, message: message, now)
             self.stale.insert(key)
         }
     }

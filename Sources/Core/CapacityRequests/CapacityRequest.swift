@@ -19,8 +19,12 @@ package struct CapacityRequest: Hashable, Sendable {
     /// Kueue uses a name again, so only this identifies the request.
     package var uid: String
     package var standIns: [StandIn] = []
-    /// Why the request has no stand-ins, such as a missing template.
+    /// Why the request has no stand-ins.
     package var problem: String?
+    /// Whether the problem is a missing template, which Kueue creates again with its next request.
+    package var lacksTemplate = false
+    /// Whether Kueue has preempted other workloads for this one. It would do so again at each retry.
+    package var hasPreempted = false
     /// The node label that Kueue selects by each detail of the status.
     package var labelsByDetail: [String: String] = [:]
     /// As the API server has it.
@@ -55,6 +59,8 @@ package struct RequestStatus: Hashable, Sendable {
         /// No pod came in time.
         case expired
         case failed
+        /// Kueue deactivates the workload, and does not ask again.
+        case revoked
 
         package var isFinal: Bool { self > .provisioned }
     }

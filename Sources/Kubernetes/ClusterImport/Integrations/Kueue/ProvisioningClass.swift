@@ -15,6 +15,11 @@ package enum ProvisioningClass {
     private static let nodesDetail = "reservedNodes"
     /// The most pods of one request. It limits memory use.
     static let podLimit = 20_000
+    /// The first of these conditions that is true decides the phase.
+    private static let conditions: [(type: String, phase: RequestStatus.Phase)] = [
+        ("Failed", .failed), ("CapacityRevoked", .revoked), ("BookingExpired", .expired),
+        ("Provisioned", .provisioned), ("Accepted", .waiting),
+    ]
 
     /// Whether a ProvisioningRequest or a ProvisioningRequestConfig names this class.
     package static func isNamed(by object: ManifestObject) -> Bool {
@@ -30,11 +35,7 @@ package enum ProvisioningClass {
 
     package static func status(of request: ManifestObject) -> RequestStatus {
         var status = RequestStatus()
-        let phases: [(type: String, phase: RequestStatus.Phase)] = [
-            ("Failed", .failed), ("CapacityRevoked", .failed), ("BookingExpired", .expired),
-            ("Provisioned", .provisioned), ("Accepted", .waiting),
-        ]
-        guard let (type, phase) = phases.first(where: { request.conditionStatus($0.type) == "True" }) else {
+        guard let (type, phase) = self.conditions.first(where: { request.conditionStatus($0.type) == "True" }) else {
             return status
         }
         let condition = request.condition(phase == .waiting ? "Provisioned" : type)
@@ -64,10 +65,9 @@ package enum ProvisioningClass {
             condition("Accepted", true, "Accepted", "Berth answers this request"),
             condition("Provisioned", isProvisioned, status.reason, status.message),
         ]
-        if status.phase == .expired {
-            conditions.append(condition("BookingExpired", true, status.reason, status.message))
+        if status.phase > .used, let end = self.conditions.first(where: { $0.phase == status.phase }) {
+            conditions.append(condition(end.type, true, status.reason, status.message))
         }
-        if status.phase == .failed { conditions.append(condition("Failed", true, status.reason, status.message)) }
         var details = JSONTree.object([])
         for key in self.status(of: request).details.keys.sorted() { details[key] = .null }
         for (key, value) in status.details.sorted(by: { $0.key < $1.key }) { details[key] = .string(value) }

@@ -13,12 +13,14 @@ package struct RequestImporter {
         var templates: [PodTemplateSpec] = []
         /// The pod set of each stand-in.
         var podSets: [String] = []
-        var problem: String?
+        var problem: Unusable?
     }
 
     private var requests: [Key: Tracked] = [:]
     private var templates: [Key: ManifestObject] = [:]
     private var workloads: [Key: ManifestObject] = [:]
+    /// The number of Workloads that Kueue has preempted, by the UID of the preemptor.
+    private var victimCounts: [String: Int] = [:]
     private var configs: [String: ManifestObject] = [:]
     /// The requests that are not finished.
     private var open: Set<Key> = []
@@ -93,7 +95,13 @@ package struct RequestImporter {
                         && self.requests[request].map { Self.podSets(of: $0.object).contains { $0.template == name } }
                             == true
                 })
-        case "Workload" where object.group == KueueCluster.group: self.workloads[key] = isGone ? nil : object
+        case "Workload" where object.group == KueueCluster.group:
+            let (before, after) = (self.workloads[key]?.preemptor, isGone ? nil : object.preemptor)
+            self.workloads[key] = isGone ? nil : object
+            guard before != after else { return }
+            if let before { self.victimCounts[before] = self.victimCounts[before].flatMap { $0 > 1 ? $0 - 1 : nil } }
+            if let after { self.victimCounts[after, default: 0] += 1 }
+            stale.formUnion(self.open)
         case "ProvisioningRequestConfig":
             self.configs[key.name] = isGone || !ProvisioningClass.isNamed(by: object) ? nil : object
             stale.formUnion(self.open)
@@ -139,12 +147,13 @@ package struct RequestImporter {
                 podSets: parts.flatMap { repeatElement($0.name, count: $0.count) })
         } catch {
             // Templates that were read stay valid, because a request does not change.
-            if tracked.podSets.isEmpty { self.requests[key]?.problem = error.message }
+            if tracked.podSets.isEmpty { self.requests[key]?.problem = error }
         }
     }
 
     private struct Unusable: Error {
         let message: String
+        var lacksTemplate = false
     }
 
     private struct Template: ObjectReadable {
@@ -165,7 +174,7 @@ package struct RequestImporter {
         var parts: [PodSetGang.Part] = []
         for (name, count) in sets {
             guard let object = self.templates[Key(namespace: request.key.namespace, name: name)] else {
-                throw Unusable(message: "the PodTemplate \(name) does not exist")
+                throw Unusable(message: "the PodTemplate \(name) does not exist", lacksTemplate: true)
             }
             var findings: [Finding] = []
             guard let template = object.read(Template.self, into: &findings) else {
@@ -180,11 +189,8 @@ package struct RequestImporter {
     private func gang(
         of request: ManifestObject, _ parts: [PodSetGang.Part], _ importer: IncrementalImporter
     ) -> PodSetGang {
-        func owner(of object: ManifestObject?) -> JSONValue? {
-            object?.value["metadata"]?["ownerReferences"]?.elements.first { $0["controller"]?.boolean == true }
-        }
         let namespace = request.key.namespace
-        let workload = owner(of: request)?["name"]?.string.flatMap {
+        let workload = request.controllerReference?["name"]?.string.flatMap {
             self.workloads[Key(namespace: namespace, name: $0)]
         }
         var metadata = ObjectMeta(name: request.key.name, namespace: namespace)
@@ -193,7 +199,7 @@ package struct RequestImporter {
         metadata.creationSeconds = (workload ?? request).value["metadata"]?["creationTimestamp"]?.string
             .flatMap(RFC3339.seconds)
         var gang = PodSetGang(name: request.key.name, parts: parts, source: (request.kind, metadata))
-        if let job = owner(of: workload), let kind = job["kind"]?.string, let name = job["name"]?.string {
+        if let job = workload?.controllerReference, let kind = job["kind"]?.string, let name = job["name"]?.string {
             gang.jobAnnotations = importer.conventions.catalog.annotations(
                 of: WorkloadID(namespace: namespace, kind: kind, name: name))
         }
@@ -206,7 +212,10 @@ package struct RequestImporter {
         guard let tracked = self.requests[key] else { return nil }
         var request = CapacityRequest(key: key, uid: tracked.object.uid)
         request.status = ProvisioningClass.status(of: tracked.object)
-        request.problem = tracked.problem
+        request.problem = tracked.problem?.message
+        request.lacksTemplate = tracked.problem?.lacksTemplate ?? false
+        request.hasPreempted =
+            tracked.object.controllerReference?["uid"]?.string.flatMap { self.victimCounts[$0] } != nil
         request.labelsByDetail = self.labelsByDetail
         request.standIns = tracked.podSets.enumerated().compactMap { number, podSet in
             importer.pods[key.namespace]?[CapacityRequest.standIn(number, of: key).name]?.state.map {
@@ -232,5 +241,18 @@ package struct RequestImporter {
             }
         }
         return labels.compactMapValues { $0.count == 1 ? $0.first : nil }
+    }
+}
+
+extension ManifestObject {
+    fileprivate var controllerReference: JSONValue? {
+        self.value["metadata"]?["ownerReferences"]?.elements.first { $0["controller"]?.boolean == true }
+    }
+
+    /// The UID of the Workload for which Kueue last preempted this one. Only the message has it: "Preempted to
+    /// accommodate a workload (UID: …, JobUID: …)". Kueue keeps these words when it admits the victim again.
+    fileprivate var preemptor: String? {
+        let parts = self.condition("Preempted")?["message"]?.string?.split(separator: "(UID: ", maxSplits: 1)
+        return parts?.dropFirst().first.map { String($0.prefix { $0 != "," && $0 != ")" }) }
     }
 }
