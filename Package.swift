@@ -189,8 +189,8 @@ let package = Package(
         module(
             "Simulation", on: .testing,
             imports: [
-                "CapacityPlanner", "ControlLoop", "ExtenderDecisions", "NodeOrders", "SchedulingCycle",
-                "SchedulingModel",
+                "CapacityPlanner", "CapacityRequests", "ControlLoop", "ExtenderDecisions", "NodeOrders",
+                "SchedulingCycle", "SchedulingModel",
             ]),
         module(
             "TraceReplay", on: .testing,

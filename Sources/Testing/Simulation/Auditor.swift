@@ -125,7 +125,7 @@ struct Auditor {
                     "gang \(group.key) stands with \(placed) of at least \(group.minMember) members, and no plan says why"
             }
         }
-        return self.unplaced(world) ?? self.capacityFinding(of: world)
+        return self.requestFinding(of: world) ?? self.unplaced(world) ?? self.capacityFinding(of: world)
     }
 
     /// Whether the leader's plan gives a reason for every pending member.

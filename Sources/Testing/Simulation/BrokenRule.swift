@@ -14,6 +14,10 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case keepsRestOfGang
     /// Abandoned ProvisioningRequests are not deleted.
     case keepsRequests
+    /// Berth does not see which of Kueue's requests a pod uses, so it buys for both.
+    case ignoresPodsOfRequests
+    /// Berth does not see that Kueue has deleted a request.
+    case ignoresDeletedRequests
     /// ResourceClaims get the first devices of their node, even if those devices are allocated to other pods.
     case takesDevicesOfOthers
     /// No workload reserves nodes, however long it has waited.
@@ -37,6 +41,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .reservesNothing: configuration.planner.queue.reserveAfterSeconds = nil
         case .reservesForDeletedPods: break
         case .keepsIdleNodes: configuration.idleMillis = Self.neverMillis
+        case .ignoresPodsOfRequests, .ignoresDeletedRequests: break
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break
         case .ignoresFaults, .hidesStalledGangs: break
         }

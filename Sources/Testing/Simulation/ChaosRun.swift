@@ -18,6 +18,8 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Whether bought nodes have less CPU than Berth's configuration declares, and lack one of its labels. Nil to let
     /// the seed decide.
     public var nodesFallShort: Bool?
+    /// Whether Kueue asks for the nodes of jobs before it starts them. Nil: in one world of 17.
+    package var hasKueue: Bool?
     /// Whether DaemonSets run pods on all nodes. Nil to let the seed decide.
     public var hasDaemonSets: Bool?
     /// Whether nodes report faults, conditions flap, kubelets die and agents break. Nil to let the seed decide.

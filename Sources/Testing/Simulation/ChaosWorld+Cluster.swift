@@ -68,6 +68,7 @@ extension ChaosWorld {
 
     mutating func reconcile(_ index: Int) {
         let workload = self.workloads[index]
+        if self.kueue?.jobs[index]?.isAdmitted == false { return }
         guard !workload.isDeleted, !self.isBackingOff(index), !self.isHealing || workload.runSeconds == nil else {
             return
         }
@@ -75,6 +76,7 @@ extension ChaosWorld {
             self.workloads[index].createdSeconds = self.now / 1000
             self.store.create(
                 self.workloads[index].pod(ordinal), mechanism: workload.mechanism, asksExtender: workload.asksExtender)
+            self.kueue?.annotate(self.store.pods[workload.podKey(ordinal)]?.observed, of: index)
         }
     }
 }

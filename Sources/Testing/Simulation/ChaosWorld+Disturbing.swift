@@ -13,6 +13,7 @@ extension ChaosWorld {
             { $0.turnCallsAway() }, { $0.restartServer() }, { $0.restartScheduler() }, { $0.writeStatus() },
             { $0.writeStatus() }, { $0.addRivals() }, { $0.addRivals() },
         ]
+        if self.kueue != nil { disturbances += Self.kueueDisturbances }
         if self.deviceAllocator != nil { disturbances += [{ $0.republishDevices() }, { $0.republishDevices() }] }
         if self.hasBrokenHardware { disturbances += Self.healthDisturbances }
         if !self.daemonSets.isEmpty { disturbances += [{ $0.changeDaemonSets() }, { $0.changeDaemonSets() }] }
@@ -71,6 +72,7 @@ extension ChaosWorld {
             "\(workload.name): \(podCount) pods of \(workload.devicesPerPod)\(workload.sharesDevices ? " shared" : ""), min \(workload.minMember ?? 0), \(workload.mechanismText)"
         )
         self.workloads.append(workload)
+        self.submitToKueue(self.workloads.count - 1)
         if let group = workload.podGroup { self.store.put(group) }
         if self.generator.once(in: 3) {
             self.store.minAvailable[workload.name] = self.generator.int(in: 0...podCount)
@@ -103,6 +105,7 @@ extension ChaosWorld {
 
     mutating func delete(_ index: Int) {
         self.workloads[index].isDeleted = true
+        self.wakeKueue(for: index)
         for ordinal in 0..<self.workloads[index].podCount {
             _ = self.store.delete(self.workloads[index].podKey(ordinal), uid: nil)
         }

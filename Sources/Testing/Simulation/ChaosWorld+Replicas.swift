@@ -37,7 +37,7 @@ extension ChaosWorld {
     mutating func take(_ change: SimulatedStore.Change, by index: Int) {
         let before = self.replicas[index].view.devices
         self.replicas[index].view.take(change)
-        if self.replicas[index].seesWhole {
+        if self.replicas[index].seesWhole, self.kueue == nil {
             self.apply(.observed(self.replicas[index].view.cluster(self.store.topology)), to: index)
         } else if self.deviceAllocator != nil {
             self.apply(self.replicas[index].view.devices.events(since: before, change), to: index)
@@ -50,7 +50,7 @@ extension ChaosWorld {
     mutating func relist(_ index: Int) {
         self.replicas[index].epoch += 1
         self.replicas[index].view = SimulatedReplica.View(self.store)
-        self.apply(.observed(self.store.observed), to: index)
+        self.apply(.observed(self.listingRequests(self.store.observed, by: index)), to: index)
     }
 
     // MARK: The loop
@@ -61,8 +61,9 @@ extension ChaosWorld {
         let time = self.now + self.replicas[index].clockOffset
         let placed = self.replicas[index].loop.placements?.cycle
         let events = self.options.brokenRule == .ignoresFaults ? events.map(\.withoutHealthReports) : events
-        let output = self.replicas[index].loop.step(self.noticed(events, by: index), atMillis: time)
-        let (actions, poolActions) = (output.actions, output.poolActions)
+        let translated = self.addingStandIns(to: self.noticed(events, by: index), of: index)
+        let output = self.replicas[index].loop.step(translated, atMillis: time)
+        let (actions, poolActions) = (self.answerRequests(output.actions, of: index), output.poolActions)
         if self.replicas[index].loop.placements?.cycle != placed {
             self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
         }
@@ -84,12 +85,14 @@ extension ChaosWorld {
         }
         if !poolActions.isEmpty {
             self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
+            self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)
             self.auditor.checkRefusals(
                 poolActions, from: "\(index).\(self.replicas[index].generation)", atMillis: time, self)
             self.replicas[index].purchases.note(poolActions)
             self.sendPool(poolActions, from: index)
         }
         if self.replicas[index].isAlive {
+            self.writeRequests(of: index)
             self.scheduleWake(index)
             self.startJobs(of: index)
         }

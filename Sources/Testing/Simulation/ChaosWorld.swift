@@ -57,6 +57,7 @@ struct ChaosWorld {
         case cleanUp(Int, generation: Int, Cleanup)
         /// A driver publishes the devices of a node.
         case publish(NodeName, [String])
+        case kueue(KueueStep)
         case health(HealthStep)
         case disturb
         case elect
@@ -82,6 +83,8 @@ struct ChaosWorld {
     var cloud = SimulatedCloud(pools: [])
     var karpenter = SimulatedKarpenter()
     var autoscaler = SimulatedAutoscaler()
+    /// Nil if the world has no Kueue.
+    var kueue: SimulatedKueue?
     var workloads: [SimulatedWorkload] = []
     var daemonSets: [SimulatedDaemonSet] = []
     /// The original hardware of the nodes that are not bought.
@@ -117,6 +120,7 @@ struct ChaosWorld {
         self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
         self.hasQueue = options.hasQueue ?? (seed % 11 == 10)
         self.generator = SeededGenerator(seed: seed)
+        self.kueue = options.hasKueue ?? (seed % 17 == 16) ? SimulatedKueue() : nil
     }
 
     // MARK: Running
@@ -142,6 +146,7 @@ struct ChaosWorld {
             self.spreadChanges()
             self.wakeAutoscaler()
             self.auditor.checkWaitingClaims(self)
+            self.auditor.checkStandIns(self)
             if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
             if self.hasQueue { self.auditor.checkQueue(self) }
             if let finding = self.auditor.finding { return finding }
@@ -183,6 +188,7 @@ struct ChaosWorld {
         case .freeDeviceClaims(let uid): self.freeDeviceClaims(of: uid)
         case .cleanUp(let replica, let generation, let cleanup): self.perform(cleanup, by: replica, generation)
         case .publish(let node, let devices): self.publish(node, devices)
+        case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
         case .disturb: self.disturb()
         case .elect: self.elect()

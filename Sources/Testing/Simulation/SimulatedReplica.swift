@@ -33,6 +33,7 @@ struct SimulatedReplica {
     /// The process's launches through NodeClaims or ProvisioningRequests, by token.
     var orders: [String: OrderMemory] = [:]
     var extender = SimulatedExtender()
+    var requests = RequestView()
     /// Nodes for which the process received an interruption notice while it was the leader.
     private(set) var heardNotices: Set<NodeName> = []
 
@@ -53,6 +54,7 @@ struct SimulatedReplica {
         self.extender = SimulatedExtender()
         self.purchases = Purchases()
         self.orders = [:]
+        self.requests = RequestView()
     }
 
     mutating func noteAsked(_ action: Action) {
@@ -96,7 +98,7 @@ struct SimulatedReplica {
 
     /// The newest state of the pod that the process has seen, from its watch or a read.
     func pod(_ key: PodKey) -> ObservedPod? {
-        guard let watched = self.view.pods[key] else { return nil }
+        guard let watched = self.view.pods[key] else { return self.standIn(key) }
         guard let read = self.readPods[key], read.uid == watched.uid, read.version > watched.version else {
             return watched
         }
