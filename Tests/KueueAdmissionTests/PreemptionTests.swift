@@ -17,6 +17,15 @@ struct PreemptionTests {
         #expect(queues.outcome() == "waits for 4 a")
     }
 
+    @Test("the flavors are chosen again when the victims are gone")
+    func secondChoice() {
+        var queues = Queues()
+        queues.queue("q", ["a": 8, "b": 2]) { $0.withinClusterQueue = .lowerPriority }
+        queues.run("low", in: "q", gpus: 8)
+        queues.submit("new", to: "q", gpus: 2, 4, priority: 1)
+        #expect(queues.outcome() == "a a preempts low")
+    }
+
     @Test(
         "lent quota is reclaimed only as far as the other queue borrows",
         arguments: [

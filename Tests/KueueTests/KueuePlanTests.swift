@@ -140,6 +140,16 @@ struct KueuePlanTests {
         #expect(answer.plan["purchases"]?.elements.count == checks)
     }
 
+    @Test(
+        "a Job that does not fit is said to be admitted only if no check holds it", arguments: ["", "{name: budget}"])
+    func otherCheck(check: String) {
+        let cluster = Self.cluster(gpus: 16).replacing(
+            "namespaceSelector:", with: "admissionChecksStrategy: {admissionChecks: [\(check)]}, namespaceSelector:")
+        let message = Answer(cluster, Self.job(pods: 3)).values("queued", "message").first ?? ""
+        #expect(message.contains("admits it anyway") == check.isEmpty)
+        #expect(message.hasSuffix("while it waits for the admission check budget") == !check.isEmpty)
+    }
+
     @Test("the pods of Kueue's victims make way")
     func preempting() {
         let answer = Answer(
@@ -173,6 +183,21 @@ struct KueuePlanTests {
     func defaultQueue() {
         #expect(Answer(Self.cluster(queue: "default"), Self.job(labels: "")).nodes == ["a100", "a100"])
         #expect(Answer(Self.cluster(), Self.job(labels: "")).nodes == ["t4", "t4"])
+    }
+
+    @Test("equal roles of a JobSet are separate pod sets, which can get different flavors")
+    func equalRoles() {
+        let t4 = "{name: t4, resources: [{name: nvidia.com/gpu, nominalQuota: 8}]}"
+        let cluster = Self.cluster().replacing("nominalQuota: 8}]}", with: "nominalQuota: 8}]}, \(t4)")
+        let flavor = "{apiVersion: kueue.x-k8s.io/v1beta2, kind: ResourceFlavor, metadata: {name: t4}}"
+        let roles = ["a", "b"].map { "{name: \($0), template: {spec: {template: {spec: \(Self.spec(gpus: 8))}}}}" }
+        let set = """
+            {apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: new, namespace: ml,
+             labels: {\(Self.inQueue)}}, spec: {replicatedJobs: [\(roles.joined(separator: ", "))]}}
+            """
+        let answer = Answer(cluster, flavor, set)
+        #expect(answer.verdicts == ["StartsNow"])
+        #expect(answer.nodes == ["a100", "t4"])
     }
 
     @Test("a partial admission starts a smaller gang")

@@ -39,6 +39,13 @@ struct AdmissionText {
 
     // MARK: With quota
 
+    /// The admission checks that Berth does not answer.
+    private var otherChecks: [String] {
+        self.answer.caveats.compactMap {
+            if case .admissionCheck(let name) = $0 { "the admission check \(name)" } else { nil }
+        }
+    }
+
     private func text(of admission: AdmissionAnswer.Admission) -> (PlanReport.QueuedEntry.Verdict, String) {
         let flavors = Set(admission.podSets.flatMap(\.flavors)).sorted()
         let count = admission.podSets.reduce(0) { $0 + $1.count }
@@ -61,6 +68,8 @@ struct AdmissionText {
         let unfit = "\(AmountText.count(self.pendingCount, "pod")) \(self.pendingCount == 1 ? "fits" : "fit") no node"
         let outcome =
             switch self.answer.gate {
+            case .none where !self.otherChecks.isEmpty:
+                "It holds the quota while it waits for \(AmountText.list(self.otherChecks))"
             case .none: "Kueue admits it anyway, and it holds the quota while it waits"
             case .topology: "The flavor is topology-aware, so Kueue keeps it waiting until such nodes are free"
             case .provisioning(let check): "The admission check \(check) holds it until Berth has the nodes"
@@ -82,14 +91,15 @@ struct AdmissionText {
             let isKnown = self.answer.caveats.isEmpty
             return (isKnown ? "\(self.queue) has enough quota, but " : "") + "Kueue has not admitted it"
         }
-        return wait.ahead.contains(blocker)
+        return wait.isBehindBlocker
             ? "\(self.queue) is StrictFIFO, and \(blocker) has to start first"
             : "\(self.queue) would borrow quota that Kueue keeps for \(blocker)"
     }
 
     private func details(of wait: AdmissionAnswer.Wait) -> [(label: String, text: String)] {
         func list(_ names: [String], of count: Int) -> String {
-            count > names.count
+            guard !names.isEmpty else { return AmountText.count(count, "workload") }
+            return count > names.count
                 ? names.joined(separator: ", ") + " and \(count - names.count) more"
                 : AmountText.list(names, limit: .max)
         }
@@ -97,8 +107,8 @@ struct AdmissionText {
             let other = holder.clusterQueue == self.answer.clusterQueue ? "" : " in \(holder.clusterQueue)"
             return "\(holder.name) (\(Self.text(holder.amount, holder.quota.resource))\(other))"
         }
-        return (holders.isEmpty ? [] : [("held by", list(holders, of: wait.holderCount))])
-            + (wait.ahead.isEmpty ? [] : [("ahead", list(wait.ahead.map(\.description), of: wait.aheadCount))])
+        return (wait.holderCount == 0 ? [] : [("held by", list(holders, of: wait.holderCount))])
+            + (wait.aheadCount == 0 ? [] : [("ahead", list(wait.ahead.map(\.description), of: wait.aheadCount))])
     }
 
     private func text(of obstacle: AdmissionObstacle) -> String {

@@ -57,8 +57,10 @@ package struct AdmissionAnswer: Hashable, Sendable {
         /// The first waiting workloads that precede this one in its ClusterQueue, and the number of all.
         package var ahead: [WorkloadName] = []
         package var aheadCount = 0
-        /// The first workload of a `StrictFIFO` queue, which has to start before this one.
+        /// The workload that has to start before this one.
         package var blocker: WorkloadName?
+        /// Whether the blocker is the first of this `StrictFIFO` queue. Otherwise Kueue keeps quota for it.
+        package var isBehindBlocker = false
     }
 
     package struct Holder: Hashable, Sendable {
@@ -93,6 +95,25 @@ package struct AdmissionAnswer: Hashable, Sendable {
         self.localQueue = localQueue
         self.clusterQueue = clusterQueue
         self.verdict = verdict
+    }
+
+    /// Removes the names of workloads in other namespaces. The counts stay.
+    package mutating func hideOtherNamespaces() {
+        let namespace = self.name.namespace
+        func shown(_ name: WorkloadName) -> WorkloadName { name.namespace == namespace ? name : .hidden }
+        switch self.verdict {
+        case .admitted(var admission):
+            for index in admission.victims.indices {
+                admission.victims[index].name = shown(admission.victims[index].name)
+            }
+            self.verdict = .admitted(admission)
+        case .waits(var wait):
+            wait.holders.removeAll { $0.name.namespace != namespace }
+            wait.ahead.removeAll { $0.namespace != namespace }
+            wait.blocker = wait.blocker.map(shown)
+            self.verdict = .waits(wait)
+        case .blocked: break
+        }
     }
 }
 

@@ -118,22 +118,17 @@ struct AdmissionCycles {
     }
 
     private mutating func admit(_ entry: Entry) {
-        let nomination = entry.nomination
-        var admission = AdmissionAnswer.Admission(podSets: nomination.podSets)
-        self.waiting[entry.queue]?.removeLast()
-        for (holder, reason) in nomination.targets {
-            self.ledger.remove(holder)
-            if let undone = self.admissions.removeValue(forKey: holder.index) {
-                admission.victims += undone.victims
-                self.parked[holder.queue, default: []].append(holder.index)
-                continue
-            }
-            admission.victims.append(
-                .init(
-                    index: holder.index, name: holder.workload.name, clusterQueue: holder.holding.clusterQueue,
-                    reason: reason))
+        var (nomination, victims) = (entry.nomination, [AdmissionAnswer.Victim]())
+        // When the victims are gone, Kueue chooses the flavors and the number of pods again.
+        while !nomination.targets.isEmpty {
+            victims += nomination.targets.flatMap { self.evict($0) }
+            guard let next = self.nominate(headOf: entry.queue)?.nomination, next.isAdmissible else { break }
+            nomination = next
         }
-        if !nomination.targets.isEmpty { self.unpark() }
+        var admission = AdmissionAnswer.Admission(podSets: nomination.podSets)
+        admission.victims = victims
+        self.waiting[entry.queue]?.removeLast()
+        if !entry.nomination.targets.isEmpty { self.unpark() }
         let name = self.ledger.tree.nodes[entry.queue].name
         self.ledger.add(
             .init(
@@ -144,6 +139,21 @@ struct AdmissionCycles {
             admission.borrowed[key] = min(amount, tree.used(entry.queue, key) - tree.total(entry.queue, key))
         }
         self.admissions[entry.index] = admission
+    }
+
+    /// - Returns: The target as a victim. If these cycles admitted it, its own victims instead.
+    private mutating func evict(_ target: VictimSearch.Target) -> [AdmissionAnswer.Victim] {
+        let holder = target.holder
+        self.ledger.remove(holder)
+        if let undone = self.admissions.removeValue(forKey: holder.index) {
+            self.parked[holder.queue, default: []].append(holder.index)
+            return undone.victims
+        }
+        return [
+            .init(
+                index: holder.index, name: holder.workload.name, clusterQueue: holder.holding.clusterQueue,
+                reason: target.reason)
+        ]
     }
 
     private mutating func unpark() {

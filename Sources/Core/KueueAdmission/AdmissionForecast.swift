@@ -152,6 +152,7 @@ package struct AdmissionForecast {
                     wait.aheadCount = position
                     let isBehind = position > 0 && self.rules(queue).isStrictFIFO
                     wait.blocker = (isBehind ? indexes.first : cycles.blockers[index]).map { self.workloads[$0].name }
+                    wait.isBehindBlocker = isBehind
                     verdict = .waits(wait)
                 }
                 answers[index] = self.answer(index, verdict)

@@ -62,7 +62,12 @@ package struct WorkloadName: Hashable, Comparable, Sendable, CustomStringConvert
         self.name = name
     }
 
-    package var description: String { "\(self.kind) \(self.namespace)/\(self.name)" }
+    /// Stands for a workload whose name the reader may not see.
+    static let hidden = WorkloadName(kind: "", namespace: "", name: "")
+
+    package var description: String {
+        self == .hidden ? "a workload of another namespace" : "\(self.kind) \(self.namespace)/\(self.name)"
+    }
 
     package static func < (lhs: Self, rhs: Self) -> Bool {
         (lhs.namespace, lhs.name, lhs.kind) < (rhs.namespace, rhs.name, rhs.kind)

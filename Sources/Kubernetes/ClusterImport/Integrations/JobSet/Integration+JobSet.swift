@@ -16,7 +16,7 @@ extension Integration {
             rank: { pod in
                 guard let job = pod.index(inLabel: JobSetKeys.jobGlobalIndex) else { return nil }
                 return pod.completionIndex.map { RankHint(job: job, index: $0) }
-            }),
+            }, podSet: { $1.metadata.labels[JobSetKeys.replicatedJobName]?.nonEmpty }),
         controllerNames: ["jobset.sigs.k8s.io/jobset-controller"])
 }
 

@@ -11,7 +11,8 @@ extension Integration {
                 markers: [.label(RayKeys.cluster)], claim: { $0.rayClaim($1) },
                 declaration: { $0.ray($1) })
         ],
-        members: MemberRule(.groupIndex, indexLabel: RayKeys.hostIndex),
+        members: MemberRule(
+            .groupIndex, indexLabel: RayKeys.hostIndex, podSet: { $1.metadata.labels[RayKeys.group]?.nonEmpty }),
         runTimes: [
             .rayJob: { RunTime(activeDeadline: $0["spec"], since: $0["status"]) },
             .rayCluster: { RunTime(isService: $0["metadata"]?["ownerReferences"] == nil) },
