@@ -103,6 +103,19 @@ struct BookingTests {
         #expect(world.standIns.isEmpty)
     }
 
+    @Test("while a pool has a node in use, only a preemptor beyond its maximum is revoked", arguments: [0, 1])
+    func poolInUse(excess: Int) {
+        var world = BookingWorld(racks: [], cloud: Cloud())
+        world.add(.gpu("other", count: 8))
+        world.pass(seconds: 10)
+        world.joinMachine()
+        world.pass(seconds: 10)
+        world.request(
+            "train", pods: Cloud.pool.maxNodes + excess, created: BookingWorld.epochSeconds, hasPreempted: true)
+        world.pass(seconds: 400)
+        #expect(world.status("train")?.phase == (excess == 0 ? .waiting : .revoked))
+    }
+
     @Test("a preemptor whose nodes are busy keeps its quota for half an hour, and may then ask again")
     func waitingPreemptor() {
         var world = BookingWorld(racks: ["r1"])

@@ -145,7 +145,9 @@ struct BookingWorld {
         let translated = self.bookings.translate(events, for: self.loop, atMillis: self.now)
         let actions = self.bookings.divert(self.loop.apply(translated, atMillis: self.now), of: self.loop)
         if let published = self.loop.published, published.cycle != cycle {
-            self.bookings.note(published, buysNodes: self.cloud != nil, atMillis: self.now) { $0.reason.rawValue }
+            self.bookings.note(published, pools: self.cloud == nil ? [] : [Cloud.pool], atMillis: self.now) {
+                $0.reason.rawValue
+            }
         }
         for write in self.bookings.takeWrites(atMillis: self.now) {
             self.bookings.finish(write, atMillis: self.now)

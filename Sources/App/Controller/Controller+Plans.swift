@@ -32,7 +32,7 @@ extension Controller {
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
         self.noteShortfalls(published, report)
         self.bookings.note(
-            published, buysNodes: self.buysNodes && self.loop.hasPools, atMillis: self.nowMillis,
+            published, pools: self.buysNodes ? self.observer.declaredPools : [], atMillis: self.nowMillis,
             explanation: report.confined.sentence)
         if self.bookings.nextMillis != nil { self.sleepUntilDeadline() }
         self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))

@@ -35,11 +35,6 @@ extension PlanReport {
     /// The number of workloads that have no pods in the plan, because Kueue does not let them start.
     package var heldByKueueCount: Int { self.queued.count(where: \.pods.isEmpty) }
 
-    /// Leaves the answer for each queued workload only the names of its own namespace.
-    package mutating func hideOtherNamespacesInKueue() {
-        for index in self.queued.indices { self.queued[index].hideOtherNamespaces() }
-    }
-
     var kueueVictimCount: Int {
         self.queued.reduce(0) { count, answer in
             if case .admitted(let admission) = answer.verdict { count + admission.victims.count } else { count }

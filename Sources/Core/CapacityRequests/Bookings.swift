@@ -227,34 +227,35 @@ package struct Bookings: Sendable {
     /// Learns from an analysis what becomes of the requests that do not fit now.
     ///
     /// - Parameters:
-    ///   - buysNodes: Whether the loop has pools.
+    ///   - pools: Those from which nodes are bought.
     ///   - explanation: Says why a stand-in is pending.
     package mutating func note(
-        _ published: PublishedPlan, buysNodes: Bool, atMillis now: Int64, explanation: (PendingPod) -> String
+        _ published: PublishedPlan, pools: [NodePool], atMillis now: Int64, explanation: (PendingPod) -> String
     ) {
         guard self.isLeader, !self.active.isEmpty else { return }
-        let unserved = Dictionary((published.purchases?.unserved ?? []).map { ($0.pod, $0) }) { $1 }
+        let unserved = Dictionary((published.purchases?.unserved ?? []).map { ($0.pod, $0.reason) }) { $1 }
         let pending = Dictionary(grouping: published.plan.pending) { CapacityRequest.owner(of: $0.pod) }
         for key in self.active {
-            guard let pods = pending[key],
+            guard let request = self.entries[key]?.booking.request, let pods = pending[key],
                 let first = pods.first(where: { $0.reason != .siblingsUnplaced }) ?? pods.first
             else { continue }
             let offerings = pods.compactMap { published.newNodes[$0.pod] }
             var (prospect, reason) = (Booking.Prospect.undecided, first.reason.rawValue)
             var message = explanation(first)
-            if pods.contains(where: { unserved[$0.pod]?.reason == .waitsForSpot }) {
+            if pods.contains(where: { unserved[$0.pod] == .waitsForSpot }) {
                 (prospect, reason) = (.coming, "WaitsForSpot")
             } else if !offerings.isEmpty || pods.contains(where: { published.startingNodes[$0.pod] != nil }) {
                 (prospect, reason) = (.coming, "WaitsForNewNodes")
                 message = "waiting for new nodes" + (offerings.first.map { ": \($0)" } ?? " to start")
             } else if case .waitForTermination? = first.fix {
                 (prospect, reason) = (.undecided, "WaitsForTermination")
-            } else if !buysNodes || pods.contains(where: { unserved[$0.pod] != nil }) {
+            } else if pools.isEmpty || pods.contains(where: { unserved[$0.pod] != nil }) {
                 prospect = .hopeless
             }
             let neverFits =
-                prospect == .hopeless && self.entries[key]?.booking.request.hasPreempted == true
-                && published.neverFits(first.pod, unserved: pods.compactMap { unserved[$0.pod] })
+                prospect == .hopeless && request.hasPreempted
+                && published.neverFits(
+                    request.standIns.map(\.state), unserved: pods.compactMap { unserved[$0.pod] }, pools: pools)
             self.entries[key]?.booking.expect(prospect, neverFits: neverFits, reason: reason, message: message, now)
             self.stale.insert(key)
         }

@@ -2,24 +2,38 @@ import ControlLoop
 import SchedulingModel
 
 extension PublishedPlan {
-    /// Whether the pod's gang would not fit even on empty nodes, and no pool could have its nodes at a later time.
+    /// Whether a gang would not fit even on empty nodes, and no pool could have its nodes at a later time. False if in
+    /// doubt.
     ///
     /// - Parameter unserved: Why nothing is bought for the members; empty if there are no pools.
-    func neverFits(_ pod: PodKey, unserved: [UnservedPod]) -> Bool {
-        guard self.plan.queue.first(where: { $0.pods.contains(pod) })?.start == .unknown(.doesNotFit) else {
-            return false
-        }
-        return unserved.allSatisfy { member in
-            switch member.reason {
-            case .noOfferingFits, .launchCannotPromiseDomain, .needsNoAccelerator: true
-            case .offeringsExhausted: !member.fullPools.isEmpty && member.fullPools.allSatisfy(self.isTooSmall)
-            case .notForLackOfNodes, .spendLimitReached, .leftToAutoscaler, .waitsForSpot, .stillUnplaced: false
-            }
+    /// - Complexity: Linear in the nodes, the queue and the members.
+    func neverFits(_ members: [PodState], unserved: [UnservedPod.Reason], pools: [NodePool]) -> Bool {
+        guard let first = members.first,
+            self.plan.queue.first(where: { $0.pods.contains(first.key) })?.start == .unknown(.doesNotFit)
+        else { return false }
+        let lasting: [UnservedPod.Reason] = [.noOfferingFits, .launchCannotPromiseDomain, .needsNoAccelerator]
+        if unserved.allSatisfy(lasting.contains) { return true }
+        let selectors = Set(members.map(\.constraints.nodeSelector))
+        return Set(members.flatMap(\.deviceRequests).map(\.resource)).contains { resource in
+            let needed = members.reduce(0) { $0 + Int128($1.requests[resource]) }
+            return needed > self.most(resource, selectedBy: selectors, pools)
         }
     }
 
-    /// Whether the pool's limit stops the purchase although the pool has no nodes, and none are on their way.
-    private func isTooSmall(_ pool: FullPool) -> Bool {
-        !self.snapshot.nodes.contains { $0.labels[NodePool.label] == pool.name } && self.newNodes.isEmpty
+    /// The amount that the selected nodes have together, if every pool has its maximum of its largest nodes.
+    private func most(
+        _ resource: ResourceName, selectedBy selectors: Set<[String: String]>, _ pools: [NodePool]
+    ) -> Int128 {
+        func amount(_ node: NodeState) -> Int128 {
+            let isSelected = selectors.contains { $0.allSatisfy { node.labels[$0.key] == $0.value } }
+            return isSelected ? Int128(node.allocatable[resource]) : 0
+        }
+        var amountByPool: [String?: Int128] = [:]
+        for node in self.snapshot.nodes { amountByPool[node.labels[NodePool.label], default: 0] += amount(node) }
+        for pool in pools {
+            let largest = pool.offerings.map { amount($0.template) }.max() ?? 0
+            amountByPool[pool.name] = max(amountByPool[pool.name] ?? 0, largest * Int128(pool.maxNodes))
+        }
+        return amountByPool.values.reduce(0, +)
     }
 }

@@ -189,7 +189,7 @@ extension ChaosWorld {
         let (loop, time) = (self.replicas[index].loop, self.clock(of: index))
         if let published = loop.published, published.cycle != self.replicas[index].requests.notedCycle {
             self.replicas[index].requests.notedCycle = published.cycle
-            self.replicas[index].requests.bookings.note(published, buysNodes: loop.hasPools, atMillis: time) {
+            self.replicas[index].requests.bookings.note(published, pools: self.store.pools, atMillis: time) {
                 $0.reason.rawValue
             }
         }

@@ -43,8 +43,7 @@ package struct KueueCluster {
         }
         for object in own { self.read(object) }
         for object in objects where ObjectKind.of(object) == .namespace {
-            let labels = object.value["metadata"]?["labels"]?.members.map { ($0.key, $0.value.string ?? "") } ?? []
-            self.system.namespaces[object.key.name] = Dictionary(labels) { $1 }
+            self.system.namespaces[object.key.name] = object.labels
         }
         self.resolveFlavors(topologies: own.filter { ObjectKind.of($0) == .kueueTopology })
         self.resolveQueues()
@@ -52,7 +51,7 @@ package struct KueueCluster {
     }
 
     private mutating func read(_ object: ManifestObject) {
-        let (name, namespace) = (object.key.name, object.key.namespace.nonEmpty ?? "default")
+        let (name, namespace) = (object.key.name, object.planNamespace)
         switch ObjectKind.of(object) {
         case .clusterQueue: self.queues[name] = object.read(WireClusterQueue.self, into: &self.findings)
         case .cohort: self.system.cohorts[name] = object.read(WireCohort.self, into: &self.findings)?.cohort

@@ -227,7 +227,7 @@ extension AdmissionAnswer {
 
 extension WorkloadName {
     fileprivate init(_ object: ManifestObject) {
-        self.init(kind: object.kind, namespace: object.key.namespace.nonEmpty ?? "default", name: object.key.name)
+        self.init(kind: object.kind, namespace: object.planNamespace, name: object.key.name)
     }
 }
 
@@ -240,11 +240,10 @@ extension ManifestObject {
     var queueMark: String? { self.value["metadata"]?["annotations"]?[QueuedJobs.mark]?.string }
 
     fileprivate func resumed(marking number: Int?) -> ManifestObject {
-        var tree = JSONTree(self.value)
-        tree[path: ["spec", "suspend"]] = nil
-        tree[path: ["spec", "runPolicy", "suspend"]] = nil
-        tree[path: ["metadata", "annotations", QueuedJobs.mark]] = number.map { .string(String($0)) }
-        guard let document = try? JSONDocument.parse(tree.text) else { return self }
-        return ManifestObject(apiVersion: self.apiVersion, kind: self.kind, value: document.root, origin: self.origin)
+        self.edited { tree in
+            tree[path: ["spec", "suspend"]] = nil
+            tree[path: ["spec", "runPolicy", "suspend"]] = nil
+            tree[path: ["metadata", "annotations", QueuedJobs.mark]] = number.map { .string(String($0)) }
+        }
     }
 }

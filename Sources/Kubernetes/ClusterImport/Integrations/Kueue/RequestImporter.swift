@@ -190,19 +190,14 @@ package struct RequestImporter {
         of request: ManifestObject, _ parts: [PodSetGang.Part], _ importer: IncrementalImporter
     ) -> PodSetGang {
         let namespace = request.key.namespace
-        let workload = request.controllerReference?["name"]?.string.flatMap {
-            self.workloads[Key(namespace: namespace, name: $0)]
-        }
+        let workload = request.controller.flatMap { self.workloads[Key(namespace: namespace, name: $0.name)] }
         var metadata = ObjectMeta(name: request.key.name, namespace: namespace)
         metadata.uid = request.uid
         // Each retry is a new request, so the wait counts from the Workload's creation.
         metadata.creationSeconds = (workload ?? request).value["metadata"]?["creationTimestamp"]?.string
             .flatMap(RFC3339.seconds)
         var gang = PodSetGang(name: request.key.name, parts: parts, source: (request.kind, metadata))
-        if let job = workload?.controllerReference, let kind = job["kind"]?.string, let name = job["name"]?.string {
-            gang.jobAnnotations = importer.conventions.catalog.annotations(
-                of: WorkloadID(namespace: namespace, kind: kind, name: name))
-        }
+        if let job = workload?.controller { gang.jobAnnotations = importer.conventions.catalog.annotations(of: job) }
         return gang
     }
 
@@ -215,7 +210,7 @@ package struct RequestImporter {
         request.problem = tracked.problem?.message
         request.lacksTemplate = tracked.problem?.lacksTemplate ?? false
         request.hasPreempted =
-            tracked.object.controllerReference?["uid"]?.string.flatMap { self.victimCounts[$0] } != nil
+            tracked.object.ownerUID.flatMap { self.victimCounts[$0] } != nil
         request.labelsByDetail = self.labelsByDetail
         request.standIns = tracked.podSets.enumerated().compactMap { number, podSet in
             importer.pods[key.namespace]?[CapacityRequest.standIn(number, of: key).name]?.state.map {
@@ -245,8 +240,8 @@ package struct RequestImporter {
 }
 
 extension ManifestObject {
-    fileprivate var controllerReference: JSONValue? {
-        self.value["metadata"]?["ownerReferences"]?.elements.first { $0["controller"]?.boolean == true }
+    fileprivate var ownerUID: String? {
+        self.value["metadata"]?["ownerReferences"]?.elements.compactMap { $0["uid"]?.string }.first
     }
 
     /// The UID of the Workload for which Kueue last preempted this one. Only the message has it: "Preempted to
