@@ -3,6 +3,7 @@
 from typing import Any
 
 from gang_story import GATE, JOBS, Story
+from real_plane import define
 
 DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 REQUESTS = "/apis/autoscaling.x-k8s.io/v1/namespaces/default/provisioningrequests"
@@ -13,15 +14,6 @@ KINDS = [
 ]
 AMOUNTS = {"cpu": "90", "nvidia.com/gpu": "8"}
 CONTAINERS = [{"name": "main", "image": "none", "resources": {"requests": AMOUNTS, "limits": AMOUNTS}}]
-
-
-def define(story: Story, group: str, version: str, kind: str, scope: str) -> None:
-    plural = f"{kind.lower()}s"
-    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-    served = {"name": version, "served": True, "storage": True, "schema": schema, "subresources": {"status": {}}}
-    story.plane.call("POST", DEFINITIONS, {"metadata": {"name": f"{plural}.{group}"}, "spec": {
-        "group": group, "scope": scope, "names": {"plural": plural, "kind": kind}, "versions": [served]}})
-    story.expect(f"{plural} are served", lambda: story.plane.finds(f"/apis/{group}/{version}/{plural}"))
 
 
 def ask(story: Story, name: str, count: int) -> None:
@@ -53,7 +45,7 @@ def admit(story: Story, name: str, count: int) -> None:
 
 def play(story: Story) -> None:
     for kind in KINDS:
-        define(story, *kind)
+        define(story.plane, *kind)
     story.controller.apply("manifests/components/kueue")
     # The controller would look for new kinds only after a minute.
     story.controller.kill()

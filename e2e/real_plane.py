@@ -198,3 +198,14 @@ class RealPlane:
         for line in connection.getresponse():
             event = json.loads(line)
             yield event["type"], event["object"]
+
+
+def define(plane: RealPlane, group: str, version: str, kind: str, scope: str, plural: str = "") -> None:
+    """Serves a kind without a schema."""
+    plural = plural or f"{kind.lower()}s"
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    served = {"name": version, "served": True, "storage": True, "schema": schema, "subresources": {"status": {}}}
+    plane.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+        "metadata": {"name": f"{plural}.{group}"},
+        "spec": {"group": group, "scope": scope, "names": {"plural": plural, "kind": kind}, "versions": [served]}})
+    wait_for(f"{plural} are served", lambda: plane.finds(f"/apis/{group}/{version}/{plural}"), 120)
