@@ -127,6 +127,17 @@ struct BookingTests {
         #expect(world.status("train")?.phase == .failed)
     }
 
+    @Test("a preemptor is not revoked because a node is cordoned")
+    func cordonedNode() {
+        var world = BookingWorld(racks: ["r1"])
+        var node = NodeState.gpu("n1", count: 8)
+        node.taints = [Taint(key: "node.kubernetes.io/unschedulable", effect: .noSchedule)]
+        world.change(node.name, to: node)
+        world.request("train", pods: 2, hasPreempted: true)
+        world.pass(seconds: 900)
+        #expect(world.status("train")?.phase == .waiting)
+    }
+
     @Test("a preemptor is not revoked because a node is away for a few minutes")
     func restartingNode() {
         var world = BookingWorld(racks: ["r1"])

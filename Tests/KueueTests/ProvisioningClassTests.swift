@@ -185,6 +185,47 @@ struct ProvisioningClassTests {
         #expect(chart == "{{- if .Values.kueue }}\n\(files.joined(separator: "---\n")){{- end }}\n")
     }
 
+    @Test("a reader of one namespace learns no name of another namespace's Workloads")
+    func confined() async throws {
+        let world = try KueueWorld()
+        let head = "apiVersion: kueue.x-k8s.io/v1beta2, kind"
+        func workload(_ name: String, in namespace: String, status: String = "") -> String {
+            """
+            {\(head): Workload, metadata: {name: \(name), namespace: \(namespace)}, status: {\(status)},
+             spec: {queueName: team, podSets: [{name: main, count: 1, template: {spec: {\(Self.containers)}}}]}}
+            """
+        }
+        let admission = """
+            admission: {clusterQueue: all, podSetAssignments: [{name: main, count: 1, flavors: {nvidia.com/gpu: a},
+             resourceUsage: {nvidia.com/gpu: 8}}]}
+            """
+        let objects =
+            [
+                "{apiVersion: v1, kind: Namespace, metadata: {name: other}}",
+                "{\(head): ResourceFlavor, metadata: {name: a}}",
+                """
+                {\(head): ClusterQueue, metadata: {name: all}, spec: {namespaceSelector: {}, resourceGroups: [{
+                 coveredResources: [nvidia.com/gpu], flavors: [{name: a, resources: [{name: nvidia.com/gpu, nominalQuota: 8}]}]}]}}
+                """,
+                workload("secret-holder", in: "other", status: admission), workload("secret-first", in: "other"),
+                workload("w", in: "vision"),
+            ]
+            + ["other", "vision"].map {
+                "{\(head): LocalQueue, metadata: {name: team, namespace: \($0)}, spec: {clusterQueue: all}}"
+            }
+        for object in objects { try await world.create(KueueWorld.object(object)) }
+        try await world.run { controller in
+            try await eventually("there is a report") { await controller.report?.queuedEntries.count == 3 }
+            let report = try #require(await controller.report)
+            func texts(_ report: PlanReport) -> [String] {
+                [report.explanation(ofQueued: "vision/w", in: nil) ?? "", report.queueJSON(in: "vision")]
+            }
+            #expect(texts(report).allSatisfy { $0.contains("secret-holder") && $0.contains("secret-first") })
+            #expect(!texts(report.confined).contains { $0.contains("secret") })
+            #expect(texts(report.confined)[0].contains("1 workload"))
+        }
+    }
+
     @Test("a Workload that waits in Kueue is in the controller's report until it is gone")
     func queued() async throws {
         let world = try KueueWorld()

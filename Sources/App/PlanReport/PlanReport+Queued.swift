@@ -29,7 +29,11 @@ extension PlanReport {
     package var queuedEntries: [QueuedEntry] {
         guard !self.queued.isEmpty else { return [] }
         let pending = Set(self.plan.pending.map(\.pod))
-        return self.queued.map { AdmissionText($0, pendingCount: $0.pods.count(where: pending.contains)).entry }
+        return self.queued.map { answer in
+            var answer = answer
+            if self.isConfined { answer.hideOtherNamespaces() }
+            return AdmissionText(answer, pendingCount: answer.pods.count(where: pending.contains)).entry
+        }
     }
 
     /// The number of workloads that have no pods in the plan, because Kueue does not let them start.
