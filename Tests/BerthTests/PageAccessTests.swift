@@ -85,6 +85,19 @@ struct PageAccessTests {
         }
     }
 
+    @Test("a node's explanation has the exit status of any other, which says that pods are pending")
+    func nodeStatus() async throws {
+        let world = try await World()
+        try await world.client.create(
+            ["metadata": ["name": "n"]], in: ResourcePath(apiVersion: "v1", plural: "nodes", namespace: nil))
+        try await world.withPages { pages in
+            var pages = pages
+            pages.access = nil
+            let response = await RemoteExplanation.ask(PageTransport(pages: pages), "node/n", at: "http://c")
+            #expect(response.standardOutput.hasPrefix("Node n") && response.status == .somethingPending)
+        }
+    }
+
     @Test("probes and metrics are open; the rest needs port-forward, or the right to list the pods in question")
     func statuses() async throws {
         let world = try await World()

@@ -106,6 +106,63 @@ struct SpareTests {
         #expect(world.briefs.contains { $0.hasPrefix("taint m3") } == (spares == 0))
     }
 
+    private static func bought(_ topology: [TopologyConstraint] = [], maxNodes: Int = 10) -> CapacityWorld {
+        CapacityWorld.bought(
+            2, pods: [Self.pod("g-0", on: "m1"), Self.pod("g-1", on: "m2")], groups: [Self.gang(topology: topology)],
+            pool: CapacityWorld.pool(maxNodes: maxNodes))
+    }
+
+    @Test("a missing spare is bought once, and a successor starts on it")
+    func buying() {
+        var world = Self.bought([TopologyConstraint(axis: .label("topology.kubernetes.io/zone"), isRequired: true)])
+        #expect(world.briefs == ["record t-1 1 in a launching []"])
+        #expect(world.loop.published?.purchases?.purchases.map(\.isForSpares) == [true])
+        world.write()
+        world.launch(.launched([MachineID("m3")]))
+        world.write()
+        world.join("m3")
+        world.write()
+        #expect(Self.spares(world) == ["m3"] && world.written.count == 1)
+        world.apply([.podChanged(Self.pod("other")), .podChanged(Self.pod("g-2"))])
+        #expect(Self.actions(world) == ["g-2 to m3"])
+    }
+
+    @Test("if a bought node turns out to be no spare, no other is bought")
+    func unfit() {
+        var world = Self.bought()
+        world.write()
+        world.launch(.launched([MachineID("m3")]))
+        world.write()
+        var node = CapacityWorld.node("m3")
+        node.healthFacts.reports = [HealthReport(.warning, signal: "Upgrade", text: "Upgrade=True")]
+        world.apply(.nodeChanged(node))
+        world.write()
+        world.pass(10_000)
+        world.write()
+        #expect(Self.spares(world).isEmpty && world.written.count == 1)
+    }
+
+    @Test("no spare is bought while the pool's limit keeps a gang waiting")
+    func waitingGang() {
+        let waiting = (0..<2).map {
+            ObservedPod(state: .gpu("w-\($0)", count: 8, group: "w"), uid: "w-\($0)", version: 1, mechanism: .binding)
+        }
+        let world = CapacityWorld.bought(
+            2, pods: [Self.pod("g-0", on: "m1"), Self.pod("g-1", on: "m2")] + waiting,
+            groups: [Self.gang(topology: []), PodGroup(key: PodGroupKey(namespace: "ml", name: "w"), minMember: 2)],
+            pool: CapacityWorld.pool(maxNodes: 3))
+        #expect(world.briefs.isEmpty)
+    }
+
+    @Test("no spare is bought beyond the pool's limit, or if it might be outside the gang's domain")
+    func notBuying() {
+        #expect(Self.bought(maxNodes: 2).briefs.isEmpty)
+        var world = Self.bought(maxNodes: 2)
+        let racked = ["m1", "m2"].map { Event.nodeChanged(Self.node($0)) }
+        world.apply(racked + [.groupChanged(Self.gang()), .poolsChanged([CapacityWorld.pool()])])
+        #expect(world.briefs.isEmpty)
+    }
+
     @Test("a loop that works in the background takes its spares from the analysis")
     func background() throws {
         var configuration = CapacityWorld.configuration()

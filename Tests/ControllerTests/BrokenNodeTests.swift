@@ -58,6 +58,29 @@ struct BrokenNodeTests {
         }
     }
 
+    @Test("a new controller still reports a gang whose lost member is gone, with its node")
+    func lossAfterRestart() async throws {
+        for name in ["a", "b"] { try await self.cluster.addNode(name) }
+        try await self.cluster.addGroup("g", minMember: 2)
+        for (pod, node) in [("g-0", "a"), ("g-1", "b")] {
+            try await self.cluster.addPod(pod, group: "g") { $0[path: ["spec", "nodeName"]] = .string(node) }
+        }
+        try await self.set("a", ready: "False")
+        try await self.cluster.withController(self.cluster.controller()) {
+            try await eventually("the condition") {
+                try await self.cluster.condition("berth.dev/GangHealthy", of: "g-1")?["reason"] == "GangStalled"
+            }
+        }
+        try await self.cluster.client.delete(.pod("default", "g-0"))
+        let next = self.cluster.controller("two")
+        try await self.cluster.withController(next) {
+            try await eventually("a plan") { await next.report != nil }
+            #expect(await next.report?.table().contains("pod g-0 was lost on node a") == true)
+            let metric = #"berth_impaired_gang_gpus{gang="default/g",reason="GangStalled",faulty_node="a"} 8"#
+            try await eventually("the metric") { next.metrics.text().contains(metric) }
+        }
+    }
+
     @Test("a fault is reported on the node, and a new controller remembers it")
     func memory() async throws {
         for name in ["a", "b"] { try await self.cluster.addNode(name) }
@@ -76,7 +99,7 @@ struct BrokenNodeTests {
         let next = self.cluster.controller("two")
         try await self.cluster.withController(next) {
             try await eventually("the history is read") {
-                await next.report?.explanation(ofNode: NodeName("b"))?.contains("repaired in the last day") == true
+                await next.report?.explanation(ofNode: NodeName("b"))?.contains("on probation until") == true
             }
             #expect(await next.report?.explanation(ofNode: NodeName("b"))?.contains("XIDErrors") == true)
             try await self.cluster.addPod("small", gpus: 1, scheduler: "berth")

@@ -142,23 +142,23 @@ struct ControllerPages: Sendable {
     func explain(_ name: String, in namespace: String?, isConfined: Bool = false) async -> ServedAnswer {
         guard var report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
         if isConfined { report = report.confined }
+        func explained(_ text: String) -> ServedAnswer {
+            var answer = ServedAnswer.text(text)
+            answer.headers.append((Self.pendingHeader, String(report.plan.pending.count + report.heldByKueueCount)))
+            return answer
+        }
         if !isConfined, let node = report.nodeName(in: name) {
-            return report.explanation(ofNode: node).map { .text($0) }
+            return report.explanation(ofNode: node).map(explained)
                 ?? .text(SafeText.lines(["no node \(node) in the newest plan"]), status: 404)
         }
         if !isConfined, !name.contains("/"), let text = report.explanation(ofNode: NodeName(name)) {
-            return .text(text)
+            return explained(text)
         }
         // `a/b` can mean something in the namespace `a`, whatever `namespace` is.
         let subjects = report.subjects(called: name, in: namespace).filter { !isConfined || $0.namespace == namespace }
         let ownName = "\(namespace ?? "")/\(name.split(separator: "/", maxSplits: 1).last ?? "")"
         let queued = report.explanation(ofQueued: isConfined ? ownName : name, in: namespace)
-        let pending = (Self.pendingHeader, String(report.plan.pending.count + report.heldByKueueCount))
-        if let queued, subjects.isEmpty {
-            var answer = ServedAnswer.text(queued)
-            answer.headers.append(pending)
-            return answer
-        }
+        if let queued, subjects.isEmpty { return explained(queued) }
         guard let subject = subjects.first else {
             let message = report.notFound(name, in: namespace, looksElsewhere: !isConfined)
             return .text(SafeText.lines([message]), status: 404)
@@ -168,9 +168,7 @@ struct ControllerPages: Sendable {
             return .text(SafeText.lines(["\(name) could mean \(names)\(subjects.count > 4 ? ", …" : "")"]), status: 404)
         }
         let note = self.isDryRun ? Self.dryRunNote : ""
-        var answer = ServedAnswer.text(note + (queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
-        answer.headers.append(pending)
-        return answer
+        return explained(note + (queued.map { $0 + "\n" } ?? "") + report.explanation(of: subject))
     }
 
     private static func text(_ counts: SchedulerExtender.Counts) -> String {

@@ -249,15 +249,15 @@ package struct PlanRun: Sendable {
     }
 
     /// Pods that Berth pinned to a node that no longer exists. Berth wrote their node affinity, so the plan reports the
-    /// lost node, as the controller does, and not an affinity mismatch.
+    /// lost node, as the controller does, and not an affinity mismatch. Also the pods whose condition names a lost member.
     private static func strandedPods(
         _ objects: [ManifestObject], _ snapshot: ClusterSnapshot
     ) -> [PodKey: ManifestObject] {
         let pods = objects.filter { object in
-            guard object.kind == "Pod",
-                let pin = object.value["metadata"]?["annotations"]?[ObservedPodReader.pinAnnotation]?.string
-            else { return false }
-            return snapshot.nodeIndex(of: NodeName(pin)) == nil
+            guard object.kind == "Pod" else { return false }
+            let pin = object.value["metadata"]?["annotations"]?[ObservedPodReader.pinAnnotation]?.string
+            return pin.map { snapshot.nodeIndex(of: NodeName($0)) == nil } ?? false
+                || ObservedPodReader.lostMember(namedBy: object) != nil
         }
         return Dictionary(pods.map { (PodKey(namespace: $0.key.namespace, name: $0.key.name), $0) }) { $1 }
     }

@@ -12,11 +12,12 @@ extension PlanReport {
         return NodeName(String(parts[1]))
     }
 
-    /// Describes a node's health, its past faults, what runs on it, and why it is kept although it is unused. Nil if
-    /// the plan does not have the node.
+    /// Describes a node's health, its past faults, what runs on it, for whom it is reserved, and why it is kept although
+    /// it is unused. Nil if the plan does not have the node.
     public func explanation(ofNode name: NodeName) -> String? {
         guard let node = self.node(name) else { return nil }
         var lines = ["Node \(name)"] + Self.health(of: node) + Self.history(of: node) + self.podTable(on: name)
+        lines += self.reservations(of: name)
         for gang in self.impairedGangs where gang.members.contains(where: { $0.node == name }) {
             lines += self.impairment(of: gang.gang, TableStyle())
         }
@@ -44,6 +45,10 @@ extension PlanReport {
     /// How Berth uses the node for new accelerator pods.
     private static func use(of node: NodeState) -> String {
         if node.isClosed { return node.health.state == .healthy ? "no new ones: the node is cordoned" : "no new ones" }
+        if let end = node.healthFacts.probationEndSeconds, node.faultRisk != .unhealthy {
+            return
+                "small work first; on probation until \(UTCCalendar.text(secondsSince1970: end)), so large gangs wait"
+        }
         return switch node.faultRisk {
         case .usual: "any"
         case .repairedThisMonth: "large gangs last: repaired in the last 30 days"
@@ -63,6 +68,30 @@ extension PlanReport {
                 fault.signal)
         }
         return ["", "Faults of this machine"] + columns.lines(indentation: 2)
+    }
+
+    /// The waiting workloads for which the node's capacity is kept.
+    private func reservations(of name: NodeName) -> [String] {
+        var columns = AlignedColumns()
+        var isEmpty = true
+        func add(_ places: [PodKey], awaiting pods: [PodKey], cause: String) {
+            guard let first = places.first else { return }
+            let here = pods.filter { self.snapshot.podIndex(of: $0).map { self.snapshot.pods[$0].node } == name }
+            if exchange(&isEmpty, with: false) { columns.add("FOR", "CAUSE", "WAITS HERE FOR") }
+            columns.add(
+                self.topLevelGroup(of: first).map { "gang \($0)" } ?? "pod \(first)", cause,
+                here.isEmpty ? "-" : AmountText.list(NameFolding.fold(here.map(\.description))))
+        }
+        for held in self.plan.reservations {
+            add(
+                held.places.filter { $0.node == name }.map(\.pod), awaiting: held.awaitedPods,
+                cause: held.cause.rawValue)
+        }
+        for preemption in self.plan.preemptions {
+            let places = preemption.reservations.filter { $0.node == name }.map(\.pod)
+            add(places, awaiting: preemption.victims, cause: "Preemption")
+        }
+        return isEmpty ? [] : ["", "Reserved"] + columns.lines(indentation: 2)
     }
 
     private func podTable(on name: NodeName) -> [String] {

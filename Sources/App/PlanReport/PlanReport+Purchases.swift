@@ -117,6 +117,7 @@ public struct PurchaseReport: Sendable {
 
     private static func purpose(of purchase: Purchase) -> String {
         if let group = purchase.group { return "gang \(group)" }
+        if purchase.isForSpares { return "spares of gangs" }
         return purchase.pods.isEmpty ? "minimum of the pool" : AmountText.count(purchase.pods.count, "pod")
     }
 

@@ -1,13 +1,17 @@
+import Primitives
 import SchedulingModel
 
 extension ReasonText {
     private static let namedUnhealthyNodes = 2
+    private static let shortages: [ReasonCode] = [
+        .nodeUnhealthy, .insufficientGPUs, .insufficientDevices, .topologyDomainTooSmall,
+    ]
 
     /// A suffix for the reason of a pod that lacks devices. It names unhealthy nodes that the pod could otherwise use,
     /// because a shortage alone would hide the broken hardware.
     func brokenHardware(_ pending: PendingPod) -> String {
-        let reasons: [ReasonCode] = [.nodeUnhealthy, .insufficientGPUs, .insufficientDevices, .topologyDomainTooSmall]
-        guard !self.unhealthyNodes.isEmpty, reasons.contains(pending.reason) || pending.reason == .untoleratedTaint,
+        guard !self.unhealthyNodes.isEmpty,
+            Self.shortages.contains(pending.reason) || pending.reason == .untoleratedTaint,
             let pod = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0] })
         else { return "" }
         let constraints = pod.constraints
@@ -26,5 +30,19 @@ extension ReasonText {
             named.append("; node \(node.name) reports \(report.text)")
         }
         return named.joined()
+    }
+
+    /// A suffix for the reason of a large gang. It names the node whose probation ends first, which looks free.
+    func probation(_ pending: PendingPod) -> String {
+        guard !self.nodesOnProbation.isEmpty, Self.shortages.contains(pending.reason),
+            let constraints = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0].constraints }),
+            constraints.avoidsProbation
+        else { return "" }
+        let ends = self.nodesOnProbation.filter {
+            constraints.selects($0) && constraints.untoleratedTaint(of: $0) == nil
+        }
+        .compactMap { node in node.healthFacts.probationEndSeconds.map { ($0, node.name) } }
+        guard let (end, node) = ends.min(by: <) else { return "" }
+        return "; large gangs avoid the repaired node \(node) until \(UTCCalendar.text(secondsSince1970: end))"
     }
 }

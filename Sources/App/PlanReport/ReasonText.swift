@@ -13,6 +13,7 @@ struct ReasonText: Sendable {
     let silentNodes: [NodeState]
     /// Nodes with accelerators that are not healthy.
     let unhealthyNodes: [NodeState]
+    let nodesOnProbation: [NodeState]
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
     /// The models of the accelerators that drivers publish.
@@ -41,6 +42,7 @@ struct ReasonText: Sendable {
         self.stuckPodByNode = Self.stuckPods(among: pending, in: snapshot)
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
+        self.nodesOnProbation = snapshot.nodes.filter { $0.isOnProbation && !$0.isClosed }
         let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
         let topologyKeys = Set(terms.map(\.topologyKey))
         for node in snapshot.nodes {
@@ -84,7 +86,7 @@ struct ReasonText: Sendable {
     /// The message at any length: the cause first, and the least important detail last.
     func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?) -> String {
         Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.brokenHardware(pending)
-            + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending)
+            + self.probation(pending) + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.

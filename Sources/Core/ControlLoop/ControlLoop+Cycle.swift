@@ -8,7 +8,7 @@ extension ControlLoop {
         if self.isLeader { self.markInterruptedPods() }
         // Otherwise the analysis revises the spares. The first cycle must not give them away before that.
         if !self.configuration.worksInBackground || self.cycleCount == 0 {
-            self.reviseSpares()
+            self.revisePrecautions()
         }
         let changes = self.updateSnapshot(now)
         self.cycleCount += 1

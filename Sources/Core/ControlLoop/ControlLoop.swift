@@ -25,6 +25,7 @@ public struct ControlLoop: Sendable {
     var templates = PoolTemplates()
     var health: HealthTracker
     var spares = Spares()
+    var probation = Probation()
     /// The nodes that the last analysis reserved for waiting work.
     var reservedNodes: Set<NodeName> = []
     var impairedGangs = ImpairedGangs()
@@ -163,10 +164,10 @@ public struct ControlLoop: Sendable {
         case .podRemoved(let key, let uid): guard self.forget(key, uid: uid) else { return }
         case .groupChanged(let group):
             guard self.cluster.take(group) else { return }
-            self.kept.noteChangeOfGroups()
+            self.noteChange(of: group.key)
         case .groupRemoved(let key):
             self.cluster.remove(key)
-            self.kept.noteChangeOfGroups()
+            self.noteChange(of: key)
         case .budgetsChanged(let budgets):
             guard self.budgets != budgets else { return }
             self.take(budgets, now)

@@ -69,6 +69,8 @@ public struct ObservedPod: Hashable, Sendable {
     /// Until when a terminating pod may still run (`metadata.deletionTimestamp`), in seconds since 1970; nil if
     /// unknown.
     public var terminatesBySeconds: Int64?
+    /// The member whose loss stalls the pod's gang, as the pod's condition names it.
+    package var lostMember: ImpairedGang.Member?
 
     public init(
         state: PodState, uid: String, version: UInt64, mechanism: PlacementMechanism, pinnedNode: NodeName? = nil,
@@ -89,10 +91,11 @@ extension ObservedPod {
     /// Whether Berth placed the pod. Berth does not undo placements by other schedulers.
     var wasPlacedByUs: Bool { self.mechanism == .binding || self.isPinnedByUs || self.asksExtender }
 
-    /// Whether two pods are equal except for their version.
+    /// Whether two pods are equal except for their version, and for what Berth has reported on them.
     func saysTheSame(as other: ObservedPod) -> Bool {
         var other = other
         other.version = self.version
+        other.lostMember = self.lostMember
         return self == other
     }
 }

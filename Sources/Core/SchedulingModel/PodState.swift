@@ -289,6 +289,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     /// The device sets that the pod may use, by node. On a listed node, all of the pod's devices must come from a
     /// single set. On other nodes the pod may use any device.
     public var deviceChoices: [NodeName: [DeviceSet]] = [:]
+    /// Whether the pod stays off nodes that are on probation after a repair. Only the control loop sets this.
+    package var avoidsProbation = false
 
     public init() {}
 

@@ -51,6 +51,8 @@ public struct Purchase: Hashable, Sendable {
     /// The average number of hours per week for which the pool keeps the nodes without a workload. Nil if the nodes are
     /// kept only while pods run on them.
     public var keptHoursPerWeek: Double?
+    /// Whether the nodes are spares for running gangs. `pods` is then empty.
+    package var isForSpares = false
     /// The number of accelerators in each node.
     public var deviceCount = 0
     /// Whether the price is derived from a published average saving.

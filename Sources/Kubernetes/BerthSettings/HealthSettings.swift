@@ -10,7 +10,9 @@ package struct HealthSettings: Hashable, Sendable {
     package init() {}
 
     init(reading fields: ObjectReader) {
-        fields.refuseFields(besides: ["signals", "builtInSignals", "faultLimitPercent", "memory", "repair"])
+        fields.refuseFields(besides: [
+            "signals", "builtInSignals", "faultLimitPercent", "memory", "probationSeconds", "repair",
+        ])
         self.signals =
             fields.objects("signals").compactMap(HealthSignal.init(reading:))
             + (fields.boolean("builtInSignals") ?? true ? HealthSignal.builtIn : [])
@@ -18,6 +20,8 @@ package struct HealthSettings: Hashable, Sendable {
             self.policy.faultLimitPercent = Int(percent)
         }
         self.policy.remembersFaults = fields.boolean("memory") ?? self.policy.remembersFaults
+        self.policy.probationSeconds =
+            fields.integer("probationSeconds", in: 0...7 * 86_400) ?? self.policy.probationSeconds
         self.policy.repairs = fields.boolean("repair") ?? self.policy.repairs
     }
 }

@@ -56,11 +56,7 @@ struct HealthUpdates {
             wanted[key] = Condition(pod: key, uid: pod.uid, state: state, message: message)
         }
         let impaired = flagged.union(self.conditions.filter { $0.value.state != nil }.keys)
-        let incomplete = impaired.isEmpty ? [] : Self.membersBelowMinimum(report.snapshot)
-        // A new process does not know the node of a member that is gone. The earlier condition still names it.
-        for key in impaired.subtracting(incomplete) {
-            want(key, nil, "no broken node affects the gang")
-        }
+        for key in impaired { want(key, nil, "no broken node affects the gang") }
         for gang in report.impairedGangs {
             let note = report.note(for: gang)
             for key in ([gang.worst.pod] + gang.running).prefix(Self.memberLimit) { want(key, gang.state, note) }
@@ -106,13 +102,6 @@ struct HealthUpdates {
         }
     }
 
-    /// The bound pods whose group has fewer bound pods than its minimum.
-    private static func membersBelowMinimum(_ snapshot: ClusterSnapshot) -> [PodKey] {
-        let members = Dictionary(grouping: snapshot.pods.filter { $0.node != nil && $0.group != nil }, by: \.group)
-        return members.filter { key, pods in pods.count < key.flatMap(snapshot.group)?.minMember ?? 0 }
-            .values.joined().map(\.key)
-    }
-
     private static func pod(_ key: PodKey, _ cache: ClusterCache) -> ManifestObject? {
         cache.object(.pods, ManifestObject.Key(namespace: key.namespace, name: key.name))
     }
@@ -121,6 +110,6 @@ struct HealthUpdates {
 extension PlanReport {
     /// The message and the remedy, short enough for an event.
     fileprivate func note(for gang: ImpairedGang) -> String {
-        String("\(self.message(for: gang).prefix(600)). Fix: \(self.remedy(for: gang))".prefix(1000))
+        String("\(self.message(for: gang).prefix(600)). Fix: \(self.confined.remedy(for: gang))".prefix(1000))
     }
 }

@@ -18,6 +18,7 @@ package struct Analysis: Sendable {
     let unbound: Set<PodKey>
     var impairedGangs: [ImpairedGang] = []
     var spares = Spares()
+    var probation = Probation()
 }
 
 /// The computation of an `Analysis`. It holds its own copy of the loop, so it can run on any thread.
@@ -31,7 +32,7 @@ package struct AnalysisRequest: Sendable {
     /// - Complexity: At least one plan of the whole cluster.
     package func run() -> Analysis {
         var loop = self.loop
-        loop.reviseSpares()
+        loop.revisePrecautions()
         let changes = loop.updateSnapshot(self.time)
         let snapshot = loop.kept.snapshot
         var configuration = loop.plannerConfiguration
@@ -64,7 +65,7 @@ extension ControlLoop {
         var analysis = Analysis(
             time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
         analysis.impairedGangs = self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view)
-        analysis.spares = self.spares
+        (analysis.spares, analysis.probation) = (self.spares, self.probation)
         return analysis
     }
 
@@ -82,6 +83,7 @@ extension ControlLoop {
         self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
         if exchange(&self.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
+        if exchange(&self.probation, with: analysis.probation) != analysis.probation { self.outbox.requestCycle() }
         self.reservedNodes = Set(analysis.outcome.plan.reservations.flatMap(\.nodes))
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }

@@ -43,6 +43,7 @@ extension ControlLoop {
         {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
+        if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.cluster.take(pod, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
@@ -86,6 +87,13 @@ extension ControlLoop {
         self.preemptions.forget(key)
         self.checkpointMarks.podRemoved(key)
         return true
+    }
+
+    mutating func noteChange(of group: PodGroupKey) {
+        self.kept.noteChangeOfGroups()
+        guard self.kept.decided.probation.isActive else { return }
+        // Whether a member avoids nodes on probation depends on the size of its group.
+        for member in self.cluster.members(of: group) { self.kept.noteChange(of: member.state.key) }
     }
 
     mutating func noteNode(_ node: NodeState, _ now: Instant) {

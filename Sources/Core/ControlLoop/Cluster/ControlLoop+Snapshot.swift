@@ -45,6 +45,7 @@ extension ControlLoop {
         var pods = self.kept.changedPods.union(before.pods).union(decided.pods)
         pods.formUnion(unsettled.flatMap(self.cluster.members).map(\.state.key))
         pods.formUnion(decided.spares.affectedPods(since: before.spares, in: self.cluster))
+        pods.formUnion(decided.probation.affectedPods(since: before.probation, in: self.cluster))
         for key in pods {
             let before = snapshot.podIndex(of: key).map { snapshot.pods[$0] }
             let state = self.pods[key].flatMap { self.fact($0, decided, now) }
@@ -90,15 +91,16 @@ extension ControlLoop {
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
         facts.spares = self.spares
+        facts.probation = self.probation
+        facts.probation.isActive = !self.health.nodesOnProbation.isEmpty
         return facts
     }
 
     private static func state(_ node: NodeState, _ decided: DecidedFacts) -> NodeState {
-        var node = node
+        var node = decided.spares.marked(node)
         if !decided.endSecondsByMachine.isEmpty, let machine = node.machine {
             node.endSeconds = decided.endSecondsByMachine[machine]
         }
-        if let gang = decided.spares.gangByNode[node.name] { node.taints.append(.spare(of: gang)) }
         guard decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }
         node.taints.append(.scaleDown)
         return node
@@ -134,6 +136,7 @@ extension ControlLoop {
             state.schedulingPhase = .awaitingMembers
         }
         decided.spares.admit(&state)
+        decided.probation.restrict(&state, in: self.groups)
         return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
     }
 

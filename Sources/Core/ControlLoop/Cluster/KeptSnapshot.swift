@@ -57,4 +57,5 @@ struct DecidedFacts {
     /// taint.
     var closedNodes: Set<NodeName> = []
     var spares = Spares()
+    var probation = Probation()
 }

@@ -89,6 +89,7 @@ struct SnapshotDigest {
         for taint in node.taints { self.mix("\(taint.key)=\(taint.value):\(taint.effect.rawValue)") }
         for report in node.healthFacts.reports { self.mix("\(report.text):\(report.closesNode)") }
         if node.healthFacts.rememberedRisk != .usual { self.mix(UInt64(node.healthFacts.rememberedRisk.rawValue)) }
+        if node.isOnProbation { self.mix("probation") }
         for pool in node.devicePools {
             self.mix(pool.resource.rawValue)
             self.mix("\(pool.kind)")

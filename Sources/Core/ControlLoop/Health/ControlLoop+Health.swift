@@ -24,10 +24,12 @@ extension ControlLoop {
         return isNews
     }
 
-    mutating func reviseSpares() {
+    /// Chooses the spares, and the gangs that may use nodes on probation.
+    mutating func revisePrecautions() {
         let nominated = self.cluster.nominees.compactMap { self.pods[$0]?.state.nominatedNode }
         let promised = self.reservedNodes.union(nominated).union(self.preemptions.nominations.values)
         self.spares = self.spares.revised(besides: promised, self.view)
+        self.probation = Probation(isActive: !self.health.nodesOnProbation.isEmpty, beside: self.spares, self.view)
     }
 
     /// A full list with the health of its nodes completed.

@@ -10,6 +10,7 @@ struct HealthTracker: Sendable {
     private var store = FaultStore()
     /// Nodes that are down or have a report.
     private(set) var unhealthyNodes: Set<NodeName> = []
+    private(set) var nodesOnProbation: Set<NodeName> = []
 
     /// New nodes whose drivers are still being installed. Agents report faults during that time.
     private var startingNodes: Set<NodeName> = []
@@ -52,6 +53,7 @@ struct HealthTracker: Sendable {
         var node = node
         if let known, known.providerID != node.providerID { self.remove(known, now) }
         self.reviews[node.name] = nil
+        self.nodesOnProbation.remove(node.name)
         let isStarting = self.noteStart(of: node, now)
         self.count(node, isStarting: isStarting)
         node.healthFacts = HealthFacts(
@@ -68,6 +70,7 @@ struct HealthTracker: Sendable {
 
     mutating func remove(_ node: NodeState, _ now: Instant) {
         self.unhealthyNodes.remove(node.name)
+        self.nodesOnProbation.remove(node.name)
         self.startingNodes.remove(node.name)
         self.acceleratorNodes.remove(node.name)
         self.note([], of: node.name)
@@ -170,6 +173,12 @@ struct HealthTracker: Sendable {
         node.healthFacts.rememberedRisk = risk
         if risk != .usual { node.healthFacts.faults = isFirstList && !signals.isEmpty ? before : self.memory[machine] }
         if let until { self.review(node.name, at: self.configuration.instant(at: WallTime(seconds: until))) }
+        guard let end = self.memory[machine].last?.endSeconds?.addingSaturated(self.policy.probationSeconds),
+            self.seconds(now) < end
+        else { return }
+        node.healthFacts.probationEndSeconds = end
+        self.nodesOnProbation.insert(node.name)
+        self.review(node.name, at: self.configuration.instant(at: WallTime(seconds: end)))
     }
 
     private mutating func endFault(on machine: MachineID, _ now: Instant) {

@@ -17,6 +17,12 @@ struct ImpairedGangs: Sendable {
         self.losses[pod.key] = Loss(group: group, node: name, time: now)
     }
 
+    /// Takes over the loss that an earlier process has reported on a member. The lost pod may no longer exist.
+    mutating func recallLoss(from member: ObservedPod, _ now: Instant) {
+        guard let lost = member.lostMember, let group = member.state.group else { return }
+        self.losses[lost.pod] = Loss(group: group, node: lost.node, time: now)
+    }
+
     /// Forgets the losses that an analysis of the cluster at `time` no longer reports.
     mutating func keep(_ reported: [ImpairedGang], asOf time: Instant) {
         guard !self.losses.isEmpty else { return }

@@ -1,3 +1,4 @@
+import CapacityPlanner
 import PlacementSolver
 import SchedulingCycle
 import SchedulingModel
@@ -22,8 +23,17 @@ struct Spares: Hashable, Sendable {
     }
 
     private(set) var gangByNode: [NodeName: PodGroupKey] = [:]
+    /// How many nodes to buy of each offering, because gangs lack spares that they could have at once.
+    private(set) var missingCounts: [NodeOffering.ID: Int] = [:]
     /// Sorted by gang.
     private var claims: [Claim] = []
+
+    /// The node with the taint of a spare, if it is one.
+    func marked(_ node: NodeState) -> NodeState {
+        var node = node
+        if let gang = self.gangByNode[node.name] { node.taints.append(.spare(of: gang)) }
+        return node
+    }
 
     /// Adds the tolerations of the spares that the pod may use. Of the pods that have a node, only the gang's own members
     /// get one, because trials may place them again.
@@ -68,9 +78,13 @@ struct Spares: Hashable, Sendable {
                         node.name)
             }
             let chosen = self.best(of: request.suitable(nodes, view), for: request, view)
+            let missing = request.count - chosen.count(where: \.isReady)
+            if missing > 0, let offering = request.offering(view) {
+                spares.missingCounts[offering, default: 0] += missing
+            }
             guard !chosen.isEmpty else { continue }
-            unavailable.formUnion(chosen)
-            for name in chosen { spares.gangByNode[name] = key }
+            unavailable.formUnion(chosen.map(\.name))
+            for (name, _) in chosen { spares.gangByNode[name] = key }
             spares.claims.append(request.claim)
         }
         spares.claims.sort { $0.gang < $1.gang }
@@ -79,7 +93,9 @@ struct Spares: Hashable, Sendable {
 
     /// Nodes that the gang could have at once come first. Other nodes become spares as their pods end. Ties go to the
     /// present spares, then to the fewest devices that cannot be preempted, the lowest risk, and the fewest devices in use.
-    private func best(of nodes: [NodeState], for request: Request, _ view: ClusterView) -> [NodeName] {
+    private func best(
+        of nodes: [NodeState], for request: Request, _ view: ClusterView
+    ) -> [(name: NodeName, isReady: Bool)] {
         let ranks = nodes.map { node in
             let pods = view.pods(on: node.name).map(\.state)
             let kept = pods.filter { !request.claim.admits($0) || $0.priority > request.claim.priority }.reduce(0) {
@@ -90,8 +106,7 @@ struct Spares: Hashable, Sendable {
                 pods.reduce(0) { $0 + $1.deviceCount }, node.name
             )
         }
-        // A gang cannot keep more nodes from others than it uses itself.
-        return ranks.sorted(by: <).prefix(min(request.gang.spareNodes, request.nodes.count)).map(\.5)
+        return ranks.sorted(by: <).prefix(request.count).map { ($0.5, $0.0 == 0) }
     }
 
     /// A running gang that asks for spares.
@@ -121,6 +136,23 @@ struct Spares: Hashable, Sendable {
                 let domains = Set(nodes.map { $0.domain(on: constraint.axis) })
                 return domains.count == 1 ? domains.first : nil
             }
+        }
+
+        /// A gang cannot keep more nodes from others than it uses itself.
+        var count: Int { min(self.gang.spareNodes, self.nodes.count) }
+
+        /// What Berth has bought for the largest member. Nil if it has not bought that node, or if a new node of the
+        /// same kind might not be a spare: it would be scaled down, and bought again.
+        func offering(_ view: ClusterView) -> NodeOffering.ID? {
+            // If all the gang's nodes have a report, a new one would probably get it too.
+            guard self.nodes.contains(where: { $0.faultRisk != .unhealthy }),
+                let node = view.pods[self.example.key].flatMap(view.place).flatMap({ view.nodes[$0] }),
+                let claim = view.claim(of: node),
+                let new = view.templates.pool(named: claim.pool)?.expectedNode(
+                    claim.offering, as: NodeName("(spare)"), launch: "(spare)"),
+                self.isInDomain(new), !self.suitable([new], view).isEmpty
+            else { return nil }
+            return NodeOffering.ID(pool: claim.pool, key: claim.offering)
         }
 
         func isInDomain(_ node: NodeState) -> Bool { self.domains.allSatisfy { node.domain(on: $0.axis) == $0 } }

@@ -20,7 +20,12 @@ struct PurchaseTimes: Sendable {
     mutating func awaitStartingNodes(untilMillis time: Instant?) { self.startingEndMillis = time }
 
     /// - Parameter time: When to retry a purchase that is not possible now; nil if only an event can change that.
-    mutating func tryAgain(atMillis time: Instant?) { self.retryMillis = time }
+    ///   The earliest time of a survey counts.
+    mutating func tryAgain(atMillis time: Instant?) {
+        self.retryMillis = [self.retryMillis, time].compactMap(\.self).min()
+    }
+
+    mutating func forgetRetry() { self.retryMillis = nil }
 
     /// - Parameter delay: How long demand must last before nodes are bought.
     func deadlines(delayMillis delay: Int64) -> [Instant] {

@@ -29,16 +29,18 @@ struct Purchasing: Sendable {
     // MARK: Launches in progress
 
     /// Confirms or drops the launches that have not called the provider yet. Called first in each survey.
-    mutating func reviewLaunches(_ outlook: Outlook, _ minimums: PoolMinimums, _ view: ClusterView) -> [Proposal] {
+    mutating func reviewLaunches(
+        _ outlook: Outlook, _ minimums: PoolMinimums, _ spares: SparePurchases, _ view: ClusterView
+    ) -> [Proposal] {
         let future = outlook.future
-        self.times.tryAgain(atMillis: nil)
+        self.times.forgetRetry()
         self.times.awaitStartingNodes(
             untilMillis: outlook.usedNodes.compactMap { future.starting[$0]?.untilMillis }.min())
         let podsByToken = Dictionary(grouping: outlook.plan.assignments) { future.tokens[$0.node] }
         let short = minimums.poolsInNeed(view)
         return view.launches.busy.filter { $0.tries == 0 && $0.claim.phase == .launching }.map { launch in
             let token = launch.claim.token
-            if short.contains(launch.claim.pool) || view.awaitsMove(launch) {
+            if short.contains(launch.claim.pool) || view.awaitsMove(launch) || spares.needs(launch.claim) {
                 return .confirmLaunch(token: token, pods: [])
             }
             return podsByToken[token].map { .confirmLaunch(token: token, pods: $0.map(\.pod)) }
@@ -166,6 +168,29 @@ struct Purchasing: Sendable {
             counted.add(purchase.nodeCount, of: offering, toPoolAt: index)
         }
         return proposals
+    }
+
+    /// Buys spares within the pools' limits. The members' offering is the only one that is sure to suit a successor.
+    mutating func buy(_ spares: SparePurchases, _ view: ClusterView) -> [Proposal] {
+        guard case let missing = spares.missing, !missing.isEmpty, view.launches.areListed(view.templates.pools) else {
+            return []
+        }
+        var counted = view.countedPools
+        return missing.compactMap { wanted, count in
+            guard let index = counted.firstIndex(where: { $0.name == wanted.pool }), counted[index].headroom > 0
+            else { return nil }
+            var pool = counted[index]
+            pool.offerings.removeAll { $0.key != wanted.key }
+            guard case (var purchase, let offering)? = PoolMinimums.cheapest(min(count, pool.headroom), of: pool, view)
+            else {
+                let opens = view.launches.backoff[pool.name].nextEnd(atSeconds: view.now.seconds)
+                self.times.tryAgain(atMillis: opens.map(Instant.init(seconds:)))
+                return nil
+            }
+            (purchase.isForSpares, purchase.keptHoursPerWeek) = (true, nil)
+            counted.add(purchase.nodeCount, of: offering, toPoolAt: index)
+            return .buy(purchase, minCount: 1)
+        }
     }
 
     // MARK: Purchases that would not help

@@ -94,14 +94,15 @@ private struct Draft {
 
         // 3. Keep the launches and nodes that are needed, and give up the idle ones.
         let minimums = PoolMinimums(outlook, self.view)
-        self.add(self.loop.purchasing.reviewLaunches(outlook, minimums, self.view))
+        let spares = SparePurchases(self.loop.spares, outlook, self.view)
+        self.add(self.loop.purchasing.reviewLaunches(outlook, minimums, spares, self.view))
         let placed = plan.assignments.map(\.node) + plan.preemptions.flatMap(\.reservations).map(\.node)
         let promised = Set(self.loop.spares.gangByNode.keys).union(plan.reservations.flatMap(\.nodes))
         let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))
         self.add(try idle.drain(snapshot, self.view))
 
-        // 4. Buy for pending pods, then for the pools' minimums.
+        // 4. Buy for pending pods, then for the pools' minimums, then spares.
         var purchases: PurchasePlan?
         if self.loop.purchasing.noteDemand(outlook, self.view) {
             self.add([.retryUnusableOfferings])
@@ -112,7 +113,12 @@ private struct Draft {
         let isDecided = outlook.plan.pending.isEmpty || purchases != nil
         let kept = self.loop.purchasing.fillUp(minimums, keepsWarm: isDecided, self.view)
         self.add(kept)
-        for case .buy(let purchase, _) in kept { purchases = (purchases ?? PurchasePlan()).adding([purchase]) }
+        // Spares must not use up a limit that keeps pods waiting.
+        let isLimited =
+            purchases?.unserved.contains { $0.reason == .spendLimitReached || !$0.fullPools.isEmpty } ?? false
+        let spared = isDecided && !isLimited ? self.loop.purchasing.buy(spares, self.view) : []
+        self.add(spared)
+        for case .buy(let purchase, _) in kept + spared { purchases = (purchases ?? PurchasePlan()).adding([purchase]) }
 
         // 5. Move pods off under-used nodes.
         let reserved = outlook.nodesForInterruptedPods(self.view).union(promised)

@@ -12,6 +12,7 @@ struct NodeKinds: Sendable {
     private struct Key: Hashable {
         let taints: [Taint]
         let reports: [HealthReport]
+        let isOnProbation: Bool
         let pools: [DevicePool]
         /// Equal inventories usually are the same object in memory. If not, their nodes form two kinds and are checked
         /// twice.
@@ -20,6 +21,7 @@ struct NodeKinds: Sendable {
         init(_ node: NodeState) {
             self.taints = node.taints
             self.reports = node.healthFacts.reports
+            self.isOnProbation = node.isOnProbation
             self.pools = node.devicePools
             self.inventory = node.claimableDevices.map(ObjectIdentifier.init)
         }
@@ -30,6 +32,7 @@ struct NodeKinds: Sendable {
         nodes[node].taints == nodes[node - 1].taints && nodes[node].devicePools == nodes[node - 1].devicePools
             && nodes[node].claimableDevices === nodes[node - 1].claimableDevices
             && nodes[node].healthFacts.reports == nodes[node - 1].healthFacts.reports
+            && nodes[node].isOnProbation == nodes[node - 1].isOnProbation
     }
 
     /// - Complexity: O(*n*). A node is hashed only if it differs from the previous one.

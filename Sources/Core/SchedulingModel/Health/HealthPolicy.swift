@@ -2,6 +2,8 @@
 package struct HealthPolicy: Hashable, Sendable {
     /// Whether past faults influence placement.
     package var remembersFaults = true
+    /// For how long after its repair a node gets no new large gang. Needs `remembersFaults`.
+    package var probationSeconds: Int64 = 4 * 3600
     /// Whether a fault is handled like an interruption: the node's pods are evicted, and a bought machine is replaced.
     package var repairs = false
     /// See `faultLimit(among:)`.

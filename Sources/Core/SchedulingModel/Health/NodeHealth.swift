@@ -59,6 +59,9 @@ package struct HealthReport: Hashable, Sendable {
 
     /// Whether the report keeps new accelerator pods off the node.
     package var closesNode: Bool { self.kind >= .maintenance && !self.isDoubted }
+
+    /// Stands for a node's probation in the reasons of the gangs that avoid it.
+    fileprivate static let probation = HealthReport(.warning, signal: "Probation", text: "a recent repair")
 }
 
 /// One period in which a machine was broken. Times are in seconds since 1970, as Berth saw them.
@@ -95,6 +98,8 @@ package struct HealthFacts: Hashable, Sendable {
     package var faults: [MachineFault] = []
     /// The risk that follows from `faults`.
     package var rememberedRisk = FaultRisk.usual
+    /// When the machine's probation after its last repair ends, in seconds since 1970; nil if it is not on probation.
+    package var probationEndSeconds: Int64?
     /// Whether Berth moves the node's pods away because of a fault.
     package var isDueForRepair = false
 
@@ -127,6 +132,8 @@ extension NodeState {
         self.healthFacts.reports.lazy.filter(\.closesNode).max { $0.kind < $1.kind }
     }
 
+    package var isOnProbation: Bool { self.healthFacts.probationEndSeconds != nil }
+
     package var faultRisk: FaultRisk {
         self.healthFacts.reports.isEmpty && !self.isUnreachable ? self.healthFacts.rememberedRisk : .unhealthy
     }
@@ -155,11 +162,16 @@ extension PodState {
     /// The report that keeps this pod off the node; nil if there is none. Pods without devices are not affected, nor
     /// are pods that tolerate faults or can only run on one named node, like those of a DaemonSet.
     package func excludingReport(of node: NodeState) -> HealthReport? {
-        guard let report = node.closingReport, self.usesDevices else { return nil }
-        guard let constraints = self.boxedConstraints?.value else { return report }
-        let isExempt =
-            constraints.requiredNodeAffinity?.onlyNode != nil
-            || constraints.tolerations.contains { $0.key == Toleration.faults.key }
-        return isExempt ? nil : report
+        guard let report = node.closingReport else {
+            return node.isOnProbation && self.boxedConstraints?.value.avoidsProbation == true ? .probation : nil
+        }
+        return self.heedsFaults ? report : nil
+    }
+
+    /// Whether a fault keeps the pod off a node. See `excludingReport(of:)`.
+    package var heedsFaults: Bool {
+        guard self.usesDevices, let constraints = self.boxedConstraints?.value else { return self.usesDevices }
+        return constraints.requiredNodeAffinity?.onlyNode == nil
+            && !constraints.tolerations.contains { $0.key == Toleration.faults.key }
     }
 }

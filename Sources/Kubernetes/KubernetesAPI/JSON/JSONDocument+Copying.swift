@@ -61,10 +61,11 @@ extension TapeSource {
 }
 
 extension KeptMembers.Picked {
-    /// Whether this element of the array is kept.
-    fileprivate func keepsElement(at position: Int, of source: TapeSource) -> Bool {
-        guard let text = source.text(self.member.elements, of: position), !text.isEmpty else { return true }
-        return self.texts.elements.contains { text.elementsEqualBytes($0.elements) }
+    /// The rule for this element of the array; nil if it is not kept.
+    fileprivate func rule(forElementAt position: Int, of source: TapeSource) -> KeptMembers? {
+        guard let text = source.text(self.member.elements, of: position), !text.isEmpty else { return self.rule }
+        if self.texts.elements.contains(where: { text.elementsEqualBytes($0.elements) }) { return self.rule }
+        return self.wholeTexts.elements.contains { text.elementsEqualBytes($0.elements) } ? .everything : nil
     }
 }
 
@@ -157,7 +158,7 @@ struct TapeCopy {
         var element = position + 1
         while source.type(at: element) != UInt8(ascii: "]") {
             if source.type(at: element) == UInt8(ascii: "{") {
-                if picked?.keepsElement(at: element, of: source) ?? true {
+                if let rule = picked.map({ $0.rule(forElementAt: element, of: source) }) ?? rule {
                     self.copyMembers(source, of: element, rule, &table)
                 }
             } else {

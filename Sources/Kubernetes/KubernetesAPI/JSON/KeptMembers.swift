@@ -28,6 +28,8 @@ enum KeptMembers: Sendable {
         let member: Lasting<UInt8>
         let texts: Lasting<Lasting<UInt8>>
         let rule: KeptMembers
+        /// Elements with one of these texts are kept too, and without applying `rule`.
+        let wholeTexts: Lasting<Lasting<UInt8>>
     }
 
     /// Values that are never freed. `@unchecked Sendable` is safe, because the memory is only written in `init`.
@@ -52,9 +54,11 @@ extension KeptMembers {
         .only(Lasting(keys.map { Entry(key: Lasting($0.utf8), rule: .everything) }))
     }
 
-    static func picked(by member: String, _ texts: [String], _ rule: KeptMembers) -> KeptMembers {
-        let texts = Lasting(texts.map { Lasting($0.utf8) })
-        return .picked(Lasting(CollectionOfOne(Picked(member: Lasting(member.utf8), texts: texts, rule: rule))))
+    static func picked(by member: String, _ texts: [String], _ rule: KeptMembers, whole: [String] = []) -> KeptMembers {
+        let picked = Picked(
+            member: Lasting(member.utf8), texts: Lasting(texts.map { Lasting($0.utf8) }), rule: rule,
+            wholeTexts: Lasting(whole.map { Lasting($0.utf8) }))
+        return .picked(Lasting(CollectionOfOne(picked)))
     }
 
     static func shared(_ field: UInt8, _ rule: KeptMembers) -> KeptMembers {

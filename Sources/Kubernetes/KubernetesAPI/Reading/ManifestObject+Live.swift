@@ -116,8 +116,8 @@ extension KeptMembers {
         "status": .only([
             "phase": .everything, "nominatedNodeName": .everything, "containerStatuses": .shared(13, Self.allocations),
             "conditions": .picked(
-                by: "type", [ManifestObject.placedCondition, ManifestObject.gangHealthyCondition, "PodResizePending"],
-                .whole("type", "status", "reason", "lastTransitionTime")),
+                by: "type", [ManifestObject.placedCondition, "PodResizePending"],
+                .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition]),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,
         ]),
     ])
