@@ -1,6 +1,14 @@
 import ControlLoop
 import SchedulingModel
 
+/// How often a run has used repairs and spares. Tests read it to know that the worlds reach this code.
+package struct HealthCounts: Hashable, Sendable {
+    package var repairs = 0
+    package var evictionsForRepairs = 0
+    package var placementsOnSpares = 0
+    package var purchasesOfSpares = 0
+}
+
 /// Checks that Berth keeps work off broken nodes, and reports the gangs that they stall.
 extension Auditor {
     /// The longest time for which a stalled gang may go unreported. Analyses may be delayed or lost several times.
@@ -19,7 +27,49 @@ extension Auditor {
                 if count <= 3 {
                     self.report("\(target.key) goes to \(assignment.node), which reports \(signal), at \(now)")
                 }
-            case .evict, .nominate, .read: break
+            case .evict(_, let reason):
+                if replica.loop.fault(behind: reason) != nil { self.healthCounts.evictionsForRepairs += 1 }
+            case .nominate, .read: break
+            }
+        }
+    }
+
+    /// Reports a repair that begins although the node has no fault, or although its agent is probably broken.
+    mutating func checkRepairs(_ actions: [PoolAction], of replica: SimulatedReplica, atMillis now: Int64) {
+        if replica.isBuying(actions),
+            replica.loop.published?.purchases?.purchases.contains(where: \.isForSpares) == true
+        {
+            self.healthCounts.purchasesOfSpares += 1
+        }
+        for action in actions {
+            guard case .taint(let name, let taint, true) = action.kind, taint.value.hasPrefix("fault-") else {
+                continue
+            }
+            self.healthCounts.repairs += 1
+            guard let signal = replica.view.nodes[name]?.healthFacts.reports.first?.signal else {
+                return self.report("a repair of \(name) begins without a fault at \(now)")
+            }
+            let count = replica.view.nodes.values.count {
+                $0.machine == nil && $0.hasAccelerators && $0.healthFacts.reports.first?.signal == signal
+            }
+            if count > 3 { self.report("a repair of \(name) begins while \(count) nodes report \(signal), at \(now)") }
+        }
+    }
+
+    /// Reports a pod that is bound to a gang's spare although the gang could not preempt it, and it does not outrank the
+    /// gang. Releases are not checked: they may have been decided before the node became a spare.
+    mutating func checkSpares(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
+        guard let snapshot = replica.loop.placements?.snapshot else { return }
+        for action in actions {
+            guard case .bind(let target, let assignment) = action.kind, replica.committed[target.key] != target.uid,
+                let pod = replica.pod(target.key)?.state, pod.usesDevices,
+                let node = snapshot.nodeIndex(of: assignment.node),
+                let gang = snapshot.nodes[node].taints.first(where: { $0.key == Taint.spareKey })?.value
+            else { continue }
+            self.healthCounts.placementsOnSpares += 1
+            let member = replica.view.pods.values.first { $0.state.group?.description == gang }?.state
+            if pod.group?.description != gang, pod.priority == member?.priority {
+                self.report("\(target.key) takes \(assignment.node), which is a spare of \(gang), at \(now)")
             }
         }
     }

@@ -25,6 +25,7 @@ struct Auditor {
     var forgottenMachines: Set<MachineID> = []
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]
+    var healthCounts = HealthCounts()
     var refusals = RefusalRecord()
     /// Since when each possible fault of the queue has lasted.
     var queueDoubts: [String: Int64] = [:]
@@ -53,6 +54,7 @@ struct Auditor {
         self.checkMoves(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
         self.checkFaults(actions, of: replica, atMillis: now)
+        self.checkSpares(actions, of: replica, atMillis: now)
         self.checkJobs(actions, of: replica, atMillis: now)
         for key in gangs.sorted() {
             guard let group = replica.view.groups[key] else { continue }

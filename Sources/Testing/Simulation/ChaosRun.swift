@@ -60,6 +60,7 @@ public struct ChaosOutcome: Hashable, Sendable {
     public var finding: String?
     /// The events of the run, one line each; empty unless `keepsTrace` was set.
     public var trace: [String]
+    package var healthCounts = HealthCounts()
 }
 
 /// Runs the control loop in a small cluster with many faults, under a virtual clock.
@@ -73,6 +74,6 @@ public enum ChaosRun {
             seed: seed, simulatedMillis: world.now, faults: world.faults,
             evictionCount: world.auditor.evictionCount, launchCount: world.auditor.launchCount,
             emptiedCount: world.auditor.emptiedCount, questionCount: world.auditor.questionCount, finding: finding,
-            trace: world.trace)
+            trace: world.trace, healthCounts: world.auditor.healthCounts)
     }
 }

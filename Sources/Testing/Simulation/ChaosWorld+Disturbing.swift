@@ -67,6 +67,7 @@ extension ChaosWorld {
         }
         workload.refusesDisruption = self.workloads.count % 5 == 3
         workload.job = SimulatedJob.any(number: self.workloads.count)
+        if self.health.hasSpares { workload.spareNodes = 1 + self.workloads.count % 2 }
         if self.hasQueue { self.addRunTime(to: &workload) }
         self.note(
             "\(workload.name): \(podCount) pods of \(workload.devicesPerPod)\(workload.sharesDevices ? " shared" : ""), min \(workload.minMember ?? 0), \(workload.mechanismText)"
@@ -180,6 +181,7 @@ extension ChaosWorld {
     mutating func heal() {
         self.isHealing = true
         self.note("no more faults")
+        self.releaseSpares()
         for name in self.hardware.keys.sorted() { self.heal(name) }
         for node in self.store.nodes.values.sorted(by: { $0.name < $1.name }) where node.machine != nil {
             self.heal(node.name)

@@ -3,7 +3,24 @@ import SchedulingModel
 
 /// Broken hardware, the agents that report it, and the object in which Berth remembers it.
 extension ChaosWorld {
+    struct HealthState {
+        /// Whether Berth moves pods off faulty nodes.
+        let repairs: Bool
+        /// Whether gangs ask for spares, until the last fault.
+        let hasSpares: Bool
+        /// The reports of faults that last until a repair has run its course. Other recoveries of the node keep them.
+        var lastingReports: [NodeName: [HealthReport]] = [:]
+        /// What the object with Berth's memory of faults holds.
+        var storedFaults = FaultMemory()
+
+        init(seed: UInt64, hasBrokenHardware: Bool) {
+            self.repairs = hasBrokenHardware && seed % 2 == 0
+            self.hasSpares = hasBrokenHardware && seed % 5 < 2
+        }
+    }
+
     enum HealthStep {
+        case endLastingFault(NodeName)
         /// A flapping condition changes, and then changes this many more times.
         case flap(NodeName, left: Int)
         /// Kubernetes deletes the pods of a node that is still unreachable.
@@ -22,6 +39,9 @@ extension ChaosWorld {
 
     mutating func perform(_ step: HealthStep) {
         switch step {
+        case .endLastingFault(let name):
+            self.health.lastingReports[name] = nil
+            self.heal(name)
         case .flap(let name, let left):
             guard !self.isHealing else { return }
             self.report(left % 2 == 1 ? "IBLinkFlapping" : nil, on: name)
@@ -38,7 +58,7 @@ extension ChaosWorld {
     // MARK: Faults
 
     private mutating func report(_ signal: String?, on name: NodeName) {
-        guard var node = self.store.nodes[name] else { return }
+        guard var node = self.store.nodes[name], self.health.lastingReports[name] == nil else { return }
         self.note("\(name) reports \(signal ?? "no fault")")
         node.healthFacts.reports = signal.map { [HealthReport(.fault, signal: $0, text: "\($0)=True")] } ?? []
         self.store.put(node)
@@ -48,7 +68,14 @@ extension ChaosWorld {
         guard let node = self.anyNode() else { return }
         self.count("hardware fault")
         self.report("XIDErrors", on: node.name)
-        self.after(5000...120_000, .healNode(node.name))
+        self.endFault(of: node.name, after: 5000...120_000)
+    }
+
+    /// Where Berth repairs, half of the faults last longer. A repair begins after 60 s, and evicts after 330 s.
+    private mutating func endFault(of name: NodeName, after millis: ClosedRange<Int>) {
+        guard self.health.repairs, self.generator.once(in: 2) else { return self.after(millis, .healNode(name)) }
+        self.health.lastingReports[name] = self.store.nodes[name]?.healthFacts.reports
+        self.after(250_000...500_000, .health(.endLastingFault(name)))
     }
 
     private mutating func startFlapping() {
@@ -72,7 +99,17 @@ extension ChaosWorld {
         self.count("agent that reports a fault on every node")
         for name in self.store.nodes.keys.sorted() {
             self.report("GPUMissing", on: name)
-            self.after(20_000...40_000, .healNode(name))
+            self.endFault(of: name, after: 20_000...40_000)
+        }
+    }
+
+    // MARK: Spares
+
+    /// Lets the gangs give up their spares, so that the steady state is that of any other world.
+    mutating func releaseSpares() {
+        for index in self.workloads.indices where self.workloads[index].spareNodes > 0 {
+            self.workloads[index].spareNodes = 0
+            if !self.workloads[index].isDeleted, let group = self.workloads[index].podGroup { self.store.put(group) }
         }
     }
 
@@ -83,8 +120,8 @@ extension ChaosWorld {
         var result = FaultStoreResult.failed
         if self.isHealing || !self.generator.once(in: self.options.callFaultOdds) {
             switch call {
-            case .read: result = .read(self.storedFaults)
-            case .write(let memory): (self.storedFaults, result) = (memory, .written)
+            case .read: result = .read(self.health.storedFaults)
+            case .write(let memory): (self.health.storedFaults, result) = (memory, .written)
             }
         }
         let time = self.now + self.replicas[index].clockOffset

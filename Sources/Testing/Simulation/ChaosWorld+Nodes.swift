@@ -87,6 +87,7 @@ extension ChaosWorld {
         guard var node = self.asDelivered(name) else { return }
         // The node becomes ready again, and Berth's own taints stay.
         node.taints = self.store.nodes[name]?.taints.filter { $0.key.hasPrefix("berth.dev/") } ?? []
+        node.healthFacts.reports = self.health.lastingReports[name] ?? []
         if self.store.nodes[name] != node { self.store.put(node) }
         for pod in self.store.pods(on: name) {
             if self.stuckPods.contains(pod.key), self.isHealing || self.generator.once(in: 2) {

@@ -86,6 +86,7 @@ extension ChaosWorld {
         if !poolActions.isEmpty {
             self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
             self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)
+            self.auditor.checkRepairs(poolActions, of: self.replicas[index], atMillis: self.now)
             self.auditor.checkRefusals(
                 poolActions, from: "\(index).\(self.replicas[index].generation)", atMillis: time, self)
             self.replicas[index].purchases.note(poolActions)
@@ -175,6 +176,7 @@ extension ChaosWorld {
         configuration.planner.provesBound = false
         configuration.planner.preempts = true
         if self.hasQueue { configuration.planner.queue = Self.queuePolicy }
+        configuration.health.repairs = self.health.repairs
         configuration.nominatesReleases = self.nominatesReleases
         configuration.tokenPrefix = "r\(index)g\(self.replicas[index].generation)"
         configuration.purchaseDelayMillis = 500

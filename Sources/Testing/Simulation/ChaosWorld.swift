@@ -72,6 +72,7 @@ struct ChaosWorld {
     let nodesFallShort: Bool
     let hasDaemonSets: Bool
     let hasBrokenHardware: Bool
+    var health: HealthState
     /// Whether pods have run times, and Berth orders its queue and reserves nodes.
     let hasQueue: Bool
     var generator: SeededGenerator
@@ -89,8 +90,6 @@ struct ChaosWorld {
     var daemonSets: [SimulatedDaemonSet] = []
     /// The original hardware of the nodes that are not bought.
     var hardware: [NodeName: Hardware] = [:]
-    /// What the object with Berth's memory of faults holds.
-    var storedFaults = FaultMemory()
     var auditor = Auditor()
     var faults: [String: Int] = [:]
     var trace: [String] = []
@@ -118,6 +117,7 @@ struct ChaosWorld {
         self.nodesFallShort = options.nodesFallShort ?? (seed % 3 == 0)
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
         self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
+        self.health = HealthState(seed: seed, hasBrokenHardware: self.hasBrokenHardware)
         self.hasQueue = options.hasQueue ?? (seed % 11 == 10)
         self.generator = SeededGenerator(seed: seed)
         self.kueue = options.hasKueue ?? (seed % 17 == 16) ? SimulatedKueue() : nil

@@ -27,6 +27,7 @@ struct SimulatedWorkload {
     var minMember: Int?
     /// Index of the topology level that all members must share.
     var requiredLevel: Int?
+    var spareNodes = 0
     /// Whether a kube-scheduler binds the pods to nodes that the extender accepts.
     var asksExtender = false
     /// Whether a kube-scheduler places the pods on its own.
@@ -48,9 +49,11 @@ struct SimulatedWorkload {
 
     var podGroup: PodGroup? {
         guard let group, let minMember else { return nil }
-        return PodGroup(
+        var gang = PodGroup(
             key: group, minMember: minMember, desiredMembers: self.podCount,
             topology: self.requiredLevel.map { [TopologyConstraint(axis: .level($0), isRequired: true)] } ?? [])
+        gang.spareNodes = self.spareNodes
+        return gang
     }
 
     func podKey(_ index: Int) -> PodKey { PodKey(namespace: "ml", name: "\(self.name)-\(index)") }
