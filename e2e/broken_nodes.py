@@ -1,5 +1,9 @@
 """The plays of `control_plane.py` in which hardware breaks."""
 
+import os
+import pathlib
+import re
+import subprocess
 from typing import Any
 
 from deployed_controller import NAMESPACE
@@ -8,6 +12,7 @@ from simulated_kubelets import MERGE, NODES, node
 
 EVENTS = "/apis/events.k8s.io/v1/namespaces/default/events"
 FAULTS = f"/api/v1/namespaces/{NAMESPACE}/configmaps/berth-controller-faults"
+GUIDE = pathlib.Path("docs/guides/when-a-node-breaks.md")
 
 
 class BrokenNodePlays(Story):
@@ -28,6 +33,28 @@ class BrokenNodePlays(Story):
 
     def expect_on_page(self, path: str, words: str) -> None:
         self.expect(f"{path} says {words}", lambda: words in self.controller.page(path))
+
+    def shell(self, commands: str, node_name: str = "") -> str:
+        """Runs commands of the guide as the cluster's administrator, and returns their output."""
+        folders = [str(self.controller.binaries), os.path.dirname(self.controller.kubectl), os.environ["PATH"]]
+        environment = os.environ | {"KUBECONFIG": str(self.plane.kubeconfig), "PATH": ":".join(folders), "node": node_name}
+        return subprocess.run(["bash", "-euc", commands], env=environment, check=True, text=True,
+                              stdout=subprocess.PIPE, timeout=300).stdout
+
+    def health_guide(self) -> None:
+        """The four steps of "When a node breaks", as they are written."""
+        rehearse, look, move, end = re.findall(r"```sh\n(.*?)```", GUIDE.read_text(), re.DOTALL)
+        self.kubelets.gangs["train"] = 2
+        faulty = self.shell(rehearse + 'echo "$node"').split()[-1]
+        self.expect("the node is faulty, and the Job has its event", lambda: all(
+            words in self.shell(look, faulty) for words in ("Faulty since", "XIDErrors", "Warning   GangOnFaultyNode")))
+        self.shell(move, faulty)
+        self.expect("the successor runs on a healthy node",
+                    lambda: self.is_running("train") and faulty not in self.nodes_of("train"))
+        self.shell(end, faulty)
+        self.expect("the node is open, and its fault is remembered",
+                    lambda: "on probation until" in self.shell('berth explain "node/$node"', faulty))
+        self.expect("its pods are gone", lambda: not self.members("train"))
 
     def dead_kubelet(self) -> None:
         """A kubelet dies under a Job with a podFailurePolicy, and another under a Job like the example."""
@@ -52,10 +79,9 @@ class BrokenNodePlays(Story):
         # Five nodes are free, and the stalled gang holds three.
         waiting = self.job("waiting", 8)
         self.expect("a waiting gang gets the stalled gang's nodes", lambda: self.are_complete([waiting]))
+        [remedy] = re.findall(r"kubectl taint node NODE .*", GUIDE.read_text())
         for name in dead:
-            taints = self.plane.call("GET", f"{NODES}/{name}")["spec"]["taints"]
-            taints.append({"key": "node.kubernetes.io/out-of-service", "value": "nodeshutdown", "effect": "NoExecute"})
-            self.plane.call("PATCH", f"{NODES}/{name}", {"spec": {"taints": taints}}, MERGE)
+            self.shell(remedy.replace("NODE", name))
         self.expect("the remedy makes the gang whole", lambda: self.is_running(trapped))
         self.end([trapped, example, waiting])
         for name in dead:
@@ -96,6 +122,6 @@ class BrokenNodePlays(Story):
         self.controller.kill()
         self.set_status(reduced, {"allocatable": {"nvidia.com/gpu": "8"}})
         self.controller.start()
-        self.expect_on_page(f"/explain/node/{reduced}", "repaired in the last day")
+        self.expect_on_page(f"/explain/node/{reduced}", "on probation until")
         for name in faults:
             self.kubelets.lose(name)

@@ -260,7 +260,7 @@ class Plays(QueuePlays):
 
 PLAYS = ["bursts", "backlog", "kills", "pauses", "own_bindings", "preemption", "budget", "lost_node",
            "bare_pods", "quota", "admission", "broken_kind", "server", "dead_kubelet", "reported_faults", "kueue",
-           "stream", "extender"]
+           "health_guide", "stream", "extender"]
 
 
 def main():
