@@ -27,6 +27,8 @@ struct JobReplayTests {
         }
         #expect(outcomes[0].runs.map(\.startSeconds) == [0, 10_800])
         #expect((outcomes[0].interruptions, outcomes[0].waitSeconds, outcomes[0].lostSeconds) == (1, 3600, 1620))
+        // 16 GPUs lose 27 minutes, and the 8 of the other member are idle for an hour.
+        #expect(JobFigures(outcomes)?.lostGPUHours == 15.2)
     }
 
     @Test("a second fault soon after a restart loses only what was done since, and a spare saves the wait")
@@ -70,9 +72,21 @@ struct JobReplayTests {
 
     @Test("a list is repeated no faster than the cluster can run it")
     func rounds() {
-        let jobs = [Self.job("a", at: 50, for: 90, gpus: 8)]
+        let jobs = [Self.job("a", at: 50, for: 80, gpus: 8)]
         let rounds = RepeatedJobs(jobs, on: JobCluster(nodeCount: 1), lasting: 300)
         #expect(rounds.jobs.map(\.submitSeconds) == [0, 100, 200])
+        let serial = RepeatedJobs([Self.job("a", at: 0, for: 80, gpus: 16)], on: JobCluster(nodeCount: 3), lasting: 300)
+        #expect(serial.secondsPerRound == 100)
+    }
+
+    @Test("a long list loses its smallest jobs, but never a twentieth of its GPU time")
+    func thinning() {
+        let small = (0..<2000).map { Self.job("small", at: $0, for: 1, gpus: 1) }
+        func leftOut(beside seconds: Int64) -> Int {
+            let jobs = small + [Self.job("large", at: 2000, for: seconds, gpus: 1)]
+            return RepeatedJobs(jobs, on: JobCluster(nodeCount: 1), lasting: 1).leftOutCount
+        }
+        #expect((leftOut(beside: 40_000), leftOut(beside: 30_000)) == (2000, 0))
     }
 
     @Test("a gang starts in the second in which its last node becomes free")

@@ -6,6 +6,9 @@ import TraceReplay
 
 /// Replays the same jobs under the same faults, once for each way of handling faults.
 package struct FaultTrials {
+    /// The trace lasts a year, in which analyses at the usual pace would take half of the replay's time.
+    private static let calmSecondsBetweenAnalyses: Int64 = 6 * 3600
+
     private let file: String
     private let serverCount: Int?
     private let seed: UInt64
@@ -32,6 +35,7 @@ package struct FaultTrials {
         let rounds = RepeatedJobs(plain.jobs, on: plain.cluster, lasting: trace.endSeconds)
         var remembering = plain
         remembering.jobs = rounds.jobs
+        remembering.calmSecondsBetweenAnalyses = Self.calmSecondsBetweenAnalyses
         remembering.outages = trace.outages(ofNodes: plain.cluster.nodeCount, among: servers, seed: self.seed)
         var forgetting = remembering
         remembering.configuration.health.remembersFaults = true
@@ -54,16 +58,21 @@ package struct FaultTrials {
         let outageCount = setup.outages.count { $0.seconds.lowerBound < seconds }
         let costs = setup.configuration.interruptions
         let hint = self.serverCount == nil ? " If more never failed, give their total as --servers." : ""
-        return [
+        let leftOut =
+            "The \(rounds.leftOutCount) smallest jobs are left out. They have at most "
+            + "\(NumberText.number(RepeatedJobs.leftOutShare * 100, 0)) % of the GPU time."
+        return (rounds.leftOutCount > 0 ? [leftOut] : []) + [
             "Each node fails like a random one of \(servers) servers (seed \(self.seed)). "
                 + "The trace names \(trace.namedServerCount).\(hint)",
             "The list is submitted \(rounds.roundCount == 1 ? "once" : "\(rounds.roundCount) times") in "
                 + "\(NumberText.duration(Double(seconds))), in which the nodes have \(outageCount) outages.",
             "Every fault is reported at once, and ends the pods on its node. It depends on neither the load nor the rack.",
             "All reports are true, so the limit for a broken agent is turned off.",
-            "With spares, each gang of more than \(Job.largeGangGPUs) GPUs asks for one node.",
+            "With spares, each gang of more than \(Job.largeGangGPUs) GPUs asks for one node. "
+                + "All jobs have one priority, so none borrows it.",
             "A job waits for the successor of a lost pod. It repeats up to \(NumberText.duration(costs.lostWorkHours * 3600)) of work, "
                 + "and needs \(NumberText.duration(costs.restartHours * 3600)) to restart.",
+            "Lost GPU-hours are that time, and the time for which a gang's other members wait on their GPUs.",
         ]
     }
 }

@@ -7,6 +7,7 @@ package struct JobFigures: Hashable, Sendable {
     package let longestWaitHours: Double
     package let meanSlowdown: Double
     package let interruptions: Int
+    /// Repeated work, restarts, and the GPUs that stalled gangs held.
     package let lostGPUHours: Double
 
     /// Nil without jobs.
@@ -19,7 +20,8 @@ package struct JobFigures: Hashable, Sendable {
         self.longestWaitHours = longest
         self.meanSlowdown = outcomes.reduce(0) { $0 + $1.slowdown } / Double(waits.count)
         self.interruptions = outcomes.reduce(0) { $0 + $1.interruptions }
-        self.lostGPUHours = outcomes.reduce(0) { $0 + Double($1.lostSeconds) * Double($1.job.gpus) } / 3600
+        self.lostGPUHours =
+            outcomes.reduce(0) { $0 + Double($1.lostSeconds) * Double($1.job.gpus) + Double($1.idleGPUSeconds) } / 3600
     }
 
     /// The classes of size that have jobs, smallest first.

@@ -13,6 +13,8 @@ extension JobReplay {
         package var asksForSpares = false
         /// In any order. Those of one node do not overlap.
         package var outages: [NodeOutage] = []
+        /// The time between analyses unless a node has just failed or returned.
+        package var calmSecondsBetweenAnalyses = JobReplay.secondsBetweenAnalyses
 
         package init(_ jobs: [Job], on cluster: JobCluster, configuration: ControlLoopConfiguration) {
             self.jobs = jobs

@@ -22,11 +22,16 @@ package struct JobReplay {
         var pods: [ObservedPod]
         /// The length of the run, if nothing interrupts it.
         var seconds: Int64
+        /// Since when the other members have waited for the successor of a lost one.
+        var stalledSinceSeconds: Int64?
     }
 
     private let cluster: JobCluster
     private let declaresRunTimes: Bool
     private let asksForSpares: Bool
+    private let calmSecondsBetweenAnalyses: Int64
+    /// Until when analyses follow each other at the usual pace.
+    private var hurriesUntilSeconds = Int64.min
     private var loop: ControlLoop
     private var outcomes: [JobOutcome]
     private var attempts: [Int: Attempt] = [:]
@@ -57,6 +62,7 @@ package struct JobReplay {
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
         self.asksForSpares = setup.asksForSpares
+        self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
         self.loop = ControlLoop(configuration: configuration)
         self.outcomes = jobs.map(JobOutcome.init)
         self.freeGPUs = Array(repeating: cluster.gpusPerNode, count: cluster.nodeCount)
@@ -117,7 +123,9 @@ package struct JobReplay {
             for action in output.actions { try self.perform(action) }
             self.noteEstimates()
             guard self.events.isEmpty, self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { continue }
-            self.nextAnalysisSeconds = self.now + Self.secondsBetweenAnalyses
+            let isCalm = self.hurriesUntilSeconds <= self.now
+            self.nextAnalysisSeconds =
+                self.now + (isCalm ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses)
             if let request = self.loop.takeAnalysisRequest(atMillis: millis) { self.loop.receive(request.run()) }
             self.events.append(.tick)
         } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= millis
@@ -176,14 +184,33 @@ package struct JobReplay {
     private mutating func changeHealth() {
         while let (seconds, node, isFaulty) = self.healthChanges.first, seconds <= self.now {
             self.healthChanges.removeFirst()
+            // Analyses restart stalled gangs, and let gangs that need a node on probation use it.
+            self.nextAnalysisSeconds = self.now
+            self.hurriesUntilSeconds = self.now + max(1, self.loop.configuration.health.probationSeconds)
             let state = self.cluster.node(node, isFaulty: isFaulty)
             self.events.append(.nodeChanged(state))
             let residents = self.attempts.filter { $0.value.pods.contains { $0.state.node == state.name } }
             for job in residents.keys.sorted() where isFaulty {
-                if self.endings.contains(where: { $0.job == job }) { self.outcomes[job].interruptions += 1 }
+                if self.endings.contains(where: { $0.job == job }) {
+                    self.outcomes[job].interruptions += 1
+                    self.attempts[job]?.stalledSinceSeconds = self.now
+                }
                 self.replacePod(of: job, on: state.name)
             }
         }
+    }
+
+    /// Only an analysis chooses and releases the spares of a gang that starts or ends.
+    private mutating func reviseSpares(of job: Int) {
+        if self.asksForSpares, self.outcomes[job].job.isLarge { self.nextAnalysisSeconds = self.now }
+    }
+
+    /// Counts the time for which the job's other members have held their GPUs without working.
+    private mutating func endStall(of job: Int) {
+        guard let since = self.attempts[job]?.stalledSinceSeconds.take() else { return }
+        let stalled = self.outcomes[job].job
+        let gpus = (self.cluster.podCount(of: stalled) - 1) * self.cluster.gpusPerPod(of: stalled)
+        self.outcomes[job].idleGPUSeconds += (self.now - since) * Int64(gpus)
     }
 
     // MARK: The life of a job
@@ -223,6 +250,8 @@ package struct JobReplay {
 
     private mutating func startIfBound(_ job: Int) {
         guard let attempt = self.attempts[job], attempt.pods.allSatisfy({ $0.state.node != nil }) else { return }
+        self.endStall(of: job)
+        self.reviseSpares(of: job)
         let end = self.now + attempt.seconds
         let nodes = attempt.pods.compactMap { $0.state.node.flatMap { self.nodeByName[$0] } }
         self.outcomes[job].runs.append(JobOutcome.Run(startSeconds: self.now, endSeconds: end, nodes: nodes))
@@ -271,6 +300,8 @@ package struct JobReplay {
     }
 
     private mutating func deletePods(of job: Int) {
+        self.endStall(of: job)
+        self.reviseSpares(of: job)
         guard let attempt = self.attempts.removeValue(forKey: job) else { return }
         for pod in attempt.pods { self.delete(pod, of: job) }
         if let group = attempt.group { self.events.append(.groupRemoved(group)) }
