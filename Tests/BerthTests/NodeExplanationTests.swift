@@ -63,6 +63,6 @@ struct NodeExplanationTests {
         let members = (0..<5).map { Self.pod("g-\($0)", gangOf: 5) }
         let objects = (0..<6).map { Self.node("n\($0)") } + members + [Self.pod("job", on: "n5"), faults]
         let text = Self.explain("ml/g", objects)
-        #expect(text.contains("large gangs avoid the repaired node n0 until 2026-01-03T03:00:00Z"), "\(text)")
+        #expect(text.contains("node n0 is on probation until 2026-01-03T03:00:00Z"), "\(text)")
     }
 }

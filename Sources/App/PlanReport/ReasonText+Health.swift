@@ -43,6 +43,6 @@ extension ReasonText {
         }
         .compactMap { node in node.healthFacts.probationEndSeconds.map { ($0, node.name) } }
         guard let (end, node) = ends.min(by: <) else { return "" }
-        return "; large gangs avoid the repaired node \(node) until \(UTCCalendar.text(secondsSince1970: end))"
+        return "; node \(node) is on probation until \(UTCCalendar.text(secondsSince1970: end))"
     }
 }

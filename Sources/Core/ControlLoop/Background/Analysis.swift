@@ -83,7 +83,11 @@ extension ControlLoop {
         self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
         if exchange(&self.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
-        if exchange(&self.probation, with: analysis.probation) != analysis.probation { self.outbox.requestCycle() }
+        if exchange(&self.probation, with: analysis.probation) != analysis.probation,
+            !self.health.nodesOnProbation.isEmpty
+        {
+            self.outbox.requestCycle()
+        }
         self.reservedNodes = Set(analysis.outcome.plan.reservations.flatMap(\.nodes))
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }

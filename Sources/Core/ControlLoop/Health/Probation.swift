@@ -33,7 +33,7 @@ struct Probation: Hashable, Sendable {
     ///
     /// - Complexity: O(members of gangs) when the first probation begins or the last one ends, otherwise O(exempt groups).
     func affectedPods(since earlier: Probation, in cluster: ObservedState) -> [PodKey] {
-        guard self != earlier else { return [] }
+        guard self.isActive || earlier.isActive, self != earlier else { return [] }
         let groups =
             self.isActive == earlier.isActive
             ? Array(self.exempt.symmetricDifference(earlier.exempt)) : cluster.namedGroups
@@ -45,10 +45,10 @@ extension Probation {
     /// Exempts the gangs that have started, because their other members would be idle while a successor waits. Also
     /// exempts the gangs that would not fit on the other nodes even after all jobs there have ended.
     ///
-    /// - Complexity: O(1) unless `isActive`. Then O(pods), and one trial placement for each waiting large gang.
+    /// - Complexity: O(pods). If `isActive`, also one trial placement for each waiting large gang.
     init(isActive: Bool, beside spares: Spares, _ view: ClusterView) {
         self.isActive = isActive
-        guard isActive else { return }
+        guard !view.groups.isEmpty else { return }
         let hierarchy = GroupHierarchy(view.groups.values)
         let pods = view.pods.values.filter { !view.isLeaving($0) }
         let started = Set(pods.filter { $0.state.node != nil }.compactMap { hierarchy.gang(of: $0.state) })
@@ -56,6 +56,11 @@ extension Probation {
             pods.map(\.state).compactMap { pod in
                 pod.group.flatMap { view.groups[$0] }.flatMap { Self.isLarge($0, with: pod) ? $0.key : nil }
             })
+        guard isActive else {
+            // A successor must be exempt at the moment at which a probation begins, or other work takes the node.
+            self.exempt = large.filter { started.contains(hierarchy.gang(of: $0)) }
+            return
+        }
         let waiting = Set(large.map(hierarchy.gang(of:))).subtracting(started)
         let trial = pods.map(\.state).compactMap { pod -> PodState? in
             var pod = pod
