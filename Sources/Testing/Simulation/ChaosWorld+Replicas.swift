@@ -176,7 +176,7 @@ extension ChaosWorld {
         configuration.planner.provesBound = false
         configuration.planner.preempts = true
         if self.hasQueue { configuration.planner.queue = Self.queuePolicy }
-        configuration.health.repairs = self.health.repairs
+        (configuration.health.repairs, configuration.health.probationSeconds) = (self.health.repairs, 30)
         configuration.nominatesReleases = self.nominatesReleases
         configuration.tokenPrefix = "r\(index)g\(self.replicas[index].generation)"
         configuration.purchaseDelayMillis = 500
