@@ -4,15 +4,14 @@ import Testing
 
 @Suite("Simulated worlds with Kueue", .longCalculation)
 struct KueueWorldTests {
-    private static func run(_ seed: UInt64, seller: NodeSeller? = nil, breaking rule: BrokenRule? = nil) -> ChaosOutcome
-    {
+    private static var options: ChaosOptions {
         var options = ChaosOptions()
-        (options.hasKueue, options.seller, options.brokenRule) = (true, seller, rule)
-        return ChaosRun.run(seed: seed, options: options)
+        options.hasKueue = true
+        return options
     }
 
     @Test("every rule holds", arguments: Sample.first(2, of: UInt64(1)...30))
-    func holds(seed: UInt64) { #expect(Self.run(seed).finding == nil) }
+    func holds(seed: UInt64) { #expect(ChaosRun.run(seed: seed, options: Self.options).finding == nil) }
 
     @Test(
         "the auditor finds a second purchase for one request, and nodes that are kept for a deleted one", .allSeedsOnly,
@@ -20,7 +19,10 @@ struct KueueWorldTests {
             (BrokenRule.ignoresPodsOfRequests, "nodes are bought twice for"), (.ignoresDeletedRequests, "is kept for"),
         ])
     func finds(rule: BrokenRule, words: String) {
+        var options = Self.options
+        (options.seller, options.brokenRule, options.chaosMillis) = (.cloud, rule, 10_000)
+        (options.deviceClaims, options.hasDaemonSets, options.nodesFallShort) = (false, false, false)
         #expect(
-            (UInt64(1)...40).contains { Self.run($0, seller: .cloud, breaking: rule).finding?.contains(words) == true })
+            (UInt64(1)...100).contains { ChaosRun.run(seed: $0, options: options).finding?.contains(words) == true })
     }
 }

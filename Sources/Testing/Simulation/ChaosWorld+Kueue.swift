@@ -61,6 +61,10 @@ extension ChaosWorld {
         case .new, .waiting: break
         case .provisioned, .used:
             guard !job.isAdmitted else { return }
+            if !self.isHealing, self.generator.once(in: 4) {
+                self.count("job deleted while its nodes are reserved")
+                return self.delete(index)
+            }
             self.count("job admitted by Kueue")
             self.kueue?.jobs[index]?.isAdmitted = true
             self.after(100...2000, .reconcile(index))
