@@ -39,6 +39,18 @@ struct PageAccessTests {
                 object, in: ResourcePath(apiVersion: version, plural: plural, namespace: place))
         }
 
+        /// Adds a half-used node, which the overdue pod `web/large` reserves.
+        func addReservation() async throws {
+            try await self.create("v1", "nodes", try #require(JSONTree(parsing: Manifest.node("n"))))
+            for (name, gpus, more) in [
+                ("runs", "4", #""nodeName":"n","#), ("large", "8", #""schedulerName":"berth","#),
+            ] {
+                var pod = try #require(JSONTree(parsing: Manifest.pod(name, gpus: gpus, more: more)))
+                pod[path: ["metadata", "namespace"]] = "web"
+                try await self.create("v1", "pods", pod, in: "web")
+            }
+        }
+
         /// The token of a new service account that may list the pods of a namespace, or else of all.
         func token(_ name: String, listingIn namespace: String?) async throws -> String {
             let metadata: JSONTree = ["name": .string(name)]
@@ -111,6 +123,8 @@ struct PageAccessTests {
             ("/plan?namespace=ml", [401, 401, 403, 200]), ("/explain/ml/p", [401, 401, 200, 200]),
             ("/explain/gang/g?namespace=ml", [401, 401, 200, 200]), ("/explain/ml/none", [401, 401, 404, 404]),
             ("/explain/web/p", [401, 401, 403, 200]), ("/explain/web/none", [401, 401, 403, 404]),
+            ("/queue?namespace=ml", [401, 401, 200, 200]), ("/queue.json?namespace=web", [401, 401, 403, 200]),
+            ("/queue", [401, 401, 403, 200]), ("/queue?namespace=", [401, 401, 403, 200]),
             ("/explain/web/p?namespace=ml", [401, 401, 404, 200]), ("/explain/p", [401, 401, 403, 404]),
         ]
         try await world.withPages { pages in
@@ -125,6 +139,29 @@ struct PageAccessTests {
                 forwarded.isFromLoopback = true
                 #expect(await pages.answer(forwarded).status == expected.last, "\(target)")
             }
+        }
+    }
+
+    @Test(
+        "a reader of one namespace learns the owners of the workloads ahead, and not their names",
+        arguments: [
+            ("/explain/ml/p", "reserved for a workload of web, which"), ("/explain/ml/p", "behind 1 workload of web"),
+            ("/queue.json?namespace=ml", "ml/g"),
+        ])
+    func namesAhead(target: String, words: String) async throws {
+        let world = try await World()
+        try await world.addReservation()
+        let tokens = [try await world.token("team", listingIn: "ml"), try await world.token("admin", listingIn: nil)]
+        try await world.withPages { pages in
+            var texts: [String] = []
+            for token in tokens {
+                let request = ServedRequest(
+                    method: "GET", target: target, headers: [("Authorization", "Bearer \(token)")])
+                guard case .bytes(let bytes) = await pages.answer(request).body else { continue }
+                texts.append(String(decoding: bytes, as: UTF8.self))
+            }
+            #expect(texts.first?.contains(words) == true, "\(texts)")
+            #expect(texts.map { $0.contains("web/") } == [false, true], "\(texts)")
         }
     }
 

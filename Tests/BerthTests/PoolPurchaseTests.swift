@@ -57,6 +57,10 @@ struct PoolPurchaseTests {
         #expect(self.plan(pods, configuration: pools).contains("NoSpendLimit"))
         let text = self.plan(pods, configuration: pools + "\ncapacity: {maxUSDPerHour: 100}", PlanRun.Request())
         #expect(text.contains("No node is bought for it: 110.08 USD per hour more would exceed the limit of 100.00"))
+        var request = PlanRun.Request(atSeconds: 1_800_000_000)
+        request.listQueue(in: nil)
+        let queue = self.plan(pods, configuration: pools + "\ncapacity: {maxUSDPerHour: 100}", request)
+        #expect(queue.contains("unknown: it needs new nodes, and a limit"), "\(queue)")
     }
 
     @Test("an estimated spot price is marked")

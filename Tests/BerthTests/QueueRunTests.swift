@@ -72,6 +72,35 @@ struct QueueRunTests {
         #expect(text.contains("position  2, behind a/large"))
     }
 
+    @Test("a pod without the gate reserves nothing, as in the controller")
+    func ungated() {
+        let older = Self.pod("older", in: "c", gpus: 8, created: "2025-12-01T00:00:00Z")
+        let text = self.respond([older]) { $0.explain = "c/older" }.standardOutput
+        #expect(text.contains("reserved  nothing, because its pods lack Berth's scheduling gate"), "\(text)")
+        #expect(self.respond([older]) { $0.explain = "a/large" }.standardOutput.contains("reserved  n1"))
+    }
+
+    @Test(
+        "a suggested move says what it needs if Berth does not place the successor",
+        arguments: [
+            ("", "", "; no controller replaces a/runs, so do that by hand"),
+            (Self.owner, "", "; cordon the freed and empty nodes meanwhile, or kube-scheduler may use them again"),
+            (Self.owner, ", schedulerName: berth", ""),
+        ])
+    func moveAdvice(owner: String, scheduler: String, advice: String) {
+        let running = Self.pod("runs", in: "a", gpus: 1, created: nil, "nodeName: n1" + scheduler)
+        let objects = [
+            Self.cluster[0], Self.cluster[0].replacing("n1", with: "n2").replacing("gpu: 8", with: "gpu: 4"),
+            running.replacing("namespace: a", with: "namespace: a" + owner), Self.cluster[2],
+        ]
+        let file = InputFile(name: "cluster.yaml", bytes: Array(objects.joined(separator: "\n---\n").utf8))
+        let text = PlanRun(request: .init(explain: "a/large")).respond(to: [file]).standardOutput
+        #expect(text.contains("  move a/runs to n2\(advice)\n"), "\(text)")
+    }
+
+    private static let owner =
+        ", ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: r, uid: u, controller: true}]"
+
     @Test("a plan says when a workload would start that is not submitted yet")
     func beforeSubmission() {
         let text = self.respond([Self.pod("new", in: "a", gpus: 2, created: nil)]) { _ in }.standardOutput

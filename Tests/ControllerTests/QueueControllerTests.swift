@@ -1,0 +1,88 @@
+import ClusterImport
+import KubernetesAPI
+import KubernetesClient
+import SchedulingModel
+import Testing
+
+@testable import Controller
+
+@Suite("The queue in the running controller")
+struct QueueControllerTests {
+    private static func configuration(_ edit: (inout QueuePolicy) -> Void) -> BerthConfiguration {
+        var configuration = BerthConfiguration()
+        edit(&configuration.queue)
+        return configuration
+    }
+
+    @Test("the metrics show waits and reserved nodes, and a condition names no workload of another namespace")
+    func metricsAndCondition() async throws {
+        let cluster = Cluster()
+        try await cluster.addNode("n1")
+        try await cluster.addPod("runs", gpus: 4) { pod in
+            pod[path: ["spec", "nodeName"]] = "n1"
+            pod[path: ["spec", "activeDeadlineSeconds"]] = 86_400
+        }
+        try await cluster.client.create(
+            ["metadata": ["name": "web"]], in: ResourcePath(apiVersion: "v1", plural: "namespaces"))
+        let resources: JSONTree = ["limits": ["nvidia.com/gpu": "8"]]
+        let spec: JSONTree = [
+            "schedulerName": "berth", "containers": [["name": "main", "image": "i", "resources": resources]],
+        ]
+        try await cluster.client.create(
+            ["metadata": ["name": "secret"], "spec": spec],
+            in: ResourcePath(apiVersion: "v1", plural: "pods", namespace: "web"))
+        try await cluster.addPod("small", gpus: 2, scheduler: "berth")
+        let controller = cluster.controller(configuration: Self.configuration { $0.reserveAfterSeconds = 0 })
+        try await cluster.withController(controller) {
+            try await eventually("the small pod has its condition") {
+                try await cluster.condition("berth.dev/Placed", of: "small") != nil
+            }
+            let message = try await cluster.condition("berth.dev/Placed", of: "small")?["message"]?.string ?? ""
+            #expect(message.contains("reserved for a workload of web") && !message.contains("secret"), "\(message)")
+            #expect(message.contains("Position in the queue: 2, behind 1 workload of web"), "\(message)")
+            let metrics = controller.metrics.text()
+            for line in [
+                "berth_reserved_nodes 1.0", #"berth_queue_workloads{start="latest"} 1.0"#,
+                #"berth_queue_workloads{start="estimate"} 1.0"#, #"berth_queue_longest_wait_seconds{namespace="web"}"#,
+            ] {
+                #expect(metrics.contains(line), "\(line)")
+            }
+            try await cluster.client.delete(.pod("web", "secret"))
+            try await eventually("the metrics follow") {
+                let metrics = controller.metrics.text()
+                return metrics.contains("berth_reserved_nodes 0.0") && !metrics.contains(#"seconds{namespace="web"}"#)
+            }
+        }
+    }
+
+    @Test("the successor of a moved pod is marked when it is placed", arguments: [true, false])
+    func marksSuccessor(isGated: Bool) async throws {
+        let cluster = Cluster()
+        try await cluster.addNode("n1")
+        try await cluster.addNode("n2", gpus: 4)
+        try await cluster.addPod("moved", gpus: 2, scheduler: "berth") { pod in
+            pod[path: ["spec", "nodeName"]] = "n1"
+            pod[path: ["metadata", "ownerReferences"]] = [
+                ["apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u", "controller": true]
+            ]
+        }
+        try await cluster.addGroup("g", minMember: 1)
+        try await cluster.addPod("g-0", group: "g", scheduler: "berth")
+        try await cluster.withController(cluster.controller(configuration: Self.configuration { $0.movesPods = true }))
+        {
+            try await eventually("the pod is evicted") {
+                guard let pod = try? await cluster.pod("moved") else { return true }
+                return pod["metadata"]?["deletionTimestamp"] != nil
+            }
+            try await cluster.addPod("successor", gpus: 2, gated: isGated, scheduler: isGated ? nil : "berth")
+            try await eventually("the successor is placed") {
+                try await (isGated ? cluster.pin(of: "successor") : cluster.node(of: "successor")) != nil
+            }
+            let object = try await cluster.client.list(
+                ResourcePath(apiVersion: "v1", plural: "pods", namespace: "default")
+            ).objects.first { $0.key.name == "successor" }
+            let state = PodState(key: PodKey(namespace: "default", name: "successor"))
+            #expect(ObservedPodReader(configuration: .init()).observed(try #require(object), state).followsMove)
+        }
+    }
+}
