@@ -48,6 +48,20 @@ struct SmallWorkloadTests {
         #expect(try cluster.plan().placedNames == ["oldest"])
     }
 
+    @Test("running gangs and services with one GPU a pod do not use up the share", arguments: [true, false])
+    func notSmall(isGang: Bool) throws {
+        var cluster = Self.overloaded()
+        cluster.pods.removeSubrange(5...7)
+        let gang = PodGroupKey(namespace: "ml", name: "g")
+        if isGang { cluster.groups = [PodGroup(key: gang, minMember: 4)] }
+        for number in 0..<4 {
+            cluster.run("held\(number)", 1, on: "n2") {
+                if isGang { $0.group = gang } else { $0.runTime.isService = true }
+            }
+        }
+        #expect(try cluster.plan().placedNames.contains("small0"))
+    }
+
     @Test("a brief workload precedes other owners while brief ones hold a small share", arguments: [false, true])
     func brief(shareIsUsed: Bool) throws {
         var cluster = QueuedCluster(nodes: 8)

@@ -13,7 +13,7 @@ struct QueueTicket: Hashable, Sendable {
     private(set) var sinceSeconds = Int64.max
     private(set) var standing = QueueStanding.waiting
     private(set) var mayPreempt = true
-    /// Nil if the workload is not small, or if the order is not `fair`.
+    /// Nil if the workload is not small, is a service, or if the order is not `fair`.
     private(set) var smallKind: SmallShares.Kind?
 
     /// The run time of a workload that states none. Longer ones count as this too, so stating one is never a loss.
@@ -35,6 +35,7 @@ struct QueueTicket: Hashable, Sendable {
         }
         guard isFair else { return }
         self.work = Double(self.thousandths) * Double(runSeconds)
+        guard !pods.contains(where: \.runTime.isService) else { return }
         self.smallKind = SmallShares.Kind(thousandths: self.thousandths, statedSeconds: runSeconds)
     }
 

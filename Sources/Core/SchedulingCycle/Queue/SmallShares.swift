@@ -30,7 +30,10 @@ struct SmallShares: Sendable {
     /// Adds or removes a pod that holds its devices.
     mutating func count(_ pod: PodState, sign: Int) {
         let thousandths = pod.deviceThousandths
-        self.add(sign * thousandths, of: Kind(thousandths: thousandths, statedSeconds: pod.runTime.statedSeconds))
+        let kind = Kind(thousandths: thousandths, statedSeconds: pod.runTime.statedSeconds)
+        // Members of gangs and replicas of services would fill the share, although no small job runs.
+        let isExempt = kind == .oneDevice && (pod.group != nil || pod.runTime.isService)
+        self.add(sign * thousandths, of: isExempt ? nil : kind)
     }
 
     mutating func add(_ thousandths: Int, of kind: Kind?) {
