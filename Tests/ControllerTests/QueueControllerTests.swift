@@ -1,4 +1,5 @@
 import ClusterImport
+import ControlLoop
 import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
@@ -63,7 +64,7 @@ struct QueueControllerTests {
         try await cluster.addPod("moved", gpus: 2, scheduler: "berth") { pod in
             pod[path: ["spec", "nodeName"]] = "n1"
             pod[path: ["metadata", "ownerReferences"]] = [
-                ["apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u", "controller": true]
+                ["apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u", "controller": .boolean(true)]
             ]
         }
         try await cluster.addGroup("g", minMember: 1)

@@ -82,7 +82,8 @@ extension PlanReport {
     // MARK: Why not
 
     private func why(_ pending: PendingPod, _ style: TableStyle) -> [String] {
-        let message = self.reasons.wholeMessage(for: pending, in: pending.group.flatMap(self.placement(of:)))
+        let message = self.reasons.wholeMessage(
+            for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)))
         var lines = ["\(style.warning("Pending")): \(pending.reason.rawValue)", "  \(message)"]
         let evidence = pending.evidence
         if !evidence.nodesByReason.isEmpty {
