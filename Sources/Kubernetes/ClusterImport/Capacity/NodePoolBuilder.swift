@@ -125,7 +125,7 @@ public struct NodePoolBuilder: Sendable {
 
     private func offerings(of machine: MachineType, _ settings: PoolSettings) -> [NodeOffering] {
         var machine = machine
-        // Karpenter sells every type on spot, but does not publish its prices.
+        // Karpenter can buy spot machines, but does not show their prices.
         if case .nodeClaims? = settings.provider, machine.prices[.spot] == nil, let price = machine.prices[.onDemand],
             !settings.prices.contains(where: { $0.instanceType == machine.name })
         {

@@ -1,0 +1,88 @@
+"""The controller beside cluster-autoscaler, with one node group of at most three nodes, labelled as on AKS."""
+
+import json
+import pathlib
+
+from neighbour_story import GPU, NeighbourStory, Object
+from real_plane import free_ports
+
+REQUESTS = "/apis/autoscaling.x-k8s.io/v1/namespaces/berth-system/provisioningrequests"
+GROUP = {"kubernetes.azure.com/agentpool": "h100"}
+TYPE, ZONE = "Standard_ND96isr_H100_v5", "eastus-1"
+AMOUNTS = {"cpu": "96", "memory": "1800Gi", "pods": "110", GPU: "8"}
+TEMPLATE = {
+    "apiVersion": "v1", "kind": "Node",
+    "status": {"allocatable": AMOUNTS, "capacity": AMOUNTS, "conditions": [{"type": "Ready", "status": "False"}]},
+    "metadata": {"name": "h100", "annotations": {"cluster-autoscaler.kwok.nodegroup/max-count": "3"},
+                 "labels": GROUP | {"node.kubernetes.io/instance-type": TYPE, "topology.kubernetes.io/zone": ZONE,
+                                    "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"}}}
+PROVIDER = {"apiVersion": "v1alpha1", "readNodesFrom": "configmap", "nodes": {"skipTaint": True},
+            "nodegroups": {"fromNodeLabelKey": next(iter(GROUP))}, "configmap": {"name": "templates"}}
+# A group without nodes cannot be discovered.
+POOL: Object = {
+    "name": "h100", "instanceTypes": [TYPE], "zones": [ZONE], "capacityTypes": ["on-demand"], "maxNodes": 2,
+    "provider": {"provisioningRequests": {"class": "best-effort-atomic-scale-up.autoscaling.x-k8s.io",
+                                          "namespace": "berth-system", "nodeSelector": GROUP}}}
+
+
+class AutoscalerPlays(NeighbourStory):
+    PLAYS = ("taken_back", "ordinary_pods", "independent_pods")
+    COMPONENT = "provisioning-requests"
+
+    def start(self, program: pathlib.Path, source: pathlib.Path) -> None:
+        self.apply(source / "apis/config/crd/autoscaling.x-k8s.io_provisioningrequests.yaml")
+        self.expect("provisioning requests are served", lambda: self.is_served(REQUESTS))
+        templates = {"apiVersion": "v1", "kind": "List", "items": [TEMPLATE]}
+        for name, data in (("kwok-provider-config", {"config": PROVIDER}), ("templates", {"templates": templates})):
+            self.plane.call("POST", "/api/v1/namespaces/default/configmaps", {
+                "metadata": {"name": name}, "data": {key: json.dumps(value) for key, value in data.items()}})
+        # It takes a node as its group's template once the node has been ready for a minute.
+        self.start_neighbour(
+            program, "--cloud-provider=kwok", f"--kubeconfig={self.plane.kubeconfig}", "--leader-elect=false",
+            f"--address=127.0.0.1:{free_ports(1)[0]}", "--enable-provisioning-requests=true", "--scan-interval=2s",
+            "--scale-down-unneeded-time=70s", "--scale-down-delay-after-add=0s", "--v=2",
+            KWOK_PROVIDER_MODE="local", POD_NAMESPACE="default")
+
+    def begin_with_one_node(self) -> None:
+        if not self.hosts("first"):
+            self.deploy("first", 1, {GPU: "8"})
+        self.expect("only the first node is there", lambda: len(self.hosts("first")) == len(self.nodes()) == 1)
+        self.configure("auto")
+
+    def are_given_up(self) -> bool:
+        return all(any("giving-back" in taint["key"] for taint in one["spec"].get("taints", [])) for one in self.nodes())
+
+    # MARK: Plays
+
+    def taken_back(self) -> None:
+        """Needs an empty group."""
+        self.configure([POOL])
+        job = self.gang("early")
+        self.expect("a gang runs", lambda: self.is_running(job))
+        nodes = self.hosts(job)
+        self.end([job])
+        self.expect("its nodes await their removal", self.are_given_up)
+        job = self.gang("next")
+        self.expect("the next gang runs", lambda: self.is_running(job))
+        self.check("on the same nodes", self.hosts(job) == nodes)
+        self.check("which are protected again", all(
+            "cluster-autoscaler.kubernetes.io/scale-down-disabled" in one["metadata"]["annotations"] for one in self.nodes()))
+        self.end([job])
+        self.expect("the autoscaler removes the nodes", lambda: not self.nodes())
+        self.stop_controller()
+        self.deploy("first", 1, {GPU: "8"})
+        self.expect("the group grows again for an ordinary pod", lambda: self.hosts("first"))
+
+    def ordinary_pods(self) -> None:
+        self.begin_with_one_node()
+        self.deploy("model", 1, {GPU: "8"})
+        self.keep("an ordinary pod is left to the autoscaler",
+                  lambda: len(self.nodes()) <= 2 and not self.plane.call("GET", REQUESTS)["items"])
+        self.expect("it runs", lambda: self.hosts("model"))
+        self.undeploy("model")
+
+    def independent_pods(self) -> None:
+        self.begin_with_one_node()
+        self.deploy("many", 5, {GPU: "8"}, gated=True)
+        self.expect("two of five pods run, which is all that the group has room for", lambda: len(self.hosts("many")) == 2)
+        self.undeploy("many")
