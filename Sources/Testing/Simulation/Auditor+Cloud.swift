@@ -18,6 +18,7 @@ extension Auditor {
         if bought.count > pool.maxNodes {
             self.report("\(token) makes \(bought.count) machines of at most \(pool.maxNodes) in \(name) at \(now)")
         }
+        self.checkLimits(of: pool, with: bought, token, atMillis: now)
         let price = Self.price(of: bought, in: pool)
         for limit in pool.spendLimits where price > limit.maxPerHourMicroUSD {
             self.report(
@@ -87,7 +88,7 @@ extension Auditor {
         for node in world.store.nodes.values.sorted(by: { $0.name < $1.name }) {
             if let machine = node.machine, !ids.contains(machine) { return "node \(node.name) has no machine" }
         }
-        return self.unbought(world)
+        return self.neighbourFinding(of: world) ?? self.unbought(world)
     }
 
     /// Whether Berth cannot trace the machine to one of its launches. That happens if another client deletes a launch
@@ -126,12 +127,15 @@ extension Auditor {
             let living = world.cloud.living.filter { $0.pool == pool.name && !world.isOrdinary($0) }
             let price = Self.price(of: living, in: pool)
             pool.nodeCount = living.count
+            pool.used = pool.capacity(of: living)
             for index in pool.spendLimits.indices { pool.spendLimits[index].usedPerHourMicroUSD = price }
             return pool
         }
         do throws(RefusedPlan) {
             let plan = try Planner().plan(snapshot)
-            let purchases = try CapacityPlanner().plan(snapshot, leaving: plan, pools: pools)
+            var planner = CapacityPlanner()
+            planner.seenByAutoscaler = Set(cluster.pods.filter(\.isOrdinaryAndPending).map(\.state.key))
+            let purchases = try planner.plan(snapshot, leaving: plan, pools: pools)
             return purchases.purchases.first.map {
                 "\($0.nodeCount) x \($0.offering) would serve \($0.pods), which wait"
             }

@@ -36,6 +36,9 @@ extension Auditor {
         where pods.count(where: { budget.covers($0.state) }) > budget.disruptionsAllowed {
             self.report("the budget \(budget.name) does not allow what is moved off \(node) at \(now)")
         }
+        // The other autoscaler buys for ordinary pods without devices.
+        let isPlain = pods.allSatisfy { $0.mechanism == .scheduler && !$0.state.usesDevices }
+        if isPlain, replica.view.pools.allSatisfy(\.isBesideAutoscaler) { return }
         self.checkRoom(for: keys, besides: node, of: replica, atMillis: now)
     }
 

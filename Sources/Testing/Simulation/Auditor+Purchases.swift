@@ -11,6 +11,7 @@ extension Auditor {
         guard world.now > self.forgiveUntilMillis, replica.isBuying(actions),
             let published = replica.loop.published, let purchases = published.purchases?.purchases, !purchases.isEmpty
         else { return }
+        self.checkOrdinaryPods(in: purchases, of: replica, world)
         // A replica that takes over a launch claim restarts the wait for its machines, so allow twice the join time.
         let settled = world.now - 2 * replica.loop.configuration.joinMillis
         for purchase in purchases {

@@ -18,6 +18,18 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case ignoresPodsOfRequests
     /// Berth does not see that Kueue has deleted a request.
     case ignoresDeletedRequests
+    /// Berth does not know the limit in dollars.
+    case ignoresSpendLimits
+    /// Berth does not know the NodePool's limits.
+    case ignoresPoolLimits
+    /// Berth does not know that Karpenter expires nodes.
+    case ignoresExpiry
+    /// Berth does not know that the other autoscaler buys for ordinary pods.
+    case ignoresNeighbour
+    /// A NodeClaim whose launch the cloud throttles counts as failed.
+    case takesThrottlingForFailure
+    /// Berth also writes the taint keys of earlier releases, which cluster-autoscaler copies.
+    case writesFormerTaints
     /// ResourceClaims get the first devices of their node, even if those devices are allocated to other pods.
     case takesDevicesOfOthers
     /// No workload reserves nodes, however long it has waited.
@@ -35,8 +47,19 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     /// Deadlines at or after this time count as never. A run does not wait for them.
     static let neverMillis: Int64 = 1 << 50
 
+    /// Changes the pool as Berth's configuration describes it.
+    func apply(to pool: inout NodePool) {
+        if self == .ignoresSuccessors { pool.replacesLostMachines = false }
+        if self == .ignoresSpendLimits { pool.spendLimits = [] }
+        if self == .ignoresPoolLimits { pool.limits = [:] }
+        if self == .ignoresExpiry { pool.nodeLifeSeconds = nil }
+        if self == .ignoresNeighbour { pool.isBesideAutoscaler = false }
+    }
+
     func apply(to configuration: inout ControlLoopConfiguration) {
         switch self {
+        case .ignoresSpendLimits, .ignoresPoolLimits, .ignoresExpiry, .ignoresNeighbour: break
+        case .takesThrottlingForFailure, .writesFormerTaints: break
         case .forgetsRefusals: (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = (0, 0)
         case .reservesNothing: configuration.planner.queue.reserveAfterSeconds = nil
         case .reservesForDeletedPods: break

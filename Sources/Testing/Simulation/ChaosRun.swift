@@ -13,6 +13,9 @@ public struct ChaosOptions: Hashable, Sendable {
     public var keepsTrace = false
     /// How Berth gets new nodes. If nil, the seed decides, and Berth buys no nodes for half of the seeds.
     public var seller: NodeSeller?
+    /// Whether the seller also buys for ordinary pods, consolidates and has rules. Nil: in one world of 13, unless
+    /// `seller` is set.
+    package var hasNeighbour: Bool?
     /// Whether pods claim devices (Dynamic Resource Allocation). Nil to let the seed decide.
     public var deviceClaims: Bool?
     /// Whether bought nodes have less CPU than Berth's configuration declares, and lack one of its labels. Nil to let

@@ -110,7 +110,11 @@ extension ChaosWorld {
             }
         case .taint(let name, let taint, let isPresent):
             guard var node = self.store.nodes[name] else { return .notFound }
-            node.taints.removeAll { $0.key == taint.key }
+            let former = Taint.renamedKeys.first { $0.value == taint.key }?.key
+            node.taints.removeAll { $0.key == taint.key || $0.key == former }
+            if isPresent, self.options.brokenRule == .writesFormerTaints, let former {
+                node.taints.append(Taint(key: former, effect: taint.effect))
+            }
             if isPresent {
                 self.auditor.checkTaint(taint, on: name, atMillis: self.now)
                 node.taints.append(taint)

@@ -182,6 +182,7 @@ extension ChaosWorld {
         self.isHealing = true
         self.note("no more faults")
         self.releaseSpares()
+        self.endExpiry()
         for name in self.hardware.keys.sorted() { self.heal(name) }
         for node in self.store.nodes.values.sorted(by: { $0.name < $1.name }) where node.machine != nil {
             self.heal(node.name)

@@ -86,7 +86,7 @@ extension ChaosWorld {
     mutating func heal(_ name: NodeName) {
         guard var node = self.asDelivered(name) else { return }
         // The node becomes ready again, and Berth's own taints stay.
-        node.taints = self.store.nodes[name]?.taints.filter { $0.key.hasPrefix("berth.dev/") } ?? []
+        node.taints = self.store.nodes[name]?.taints.filter { $0.key.contains("berth") } ?? []
         node.healthFacts.reports = self.health.lastingReports[name] ?? []
         if self.store.nodes[name] != node { self.store.put(node) }
         for pod in self.store.pods(on: name) {

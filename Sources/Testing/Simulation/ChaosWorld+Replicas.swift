@@ -24,6 +24,7 @@ extension ChaosWorld {
                 self.queue.schedule(.deliver(replica, epoch: epoch, change), atMillis: time)
             }
             self.watchForScheduler(change)
+            self.showNeighbour(change)
             self.react(to: change)
         }
     }

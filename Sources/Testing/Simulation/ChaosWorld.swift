@@ -32,6 +32,7 @@ struct ChaosWorld {
         /// cluster-autoscaler checks its requests and nodes.
         case scan
         case refuseRequest(String)
+        case neighbour(SimulatedNeighbour.Step)
         /// A node group creates a machine to replace a lost one.
         case replace(MachineID)
         /// The node of a deleted machine disappears.
@@ -86,6 +87,8 @@ struct ChaosWorld {
     var autoscaler = SimulatedAutoscaler()
     /// Nil if the world has no Kueue.
     var kueue: SimulatedKueue?
+    /// Nil if Karpenter and cluster-autoscaler only serve Berth's orders.
+    var neighbour: SimulatedNeighbour?
     var workloads: [SimulatedWorkload] = []
     var daemonSets: [SimulatedDaemonSet] = []
     /// The original hardware of the nodes that are not bought.
@@ -114,6 +117,7 @@ struct ChaosWorld {
 
     init(seed: UInt64, options: ChaosOptions) {
         self.options = options
+        if options.hasNeighbour ?? (options.seller == nil && seed % 13 == 12) { self.neighbour = SimulatedNeighbour() }
         self.nodesFallShort = options.nodesFallShort ?? (seed % 3 == 0)
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
         self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
@@ -173,6 +177,7 @@ struct ChaosWorld {
         case .drain(let machine): self.drain(machine)
         case .scan: self.scan()
         case .refuseRequest(let name): self.refuseRequest(name)
+        case .neighbour(let step): self.perform(step)
         case .replace(let machine): self.replace(machine)
         case .nodeGone(let name): self.store.remove(name)
         case .kubelet(let key, let uid): self.kubeletTakes(key, uid)
@@ -226,8 +231,9 @@ struct ChaosWorld {
             self.hardware[node.name] = hardware
             self.store.put(node)
         }
-        if self.options.seller != nil || self.generator.once(in: 2) { self.buildCloud() }
-        self.hasExtender = self.generator.once(in: 3)
+        if self.options.seller != nil || self.neighbour != nil || self.generator.once(in: 2) { self.buildCloud() }
+        // Only with the extender does Berth plan pods that an autoscaler sees too.
+        self.hasExtender = self.neighbour != nil || self.generator.once(in: 3)
         self.nominatesReleases = !self.generator.once(in: 5)
         for _ in 0..<self.generator.int(in: 1...4) { self.addWorkload() }
         for index in 0..<self.generator.int(in: 1...2) {
@@ -254,13 +260,15 @@ struct ChaosWorld {
     }
 
     private mutating func buildCloud() {
+        let seller = self.options.seller ?? self.neighbour.map { _ in self.generator.pick([.karpenter, .autoscaler]) }
         self.cloud = SimulatedCloud.any(
-            &self.generator, of: self.options.seller,
-            isClaimed: self.deviceAllocator != nil && self.generator.once(in: 2))
-        self.store.pools = self.nodesFallShort ? self.cloud.pools.map(\.promisingMore) : self.cloud.pools
-        if self.options.brokenRule == .ignoresSuccessors {
-            for index in self.store.pools.indices { self.store.pools[index].replacesLostMachines = false }
+            &self.generator, of: seller, isClaimed: self.deviceAllocator != nil && self.generator.once(in: 2))
+        if self.neighbour != nil, let seller {
+            let pools = self.cloud.pools.map { SimulatedNeighbour.discovered($0, from: seller) }
+            self.cloud = SimulatedCloud(pools: pools, seller: seller)
         }
+        self.store.pools = self.nodesFallShort ? self.cloud.pools.map(\.promisingMore) : self.cloud.pools
+        for index in self.store.pools.indices { self.options.brokenRule?.apply(to: &self.store.pools[index]) }
         if self.generator.once(in: 4) {
             let spot = self.cloud.pools.flatMap(\.offerings).map(\.key).filter { $0.capacityType == .spot }
             self.cloud.stormyOffering = self.generator.pick(spot)

@@ -19,6 +19,9 @@ struct SimulatedKarpenter {
         var machine: MachineID?
         /// Whether the condition `Launched` reports a failure.
         var hasFailed = false
+        /// Whether the condition `Launched` reports that the cloud throttled the last attempt.
+        var isThrottled = false
+        var throttledUntilMillis: Int64 = 0
         var isTerminating = false
     }
 
@@ -29,11 +32,14 @@ struct SimulatedKarpenter {
 
     func name(of machine: MachineID) -> String? { self.claims.first { $0.value.machine == machine }?.key }
 
-    func ordered(_ token: String) -> [NodeClaimOrder.Claim] {
+    func ordered(_ token: String, knowsThrottling: Bool) -> [NodeClaimOrder.Claim] {
         self.names(of: token).compactMap { name in
             self.claims[name].map {
-                NodeClaimOrder.Claim(
-                    name: name, hasMachine: $0.machine != nil, hasFailed: $0.hasFailed, isTerminating: $0.isTerminating)
+                var claim = NodeClaimOrder.Claim(
+                    name: name, hasMachine: $0.machine != nil,
+                    hasFailed: $0.hasFailed || $0.isThrottled && !knowsThrottling, isTerminating: $0.isTerminating)
+                claim.isThrottled = $0.isThrottled && knowsThrottling
+                return claim
             }
         }
     }
@@ -63,10 +69,12 @@ extension ChaosWorld {
     mutating func orderClaims(_ launch: LaunchClaim, _ memory: inout OrderMemory, atSeconds now: Int64) -> PoolResult {
         if let refusal = memory.refusal { return self.undoClaims(of: launch.token, because: refusal) }
         let order = NodeClaimOrder(token: launch.token, count: launch.count, minCount: launch.minCount)
-        let claims = self.karpenter.ordered(launch.token)
+        let claims = self.karpenter.ordered(
+            launch.token, knowsThrottling: self.options.brokenRule != .takesThrottlingForFailure)
         memory.created.formUnion(claims.map(\.name))
         switch order.next(claims, created: memory.created, waitedSeconds: now - memory.sinceSeconds) {
-        case .undo:
+        case .undo(let failed, let gone):
+            self.auditor.checkUndo(failed: failed, gone: gone, waitedSeconds: now - memory.sinceSeconds, self)
             memory.refusal = .noCapacity
             return self.undoClaims(of: launch.token, because: .noCapacity)
         case .complete(let launched, let failed):
@@ -124,6 +132,13 @@ extension ChaosWorld {
         self.karpenter.claims[name] = SimulatedKarpenter.Claim(
             token: launch.token, pool: launch.pool, offering: launch.offering, bornMillis: self.now)
         self.after(100...3000, .karpenter(name))
+        guard self.neighbour != nil, !self.isHealing else { return }
+        let lifeMillis = SimulatedNeighbour.nodeLifeSeconds * 1000
+        self.queue.schedule(.neighbour(.expire(claim: name)), atMillis: self.now + lifeMillis)
+        guard self.generator.once(in: 4) else { return }
+        self.count("launch throttled")
+        let until = self.now + Int64(self.generator.int(in: 10_000...80_000))
+        self.karpenter.claims[name]?.throttledUntilMillis = until
     }
 }
 
@@ -138,6 +153,8 @@ extension ChaosWorld {
             if hasLaunched, self.store.nodes[NodeName(machine.rawValue)] == nil { self.endClaim(name) }
             return
         }
+        self.karpenter.claims[name]?.isThrottled = self.now < claim.throttledUntilMillis
+        guard self.now >= claim.throttledUntilMillis else { return self.after(2000...10_000, .karpenter(name)) }
         if !self.isHealing {
             switch self.generator.int(in: 0...19) {
             case 0:

@@ -1,0 +1,74 @@
+import ControlLoop
+import NodeOrders
+import SchedulingModel
+
+/// Checks that Berth keeps the rules of the other autoscaler's pools, and leaves that autoscaler's work to it.
+extension Auditor {
+    /// - Parameter machines: The pool's machines after the launch.
+    mutating func checkLimits(
+        of pool: NodePool, with machines: [SimulatedCloud.Instance], _ token: String, atMillis now: Int64
+    ) {
+        let amounts = pool.capacity(of: machines)
+        for (name, limit) in pool.limits.sorted(by: { $0.key < $1.key }) where amounts[name] > limit {
+            self.report("\(token) raises \(name) of \(pool.name) to \(amounts[name]), above \(limit), at \(now)")
+        }
+    }
+
+    /// The other autoscaler buys for ordinary pods, so a purchase of Berth would be a second one.
+    mutating func checkOrdinaryPods(in purchases: [Purchase], of replica: SimulatedReplica, _ world: ChaosWorld) {
+        guard world.neighbour != nil else { return }
+        for purchase in purchases where !purchase.pods.isEmpty {
+            if purchase.pods.allSatisfy({ replica.view.pods[$0]?.isOrdinaryAndPending == true }) {
+                self.report("\(purchase.offering) is bought for the ordinary pods \(purchase.pods) at \(world.now)")
+            }
+        }
+    }
+
+    /// Once a group has no node, cluster-autoscaler keeps its template. A taint there stops the group for good.
+    mutating func checkTemplate(of world: ChaosWorld) {
+        guard let taint = world.neighbour?.templateTaints.first, world.cloud.living.isEmpty else { return }
+        self.report("the autoscaler has copied the taint \(taint.key) into its template at \(world.now)")
+    }
+
+    /// Berth can give notice of an expiry only if it has recorded the machine's end.
+    mutating func checkExpiry(of expired: SimulatedKarpenter.Claim, _ world: ChaosWorld) {
+        guard !world.isHealing, !self.removedClaims.contains(expired.token),
+            let claim = world.store.claims[expired.token], claim.phase == .launched, claim.endMillis == nil
+        else { return }
+        self.report("the machines of \(claim.token) expire without a known end at \(world.now)")
+    }
+
+    /// A launch must not be undone for claims that Karpenter is about to try again.
+    mutating func checkUndo(failed: [String], gone: [String], waitedSeconds: Int64, _ world: ChaosWorld) {
+        guard gone.isEmpty, waitedSeconds <= NodeClaimOrder.throttledPatienceSeconds, let name = failed.first,
+            failed.allSatisfy({ world.karpenter.claims[$0]?.isThrottled == true })
+        else { return }
+        self.report("NodeClaim \(name) is given up while the cloud only throttles, at \(world.now)")
+    }
+
+    /// Returns a finding if a bought machine runs only small pods without devices. The other autoscaler would give them
+    /// a cheaper node, but may not remove Berth's.
+    func neighbourFinding(of world: ChaosWorld) -> String? {
+        guard world.neighbour != nil, world.cloud.pools.allSatisfy({ $0.minNodes == 0 && $0.warmNodes == 0 }) else {
+            return nil
+        }
+        let joined = world.store.claims.values.flatMap(\.machines).filter { $0.phase == .joined }.map(\.id).sorted()
+        for name in joined.map({ NodeName($0.rawValue) }) {
+            let pods = world.store.workPods(on: name).map(\.state)
+            guard let pod = pods.first, let node = world.store.nodes[name],
+                pods.allSatisfy({ world.isMovable($0) && $0.deviceRequests.isEmpty }),
+                pods.reduce(0, { $0 + $1.requests[.cpu] }) <= node.allocatable[.cpu] / 2
+            else { continue }
+            return "machine \(name) is kept for \(pod.key), which needs no accelerator"
+        }
+        return nil
+    }
+}
+
+extension NodePool {
+    func capacity(of machines: [SimulatedCloud.Instance]) -> ResourceAmounts {
+        machines.reduce(into: ResourceAmounts()) { sum, machine in
+            if let offering = self.offerings.first(where: { $0.key == machine.offering }) { sum.add(offering.capacity) }
+        }
+    }
+}
