@@ -7,6 +7,7 @@ from neighbour_story import GPU, NeighbourStory, Object
 from real_plane import free_ports
 
 REQUESTS = "/apis/autoscaling.x-k8s.io/v1/namespaces/berth-system/provisioningrequests"
+PROTECTION = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 GROUP = {"kubernetes.azure.com/agentpool": "h100"}
 TYPE, ZONE = "Standard_ND96isr_H100_v5", "eastus-1"
 AMOUNTS = {"cpu": "96", "memory": "1800Gi", "pods": "110", GPU: "8"}
@@ -50,7 +51,8 @@ class AutoscalerPlays(NeighbourStory):
         self.configure("auto")
 
     def are_given_up(self) -> bool:
-        return all(any("giving-back" in taint["key"] for taint in one["spec"].get("taints", [])) for one in self.nodes())
+        taints = [one["spec"].get("taints", []) for one in self.nodes()]
+        return all(any("giving-back" in taint["key"] for taint in own) for own in taints)
 
     # MARK: Plays
 
@@ -65,8 +67,7 @@ class AutoscalerPlays(NeighbourStory):
         job = self.gang("next")
         self.expect("the next gang runs", lambda: self.is_running(job))
         self.check("on the same nodes", self.hosts(job) == nodes)
-        self.check("which are protected again", all(
-            "cluster-autoscaler.kubernetes.io/scale-down-disabled" in one["metadata"]["annotations"] for one in self.nodes()))
+        self.check("protected again", all(PROTECTION in one["metadata"]["annotations"] for one in self.nodes()))
         self.end([job])
         self.expect("the autoscaler removes the nodes", lambda: not self.nodes())
         self.stop_controller()
@@ -84,5 +85,5 @@ class AutoscalerPlays(NeighbourStory):
     def independent_pods(self) -> None:
         self.begin_with_one_node()
         self.deploy("many", 5, {GPU: "8"}, gated=True)
-        self.expect("two of five pods run, which is all that the group has room for", lambda: len(self.hosts("many")) == 2)
+        self.expect("two of five pods run, which fills the group", lambda: len(self.hosts("many")) == 2)
         self.undeploy("many")

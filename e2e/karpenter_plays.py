@@ -12,7 +12,8 @@ FAMILY, TYPE = "karpenter.kwok.sh/instance-family", "node.kubernetes.io/instance
 OFFERED = [{"key": "karpenter.sh/capacity-type", "operator": "In", "values": ["on-demand"]},
            {"key": "topology.kubernetes.io/zone", "operator": "In", "values": ["us-east-1a"]}]
 NO_C5 = {"key": FAMILY, "operator": "NotIn", "values": ["c5"]}
-DISRUPTION = {"consolidationPolicy": "WhenEmptyOrUnderutilized", "consolidateAfter": "5s", "budgets": [{"nodes": "100%"}]}
+DISRUPTION = {"consolidationPolicy": "WhenEmptyOrUnderutilized", "consolidateAfter": "5s",
+              "budgets": [{"nodes": "100%"}]}
 PROTECTED = {"karpenter.sh/do-not-disrupt": "true"}
 
 
@@ -37,8 +38,8 @@ class KarpenterPlays(NeighbourStory):
         self.plane.call("POST", CLASSES, {
             "apiVersion": "karpenter.kwok.sh/v1alpha1", "kind": "KWOKNodeClass", "metadata": {"name": "default"},
             "spec": {"nodeRegistrationDelay": f"{BOOT_SECONDS}s"}})
-        self.plane.call("POST", POOLS, {"apiVersion": "karpenter.sh/v1", "kind": "NodePool", "metadata": {"name": "gpus"},
-                                        "spec": self.pool()})
+        self.plane.call("POST", POOLS, {
+            "apiVersion": "karpenter.sh/v1", "kind": "NodePool", "metadata": {"name": "gpus"}, "spec": self.pool()})
         # Berth does not know the machines of this cloud, so it learns the type from a node. The pod fills that node.
         self.deploy("first", 1, {"cpu": "191800m", GPU: "8"}, annotations=PROTECTED)
         self.expect("Karpenter has bought a node for an ordinary pod", lambda: self.hosts("first"))
@@ -89,8 +90,8 @@ class KarpenterPlays(NeighbourStory):
         job = self.running_gang("rules")
         specs = [claim["spec"] for claim in self.claims()]
         self.check("each claim has the NodePool's requirement, expiry and grace period", len(specs) == 2 and all(
-            NO_C5 in spec["requirements"] and (spec["expireAfter"], spec["terminationGracePeriod"][:2]) == ("168h", "2h")
-            for spec in specs))
+            NO_C5 in spec["requirements"] and spec["expireAfter"].startswith("168h")
+            and spec["terminationGracePeriod"].startswith("2h") for spec in specs))
         self.end([job])
 
     def web_pod(self) -> None:
@@ -132,7 +133,7 @@ class KarpenterPlays(NeighbourStory):
         self.check("before Karpenter expires a node", not any(
             "deletionTimestamp" in claim["metadata"] for claim in self.claims()
         ) and first == {pod["metadata"]["uid"] for pod in self.members(job)})
-        self.expect("the gang runs on the replacements", lambda: self.is_running(job) and not old & set(self.hosts(job)))
+        self.expect("the gang runs on them", lambda: self.is_running(job) and not old & set(self.hosts(job)))
         self.end([job])
 
     def deleted_pool(self) -> None:

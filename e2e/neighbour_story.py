@@ -1,4 +1,4 @@
-"""A cluster whose nodes come from a real Karpenter or cluster-autoscaler with its kwok provider, and a controller beside it."""
+"""A controller in a cluster whose nodes come from a real Karpenter or cluster-autoscaler with its kwok provider."""
 
 import json
 import os
@@ -70,7 +70,7 @@ class NeighbourStory(Story):
 
     def is_served(self, path: str) -> bool:
         try:
-            return self.plane.finds(path)
+            return bool(self.plane.finds(path))
         except Refused:
             return False
 

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
-"""Runs `berth controller` beside a real Karpenter or cluster-autoscaler on a real control plane, and checks that it does them no harm.
+"""Checks on a real control plane that `berth controller` does no harm to a real Karpenter or cluster-autoscaler.
 
 Build the neighbour with its kwok provider, whose machines are only Node objects:
 
     karpenter, in kubernetes-sigs/karpenter 1.13:             go build -o PROGRAM ./kwok
     autoscaler, in cluster-autoscaler/ of autoscaler 1.36:    go build -o PROGRAM -tags kwok .
 
-Karpenter serves its metrics and probes on all addresses. To keep them on loopback, put 127.0.0.1 before the two ports in
-pkg/operator/operator.go. The control plane's programs and kubectl are taken from KUBERNETES_BIN, or else from PATH.
+Karpenter serves its metrics and probes on all addresses. To keep them on loopback, put 127.0.0.1 before the two ports
+in pkg/operator/operator.go. The control plane's programs and kubectl come from KUBERNETES_BIN, or else from PATH.
 """
 
 import argparse
@@ -21,7 +21,8 @@ from autoscaler_plays import AutoscalerPlays
 from karpenter_plays import KarpenterPlays
 from real_plane import PROGRAMS, RealPlane, missing_programs, program
 
-NEIGHBOURS: dict[str, type[KarpenterPlays | AutoscalerPlays]] = {"karpenter": KarpenterPlays, "autoscaler": AutoscalerPlays}
+NEIGHBOURS: dict[str, type[KarpenterPlays | AutoscalerPlays]] = {
+    "karpenter": KarpenterPlays, "autoscaler": AutoscalerPlays}
 
 
 def path(text: str) -> pathlib.Path:
