@@ -114,6 +114,14 @@ struct NodePoolRuleTests {
         #expect([FoundPool]().keeping(pools).map(\.settings.maxNodes) == [0])
     }
 
+    @Test("the nodes that Berth bought from a deleted NodePool keep their pool and a provider, in any cloud")
+    func deletedElsewhere() {
+        let node = self.node("p5.48xlarge", "karpenter.sh/nodepool: gone, berth.dev/pool: gone-b,", gpus: 8)
+        let pools = FoundPool.all(in: ManifestReader.read(node, file: "f").objects, isRepeated: true).map(\.settings)
+        #expect(pools.map(\.name) == ["gone-b"])
+        #expect(pools.allSatisfy { $0.maxNodes == 0 && $0.provider != nil })
+    }
+
     @Test("expiry and disruption settings are taken over")
     func disruption() throws {
         let pool = try self.pool(
@@ -194,14 +202,17 @@ struct NodePoolRuleTests {
         #expect(offerings.filter(\.isPriceEstimated).map(\.key.capacityType) == guessed)
     }
 
-    @Test("a hand-written pool of NodeClaims has spot, unless it lists other prices", arguments: [false, true])
-    func handWrittenSpot(hasPrice: Bool) {
-        let price = hasPrice ? "{instanceType: g7e.12xlarge, capacityType: on-demand, usdPerHour: 1}" : ""
+    @Test(
+        "a hand-written pool of NodeClaims has a guess for spot, unless it lists only other prices",
+        arguments: [("", [true, false]), ("on-demand", [false]), ("spot", [true, false])])
+    func handWrittenSpot(listed: String, estimated: [Bool]) {
+        let price =
+            listed.isEmpty ? "" : "{instanceType: g7e.12xlarge, capacityType: \(listed), zone: b, usdPerHour: 1}"
         let read = BerthConfiguration.read(
-            "pools: [{name: p, instanceTypes: [g7e.12xlarge], zones: [a], prices: [\(price)], "
+            "pools: [{name: p, instanceTypes: [g7e.12xlarge], zones: [a, b], prices: [\(price)], "
                 + "provider: {nodeClaims: {nodeClass: \(Self.aws)}}}]", file: "f")
         let pools = NodePoolBuilder(configuration: read.configuration, topology: Topology()).pools().pools
-        #expect(pools.flatMap(\.offerings).map(\.isPriceEstimated) == (hasPrice ? [false] : [true, false]))
+        #expect(pools.flatMap(\.offerings).filter { $0.key.zone == "a" }.map(\.isPriceEstimated) == estimated)
     }
 
     @Test("an unreadable limit in dollars allows nothing", arguments: ["-1", "many", "1e300"])

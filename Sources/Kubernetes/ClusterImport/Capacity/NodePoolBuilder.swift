@@ -126,8 +126,9 @@ public struct NodePoolBuilder: Sendable {
     private func offerings(of machine: MachineType, _ settings: PoolSettings) -> [NodeOffering] {
         var machine = machine
         // Karpenter can buy spot machines, but does not show their prices.
+        let listed = settings.prices.filter { $0.instanceType == machine.name }
         if case .nodeClaims? = settings.provider, machine.prices[.spot] == nil, let price = machine.prices[.onDemand],
-            !settings.prices.contains(where: { $0.instanceType == machine.name })
+            listed.isEmpty || listed.contains(where: { $0.capacityType == .spot })
         {
             (machine.prices[.spot], machine.isSpotPriceEstimated) = (Self.guessedSpotPrice(price), true)
         }

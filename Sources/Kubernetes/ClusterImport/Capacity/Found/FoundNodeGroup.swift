@@ -46,16 +46,23 @@ struct FoundNodeGroup {
     static func pools(in cluster: FoundObjects, besides known: Set<String>, knowsNodePools: Bool) -> [FoundPool] {
         Platform.allCases.flatMap { platform in
             let own = cluster.nodes.filter { $0.machine != nil && $0.labels[platform.label] != nil }
-            let groups = Dictionary(grouping: own) { $0.labels[platform.label] ?? "" }
+                .filter { platform != .karpenter || !known.contains($0.labels[platform.label] ?? "") }
+            // One NodePool may have been several pools, and Berth scales down a node by the name of its pool.
+            let groups = Dictionary(grouping: own) {
+                (platform == .karpenter && knowsNodePools ? $0.labels[NodePool.label] : nil)
+                    ?? $0.labels[platform.label] ?? ""
+            }
             return groups.sorted { $0.key < $1.key }.compactMap { name, nodes -> FoundPool? in
-                guard platform != .karpenter || !known.contains(name),
-                    var pool = Self.pool(name, nodes, platform, cluster.catalog)
-                else { return nil }
+                guard var pool = Self.pool(name, nodes, platform, cluster.catalog) else { return nil }
                 guard platform == .karpenter else { return pool }
                 if knowsNodePools {
                     // The pool remains, so that Berth can scale down the nodes that it bought.
                     pool.closure = "the NodePool does not exist or cannot be read, so its rules are unknown"
                     (pool.settings.maxNodes, pool.mostNodes) = (0, 0)
+                    // Deleting a NodeClaim needs no node class.
+                    let unknown = ProviderSetting.NodeClaims(
+                        nodeClass: .init(group: "karpenter.sh", kind: "Unknown", name: "unknown"))
+                    pool.settings.provider = pool.settings.provider ?? .nodeClaims(unknown)
                 } else {
                     pool.notes.append(
                         "NodePool \(name) is not in the input, so its limits and requirements are unknown")

@@ -47,7 +47,7 @@ extension FoundPool {
             if machine.architecture != "amd64" { parts.append("architecture: \(YAMLScalar(machine.architecture))") }
             lines.append("  - {\(parts.joined(separator: ", "))}")
         }
-        if !settings.prices.isEmpty { lines += ["  # Assumed: set your own.", "  prices:"] }
+        if !settings.prices.isEmpty { lines += ["  # Assumed: set your own, and remove isEstimate.", "  prices:"] }
         for price in settings.prices {
             let dollars = "\(Double(price.microUSDPerHour) / 1e6)"
             lines.append(
