@@ -169,6 +169,34 @@ struct NeighbourTests {
         #expect(world.briefs.isEmpty)
     }
 
+    @Test("the extension of a Capacity Block is recorded at once")
+    func extensionSeenEarly() {
+        var world = Self.ending(
+            Self.pod("p", on: "m1", .scheduler), Self.pool { $0.offerings[0].endSeconds = 1_003_600 })
+        world.apply(.poolsChanged([Self.pool { $0.offerings[0].endSeconds = 1_090_000 }]))
+        world.pass(0)
+        world.write()
+        #expect(world.written["old"]?.endMillis == 1_090_000_000)
+    }
+
+    @Test("no pod is moved to a node that ends soon", arguments: [Int64(3600), 86_400])
+    func noMoveBeforeEnd(lifeSeconds: Int64) {
+        let names = ["m1", "m2"]
+        var claims = names.map {
+            LaunchClaim(
+                token: $0, pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+                phase: .launched, machines: [.init(id: MachineID($0), phase: .joined)], version: 5)
+        }
+        claims[1].endMillis = 1_000_000_000 + lifeSeconds * 1000
+        let staying = ConsolidationTests.pod("b", 4, on: "m2") { $0.refusesDisruption = true }
+        var world = CapacityWorld(
+            nodes: names.map { CapacityWorld.node($0) }, pods: [ConsolidationTests.pod("a", on: "m1"), staying],
+            claims: claims, machines: names.map { .init(id: MachineID($0), offering: CapacityWorld.spot, token: $0) })
+        world.pass(600_000)
+        if !world.briefs.isEmpty { ConsolidationTests.settle(&world) }
+        #expect(ConsolidationTests.evicted(world) == (lifeSeconds > 3600 ? ["a off m1"] : []))
+    }
+
     @Test("no money is kept for work that could never start beside a service", arguments: [false, true])
     func moneyBesideService(isService: Bool) {
         let pool = Self.pool { $0.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 2_000_000)] }

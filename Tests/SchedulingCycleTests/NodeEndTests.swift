@@ -15,12 +15,14 @@ struct NodeEndTests {
     }
 
     private static func hosts(
-        _ count: Int, running seconds: Int64?, lasting: Int = 2, gang: PodGroup? = nil
+        _ count: Int, running seconds: Int64?, lasting: Int = 2, repaired: Int? = nil, gang: PodGroup? = nil
     ) throws -> [String] {
         var pods = (0..<count).map { PodState.gpu("p\($0)", count: 8, group: gang?.key.name) }
         for index in pods.indices { pods[index].runTime.estimateSeconds = seconds }
+        var nodes = Self.nodes(lasting: lasting)
+        if let repaired { nodes[2 + repaired].healthFacts.rememberedRisk = .repairedToday }
         let snapshot = ClusterSnapshot(
-            nodes: Self.nodes(lasting: lasting), pods: pods, groups: gang.map { [$0] } ?? [],
+            nodes: nodes, pods: pods, groups: gang.map { [$0] } ?? [],
             topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]))
         return try Planner().plan(snapshot, atSeconds: Self.now).assignments.map(\.node.rawValue).sorted()
     }
@@ -41,6 +43,11 @@ struct NodeEndTests {
     func lastChoice() throws {
         #expect(try Self.hosts(2, running: 7200, lasting: 1) == ["a0", "b0"])
         #expect(try Self.hosts(2, running: 7200, lasting: 1, gang: Self.gang()) == ["a0", "a1"])
+    }
+
+    @Test("among the lasting nodes a large gang still avoids a repaired one")
+    func repaired() throws {
+        #expect(try Self.hosts(2, running: 7200, lasting: 3, repaired: 0, gang: Self.gang()) == ["b1", "b2"])
     }
 
     @Test("a gang keeps its rack instead", arguments: [false, true])

@@ -21,14 +21,14 @@ extension NodeLaunches {
 
     /// The notices that are due, sorted by launch.
     ///
-    /// - Complexity: O(1) unless one is due.
+    /// - Complexity: O(1) unless one is due, or the end of a Capacity Block has changed.
     mutating func takeEndNotices(_ view: PoolView) -> [InterruptionNotice] {
         let now = view.now
-        guard now >= self.nextEndNotice else { return [] }
-        self.nextEndNotice = .max
+        guard now >= self.nextEndNotice || self.blockEnds != view.templates.blockEnds else { return [] }
+        (self.nextEndNotice, self.blockEnds) = (.max, view.templates.blockEnds)
         var notices: [InterruptionNotice] = []
         for (token, var launch) in self.byToken.sorted(by: { $0.key < $1.key }) {
-            if self.noticeTime(of: launch) <= now, let end = Self.extendedEnd(of: launch.claim, view) {
+            if self.noticeTime(of: launch) < .max, let end = Self.extendedEnd(of: launch.claim, view) {
                 launch.claim.endMillis = end
                 self.table[token] = launch
             }

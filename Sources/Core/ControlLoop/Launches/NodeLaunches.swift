@@ -18,6 +18,8 @@ struct NodeLaunches: Sendable {
     var failedOrders = FailedOrders()
     /// No known end has to be announced before this time.
     var nextEndNotice = Instant.max
+    /// The ends of the Capacity Blocks when the launches were last compared with them.
+    var blockEnds: [Int64] = []
     /// How many client tokens this process has generated.
     private(set) var tokenCount = 0
     /// Whether the claims are taken as the complete list of machines.

@@ -9,6 +9,8 @@ import SchedulingModel
 struct PoolTemplates: Sendable {
     /// The pools as the settings and the catalogue describe them.
     private(set) var declared: [NodePool] = []
+    /// The ends of the offerings that have one, in the pools' order.
+    private(set) var blockEnds: [Int64] = []
     /// The pools as their new nodes are expected to be.
     private(set) var pools: [NodePool] = []
     /// The newest known node of each kind.
@@ -20,6 +22,7 @@ struct PoolTemplates: Sendable {
     mutating func declare(_ pools: [NodePool]) {
         let before = (pools: self.declared, texts: self.texts)
         self.declared = pools
+        self.blockEnds = pools.flatMap { $0.offerings.compactMap(\.endSeconds) }
         self.texts = Dictionary(pools.map { ($0.name, Self.text(of: $0)) }) { $1 }
         for pool in pools {
             let old = before.pools.first { $0.name == pool.name }

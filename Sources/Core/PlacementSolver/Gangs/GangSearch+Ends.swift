@@ -17,15 +17,16 @@ extension GangSearch {
         // The search needs the nodes of the bound members to find their domain.
         for node in members.compactMap({ state.node(of: $0) }) { nodes.insert(node) }
         state.stepsLeft = self.query.stepLimit
-        if self.place(self.top, in: nodes, &state), state.placedCount(below: self.top) >= count,
-            mayWiden || self.width(of: members, &state) <= width
-        {
-            return
+        let isBetter =
+            self.place(self.top, in: nodes, &state) && state.placedCount(below: self.top) >= count
+            && (mayWiden || self.width(of: members, &state) <= width)
+        if !isBetter {
+            nodes = state.everyNode
+            state.rollback(to: start)
+            state.stepsLeft = self.query.stepLimit
+            let isPlacedAgain = self.place(self.top, in: nodes, &state)
+            precondition(isPlacedAgain, "the same search no longer places group \(state.groups.groups[self.top].key)")
         }
-        state.rollback(to: start)
-        state.stepsLeft = self.query.stepLimit
-        let isPlacedAgain = self.place(self.top, in: state.everyNode, &state)
-        precondition(isPlacedAgain, "the same search no longer places group \(state.groups.groups[self.top].key)")
-        if !state.cluster.riskTiers.isEmpty { self.lowerRisk(since: start, &state) }
+        if !state.cluster.riskTiers.isEmpty { self.lowerRisk(since: start, in: nodes, &state) }
     }
 }

@@ -7,7 +7,9 @@ extension GangSearch {
     ///
     /// A gang gives up a narrower topology domain to avoid an unhealthy node. If it has no preferred topology, it also
     /// does so to avoid a node that was repaired in the last day.
-    func lowerRisk(since start: SolverState.Checkpoint, _ state: inout SolverState) {
+    ///
+    /// - Parameter allowed: The nodes in which the placement was searched.
+    func lowerRisk(since start: SolverState.Checkpoint, in allowed: NodeBitset, _ state: inout SolverState) {
         let tiers = state.cluster.riskTiers
         let placed = state.podsPlaced(since: start).filter { state.snapshot.pods[$0].usesDevices }
         let used = placed.compactMap { state.node(of: $0) }
@@ -27,6 +29,7 @@ extension GangSearch {
         for choice in choices {
             // The search needs the nodes of the bound members to find their domain.
             var nodes = choice.nodes
+            nodes.formIntersection(allowed)
             nodes.formUnion(kept)
             state.stepsLeft = self.query.stepLimit
             // Only the set that just leaves out the worst nodes justifies a wider domain.
@@ -39,7 +42,7 @@ extension GangSearch {
             state.rollback(to: start)
         }
         state.stepsLeft = self.query.stepLimit
-        let isPlacedAgain = self.place(self.top, in: state.everyNode, &state)
+        let isPlacedAgain = self.place(self.top, in: allowed, &state)
         precondition(isPlacedAgain, "the same search no longer places group \(state.groups.groups[self.top].key)")
     }
 

@@ -176,7 +176,7 @@ extension SolverState {
             search.mode = mode
             let start = self.checkpoint
             if search.place(top, in: self.everyNode, &self) {
-                if !self.cluster.riskTiers.isEmpty { search.lowerRisk(since: start, &self) }
+                if !self.cluster.riskTiers.isEmpty { search.lowerRisk(since: start, in: self.everyNode, &self) }
                 if !self.cluster.nodeEnds.isEmpty { search.avoidEndingNodes(since: start, &self) }
                 let decided = self.podsPlaced(since: start)
                 return .satisfied(placed: self.counters.isEmpty ? RingOrder.straighten(decided, &self) : decided)
