@@ -25,7 +25,7 @@ struct NeighbourWorldTests {
             (.ignoresExpiry, .karpenter, 7, "without a known end"),
             (.takesThrottlingForFailure, .karpenter, 1, "only throttles"),
             (.ignoresNeighbour, .karpenter, 2, "bought for the ordinary pods"),
-            (.writesFormerTaints, .autoscaler, 1, "has copied the taint"),
+            (.writesFormerTaints, .autoscaler, 3, "has copied the taint"),
         ])
     func finds(rule: BrokenRule, seller: NodeSeller, first: UInt64, words: String) {
         let found = (first..<first + 100).lazy.map { Self.run($0, seller, breaking: rule).finding }

@@ -30,11 +30,12 @@ extension Auditor {
         self.report("the autoscaler has copied the taint \(taint.key) into its template at \(world.now)")
     }
 
-    /// Berth can give notice of an expiry only if it has recorded the machine's end.
+    /// Berth can give notice of an expiry only if it has recorded the machine's end, and not a later time.
     mutating func checkExpiry(of expired: SimulatedKarpenter.Claim, _ world: ChaosWorld) {
         guard !world.isHealing, !self.removedClaims.contains(expired.token),
-            let claim = world.store.claims[expired.token], claim.phase == .launched, claim.endMillis == nil
+            let claim = world.store.claims[expired.token], claim.phase == .launched
         else { return }
+        if let end = claim.endMillis, end <= world.now || world.faults["clock jump"] != nil { return }
         self.report("the machines of \(claim.token) expire without a known end at \(world.now)")
     }
 
