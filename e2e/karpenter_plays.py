@@ -5,6 +5,7 @@ import pathlib
 
 from neighbour_story import BOOT_SECONDS, GPU, POOL_LABEL, NeighbourStory, Object
 from real_plane import free_ports
+from simulated_kubelets import MERGE, NODES
 
 POOLS, CLAIMS = "/apis/karpenter.sh/v1/nodepools", "/apis/karpenter.sh/v1/nodeclaims"
 CLASSES = "/apis/karpenter.kwok.sh/v1alpha1/kwoknodeclasses"
@@ -41,8 +42,10 @@ class KarpenterPlays(NeighbourStory):
         self.plane.call("POST", POOLS, {
             "apiVersion": "karpenter.sh/v1", "kind": "NodePool", "metadata": {"name": "gpus"}, "spec": self.pool()})
         # Berth does not know the machines of this cloud, so it learns the type from a node. The pod fills that node.
-        self.deploy("first", 1, {"cpu": "191800m", GPU: "8"}, annotations=PROTECTED)
+        self.deploy("first", 1, {"cpu": "191800m", GPU: "8"})
         self.expect("Karpenter has bought a node for an ordinary pod", lambda: self.hosts("first"))
+        # The plays change the NodePool, after which Karpenter would replace the node.
+        self.plane.call("PATCH", f"{NODES}/{self.hosts('first')[0]}", {"metadata": {"annotations": PROTECTED}}, MERGE)
 
     @staticmethod
     def pool(requirement: Object = NO_C5, gpus: int = 800, expiry: str = "168h", **disruption: object) -> Object:
@@ -140,6 +143,7 @@ class KarpenterPlays(NeighbourStory):
         """Must be the last play."""
         self.begin(self.pool())
         job = self.running_gang("orphan")
+        self.undeploy("first")
         self.plane.call("DELETE", f"{POOLS}/gpus")
         self.configure("auto")
         self.expect_no_purchase("after", "from a deleted NodePool")

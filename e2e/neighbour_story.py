@@ -97,12 +97,11 @@ class NeighbourStory(Story):
 
     # MARK: Workloads
 
-    def deploy(self, name: str, count: int, requests: dict[str, str], *, gated: bool = False,
-               annotations: dict[str, str] | None = None) -> None:
+    def deploy(self, name: str, count: int, requests: dict[str, str], *, gated: bool = False) -> None:
         container = {"name": "main", "image": "none", "resources": {"requests": requests, "limits": requests}}
         spec = {"containers": [container], "terminationGracePeriodSeconds": 1,
                 "schedulingGates": [{"name": GATE}] if gated else []}
-        template = {"metadata": {"labels": {"app": name}, "annotations": annotations or {}}, "spec": spec}
+        template = {"metadata": {"labels": {"app": name}}, "spec": spec}
         self.plane.call("POST", DEPLOYMENTS, {"metadata": {"name": name}, "spec": {
             "replicas": count, "selector": {"matchLabels": {"app": name}}, "template": template}})
 
