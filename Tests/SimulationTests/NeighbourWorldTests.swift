@@ -10,6 +10,8 @@ struct NeighbourWorldTests {
     private static func run(_ seed: UInt64, _ seller: NodeSeller, breaking rule: BrokenRule? = nil) -> ChaosOutcome {
         var options = ChaosOptions()
         (options.hasNeighbour, options.seller, options.brokenRule) = (true, seller, rule)
+        // Few worlds reach their own limit.
+        if rule == .ignoresSpendLimits { options.maxPerHourMicroUSD = 6_000_000 }
         return ChaosRun.run(seed: seed, options: options)
     }
 

@@ -16,6 +16,8 @@ public struct ChaosOptions: Hashable, Sendable {
     /// Whether the seller also buys for ordinary pods, consolidates and has rules. Nil: in one world of 13, unless
     /// `seller` is set.
     package var hasNeighbour: Bool?
+    /// A limit in dollars for the pool beside Karpenter, in place of the one that the seed chooses.
+    package var maxPerHourMicroUSD: Int64?
     /// Whether pods claim devices (Dynamic Resource Allocation). Nil to let the seed decide.
     public var deviceClaims: Bool?
     /// Whether bought nodes have less CPU than Berth's configuration declares, and lack one of its labels. Nil to let

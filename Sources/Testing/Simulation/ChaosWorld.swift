@@ -117,7 +117,6 @@ struct ChaosWorld {
 
     init(seed: UInt64, options: ChaosOptions) {
         self.options = options
-        if options.hasNeighbour ?? (options.seller == nil && seed % 13 == 12) { self.neighbour = SimulatedNeighbour() }
         self.nodesFallShort = options.nodesFallShort ?? (seed % 3 == 0)
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
         self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
@@ -125,6 +124,8 @@ struct ChaosWorld {
         self.hasQueue = options.hasQueue ?? (seed % 11 == 10)
         self.generator = SeededGenerator(seed: seed)
         self.kueue = options.hasKueue ?? (seed % 17 == 16) ? SimulatedKueue() : nil
+        let hasNeighbour = options.hasNeighbour ?? (options.seller == nil && self.kueue == nil && seed % 13 == 12)
+        self.neighbour = hasNeighbour ? SimulatedNeighbour() : nil
     }
 
     // MARK: Running
@@ -264,7 +265,7 @@ struct ChaosWorld {
         self.cloud = SimulatedCloud.any(
             &self.generator, of: seller, isClaimed: self.deviceAllocator != nil && self.generator.once(in: 2))
         if self.neighbour != nil, let seller {
-            let pools = self.cloud.pools.map { SimulatedNeighbour.discovered($0, from: seller) }
+            let pools = self.cloud.pools.map { SimulatedNeighbour.discovered($0, from: seller, self.options) }
             self.cloud = SimulatedCloud(pools: pools, seller: seller)
         }
         self.store.pools = self.nodesFallShort ? self.cloud.pools.map(\.promisingMore) : self.cloud.pools

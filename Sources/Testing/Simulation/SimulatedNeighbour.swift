@@ -25,16 +25,14 @@ struct SimulatedNeighbour {
     static let nodeLifeSeconds: Int64 = 100
 
     /// The pool with the rules that it has if it is discovered from the neighbour's objects.
-    static func discovered(_ pool: NodePool, from seller: NodeSeller) -> NodePool {
+    static func discovered(_ pool: NodePool, from seller: NodeSeller, _ options: ChaosOptions) -> NodePool {
         var pool = pool
         pool.isBesideAutoscaler = true
         guard seller == .karpenter else { return pool }
         pool.nodeLifeSeconds = Self.nodeLifeSeconds
-        // A pool that keeps no nodes has a limit that allows at most two large machines.
-        if pool.minNodes + pool.warmNodes == 0, pool.maxNodes % 2 == 0 { pool.limits = [.nvidiaGPU: 16] }
-        if pool.minNodes + pool.warmNodes == 0, pool.maxNodes % 2 == 1 {
-            pool.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: 17_000_000)]
-        }
+        // A limit must not keep the pool below its minimum.
+        if pool.minNodes + pool.warmNodes == 0 { pool.limits = [.nvidiaGPU: 16] }
+        if let most = options.maxPerHourMicroUSD { pool.spendLimits = [SpendLimit(.total, maxPerHourMicroUSD: most)] }
         for index in pool.offerings.indices {
             let template = pool.offerings[index].template
             let count = template.claimableDevices.map { Int64($0.devices.count) } ?? template.allocatable[.nvidiaGPU]
