@@ -17,6 +17,19 @@ struct PreemptionTests {
         #expect(queues.outcome() == "waits for 4 a")
     }
 
+    @Test("a preemptor that borrows is told that another queue may get the freed quota", arguments: [false, true])
+    func contested(isAwaited: Bool) {
+        var queues = Queues()
+        queues.queue("own", ["a": 4], cohort: "c") { $0.withinClusterQueue = .lowerPriority }
+        queues.queue("other", ["a": 4], cohort: "c")
+        queues.run("high", in: "own", gpus: 4, priority: 1)
+        queues.run("low", in: "own", gpus: 4)
+        if isAwaited { queues.submit("old", to: "other", gpus: 4) { $0.state = .refused } }
+        queues.submit("new", to: "own", gpus: 4, priority: 1)
+        #expect(queues.outcome() == "a borrows 4 preempts low")
+        #expect(queues.answer("new")?.caveats == (isAwaited ? [.contestedQuota] : []))
+    }
+
     @Test("the flavors are chosen again when the victims are gone")
     func secondChoice() {
         var queues = Queues()

@@ -147,6 +147,7 @@ struct AdmissionText {
         case .unsupportedSetting(let key): "Kueue's setting \(key) could change the answer, and Berth does not apply it"
         case .missingObjects(let kind): "the input lacks objects of the kind \(kind), which could change the answer"
         case .admissionCheck(let name): "the admission check \(name) has to pass too"
+        case .contestedQuota: "workloads that wait in other queues may get the quota of the victims first"
         case .searchLimit: "too many workloads wait, so not all were tried"
         }
     }

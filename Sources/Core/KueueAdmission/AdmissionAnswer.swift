@@ -164,5 +164,7 @@ package enum AdmissionCaveat: Hashable, Sendable {
     case missingObjects(kind: String)
     /// An admission check of another controller has to pass too.
     case admissionCheck(String)
+    /// The workload preempts and borrows, so waiting workloads of other queues may get the freed quota first.
+    case contestedQuota
     case searchLimit
 }

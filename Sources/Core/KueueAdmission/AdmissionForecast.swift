@@ -206,6 +206,13 @@ package struct AdmissionForecast {
         }.sorted { ($1.amount, $0.name) < ($0.amount, $1.name) }
     }
 
+    /// Whether workloads wait in another queue of the same tree of cohorts.
+    private func hasWaitingNeighbor(_ name: String?) -> Bool {
+        let tree = self.empty.tree
+        guard let queue = name.flatMap({ tree.indexByQueue[$0] }) else { return false }
+        return self.waiting.keys.contains { $0 != queue && tree.root(of: $0) == tree.root(of: queue) }
+    }
+
     private func caveats(of answer: AdmissionAnswer) -> [AdmissionCaveat] {
         let rules = answer.clusterQueue.flatMap { self.system.clusterQueues[$0] }
         var caveats: [AdmissionCaveat] = []
@@ -215,6 +222,9 @@ package struct AdmissionForecast {
         let isKnown = self.system.settings.isKnown
         switch answer.verdict {
         case .admitted(let admission):
+            if !admission.victims.isEmpty, !admission.borrowed.isEmpty, self.hasWaitingNeighbor(answer.clusterQueue) {
+                caveats.append(.contestedQuota)
+            }
             if !isKnown, admission.victims.contains(where: { $0.reason == .fairSharing }) {
                 caveats.append(.unreadSetting("fairSharing.preemptionStrategies"))
             }
