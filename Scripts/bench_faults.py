@@ -38,9 +38,8 @@ def main() -> None:
     parser.add_argument("berth", help="an optimised executable")
     parser.add_argument("--seeds", type=int, default=20, help="replay the seeds from 1 to this")
     options, more = parser.parse_known_args()
-    replays = [
-        json.loads(subprocess.check_output([options.berth, "simulate", "jobs", "--seed", str(seed), "-o", "json", *more]))
-        for seed in range(1, options.seeds + 1)]
+    command = [options.berth, "simulate", "jobs", "-o", "json", *more, "--seed"]
+    replays = [json.loads(subprocess.check_output([*command, str(seed)])) for seed in range(1, options.seeds + 1)]
     columns = {
         trial: [list(column) for column in zip(*(figures(replay["replays"][trial]) for replay in replays), strict=True)]
         for trial in TRIALS}

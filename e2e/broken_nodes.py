@@ -34,10 +34,18 @@ class BrokenNodePlays(Story):
     def expect_on_page(self, path: str, words: str) -> None:
         self.expect(f"{path} says {words}", lambda: words in self.controller.page(path))
 
+    def forget_faults(self) -> None:
+        """Otherwise the large gangs of later plays would wait for the probation of repaired nodes."""
+        self.controller.kill()
+        if self.plane.finds(FAULTS):
+            self.plane.call("DELETE", FAULTS)
+        self.controller.start()
+
     def shell(self, commands: str, node_name: str = "") -> str:
         """Runs commands of the guide as the cluster's administrator, and returns their output."""
         folders = [str(self.controller.binaries), os.path.dirname(self.controller.kubectl), os.environ["PATH"]]
-        environment = os.environ | {"KUBECONFIG": str(self.plane.kubeconfig), "PATH": ":".join(folders), "node": node_name}
+        environment = os.environ | {
+            "KUBECONFIG": str(self.plane.kubeconfig), "PATH": ":".join(folders), "node": node_name}
         return subprocess.run(["bash", "-euc", commands], env=environment, check=True, text=True,
                               stdout=subprocess.PIPE, timeout=300).stdout
 
@@ -55,6 +63,7 @@ class BrokenNodePlays(Story):
         self.expect("the node is open, and its fault is remembered",
                     lambda: "on probation until" in self.shell('berth explain "node/$node"', faulty))
         self.expect("its pods are gone", lambda: not self.members("train"))
+        self.forget_faults()
 
     def dead_kubelet(self) -> None:
         """A kubelet dies under a Job with a podFailurePolicy, and another under a Job like the example."""
@@ -87,6 +96,7 @@ class BrokenNodePlays(Story):
         for name in dead:
             self.plane.call("DELETE", f"{NODES}/{name}")
         self.kubelets.add(machines)
+        self.forget_faults()
 
     def reported_faults(self) -> None:
         """Three agents report faults, and a GPU fails under a running gang."""
@@ -125,3 +135,4 @@ class BrokenNodePlays(Story):
         self.expect_on_page(f"/explain/node/{reduced}", "on probation until")
         for name in faults:
             self.kubelets.lose(name)
+        self.forget_faults()

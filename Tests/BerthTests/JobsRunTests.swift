@@ -58,7 +58,7 @@ struct JobsRunTests {
 
     @Test("under faults the report has the losses by size, and says what was assumed")
     func faults() throws {
-        let list = Array("submit_s,duration_s,gpus\n0,77760,8\n".utf8)
+        let list = Array("submit_s,duration_s,gpus\n0,69120,8\n".utf8)
         let faults = """
             [{"node_id": "a", "event_time": 0.5, "event_type": "fault_start"},
              {"node_id": "a", "event_time": 2, "event_type": "fault_end"}]

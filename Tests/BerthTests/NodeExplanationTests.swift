@@ -20,7 +20,7 @@ struct NodeExplanationTests {
             apiVersion: v1
             kind: Pod
             metadata: {name: \(name), namespace: ml, creationTimestamp: '2026-01-01T00:00:00Z', annotations: {\(annotations)}}
-            spec: {nodeName: '\(node ?? "")', containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: 8}}}]}
+            spec: {\(node.map { "nodeName: \($0)" } ?? "schedulerName: berth"), containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: 8}}}]}
             status: {\(status)}
             """
     }
@@ -35,7 +35,7 @@ struct NodeExplanationTests {
 
     @Test("a node's explanation says for whom it is reserved")
     func reservation() {
-        let text = Self.explain("node/n", [Self.node("n"), Self.pod("runs", on: "n"), Self.pod("waits")])
+        let text = Self.explain("node/a", [Self.node("a"), Self.pod("runs", on: "a"), Self.pod("waits")])
         #expect(
             text.contains("Reserved\n  FOR           CAUSE     WAITS HERE FOR\n  pod ml/waits  LongWait  ml/runs"),
             "\(text)")

@@ -71,7 +71,8 @@ struct BrokenNodeTests {
                 try await self.cluster.condition("berth.dev/GangHealthy", of: "g-1")?["reason"] == "GangStalled"
             }
         }
-        try await self.cluster.client.delete(.pod("default", "g-0"))
+        _ = try await self.cluster.client.send(
+            "DELETE", "/api/v1/namespaces/default/pods/g-0", body: ["gracePeriodSeconds": 0])
         let next = self.cluster.controller("two")
         try await self.cluster.withController(next) {
             try await eventually("a plan") { await next.report != nil }
