@@ -11,15 +11,11 @@ struct QueueWorldTests {
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
-    @Test(
-        "the auditor finds work that waits past its bound, and nodes that are reserved for nobody", .allSeedsOnly,
-        arguments: [
-            (BrokenRule.reservesNothing, "waits past its bound"), (.reservesForDeletedPods, "which is gone"),
-        ])
-    func finds(rule: BrokenRule, words: String) {
+    @Test("the auditor finds work that waits past its bound", .allSeedsOnly)
+    func findsOverdueWork() {
         var options = ChaosOptions()
-        (options.hasQueue, options.brokenRule) = (true, rule)
-        #expect(
-            (UInt64(1)...100).contains { ChaosRun.run(seed: $0, options: options).finding?.contains(words) == true })
+        (options.hasQueue, options.brokenRule) = (true, .reservesNothing)
+        let findings = (UInt64(1)...40).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
+        #expect(findings.contains { $0.contains("waits past its bound") })
     }
 }

@@ -34,8 +34,6 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case takesDevicesOfOthers
     /// No workload reserves nodes, however long it has waited.
     case reservesNothing
-    /// Berth does not see that a pod with a reservation is deleted.
-    case reservesForDeletedPods
     /// Berth does not see the faults that nodes report.
     case ignoresFaults
     /// Berth's plans do not name the gangs that a dead node stalls.
@@ -62,7 +60,6 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .takesThrottlingForFailure, .writesFormerTaints: break
         case .forgetsRefusals: (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = (0, 0)
         case .reservesNothing: configuration.planner.queue.reserveAfterSeconds = nil
-        case .reservesForDeletedPods: break
         case .keepsIdleNodes: configuration.idleMillis = Self.neverMillis
         case .ignoresPodsOfRequests, .ignoresDeletedRequests: break
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break

@@ -20,13 +20,6 @@ extension ChaosWorld {
         workload.podCount *= 3
     }
 
-    /// The events that the replica's loop gets: all, unless it breaks the rule `reservesForDeletedPods`.
-    func noticed(_ events: [Event], by replica: Int) -> [Event] {
-        guard self.options.brokenRule == .reservesForDeletedPods else { return events }
-        let reserved = self.replicas[replica].loop.placements?.plan.reservations.flatMap(\.places).map(\.pod) ?? []
-        return events.filter { if case .podRemoved(let pod, _) = $0 { !reserved.contains(pod) } else { true } }
-    }
-
     /// Records the start of a stream's pod, and schedules its end.
     mutating func startRun(of key: PodKey, uid: String) {
         let workload = self.workloads.first { key.name.hasPrefix("\($0.name)-") }

@@ -62,7 +62,7 @@ extension ChaosWorld {
         let time = self.now + self.replicas[index].clockOffset
         let placed = self.replicas[index].loop.placements?.cycle
         let events = self.options.brokenRule == .ignoresFaults ? events.map(\.withoutHealthReports) : events
-        let translated = self.addingStandIns(to: self.noticed(events, by: index), of: index)
+        let translated = self.addingStandIns(to: events, of: index)
         let output = self.replicas[index].loop.step(translated, atMillis: time)
         let (actions, poolActions) = (self.answerRequests(output.actions, of: index), output.poolActions)
         if self.replicas[index].loop.placements?.cycle != placed {
