@@ -36,6 +36,8 @@ struct FillPlan: Sendable {
     let plannedValue: Double
     /// The number of pods expected to arrive until no free devices are left.
     let expectedPods: Double
+    /// Whether all pods with devices are expected ones, and none is known to be pending.
+    let isEstimate: Bool
 
     /// The places of each shape in `problem.shapes`, best place first.
     private(set) var places: [[Place]]
@@ -57,9 +59,8 @@ struct FillPlan: Sendable {
     ///   - places: By shape, in order of preference.
     ///   - slack, unitSlack: The free capacity that is not in `places`.
     init(
-        number: Int32, problem: FillProblem, podCount: Int, expectedPods: Double, solverShapeCount: Int,
-        solverRowCount: Int, prices: [Double],
-        places: [[Place]], slack: [Int64],
+        number: Int32, problem: FillProblem, podCount: Int, expectedPods: Double, isEstimate: Bool,
+        solverShapeCount: Int, solverRowCount: Int, prices: [Double], places: [[Place]], slack: [Int64],
         unitSlack: [Int32]
     ) {
         var positions = [Int32](repeating: -1, count: solverShapeCount)
@@ -69,6 +70,7 @@ struct FillPlan: Sendable {
         self.problem = problem
         self.placeByPod = Array(repeating: nil, count: podCount)
         self.expectedPods = expectedPods
+        self.isEstimate = isEstimate
         self.positionByShape = positions
         self.prices = prices
         self.places = places
@@ -97,12 +99,13 @@ struct FillPlan: Sendable {
         self.placeByPod = []
         self.problem = FillProblem(
             shapes: [], resourceRows: [], needs: [], amountPerDevice: [], dominantShares: [], unitRows: [],
-            partRow: nil, classes: [], residuals: [], nodesByResidual: [], keptByResidual: [])
+            partRow: nil, classes: [], classByNode: [], residuals: [], nodesByResidual: [], keptByResidual: [])
         self.positionByShape = []
         self.planRowBySolverRow = []
         self.prices = []
         self.plannedValue = 0
         self.expectedPods = 0
+        self.isEstimate = false
         self.places = []
         self.takenPrefix = []
         self.slack = []

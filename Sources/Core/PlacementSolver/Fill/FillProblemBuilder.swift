@@ -188,8 +188,8 @@ struct FillProblemBuilder {
         }
         var problem = FillProblem(
             shapes: self.shapes, resourceRows: self.resourceRows, needs: needs, amountPerDevice: perDevice,
-            dominantShares: dominant, unitRows: self.unitRows, partRow: self.partRow, classes: classes, residuals: [],
-            nodesByResidual: [], keptByResidual: [])
+            dominantShares: dominant, unitRows: self.unitRows, partRow: self.partRow, classes: classes,
+            classByNode: classByNode, residuals: [], nodesByResidual: [], keptByResidual: [])
         // Nil for nodes where no pod with devices fits.
         var residualIndexes: [ResidualCapacity: Int?] = [:]
         var nodesWithoutRoom: [Int32] = []

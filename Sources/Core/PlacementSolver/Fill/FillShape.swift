@@ -72,10 +72,22 @@ struct FillProblem {
     /// shape requests a fraction.
     let partRow: Int?
     let classes: [NodeClass]
+    /// The position in `classes` for each node; -1 if the node allows no shape.
+    let classByNode: [Int32]
     /// The distinct free capacities of nodes on which at least one shape with devices fits.
     var residuals: [ResidualCapacity]
     /// The nodes of each entry in `residuals`, in node order.
     var nodesByResidual: [[Int32]]
     /// For each entry in `residuals` the patterns of an earlier plan that still fit.
     var keptByResidual: [[[FillItem]]]
+
+    /// The nodes that allow a shape which `node` does not allow.
+    func nodesThatAllowOtherShapes(than node: Int) -> [Int] {
+        let own = self.classByNode[node] >= 0 ? self.classes[Int(self.classByNode[node])].isAllowed : nil
+        let allowsOthers = self.classes.map { other in
+            own.map { zip(other.isAllowed, $0).contains { $0 && !$1 } } ?? true
+        }
+        guard allowsOthers.contains(true) else { return [] }
+        return self.classByNode.indices.filter { self.classByNode[$0] >= 0 && allowsOthers[Int(self.classByNode[$0])] }
+    }
 }

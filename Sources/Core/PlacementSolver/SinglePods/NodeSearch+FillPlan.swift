@@ -6,6 +6,11 @@ extension NodeSearch {
     private static let ownPlaceLimit = 64
     private static let substitutePlaceLimit = 8
 
+    /// A planned place for the pod, or else the node on which it harms the plan least.
+    func nodeByFillPlan(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
+        self.plannedCandidate(in: candidates, &state) ?? self.leastHarmfulNode(in: candidates, state)
+    }
+
     /// An unused place that the fill plan reserves for the pod's own shape. Nil if none of the examined places fits.
     func ownPlace(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
         guard let own = state.fillPlan.position(ofShape: self.shape) else { return nil }

@@ -64,8 +64,8 @@ struct NodeSearch {
             return self.nodeByClaims(in: candidates, &state)
         }
         if state.hasFillPlan, !state.classes.rules[self.shape].claimsDevices {
-            return self.plannedCandidate(in: candidates, &state)
-                ?? self.leastHarmfulNode(in: candidates, state)
+            guard let planned = self.nodeByFillPlan(in: candidates, &state) else { return nil }
+            return self.nodeThatSparesEmptyNodes(insteadOf: planned, in: candidates, &state) ?? planned
         }
         if state.classes.rules[self.shape].mayShareDevices {
             var shared = candidates
@@ -169,7 +169,8 @@ extension SolverState {
     }
 
     /// The place that the fill plan reserves for pods of exactly this shape. Nil if no unused place on a
-    /// healthy node fits, or if the pod has preferences or a nominated node. A recently repaired node comes first.
+    /// healthy node fits, or if the pod has preferences or a nominated node. A recently repaired node comes first,
+    /// and the last empty nodes are spared.
     public mutating func keptNode(for pod: Int) -> Candidate? {
         let shape = self.shape(of: pod)
         guard !self.classes.rules[shape].hasPreferences, self.snapshot.pods[pod].nominatedNode == nil else {
@@ -178,7 +179,10 @@ extension SolverState {
         let search = NodeSearch(pod: pod, shape: shape)
         let suitable = self.classes.shapes[shape].allowedNodes
         let allowed = search.lastingNodes(among: suitable, self) ?? suitable
-        guard let healthy = search.healthyNodes(among: allowed, self) else { return search.ownPlace(in: allowed, self) }
-        return search.repairedNode(in: healthy, self) ?? search.ownPlace(in: healthy, self)
+        let healthy = search.healthyNodes(among: allowed, self)
+        if let healthy, let repaired = search.repairedNode(in: healthy, self) { return repaired }
+        let candidates = healthy ?? allowed
+        guard let place = search.ownPlace(in: candidates, self) else { return nil }
+        return search.nodeThatSparesEmptyNodes(insteadOf: place, in: candidates, &self) ?? place
     }
 }
