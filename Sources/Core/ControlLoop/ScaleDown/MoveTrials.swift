@@ -38,7 +38,8 @@ struct MoveTrials {
         }
         let moved = move.moves.compactMap { self.view.pods[$0.pod]?.state }
         let waitMillis = Int64(JobLosses(self.snapshot.pods).waitSeconds(afterEvicting: moved)) * 1000
-        return Proposal.Move(node: name, assignments: move.moves, jobWaitMillis: waitMillis, idle: limits.closedNodes)
+        let idle = limits.closedNodes.intersection(self.view.boughtNodes).subtracting(self.view.nodesInUse())
+        return Proposal.Move(node: name, assignments: move.moves, jobWaitMillis: waitMillis, idle: idle)
     }
 
     /// The pods of a node with accelerators, if all of them may be evicted for another autoscaler to serve; otherwise
