@@ -14,9 +14,10 @@ extension NodeSearch {
     func nodeThatSparesEmptyNodes(
         insteadOf planned: Candidate, in candidates: NodeBitset, _ state: inout SolverState
     ) -> Candidate? {
-        guard state.fillPlan.isEstimate, let empty = self.lastEmptyNodes(like: planned, in: candidates, state) else {
-            return nil
-        }
+        // A gang's candidates are one domain, which says nothing about the empty nodes of the cluster.
+        guard state.fillPlan.isEstimate, state.groups.topGroupByPod[self.pod] < 0,
+            let empty = self.lastEmptyNodes(like: planned, in: candidates, state)
+        else { return nil }
         var others = candidates
         for node in empty { others.remove(node) }
         // The plan may have chosen the empty node to leave room for pods that cannot run there.
