@@ -32,7 +32,7 @@ struct SmallShares: Sendable {
         let thousandths = pod.deviceThousandths
         let kind = Kind(thousandths: thousandths, statedSeconds: pod.runTime.statedSeconds)
         // Members of gangs and replicas of services would fill the share, although no small job runs.
-        let isExempt = kind == .oneDevice && (pod.group != nil || pod.runTime.isService)
+        let isExempt = pod.runTime.isService || kind == .oneDevice && pod.group != nil
         self.add(sign * thousandths, of: isExempt ? nil : kind)
     }
 
