@@ -27,7 +27,7 @@ leaderElection: {leaderElect: false}"""
 def program(name):
     """The path of one of Kubernetes' programs; None if it is not there."""
     folder = os.environ.get("KUBERNETES_BIN")
-    return shutil.which(name, path=folder) if folder else shutil.which(name)
+    return (folder and shutil.which(name, path=folder)) or shutil.which(name)
 
 
 def missing_programs(names=PROGRAMS):
