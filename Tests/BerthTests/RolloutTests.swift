@@ -62,6 +62,21 @@ struct RolloutTests {
         }
     }
 
+    @Test("a strategy that the API server refuses is no success", arguments: ["0", "'0%'"])
+    func refusedStrategy(zero: String) {
+        let strategy = "rollingUpdate: {maxSurge: \(zero), maxUnavailable: 0}"
+        let plan = Plan(Self.full + [Self.deployment(2, gpus: 1, strategy: strategy)])
+        #expect(plan.status != .success)
+        #expect(plan.table.contains("0 for maxSurge and maxUnavailable"), "\(plan.table)")
+    }
+
+    @Test("an edited export is never dropped in silence", arguments: ["v0", "v2"])
+    func editedExport(image: String) {
+        let exports = ["v1", image].map { Self.deployment(2, gpus: 1, image: $0, isExported: true) }
+        #expect(Plan(Self.full + exports).warnings.contains("UnplannedChanges"))
+        #expect(!Plan(Self.full + [exports[0], exports[0]]).warnings.contains("UnplannedChanges"))
+    }
+
     @Test("removing an argument starts a rollout")
     func removedArgument() {
         func withArguments(_ object: String, _ arguments: String) -> String {

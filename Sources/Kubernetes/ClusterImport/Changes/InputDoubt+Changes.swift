@@ -17,6 +17,20 @@ extension InputDoubt {
             objects: [workload.title], isLoss: true)
     }
 
+    /// The warning about two exports of one version of a workload that differ, so that one must have been edited. Nil for
+    /// others.
+    static func editedExport(_ one: ManifestObject, _ other: ManifestObject) -> InputDoubt? {
+        guard ObjectKind.of(one)?.workload != nil, !one.uid.isEmpty, one.uid == other.uid,
+            one.resourceVersion == other.resourceVersion, one.apiVersion == other.apiVersion,
+            let first = one.value["spec"], let second = other.value["spec"],
+            !first.isContained(in: second) || !second.isContained(in: first)
+        else { return nil }
+        return InputDoubt(
+            .unplannedChanges,
+            "\(one.title) is exported twice with the same version and different specs; to plan the edited copy as a "
+                + "change, remove its metadata.uid and metadata.resourceVersion", objects: [one.title], isLoss: true)
+    }
+
     /// The warning about a manifest that the plan leaves out because of the exported object with its name: a changed pod
     /// or DaemonSet, or a job with accelerators that has finished. Nil for others.
     static func ignored(_ manifest: ManifestObject, for exported: ManifestObject) -> InputDoubt? {

@@ -175,6 +175,7 @@ struct ObjectInventory {
     private mutating func newest(_ objects: [ManifestObject]) -> ManifestObject {
         let candidates = objects.map(Candidate.init)
         guard let kept = candidates.max(by: <) else { preconditionFailure("nothing to choose from") }
+        self.doubts += objects.compactMap { InputDoubt.editedExport($0, kept.object) }.prefix(1)
         for left in candidates where left.text != kept.text {
             if left.object.value.isContained(in: kept.object.value) { continue }
             if self.areNamesakes(left.object, kept.object) { continue }

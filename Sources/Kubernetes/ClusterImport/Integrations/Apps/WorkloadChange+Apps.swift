@@ -12,7 +12,7 @@ extension WorkloadChange {
     var ofDeployment: ChangeEffect? {
         let living = self.pods.filter { !$0.isBeingDeleted }
         guard let replicas = self.replicas(running: living.count) else { return ChangeEffect() }
-        if self.keeps() { return ChangeEffect() }
+        if self.keeps() || self.workload.forbidsEveryRolloutStep { return ChangeEffect() }
         let isNew = self.changes("template")
         let old = self.pods.filter { isNew || !self.isUpToDate($0) }
         if self.spec?["paused"]?.boolean == true, !old.isEmpty { return nil }

@@ -13,6 +13,11 @@ extension WorkloadExpander {
         guard let deployment = workload.object.read(ReplicaWorkload.self, into: &self.findings),
             !workload.object.isPausedBeforeItsStart
         else { return }
+        guard !workload.object.forbidsEveryRolloutStep else {
+            return self.report(
+                .error, workload, field: "spec.strategy.rollingUpdate", found: "0 for maxSurge and maxUnavailable",
+                expected: "more than 0 for one of them; no pods are planned for it")
+        }
         let known = (self.children[workload.id] ?? []).filter { $0.kind == "ReplicaSet" }
         let named = self.existing.replicaSets(ofDeployment: workload.name, in: workload.namespace)
         let made = Set(known).union(named).flatMap { self.existing.pods(madeBy: $0) }
@@ -97,5 +102,13 @@ extension StatefulSet {
                     claimTemplate: claims.contains(claim) ? nil : template))
         }
         return pod
+    }
+}
+
+extension ManifestObject {
+    /// Whether a Deployment's `maxSurge` and `maxUnavailable` are both 0, which the API server refuses.
+    var forbidsEveryRolloutStep: Bool {
+        let limits = self.value[path: ["spec", "strategy", "rollingUpdate"]]
+        return ["maxSurge", "maxUnavailable"].allSatisfy { limits?[$0]?.countValue == 0 || limits?[$0]?.string == "0%" }
     }
 }
