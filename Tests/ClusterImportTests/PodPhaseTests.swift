@@ -76,7 +76,7 @@ struct PodPhaseTests {
         "deadlines",
         arguments: [
             ("6h", Int64(21_600)), ("6h30m", 23_400), ("90m", 5400), ("1h0m5s", 3605), ("30m6h", nil), ("6", nil),
-            ("-6h", nil), ("h", nil),
+            ("-6h", nil), ("h", nil), ("2d", 172_800), ("1d12h", 129_600),
         ])
     func deadline(text: String, expected: Int64?) {
         let pod = ManifestImport.pod(
