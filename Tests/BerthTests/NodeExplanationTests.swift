@@ -52,6 +52,16 @@ struct NodeExplanationTests {
         #expect(text.contains("needs 2: pod node was lost on node a, which is gone"), "\(text)")
     }
 
+    @Test("a pod's reason names the empty node that is a gang's spare")
+    func spare() {
+        let members = ["a", "b"].map { (node: String) in
+            Self.pod("g-\(node)", on: node, gangOf: 2).replacing(
+                "annotations: {", with: "annotations: {berth.dev/spare-nodes: '1', ")
+        }
+        let text = Self.explain("ml/x", ["a", "b", "c"].map(Self.node) + members + [Self.pod("x")])
+        #expect(text.contains("node c is a spare of gang ml/g"), "\(text)")
+    }
+
     @Test("a large gang's reason names the node on probation that it waits for")
     func probation() {
         let faults = """

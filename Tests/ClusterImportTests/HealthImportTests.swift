@@ -105,6 +105,18 @@ struct HealthImportTests {
         #expect(gang?.spareNodes == count && (gang?.problem != nil) == hasProblem)
     }
 
+    @Test("a running gang is warned of a number of spares that is none")
+    func sparesOfRunningGang() {
+        let pod = """
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: p, annotations: {berth.dev/pod-group: g, berth.dev/spare-nodes: two}}
+            spec: {nodeName: a, containers: [{name: c, image: i}]}
+            """
+        let findings = ManifestImport.cluster(ManifestImport.node(), pod).findings
+        #expect(findings.contains { $0.field == "metadata.annotations[berth.dev/spare-nodes]" })
+    }
+
     @Test("the stored memory is read back, without the lines that make no sense")
     func memory() {
         let faults = [

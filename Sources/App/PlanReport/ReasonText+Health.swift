@@ -32,6 +32,18 @@ extension ReasonText {
         return named.joined()
     }
 
+    /// A suffix for the reason of a pod that lacks devices. It names a spare that the pod may not use, which looks free.
+    func spare(_ pending: PendingPod) -> String {
+        guard !self.spareNodes.isEmpty, Self.shortages.contains(pending.reason),
+            let constraints = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0].constraints })
+        else { return "" }
+        for node in self.spareNodes where constraints.selects(node) {
+            guard let taint = constraints.untoleratedTaint(of: node), taint.key == Taint.spareKey else { continue }
+            return "; node \(node.name) is a spare of gang \(taint.value)"
+        }
+        return ""
+    }
+
     /// A suffix for the reason of a large gang. It names the node whose probation ends first, which looks free.
     func probation(_ pending: PendingPod) -> String {
         guard !self.nodesOnProbation.isEmpty, Self.shortages.contains(pending.reason),

@@ -14,6 +14,7 @@ struct ReasonText: Sendable {
     /// Nodes with accelerators that are not healthy.
     let unhealthyNodes: [NodeState]
     let nodesOnProbation: [NodeState]
+    let spareNodes: [NodeState]
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
     /// The models of the accelerators that drivers publish.
@@ -43,6 +44,7 @@ struct ReasonText: Sendable {
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
         self.nodesOnProbation = snapshot.nodes.filter { $0.isOnProbation && !$0.isClosed }
+        self.spareNodes = snapshot.nodes.filter { $0.taints.contains { $0.key == Taint.spareKey } }
         let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
         let topologyKeys = Set(terms.map(\.topologyKey))
         for node in snapshot.nodes {
@@ -86,7 +88,8 @@ struct ReasonText: Sendable {
     /// The message at any length: the cause first, and the least important detail last.
     func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?) -> String {
         Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.brokenHardware(pending)
-            + self.probation(pending) + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending)
+            + self.probation(pending) + self.spare(pending) + self.stuckPod(inTheWayOf: pending)
+            + self.gangShortage(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
