@@ -33,8 +33,8 @@ public struct ControlLoop: Sendable {
     var decisions: PodDecisions
     var gathering: GatheringGroups
     var preemptions = Preemptions()
-    /// Pending pods that could reserve nodes, but for which nodes are being bought.
-    var awaitingNewNodes: Set<PodKey> = []
+    /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
+    var awaitingNewNodes: [PodKey: Instant] = [:]
     var launches: NodeLaunches
     var taintWrites = TaintWrites()
     var checkpointMarks = CheckpointMarks()

@@ -128,7 +128,7 @@ extension ControlLoop {
         if let group = state.group, unsettled.contains(group) { state.isProtected = true }
         guard state.node == nil else { return state }
         if let node = self.preemptions.nominations[state.key] { state.nominatedNode = node }
-        if self.awaitingNewNodes.contains(state.key) { state.queueStanding = .awaitsNewNode }
+        if self.awaitingNewNodes[state.key] != nil { state.queueStanding = .awaitsNewNode }
         if self.moves.isAwaitingMoves(state.key, now) { state.queueStanding = .awaitsMoves }
         if self.preemptions.isPaused(state.key, now) { state.mayPreempt = false }
         return state

@@ -55,15 +55,21 @@ extension ControlLoop {
     }
 
     /// Notes for which pods nodes are being bought, so that later plans reserve no nodes for them.
+    ///
+    /// A nominated pod goes first, so it may get a new node that it loses together with its reservation. It would then
+    /// reserve again at once. So while any node is on its way, a pod counts as waiting for one for half a minute more.
     mutating func noteNewNodes(_ decision: CapacityDecision, _ now: Instant) {
         let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: now).seconds)
-        let pods = Set(decision.newNodes.keys).union(decision.startingNodes.keys).filter { key in
+        let served = Set(decision.newNodes.keys).union(decision.startingNodes.keys)
+        var pods = served.isEmpty ? [:] : self.awaitingNewNodes.filter { now < $0.value + 30_000 }
+        for pod in served { pods[pod] = now }
+        pods = pods.filter { key, _ in
             self.pods[key].map { $0.state.node == nil && rules.mayReserve($0.state) } ?? false
         }
-        guard pods != self.awaitingNewNodes else { return }
-        for pod in pods.symmetricDifference(self.awaitingNewNodes) { self.kept.noteChange(of: pod) }
+        let changed = Set(pods.keys).symmetricDifference(self.awaitingNewNodes.keys)
         self.awaitingNewNodes = pods
-        self.outbox.requestCycle()
+        for pod in changed { self.kept.noteChange(of: pod) }
+        if !changed.isEmpty { self.outbox.requestCycle() }
     }
 
     /// When a workload has waited too long, a pod may first be preempted, or a gang stops waiting for moves.
