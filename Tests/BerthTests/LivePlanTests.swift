@@ -88,18 +88,20 @@ struct LivePlanTests {
         let controller = Controller(self.client, configuration: settings, options: options, journal: Journal { _ in })
         let running = Task { try await controller.run() }
         let patience = ContinuousClock.now + .seconds(1_200)
-        // The first plan still reserves nodes for a pod that is then found to get a new one.
-        while await controller.published?.plan.reservations.isEmpty != hasPools, ContinuousClock.now < patience {
-            try await Task.sleep(for: .milliseconds(10))
+        var (report, planned) = (await controller.report, "")
+        // The first plan may not know yet which pods get a new node.
+        while report?.json() != planned, ContinuousClock.now < patience {
+            try await Task.sleep(for: .milliseconds(50))
+            guard let published = await controller.published else { continue }
+            report = await controller.report
+            var request = Manifest.json
+            request.atSeconds = published.wallSeconds
+            planned = try await LivePlan(run: PlanRun(request: request))
+                .respond(from: self.client, configurationFile: hasPools ? file.path : nil).standardOutput
         }
         running.cancel()
         _ = await running.result
-        let report = await controller.report
-        var request = Manifest.json
-        request.atSeconds = try #require(await controller.published).wallSeconds
-        let planned = try await LivePlan(run: PlanRun(request: request))
-            .respond(from: self.client, configurationFile: hasPools ? file.path : nil)
-        #expect(report?.json() == planned.standardOutput)
+        #expect(report?.json() == planned)
         #expect((report?.shortfall(of: PodKey(namespace: "ml", name: "picky")) != nil) == hasPools)
     }
 

@@ -111,7 +111,7 @@ struct HealthImportTests {
             apiVersion: v1
             kind: Pod
             metadata: {name: p, annotations: {berth.dev/pod-group: g, berth.dev/spare-nodes: two}}
-            spec: {nodeName: a, containers: [{name: c, image: i}]}
+            spec: {nodeName: n1, containers: [{name: c, image: i}]}
             """
         let findings = ManifestImport.cluster(ManifestImport.node(), pod).findings
         #expect(findings.contains { $0.field == "metadata.annotations[berth.dev/spare-nodes]" })
