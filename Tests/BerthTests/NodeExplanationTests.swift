@@ -52,6 +52,15 @@ struct NodeExplanationTests {
         #expect(text.contains("needs 2: pod node was lost on node a, which is gone"), "\(text)")
     }
 
+    @Test("a gang's reason begins with the broken node if a repair would let it start")
+    func brokenNode() {
+        let broken = Self.node("a").replacing(
+            "status: {", with: "status: {conditions: [{type: XIDErrors, status: 'True'}], ")
+        let members = ["g-0", "g-1"].map { (name: String) in Self.pod(name, gangOf: 2) }
+        let text = Self.explain("ml/g", [broken, Self.node("b")] + members)
+        #expect(text.contains("node a reports XIDErrors=True; on the other nodes: insufficient"), "\(text)")
+    }
+
     @Test("a pod's reason names the empty node that is a gang's spare")
     func spare() {
         let members = ["a", "b"].map { (node: String) in

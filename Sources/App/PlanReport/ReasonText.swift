@@ -87,9 +87,15 @@ struct ReasonText: Sendable {
 
     /// The message at any length: the cause first, and the least important detail last.
     func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?) -> String {
-        Self.rolloutCause(pending) + self.reasonAlone(pending, in: gang) + self.brokenHardware(pending)
-            + self.probation(pending) + self.spare(pending) + self.stuckPod(inTheWayOf: pending)
-            + self.gangShortage(pending)
+        let hardware = self.brokenHardware(pending)
+        var (cause, details) = (self.reasonAlone(pending, in: gang), hardware)
+        // If repairs would let the pod start, the shortage is only a consequence.
+        if case .relaxConstraint(.nodeUnhealthy, _)? = pending.fix, pending.reason != .nodeUnhealthy, !hardware.isEmpty
+        {
+            (cause, details) = (String(hardware.trimmingPrefix("; ")), "; on the other nodes: \(cause)")
+        }
+        return Self.rolloutCause(pending) + cause + details + self.probation(pending) + self.spare(pending)
+            + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
