@@ -175,8 +175,9 @@ struct ObjectInventory {
     private mutating func newest(_ objects: [ManifestObject]) -> ManifestObject {
         let candidates = objects.map(Candidate.init)
         guard let kept = candidates.max(by: <) else { preconditionFailure("nothing to choose from") }
-        self.doubts += objects.compactMap { InputDoubt.editedExport($0, kept.object) }.prefix(1)
-        for left in candidates where left.text != kept.text {
+        let different = candidates.filter { $0.text != kept.text }
+        self.doubts += different.compactMap { InputDoubt.editedExport($0.object, kept.object) }.prefix(1)
+        for left in different {
             if left.object.value.isContained(in: kept.object.value) { continue }
             if self.areNamesakes(left.object, kept.object) { continue }
             if left.version == 0, kept.version == 0 { self.conflicts.append(left.object.title) }
