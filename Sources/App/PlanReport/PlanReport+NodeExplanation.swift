@@ -12,8 +12,8 @@ extension PlanReport {
         return NodeName(String(parts[1]))
     }
 
-    /// Describes a node's health, its past faults, what runs on it, for whom it is reserved, and why it is kept although
-    /// it is unused. Nil if the plan does not have the node.
+    /// Describes a node's health, past faults, pods and reservations, and why it is kept although it is
+    /// unused. Nil if the plan does not have the node.
     public func explanation(ofNode name: NodeName) -> String? {
         guard let node = self.node(name) else { return nil }
         var lines = ["Node \(name)"] + Self.health(of: node) + Self.history(of: node) + self.podTable(on: name)

@@ -120,7 +120,7 @@ extension ChaosWorld {
         self.suspend(index)
     }
 
-    /// Somebody deletes a request. Kueue creates it again at once, unless its job has started.
+    /// A user deletes a request. Kueue creates it again at once, unless its job has started.
     private mutating func repeatRequest() {
         guard let index = self.anyJobWithRequest() else { return }
         self.count("request deleted by somebody else")

@@ -54,14 +54,16 @@ extension ControlLoop {
         return configuration
     }
 
+    private static let newNodeGraceMillis: Int64 = 30_000
+
     /// Notes for which pods nodes are being bought, so that later plans reserve no nodes for them.
     ///
     /// A nominated pod goes first, so it may get a new node that it loses together with its reservation. It would then
-    /// reserve again at once. So while any node is on its way, a pod counts as waiting for one for half a minute more.
+    /// reserve again at once. So while any node is on its way, a pod that lost one keeps waiting for `newNodeGraceMillis`.
     mutating func noteNewNodes(_ decision: CapacityDecision, _ now: Instant) {
         let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: now).seconds)
         let served = Set(decision.newNodes.keys).union(decision.startingNodes.keys)
-        var pods = served.isEmpty ? [:] : self.awaitingNewNodes.filter { now < $0.value + 30_000 }
+        var pods = served.isEmpty ? [:] : self.awaitingNewNodes.filter { now < $0.value + Self.newNodeGraceMillis }
         for pod in served { pods[pod] = now }
         pods = pods.filter { key, _ in
             self.pods[key].map { $0.state.node == nil && rules.mayReserve($0.state) } ?? false

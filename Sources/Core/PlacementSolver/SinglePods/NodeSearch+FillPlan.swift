@@ -26,7 +26,7 @@ extension NodeSearch {
     }
 
     /// A planned place for this pod: of its own shape, else of a similar one. Nil if no unused place fits.
-    func plannedCandidate(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
+    private func plannedCandidate(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
         if let own = self.ownPlace(in: candidates, state) { return own }
         if !state.fillPlan.knowsSubstitutes(ofShape: self.shape) { state.rememberSubstitutes(ofShape: self.shape) }
         return self.substitutePlace(in: candidates, state)
@@ -93,7 +93,7 @@ extension NodeSearch {
     /// The best node for a pod without a planned place: it uses the least capacity reserved for other pods, and leaves
     /// the smallest unusable remainder of a device. Compares the first `comparedNodeLimit` best fits; ties go to the
     /// first.
-    func leastHarmfulNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
+    private func leastHarmfulNode(in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
         var best: Candidate?
         var bestHarm = Double.infinity
         var compared = 0
