@@ -1,57 +1,114 @@
 /// The planner's view of one node. The snapshot's pods say which resources are in use.
+///
+/// Copies share their storage until one of them is changed, so a copy costs one reference.
 public struct NodeState: Hashable, Sendable {
-    public var name: NodeName
-    public var labels: [String: String]
+    var storage: Storage
+
+    public var name: NodeName {
+        get { self.storage.fields.name }
+        set { self.ownStorage().fields.name = newValue }
+    }
+    public var labels: [String: String] {
+        get { self.storage.fields.labels }
+        set { self.ownStorage().fields.labels = newValue }
+    }
     /// Includes `Taint.unschedulable` for a cordoned node and `Taint.notReady` for one that is not ready.
-    public var taints: [Taint]
+    public var taints: [Taint] {
+        get { self.storage.fields.taints }
+        set { self.ownStorage().fields.taints = newValue }
+    }
     /// Every resource that the node offers to pods, including `pods`. This is `status.allocatable`, because
     /// `status.capacity` also counts unhealthy devices.
-    public var allocatable: ResourceAmounts
+    public var allocatable: ResourceAmounts {
+        get { self.storage.fields.allocatable }
+        set { self.ownStorage().fields.allocatable = newValue }
+    }
     /// At most one pool per resource name.
-    public var devicePools: [DevicePool]
+    public var devicePools: [DevicePool] {
+        get { self.storage.fields.devicePools }
+        set { self.ownStorage().fields.devicePools = newValue }
+    }
     /// One value per level of the snapshot's topology; nil if the label is missing.
-    public var topologyPath: [String?]
-    public var nvlinkDomain: String?
+    public var topologyPath: [String?] {
+        get { self.storage.fields.topologyPath }
+        set { self.ownStorage().fields.topologyPath = newValue }
+    }
+    public var nvlinkDomain: String? {
+        get { self.storage.fields.nvlinkDomain }
+        set { self.ownStorage().fields.nvlinkDomain = newValue }
+    }
     /// `spec.providerID`: the cloud's name for the machine. Nil if not set.
-    public var providerID: String?
+    public var providerID: String? {
+        get { self.storage.fields.providerID }
+        set { self.ownStorage().fields.providerID = newValue }
+    }
     /// Whether the node must not be scaled down: `karpenter.sh/do-not-disrupt` and similar annotations.
-    public var refusesDisruption = false
+    public var refusesDisruption: Bool {
+        get { self.storage.fields.refusesDisruption }
+        set { self.ownStorage().fields.refusesDisruption = newValue }
+    }
     /// When the node registered, in seconds since 1970; 0 if unknown.
-    public var creationSeconds: Int64 = 0
+    public var creationSeconds: Int64 {
+        get { self.storage.fields.creationSeconds }
+        set { self.ownStorage().fields.creationSeconds = newValue }
+    }
     /// When the node became not ready, in seconds since 1970; 0 if it is ready, or if the time is unknown.
-    public var notReadySinceSeconds: Int64 = 0
+    public var notReadySinceSeconds: Int64 {
+        get { self.storage.fields.notReadySinceSeconds }
+        set { self.ownStorage().fields.notReadySinceSeconds = newValue }
+    }
     /// When the node's machine is known to end, in seconds since 1970. Only the control loop knows this, and only for
     /// the machines that it bought.
-    package var endSeconds: Int64?
+    package var endSeconds: Int64? {
+        get { self.storage.fields.endSeconds }
+        set { self.ownStorage().fields.endSeconds = newValue }
+    }
     /// Host ports of DaemonSet pods that will run on the node but do not exist yet.
-    public var reservedPorts: [HostPort] = []
+    public var reservedPorts: [HostPort] {
+        get { self.storage.fields.reservedPorts }
+        set { self.ownStorage().fields.reservedPorts = newValue }
+    }
     /// The maximum number of volumes attached to the node, by CSI driver. A driver that is not listed has no limit.
-    public var volumeLimits: [String: Int] = [:]
+    public var volumeLimits: [String: Int] {
+        get { self.storage.fields.volumeLimits }
+        set { self.ownStorage().fields.volumeLimits = newValue }
+    }
     /// `status.declaredFeatures`: features that some pods need and that not every kubelet supports.
-    public var declaredFeatures: Set<String> = []
+    public var declaredFeatures: Set<String> {
+        get { self.storage.fields.declaredFeatures }
+        set { self.ownStorage().fields.declaredFeatures = newValue }
+    }
     /// Devices that drivers publish for claims on this node. Nil if no driver publishes any.
-    public var claimableDevices: DeviceInventory?
+    public var claimableDevices: DeviceInventory? {
+        get { self.storage.fields.claimableDevices }
+        set { self.ownStorage().fields.claimableDevices = newValue }
+    }
     /// Allocated claims on the node's devices that no bound pod uses.
-    public var heldClaims: [HeldClaim] = []
+    public var heldClaims: [HeldClaim] {
+        get { self.storage.fields.heldClaims }
+        set { self.ownStorage().fields.heldClaims = newValue }
+    }
     /// The resource name of accelerators that the machine has but the node does not report as allocatable. Nil if there
     /// are no such accelerators.
-    public var unreportedDevices: ResourceName?
+    public var unreportedDevices: ResourceName? {
+        get { self.storage.fields.unreportedDevices }
+        set { self.ownStorage().fields.unreportedDevices = newValue }
+    }
     /// Read it through `health`.
-    package var healthFacts = HealthFacts()
+    package var healthFacts: HealthFacts {
+        get { self.storage.fields.healthFacts }
+        set { self.ownStorage().fields.healthFacts = newValue }
+    }
 
     public init(
         name: NodeName, labels: [String: String] = [:], taints: [Taint] = [],
         allocatable: ResourceAmounts = ResourceAmounts(), devicePools: [DevicePool] = [],
         topologyPath: [String?] = [], nvlinkDomain: String? = nil, providerID: String? = nil
     ) {
-        self.name = name
-        self.labels = labels
-        self.taints = taints
-        self.allocatable = allocatable
-        self.devicePools = devicePools
-        self.topologyPath = topologyPath
-        self.nvlinkDomain = nvlinkDomain
-        self.providerID = providerID
+        self.storage = Storage(
+            Fields(
+                name: name, labels: labels, taints: taints, allocatable: allocatable, devicePools: devicePools,
+                topologyPath: topologyPath, nvlinkDomain: nvlinkDomain, providerID: providerID))
     }
 
     /// The machine that the provider ID names: `aws:///us-east-1a/i-0123` is `i-0123`.

@@ -1,5 +1,3 @@
-/// The copy-on-write storage of a pod. The watch's state, the snapshots and the solver all hold the same pods, and
-/// snapshots are copied for other threads.
 extension PodState {
     struct Fields: Hashable, Sendable {
         var key: PodKey
@@ -30,23 +28,9 @@ extension PodState {
         var boxedOrigins: DemandOriginsBox?
     }
 
-    /// `@unchecked Sendable` is safe because `fields` is written only through `ownStorage`, while no other reference
-    /// exists. For the same reason no two accesses overlap, so the run-time check for that is left out.
-    final class Storage: Hashable, @unchecked Sendable {
-        @exclusivity(unchecked) var fields: Fields
+    typealias Storage = SharedStorage<Fields>
 
-        init(_ fields: Fields) { self.fields = fields }
-
-        static func == (lhs: Storage, rhs: Storage) -> Bool { lhs === rhs || lhs.fields == rhs.fields }
-
-        func hash(into hasher: inout Hasher) { hasher.combine(self.fields) }
-    }
-
-    /// The storage, which is first copied if another pod shares it.
-    mutating func ownStorage() -> Storage {
-        if !isKnownUniquelyReferenced(&self.storage) { self.storage = Storage(self.storage.fields) }
-        return self.storage
-    }
+    mutating func ownStorage() -> Storage { Storage.own(&self.storage) }
 }
 
 extension PodState: CustomReflectable {

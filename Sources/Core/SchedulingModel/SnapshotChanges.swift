@@ -25,8 +25,8 @@ extension ClusterSnapshot {
     /// - Complexity: O(*n* + *p*) comparisons. They are cheap for objects that share their storage.
     public func changes(to newer: ClusterSnapshot) -> SnapshotChanges {
         var changes = SnapshotChanges()
-        (changes.nodes, changes.removedNodes) = Self.differences(self.nodes, newer.nodes)
-        (changes.pods, changes.removedPods) = Self.differences(self.pods, newer.pods)
+        (changes.nodes, changes.removedNodes) = Self.differences(self.nodes, newer.nodes) { $0.name }
+        (changes.pods, changes.removedPods) = Self.differences(self.pods, newer.pods) { $0.key }
         if newer.groups != self.groups { changes.groups = newer.groups }
         if newer.topology != self.topology { changes.topology = newer.topology }
         if newer.budgets != self.budgets { changes.budgets = newer.budgets }
@@ -73,41 +73,26 @@ extension ClusterSnapshot {
 
     /// Compares two lists sorted by key. Returns the objects that are new or changed in `new`, and the keys that occur
     /// only in `old`.
-    private static func differences<Object: ComparedInPlace>(
-        _ old: [Object], _ new: [Object]
-    ) -> (changed: [Object], removed: [Object.Key]) {
+    private static func differences<Object: Equatable, Key: Comparable>(
+        _ old: [Object], _ new: [Object], key: (Object) -> Key
+    ) -> (changed: [Object], removed: [Key]) {
+        guard old != new else { return ([], []) }
         var changed: [Object] = []
-        var removed: [Object.Key] = []
-        old.withUnsafeBufferPointer { old in
-            new.withUnsafeBufferPointer { new in
-                if old.baseAddress == new.baseAddress, old.count == new.count { return }
-                var position = 0
-                for index in new.indices {
-                    if Self.isSame(old, position, new, index) {
-                        position += 1
-                        continue
-                    }
-                    let key = new[index].snapshotKey
-                    while position < old.count, old[position].snapshotKey < key {
-                        removed.append(old[position].snapshotKey)
-                        position += 1
-                    }
-                    if !Self.isSame(old, position, new, index) { changed.append(new[index]) }
-                    if position < old.count, old[position].snapshotKey == key { position += 1 }
-                }
-                removed += old[position...].map(\.snapshotKey)
+        var removed: [Key] = []
+        var position = 0
+        for object in new {
+            if position < old.count, old[position] == object {
+                position += 1
+                continue
             }
+            while position < old.count, key(old[position]) < key(object) {
+                removed.append(key(old[position]))
+                position += 1
+            }
+            if position == old.count || old[position] != object { changed.append(object) }
+            if position < old.count, key(old[position]) == key(object) { position += 1 }
         }
-        return (changed, removed)
-    }
-
-    /// Whether both positions exist and their objects are equal.
-    @inline(__always)
-    private static func isSame<Object: ComparedInPlace>(
-        _ old: UnsafeBufferPointer<Object>, _ position: Int, _ new: UnsafeBufferPointer<Object>, _ index: Int
-    ) -> Bool {
-        guard position < old.count, let old = old.baseAddress, let new = new.baseAddress else { return false }
-        return Object.isSame(old + position, new + index)
+        return (changed, removed + old[position...].map(key))
     }
 
     /// Merges the changes into `objects`, which stays sorted by key. Takes one pass over all objects if any are added
