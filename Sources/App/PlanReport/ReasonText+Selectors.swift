@@ -19,7 +19,7 @@ struct UnmatchedLabels: Hashable, Sendable {
     func text(_ reasons: ReasonText) -> String {
         let nodes = reasons.snapshot.nodes
         let wanted = self.selector.sorted { $0.key < $1.key }.map { LabelRequirement(key: $0.key, .isIn([$0.value])) }
-        let isSelected = nodes.contains { node in wanted.allSatisfy { $0.matches(node.labels) } }
+        let isSelected = reasons.hasNode(matching: wanted)
         let isNear = nodes.contains { self.affinity?.matches(name: $0.name, labels: $0.labels) ?? true }
         var parts: [String] = []
         var requirements: [LabelRequirement] = []
@@ -44,7 +44,7 @@ struct UnmatchedLabels: Hashable, Sendable {
         let values = reasons.labelValues.isEmpty ? ReasonText.labelValues(of: nodes) : reasons.labelValues
         var keys: Set<String> = []
         return requirements.filter { keys.insert($0.key).inserted }
-            .filter { requirement in !nodes.contains { requirement.matches($0.labels) } }
+            .filter { !reasons.hasNode(matching: [$0]) }
             .map { "; " + Self.present($0, isOnly: requirements.count == 1, among: values) }.joined()
     }
 
@@ -84,6 +84,12 @@ extension ReasonText {
         var values: [String: Set<String>] = [:]
         for (key, value) in nodes.lazy.flatMap(\.labels) { values[key, default: []].insert(value) }
         return values.mapValues { $0.sorted() }
+    }
+
+    fileprivate func hasNode(matching requirements: [LabelRequirement]) -> Bool {
+        let needsUnknownLabel = requirements.contains { self.labelValues[$0.key] == nil && !$0.matches([:]) }
+        guard self.labelValues.isEmpty || !needsUnknownLabel else { return false }
+        return self.snapshot.nodes.contains { node in requirements.allSatisfy { $0.matches(node.labels) } }
     }
 
     func selector(_ pending: PendingPod) -> String {

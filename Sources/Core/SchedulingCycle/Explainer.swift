@@ -291,6 +291,7 @@ struct Explainer {
     func pendingPods() -> [PendingPod] {
         let (pods, groups) = (self.snapshot.pods, self.onFacts.search.state.groups)
         var pending: [PendingPod] = []
+        pending.reserveCapacity(self.answerByPod.count)
         // Pods are sorted by key.
         for pod in self.onFacts.search.state.podsWithoutNode() {
             let top = groups.topGroupByPod[pod]

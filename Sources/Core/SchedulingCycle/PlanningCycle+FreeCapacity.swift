@@ -9,9 +9,9 @@ extension PlanningCycle {
     /// Adds to the plan the nodes on which members of pending gangs would fit. Also counts the free devices that cannot
     /// be used, because their node is closed, or because no pending pod fits there.
     mutating func addFreeCapacity(to plan: inout Plan) {
-        for (index, node) in self.snapshot.nodes.enumerated() {
+        for (index, node) in self.snapshot.nodes.enumerated() where node.isClosed {
             let (idle, all) = self.state.deviceCounts(on: index)
-            guard all > 0, node.isClosed else { continue }
+            guard all > 0 else { continue }
             var closed = ClosedNode(
                 node: node.name, isReady: !node.isDown, acceleratorCount: all, freeAccelerators: idle)
             closed.isUnhealthy = node.closingReport != nil
@@ -26,6 +26,7 @@ extension PlanningCycle {
         }
         var known: [RefusalKey: NodeBitset] = [:]
         var nodesByGroup: [PodGroupKey: NodeBitset] = [:]
+        var nodesByDomain: [TopologyDomain: NodeBitset] = [:]
         var previous: (group: PodGroupKey, key: RefusalKey, domain: TopologyDomain?)?
         // Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for
         // the rest of its gang.
@@ -44,7 +45,8 @@ extension PlanningCycle {
                 usable.add(nodes, for: self.snapshot.pods[pod])
             }
             guard var nodes = known[key] else { continue }
-            if let domain, !nodes.isEmpty, let inDomain = self.state.nodes(in: domain) {
+            if let domain, !nodes.isEmpty, let inDomain = nodesByDomain[domain] ?? self.state.nodes(in: domain) {
+                nodesByDomain[domain] = inDomain
                 nodes.formIntersection(inDomain)
             }
             nodesByGroup[group, default: NodeBitset(capacity: self.state.nodeCount)].formUnion(nodes)
