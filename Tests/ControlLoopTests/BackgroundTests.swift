@@ -1,8 +1,9 @@
-import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
+
+@testable import ControlLoop
 
 @Suite("A loop that leaves its slow work to other threads")
 struct BackgroundTests {
@@ -47,6 +48,24 @@ struct BackgroundTests {
         let records = self.world.loop.takeReleaseRecords()
         #expect(records.map(\.action) == self.world.actions)
         #expect(records.map(\.snapshotDigest) == [self.world.loop.placements?.snapshotDigest])
+    }
+
+    @Test("passes on only the groups that have changed, and stands in for one that its pods outlive")
+    mutating func changedGroups() throws {
+        let groups = (0..<3).map { PodGroup(key: PodGroupKey(namespace: "ml", name: "g\($0)"), minMember: 2) }
+        self.world.apply(groups.map(Event.groupChanged) + [.podChanged(Self.pod("member", 0, on: "n", group: "g1"))])
+        var loop = self.world.loop
+        _ = loop.kept.digest()
+        let new = PodGroup(key: PodGroupKey(namespace: "ml", name: "new"), minMember: 1)
+        _ = loop.cluster.take(new)
+        loop.cluster.remove(groups[0].key)
+        loop.cluster.remove(groups[1].key)
+        for group in groups + [new] { loop.noteChange(of: group.key) }
+        let changes = loop.updateSnapshot(loop.now)
+        #expect(changes?.groups == nil && changes?.removedGroups == [groups[0].key])
+        #expect(changes?.changedGroups.map(\.key.name).sorted() == ["g1", "new"])
+        #expect(loop.kept.snapshot.group(groups[1].key)?.problem == "pod group ml/g1 does not exist")
+        #expect(loop.kept.digest() == SnapshotDigest.text(of: loop.kept.snapshot))
     }
 
     @Test("explains and buys when the analysis comes, and then wants no further one for an idle cluster")

@@ -44,6 +44,21 @@ struct PlacerTests {
         #expect(cluster.placer.trialCount <= 300 + 130)
     }
 
+    @Test("a gang starts when its last subgroup arrives, and a subgroup can become a gang of its own")
+    func changingGroups() throws {
+        var cluster = PlacedCluster()
+        var (child, members) = Self.gang("child", of: 2)
+        let parent = PodGroup(key: PodGroupKey(namespace: "ml", name: "parent"), minMember: 2)
+        var sibling = Self.gang("sibling", of: 1)
+        (child.parent, sibling.0.parent) = (parent.key, parent.key)
+        try cluster.change { $0.nodes = (0..<4).map { .gpu("n\($0)", count: 8) } }
+        #expect(try cluster.change { ($0.changedGroups, $0.pods) = ([parent, child], members) }.isEmpty)
+        #expect(try cluster.change { ($0.changedGroups, $0.pods) = ([sibling.0], sibling.1) }.count == 3)
+        (child.parent, sibling.0.parent) = (nil, nil)
+        try cluster.change { ($0.changedGroups, $0.removedGroups) = ([child, sibling.0], [parent.key]) }
+        #expect(try cluster.change { $0.pods = [.gpu("late", count: 8, group: "child")] } == ["late"])
+    }
+
     @Test("a waiting gang of higher priority gets freed capacity before a pod that arrives at the same moment")
     func priorityHolds() throws {
         var cluster = PlacedCluster()

@@ -155,7 +155,8 @@ struct ReservationTests {
         cluster.wait("short", 1, hours: 1) { $0.runTime.limitSeconds = 60 }
         var plan = try cluster.plan()
         func kinds() -> [Violation.Kind] {
-            PlacementVerifier.violations(ofReservationsIn: plan, cluster.snapshot, atSeconds: Self.now).map(\.kind)
+            PlacementVerifier(snapshot: cluster.snapshot).violations(ofReservationsIn: plan, atSeconds: Self.now).map(
+                \.kind)
         }
         cluster.pods[0].runTime = RunTime(isService: true)
         #expect(kinds() == [.awaitsPodThatStays(Self.key("last")), .borrowerDelays(Self.key("g-0"))])

@@ -75,6 +75,9 @@ extension ControlLoop {
         }
     }
 
+    /// The cycle of `placements`.
+    package var placementCycle: UInt64? { self.lastPlacement?.cycle ?? self.published?.cycle }
+
     /// The newest placements and preemptions, with the cluster for which they were planned. If the loop works in the
     /// background, they are newer than `published`, and their plan has no reasons, reports or totals.
     package var placements: PublishedPlan? {

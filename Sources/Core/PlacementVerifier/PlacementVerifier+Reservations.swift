@@ -5,26 +5,22 @@ extension PlacementVerifier {
     /// Every rule that the plan's reservations break.
     ///
     /// - Parameter now: Seconds since 1970.
-    /// - Complexity: One quick pass over the pods, if the reservations concern only their own nodes and gangs.
-    package static func violations(
-        ofReservationsIn plan: Plan, _ snapshot: ClusterSnapshot, atSeconds now: Int64
-    ) -> [Violation] {
+    package func violations(ofReservationsIn plan: Plan, atSeconds now: Int64) -> [Violation] {
         guard !plan.reservations.isEmpty else { return [] }
         let places = plan.reservations.flatMap(\.places)
         // The reservations of preemptors count too: a reserved pod may have affinity to a preemptor.
         let preemptors = plan.preemptions.flatMap(\.reservations)
-        let verifier = PlacementVerifier(snapshot: snapshot.excerpt(for: places + plan.assignments + preemptors))
         var served = Set((plan.assignments + preemptors).map(\.pod))
         var violations = places.filter { !served.insert($0.pod).inserted }.map {
             Violation(.reservedTwice, pod: $0.pod)
         }
-        for reservation in plan.reservations { violations += verifier.violations(of: reservation, atSeconds: now) }
+        for reservation in plan.reservations { violations += self.violations(of: reservation, atSeconds: now) }
         let gone = plan.reservations.flatMap { $0.awaitedPods + $0.borrowers } + plan.preemptions.flatMap(\.victims)
         let named = Set(places.map(\.pod))
         let groups = Set(plan.reservations.compactMap(\.group))
         return violations
-            + verifier.roomViolations(of: preemptors + places, after: plan.assignments, without: Set(gone)).filter {
-                $0.pod.map(named.contains) ?? $0.group.map { groups.contains(verifier.forest.root(of: $0)) } ?? true
+            + self.roomViolations(of: preemptors + places, after: plan.assignments, without: Set(gone)).filter {
+                $0.pod.map(named.contains) ?? $0.group.map { groups.contains(self.forest.root(of: $0)) } ?? true
             }
     }
 

@@ -98,17 +98,17 @@ struct DemandUnit {
     /// Whether the pod is a member of the unit's gang.
     func isOwn(_ pod: Int, in state: SolverState) -> Bool { self.subject == .group(state.groups.topGroupByPod[pod]) }
 
-    /// The units of all pending pods.
+    /// The units with a pending pod that has no node yet.
     static func all(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
         var sizes = PodSizes()
         var units: [DemandUnit] = []
-        for index in state.demand() where state.groups.topGroupByPod[index] < 0 {
+        let demand = state.demand()
+        for index in demand where state.groups.topGroupByPod[index] < 0 {
             units.append(DemandUnit(subject: .pod(index), pods: [index], rules, &state, &sizes))
         }
-        for top in state.groups.topGroups {
+        for top in Set(demand.map { state.groups.topGroupByPod[$0] }).sorted() where top >= 0 {
             let members = state.groups.pods(below: top)
             let pending = members.filter { state.snapshot.pods[$0].schedulingPhase == .pending }
-            guard !pending.isEmpty else { continue }
             let running = members.count { state.snapshot.pods[$0].node != nil }
             let isBegun = running > 0 && running < state.groups.groups[top].minMember
             units.append(

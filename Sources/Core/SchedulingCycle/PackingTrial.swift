@@ -1,3 +1,4 @@
+import PlacementSolver
 package import SchedulingModel
 
 /// Places the running GPU pods again, on the nodes that they use now, to find the nodes that they would not need.
@@ -5,7 +6,7 @@ package import SchedulingModel
 /// The result is a verified placement, so that many nodes are enough. Pods that arrive one by one may need more.
 package struct PackingTrial {
     private let snapshot: ClusterSnapshot
-    private let planner: Planner
+    private let configuration: PlannerConfiguration
     private let nodesInUse: Set<NodeName>
 
     /// How often pods that found no node are left where they are, and the others are placed again.
@@ -16,12 +17,11 @@ package struct PackingTrial {
         configuration.explains = false
         configuration.recountsEachStep = false
         configuration.searchesFixes = false
-        configuration.provesBound = false
         configuration.preempts = false
         // Best fit, as for pods that arrive one by one.
         configuration.computesFillPlans = false
         self.snapshot = snapshot
-        self.planner = Planner(configuration: configuration)
+        self.configuration = configuration
         self.nodesInUse = Set(snapshot.pods.lazy.filter(Self.isWork).compactMap(\.node))
             .filter { snapshot.nodeIndex(of: $0) != nil }
     }
@@ -40,7 +40,7 @@ package struct PackingTrial {
             let (keys, gangs) = (Set(staying.map(\.key)), Set(staying.compactMap(hierarchy.gang(of:))))
             staying = work.filter { keys.contains($0.key) || hierarchy.gang(of: $0).map(gangs.contains) ?? false }
             let moving = Set(work.map(\.key)).subtracting(staying.map(\.key))
-            guard !moving.isEmpty, let plan = try? self.planner.plan(self.cluster(withPending: moving)) else { break }
+            guard !moving.isEmpty, let plan = self.plan(self.cluster(withPending: moving)) else { break }
             let unplaced = moving.subtracting(plan.assignments.map(\.pod))
             if unplaced.isEmpty {
                 let freed = self.nodesInUse.subtracting(plan.assignments.map(\.node) + staying.compactMap(\.node))
@@ -49,6 +49,13 @@ package struct PackingTrial {
             staying += work.filter { unplaced.contains($0.key) }
         }
         return []
+    }
+
+    /// Only the decisions: the reports of a whole plan would take more memory than the cluster. Nil if the verifier
+    /// refuses them.
+    private func plan(_ cluster: ClusterSnapshot) -> Plan? {
+        let facts = Planner.prepared(SolverState(cluster), following: nil)
+        return try? PlacementRound(facts, self.configuration, QueueMemory(), atSeconds: 0) { _ in facts.snapshot }.plan
     }
 
     private static func isWork(_ pod: PodState) -> Bool {

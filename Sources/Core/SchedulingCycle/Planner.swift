@@ -61,8 +61,7 @@ public struct Planner: Sendable {
         let facts = Self.prepared(facts, following: fillPlan)
         let verifier = PlacementVerifier(snapshot: facts.snapshot)
         return try self.plan(facts, atSeconds: now) { plan in
-            verifier.violations(in: plan)
-                + PlacementVerifier.violations(ofReservationsIn: plan, facts.snapshot, atSeconds: now)
+            verifier.violations(in: plan) + verifier.violations(ofReservationsIn: plan, atSeconds: now)
         }
     }
 

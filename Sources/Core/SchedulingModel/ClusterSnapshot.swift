@@ -47,10 +47,12 @@ public struct ClusterSnapshot: Hashable, Sendable {
             .enumerated().map { self.pods.indices.contains($1) && self.pods[$1].key == keys[$0] ? $1 : nil }
     }
 
-    public func group(_ key: PodGroupKey) -> PodGroup? {
+    package func groupIndex(of key: PodGroupKey) -> Int? {
         Self.position(in: self.groups.count) { self.groups[$0].key < key }
-            .flatMap { self.groups[$0].key == key ? self.groups[$0] : nil }
+            .flatMap { self.groups[$0].key == key ? $0 : nil }
     }
+
+    public func group(_ key: PodGroupKey) -> PodGroup? { self.groupIndex(of: key).map { self.groups[$0] } }
 
     /// Replaces the pod at `index` with a hypothetical pod, so that the planner can be asked about it.
     ///

@@ -45,8 +45,10 @@ public struct GroupHierarchy: Sendable {
     }
 
     private static func parents(of groups: [PodGroup]) -> [Int] {
-        guard groups.contains(where: { $0.parent != nil }) else { return Array(repeating: -1, count: groups.count) }
-        let positions = Dictionary(groups.enumerated().map { ($1.key, $0) }) { $1 }
+        guard groups.indices.contains(where: { groups[$0].parent != nil }) else {
+            return Array(repeating: -1, count: groups.count)
+        }
+        let positions = Dictionary(groups.indices.map { (groups[$0].key, $0) }) { $1 }
         var parents = groups.map { $0.parent.flatMap { positions[$0] } ?? -1 }
         // Each walk follows the parents upwards from one group. `reachedFrom` holds the start of the first walk that
         // visited each group. A walk that visits a group twice has found a cycle.

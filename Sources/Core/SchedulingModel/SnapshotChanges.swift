@@ -10,6 +10,9 @@ public struct SnapshotChanges: Hashable, Sendable {
     public var removedPods: [PodKey] = []
     /// All groups if any group was added, removed or changed; otherwise nil.
     public var groups: [PodGroup]?
+    /// New and changed groups, and removed ones: a shorter way to say the same. Empty unless `groups` is nil.
+    package var changedGroups: [PodGroup] = []
+    package var removedGroups: [PodGroupKey] = []
     public var topology: Topology?
     /// All budgets if any budget changed; otherwise nil.
     public var budgets: [DisruptionBudget]?
@@ -17,6 +20,15 @@ public struct SnapshotChanges: Hashable, Sendable {
     public init() {}
 
     public var isEmpty: Bool { self == SnapshotChanges() }
+
+    /// Whether any group may have been added, removed or changed.
+    package var changesGroups: Bool { self.groups != nil || !self.changedGroups.isEmpty || !self.removedGroups.isEmpty }
+
+    /// Adds a group to `changedGroups`, or its key to `removedGroups` if it is nil, unless the snapshot agrees already.
+    package mutating func note(_ group: PodGroup?, for key: PodGroupKey, in snapshot: ClusterSnapshot) {
+        guard group != snapshot.group(key) else { return }
+        if let group { self.changedGroups.append(group) } else { self.removedGroups.append(key) }
+    }
 }
 
 extension ClusterSnapshot {
@@ -36,8 +48,8 @@ extension ClusterSnapshot {
     /// Applies the changes, in place if the storage has no other reference.
     ///
     /// - Returns: For each pod its previous position, or -1 for a new pod. Nil if no pod was added or removed.
-    /// - Complexity: O(*k* log *n*), *k* changed objects; one pass over all nodes or pods if any of them were added or
-    ///   removed.
+    /// - Complexity: O(*k* log *n*), *k* changed objects; one pass over all nodes, pods or groups if any of them
+    ///   were added or removed.
     @discardableResult
     public mutating func apply(_ changes: SnapshotChanges) -> [Int32]? {
         _ = Self.merge(changes.nodes, removing: changes.removedNodes, into: &self.nodes) { $0.name }
@@ -48,6 +60,7 @@ extension ClusterSnapshot {
 
     private mutating func replaceLists(_ changes: SnapshotChanges) {
         if let groups = changes.groups { self.groups = groups.sorted { $0.key < $1.key } }
+        _ = Self.merge(changes.changedGroups, removing: changes.removedGroups, into: &self.groups) { $0.key }
         if let topology = changes.topology { self.topology = topology }
         if let budgets = changes.budgets {
             self.budgets = budgets.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) }

@@ -90,7 +90,7 @@ extension ControlLoop {
     }
 
     mutating func noteChange(of group: PodGroupKey) {
-        self.kept.noteChangeOfGroups()
+        self.kept.noteChange(of: group)
         guard self.kept.decided.probation.isActive else { return }
         // Whether a member avoids nodes on probation depends on the size of its group.
         for member in self.cluster.members(of: group) { self.kept.noteChange(of: member.state.key) }

@@ -11,31 +11,41 @@ extension ControlLoop {
     /// - Complexity: O(*k* log *n*) for *k* compared objects out of *n*.
     mutating func updateSnapshot(_ now: Instant) -> SnapshotChanges? {
         let decided = self.decidedFacts(now)
-        var changes = self.kept.isDiscarded ? nil : self.changes(to: self.kept.snapshot, decided, now)
-        if let changes {
-            self.kept.apply(changes)
-        } else {
-            self.kept.replace(by: self.snapshotWithoutGroups(decided, now))
+        guard !self.kept.isDiscarded else {
+            let (snapshot, missing) = self.rebuiltSnapshot(decided, now)
+            self.kept.replace(by: snapshot)
+            self.kept.settle(decided, missingGroups: missing)
+            return nil
         }
+        var changes = self.changes(to: self.kept.snapshot, decided, now)
+        self.kept.apply(changes)
         let missing = self.missingGroups(after: changes)
-        if self.kept.groupsChanged || missing != self.kept.missingGroups {
-            self.kept.apply(self.groupChanges(missing))
-            changes?.groups = self.kept.snapshot.groups
+        var regrouping = SnapshotChanges()
+        for key in self.kept.changedGroups.union(missing.symmetricDifference(self.kept.missingGroups)) {
+            regrouping.note(
+                missing.contains(key) ? PodGroup(missing: key) : self.groups[key], for: key, in: self.kept.snapshot)
         }
+        self.kept.apply(regrouping)
+        (changes.changedGroups, changes.removedGroups) = (regrouping.changedGroups, regrouping.removedGroups)
         self.kept.settle(decided, missingGroups: missing)
         #if DEBUG
-        var rebuilt = self.snapshotWithoutGroups(decided, now)
-        rebuilt.apply(self.groupChanges(Set(rebuilt.pods.compactMap(\.group)).subtracting(self.groups.keys)))
-        precondition(self.kept.snapshot == rebuilt, "the incrementally updated snapshot differs from a rebuilt one")
+        precondition(
+            self.kept.snapshot == self.rebuiltSnapshot(decided, now).snapshot,
+            "the incrementally updated snapshot differs from a rebuilt one")
         #endif
         return changes
     }
 
-    private func snapshotWithoutGroups(_ decided: DecidedFacts, _ now: Instant) -> ClusterSnapshot {
-        ClusterSnapshot(
-            nodes: self.nodes.values.map { Self.state($0, decided) },
-            pods: self.pods.values.compactMap { self.fact($0, decided, now) }, topology: self.topology,
+    private func rebuiltSnapshot(
+        _ decided: DecidedFacts, _ now: Instant
+    ) -> (snapshot: ClusterSnapshot, missingGroups: Set<PodGroupKey>) {
+        let pods = self.pods.values.compactMap { self.fact($0, decided, now) }
+        let missing = Set(pods.lazy.compactMap(\.group)).subtracting(self.groups.keys)
+        let snapshot = ClusterSnapshot(
+            nodes: self.nodes.values.map { Self.state($0, decided) }, pods: pods,
+            groups: self.groups.values + missing.map(PodGroup.init(missing:)), topology: self.topology,
             budgets: self.budgets)
+        return (snapshot, missing)
     }
 
     private func changes(to snapshot: ClusterSnapshot, _ decided: DecidedFacts, _ now: Instant) -> SnapshotChanges {
@@ -107,26 +117,15 @@ extension ControlLoop {
     }
 
     /// The groups that pods in the snapshot name, but that do not exist.
-    private func missingGroups(after changes: SnapshotChanges?) -> Set<PodGroupKey> {
-        let named =
-            self.kept.groupsChanged
-            ? self.cluster.namedGroups : Array(self.kept.missingGroups.union(changes?.pods.compactMap(\.group) ?? []))
+    private func missingGroups(after changes: SnapshotChanges) -> Set<PodGroupKey> {
         let snapshot = self.kept.snapshot
-        return Set(
-            named.filter { group in
-                self.groups[group] == nil
-                    && self.cluster.members(of: group).contains { member in
-                        snapshot.podIndex(of: member.state.key).map { snapshot.pods[$0].group == group } ?? false
-                    }
-            })
-    }
-
-    private func groupChanges(_ missing: Set<PodGroupKey>) -> SnapshotChanges {
-        var changes = SnapshotChanges()
-        changes.groups =
-            self.groups.values
-            + missing.map { PodGroup(key: $0, minMember: 1, problem: "pod group \($0) does not exist") }
-        return changes
+        let named = self.kept.missingGroups.union(self.kept.changedGroups).union(changes.pods.compactMap(\.group))
+        return named.filter { group in
+            self.groups[group] == nil
+                && self.cluster.members(of: group).contains { member in
+                    snapshot.podIndex(of: member.state.key).map { snapshot.pods[$0].group == group } ?? false
+                }
+        }
     }
 
     /// The pod's state with its decisions applied; nil for a pod that neither holds capacity nor needs it any longer.
@@ -187,5 +186,12 @@ extension ControlLoop {
             claimed.device = position
             return claimed
         }
+    }
+}
+
+extension PodGroup {
+    /// Stands for a group that pods name but that does not exist.
+    fileprivate init(missing key: PodGroupKey) {
+        self.init(key: key, minMember: 1, problem: "pod group \(key) does not exist")
     }
 }

@@ -11,16 +11,16 @@ struct KeptSnapshot {
     /// Pods that were changed or removed since the snapshot.
     private(set) var changedPods: Set<PodKey> = []
     private(set) var changedNodes: Set<NodeName> = []
-    private(set) var groupsChanged = true
+    private(set) var changedGroups: Set<PodGroupKey> = []
     /// Nil until the first digest is needed.
     private var sum: SnapshotDigest.Sum?
 
     mutating func noteChange(of pod: PodKey) { self.changedPods.insert(pod) }
     mutating func noteChange(of node: NodeName) { self.changedNodes.insert(node) }
-    mutating func noteChangeOfGroups() { self.groupsChanged = true }
+    mutating func noteChange(of group: PodGroupKey) { self.changedGroups.insert(group) }
 
     /// Notes that anything may have changed.
-    mutating func discard() { (self.isDiscarded, self.groupsChanged) = (true, true) }
+    mutating func discard() { self.isDiscarded = true }
 
     mutating func replace(by snapshot: ClusterSnapshot) { (self.snapshot, self.sum) = (snapshot, nil) }
 
@@ -32,8 +32,8 @@ struct KeptSnapshot {
     /// Notes that the snapshot has all changes so far.
     mutating func settle(_ decided: DecidedFacts, missingGroups: Set<PodGroupKey>) {
         (self.decided, self.missingGroups) = (decided, missingGroups)
-        (self.changedPods, self.changedNodes) = ([], [])
-        (self.isDiscarded, self.groupsChanged) = (false, false)
+        (self.changedPods, self.changedNodes, self.changedGroups) = ([], [], [])
+        self.isDiscarded = false
     }
 
     /// - Complexity: O(*n*) at the first call, then O(1).

@@ -6,7 +6,7 @@ import SchedulingModel
 struct ObservedState: Sendable {
     private(set) var nodes: [NodeName: NodeState] = [:]
     private(set) var pods: [PodKey: ObservedPod] = [:]
-    private(set) var groups: [PodGroupKey: PodGroup] = [:]
+    private(set) var gangs = GangDirectory()
     private(set) var topology = Topology()
     private(set) var budgets: [DisruptionBudget] = []
     /// Whether a first list has arrived.
@@ -27,6 +27,8 @@ struct ObservedState: Sendable {
     private(set) var nominees: Set<PodKey> = []
     /// Pods that another scheduler may bind to any node at any moment.
     private(set) var rivals: Set<PodKey> = []
+
+    var groups: [PodGroupKey: PodGroup] { self.gangs.groups }
 
     /// The groups that pods name, in no particular order.
     var namedGroups: [PodGroupKey] { Array(self.podsByGroup.keys) }
@@ -54,7 +56,7 @@ struct ObservedState: Sendable {
     /// Replaces the nodes, groups and topology with those of a full list. The caller updates the pods and budgets.
     mutating func replace(by cluster: ObservedCluster) {
         self.nodes = Dictionary(cluster.nodes.map { ($0.name, $0) }) { $1 }
-        self.groups = Dictionary(cluster.groups.map { ($0.key, $0) }) { $1 }
+        self.gangs = GangDirectory(cluster.groups)
         self.topology = cluster.topology
         self.hasSynced = true
     }
@@ -84,9 +86,9 @@ struct ObservedState: Sendable {
     }
 
     /// - Returns: Whether the group has changed.
-    mutating func take(_ group: PodGroup) -> Bool { self.groups.updateValue(group, forKey: group.key) != group }
+    mutating func take(_ group: PodGroup) -> Bool { self.gangs.replace(group.key, by: group) }
 
-    mutating func remove(_ group: PodGroupKey) { self.groups[group] = nil }
+    mutating func remove(_ group: PodGroupKey) { self.gangs.replace(group, by: nil) }
 
     mutating func take(_ topology: Topology) { self.topology = topology }
 
@@ -98,16 +100,5 @@ extension ObservedPod {
     fileprivate var isRival: Bool {
         if case .gatedElsewhere = self.state.schedulingPhase { return false }
         return self.mechanism == .scheduler && !self.isPinnedByUs
-    }
-}
-
-extension Dictionary where Value == Set<PodKey> {
-    fileprivate mutating func move(_ pod: PodKey, from old: Key?, to new: Key?) {
-        guard old != new else { return }
-        if let old {
-            self[old]?.remove(pod)
-            if self[old]?.isEmpty == true { self[old] = nil }
-        }
-        if let new { self[new, default: []].insert(pod) }
     }
 }

@@ -12,45 +12,48 @@ struct SnapshotDigest {
 
     /// The sum of the digests of a snapshot's objects. It follows the snapshot's changes at the cost of these changes.
     struct Sum: Sendable {
-        private var nodesAndPods: UInt64 = 0
-        private var groups: UInt64 = 0
+        /// Of the nodes, pods and groups.
+        private var objects: UInt64 = 0
+        private var budgets: UInt64 = 0
 
         init(_ snapshot: ClusterSnapshot) {
             var digest = SnapshotDigest()
-            for node in snapshot.nodes { self.nodesAndPods &+= digest.of { $0.mix(node) } }
-            for pod in snapshot.pods { self.nodesAndPods &+= digest.of { $0.mix(pod) } }
-            self.replaceGroups(by: snapshot.groups)
+            for node in snapshot.nodes { self.objects &+= digest.of { $0.mix(node) } }
+            for pod in snapshot.pods { self.objects &+= digest.of { $0.mix(pod) } }
+            for group in snapshot.groups { self.objects &+= digest.of { $0.mix(group) } }
+            self.replaceBudgets(by: snapshot.budgets)
         }
 
         /// - Parameter snapshot: The snapshot before the changes.
         mutating func apply(_ changes: SnapshotChanges, to snapshot: ClusterSnapshot) {
             var digest = SnapshotDigest()
             for case let old? in snapshot.nodeIndexes(of: changes.nodes.map(\.name) + changes.removedNodes) {
-                self.nodesAndPods &-= digest.of { $0.mix(snapshot.nodes[old]) }
+                self.objects &-= digest.of { $0.mix(snapshot.nodes[old]) }
             }
             for case let old? in snapshot.podIndexes(of: changes.pods.map(\.key) + changes.removedPods) {
-                self.nodesAndPods &-= digest.of { $0.mix(snapshot.pods[old]) }
+                self.objects &-= digest.of { $0.mix(snapshot.pods[old]) }
             }
-            for node in changes.nodes { self.nodesAndPods &+= digest.of { $0.mix(node) } }
-            for pod in changes.pods { self.nodesAndPods &+= digest.of { $0.mix(pod) } }
-            if let groups = changes.groups { self.replaceGroups(by: groups) }
+            let groupKeys = changes.changedGroups.map(\.key) + changes.removedGroups
+            for old in changes.groups == nil ? groupKeys.compactMap(snapshot.group) : snapshot.groups {
+                self.objects &-= digest.of { $0.mix(old) }
+            }
+            for node in changes.nodes { self.objects &+= digest.of { $0.mix(node) } }
+            for pod in changes.pods { self.objects &+= digest.of { $0.mix(pod) } }
+            for group in changes.groups ?? changes.changedGroups { self.objects &+= digest.of { $0.mix(group) } }
+            if let budgets = changes.budgets { self.replaceBudgets(by: budgets) }
         }
 
-        private mutating func replaceGroups(by groups: [PodGroup]) {
+        private mutating func replaceBudgets(by budgets: [DisruptionBudget]) {
             var digest = SnapshotDigest()
-            self.groups = groups.reduce(0) { sum, group in sum &+ digest.of { $0.mix(group) } }
+            self.budgets = budgets.reduce(0) { sum, budget in sum &+ digest.of { $0.mix(budget) } }
         }
 
         /// The digest of the snapshot whose objects were added up.
         func text(of snapshot: ClusterSnapshot) -> String {
             var digest = SnapshotDigest()
             for level in snapshot.topology.levels { digest.mix(level.labelKey) }
-            digest.mix(self.nodesAndPods)
-            digest.mix(self.groups)
-            for budget in snapshot.budgets {
-                digest.mix("\(budget.namespace)/\(budget.name) \(budget.selector.map { "\($0)" } ?? "-")")
-                digest.mix(UInt64(bitPattern: Int64(budget.disruptionsAllowed)))
-            }
+            digest.mix(self.objects)
+            digest.mix(self.budgets)
             return digest.text
         }
     }
@@ -186,9 +189,28 @@ struct SnapshotDigest {
         self.mix(UInt64(bitPattern: Int64(group.minMember)))
         if group.minPods > 0 { self.mix(UInt64(group.minPods)) }
         if group.spareNodes > 0 { self.mix("spares \(group.spareNodes)") }
-        for constraint in group.topology { self.mix("\(constraint)") }
-        if let axis = group.exclusiveAxis { self.mix("\(axis)") }
+        for constraint in group.topology {
+            self.mix(constraint.axis)
+            self.mix(constraint.isRequired ? "required" : "preferred")
+        }
+        if let axis = group.exclusiveAxis { self.mix(axis) }
         self.mix(group.problem ?? "-")
+    }
+
+    private mutating func mix(_ axis: TopologyAxis) {
+        switch axis {
+        case .level(let level): self.mix(UInt64(bitPattern: Int64(level)))
+        case .nvlink: self.mix("?nvlink")
+        case .label(let key): self.mix(key)
+        case .host: self.mix("?host")
+        }
+    }
+
+    private mutating func mix(_ budget: DisruptionBudget) {
+        self.mix(budget.namespace)
+        self.mix(budget.name)
+        if let selector = budget.selector { self.mix(selector.requirements) }
+        self.mix(UInt64(bitPattern: Int64(budget.disruptionsAllowed)))
     }
 
     private mutating func mix(_ constraints: SchedulingConstraints) {
@@ -228,8 +250,13 @@ struct SnapshotDigest {
     }
 
     private mutating func mix(_ term: NodeSelectorTerm) {
-        self.mix(UInt64(term.labels.count))
-        for requirement in term.labels + term.fields {
+        self.mix(term.labels)
+        self.mix(term.fields)
+    }
+
+    private mutating func mix(_ requirements: [LabelRequirement]) {
+        self.mix(UInt64(requirements.count))
+        for requirement in requirements {
             self.mix(requirement.key)
             guard case .isIn(let values) = requirement.condition else {
                 self.mix("\(requirement.condition)")

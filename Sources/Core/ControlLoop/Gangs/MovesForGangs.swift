@@ -112,7 +112,6 @@ struct MovesForGangs: Sendable {
     }
 
     private static func leaves(of gang: PodGroupKey, _ view: ClusterView) -> [PodGroupKey] {
-        let hierarchy = GroupHierarchy(view.groups.values)
-        return hierarchy.groups.map(\.key).filter { hierarchy.gang(of: $0) == gang }
+        view.gangs.groups(of: gang).map(\.key)
     }
 }

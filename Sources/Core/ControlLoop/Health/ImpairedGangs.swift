@@ -50,11 +50,9 @@ struct ImpairedGangs: Sendable {
             affected.append((loss.group, .init(pod: pod, node: loss.node, fate: .gone)))
         }
         guard !affected.isEmpty else { return [] }
-        let hierarchy = GroupHierarchy(view.groups.values)
-        let groupsByGang = Dictionary(grouping: hierarchy.groups) { hierarchy.gang(of: $0.key) }
         let placed = Set(plan.assignments.map(\.pod))
-        return Dictionary(grouping: affected) { hierarchy.gang(of: $0.group) }.sorted { $0.key < $1.key }
-            .compactMap { Self.gang($0, groupsByGang[$0] ?? [], affected: $1.map(\.member), placed: placed, view) }
+        return Dictionary(grouping: affected) { view.gangs.gang(of: $0.group) }.sorted { $0.key < $1.key }
+            .compactMap { Self.gang($0, view.gangs.groups(of: $0), affected: $1.map(\.member), placed: placed, view) }
     }
 
     private static func fate(of pod: ObservedPod, on node: NodeState, _ view: ClusterView) -> ImpairedGang.Member.Fate?

@@ -49,44 +49,44 @@ extension Probation {
     init(isActive: Bool, beside spares: Spares, _ view: ClusterView) {
         self.isActive = isActive
         guard !view.groups.isEmpty else { return }
-        let hierarchy = GroupHierarchy(view.groups.values)
-        let pods = view.pods.values.filter { !view.isLeaving($0) }
-        let started = Set(pods.filter { $0.state.node != nil }.compactMap { hierarchy.gang(of: $0.state) })
+        let pods = view.pods.values.compactMap { view.isLeaving($0) ? nil : $0.state }
         let large = Set(
-            pods.map(\.state).compactMap { pod in
+            pods.compactMap { pod in
                 pod.group.flatMap { view.groups[$0] }.flatMap { Self.isLarge($0, with: pod) ? $0.key : nil }
             })
+        guard !large.isEmpty else { return }
+        let gangs = view.gangs
+        let started = Set(pods.filter { $0.node != nil }.compactMap(gangs.gang(of:)))
         guard isActive else {
             // A successor must be exempt at the moment at which a probation begins, or other work takes the node.
-            self.exempt = large.filter { started.contains(hierarchy.gang(of: $0)) }
+            self.exempt = large.filter { started.contains(gangs.gang(of: $0)) }
             return
         }
-        let waiting = Set(large.map(hierarchy.gang(of:))).subtracting(started)
-        let trial = pods.map(\.state).compactMap { pod -> PodState? in
+        let waiting = Set(large.map(gangs.gang(of:))).subtracting(started)
+        let trial = pods.compactMap { pod -> PodState? in
             var pod = pod
             guard pod.node != nil else {
                 pod.constraints.avoidsProbation = true
                 spares.admit(&pod)
-                return hierarchy.gang(of: pod).map(waiting.contains) ?? false ? pod : nil
+                return gangs.gang(of: pod).map(waiting.contains) ?? false ? pod : nil
             }
             pod.group = nil
             return pod.runsForGood ? pod : nil
         }
-        let patient = waiting.isEmpty ? [] : Self.fittingGangs(waiting, among: trial, spares, hierarchy, view)
-        self.exempt = large.filter { !patient.contains(hierarchy.gang(of: $0)) }
+        let patient = waiting.isEmpty ? [] : Self.fittingGangs(waiting, among: trial, spares, view)
+        self.exempt = large.filter { !patient.contains(gangs.gang(of: $0)) }
     }
 
     /// The gangs that fit beside the bound ones of `pods`, each by itself.
     private static func fittingGangs(
-        _ gangs: Set<PodGroupKey>, among pods: [PodState], _ spares: Spares, _ hierarchy: GroupHierarchy,
-        _ view: ClusterView
+        _ gangs: Set<PodGroupKey>, among pods: [PodState], _ spares: Spares, _ view: ClusterView
     ) -> Set<PodGroupKey> {
         let closed = view.closedNodes()
         let nodes = view.nodes.values.filter { !closed.contains($0.name) }.map(spares.marked)
         var solver = SolverState(
             ClusterSnapshot(
                 nodes: nodes, pods: pods.filter { !($0.node.map(closed.contains) ?? false) },
-                groups: view.groups.values.filter { gangs.contains(hierarchy.gang(of: $0.key)) },
+                groups: gangs.flatMap(view.gangs.groups(of:)),
                 topology: view.topology))
         var fitting: Set<PodGroupKey> = []
         for top in solver.groups.topGroups {

@@ -61,10 +61,8 @@ struct Spares: Hashable, Sendable {
     /// - Complexity: O(groups), plus O(nodes) for each running gang that asks for spares.
     func revised(besides promised: Set<NodeName>, _ view: ClusterView) -> Spares {
         guard view.groups.values.contains(where: { $0.spareNodes > 0 }) else { return Spares() }
-        let hierarchy = GroupHierarchy(view.groups.values)
-        let groupsByGang = Dictionary(grouping: view.groups.keys, by: hierarchy.gang(of:))
         let requests = view.groups.values.filter { $0.spareNodes > 0 }.compactMap { gang in
-            Request(gang, groups: Set(groupsByGang[gang.key] ?? []), view)
+            Request(gang, groups: Set(view.gangs.groups(of: gang.key).map(\.key)), view)
         }
         let asking = Set(requests.map(\.gang.key))
         var unavailable = view.closedNodes().union(requests.flatMap(\.nodes).map(\.name))

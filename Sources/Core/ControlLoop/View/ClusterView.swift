@@ -45,8 +45,7 @@ struct ClusterView: PodLocations {
 
     /// The gang's members that are bound to a node, and are neither terminating nor being evicted.
     func holders(of gang: PodGroupKey) -> [ObservedPod] {
-        let hierarchy = GroupHierarchy(self.groups.values)
-        let groups = Set(self.groups.keys.filter { hierarchy.gang(of: $0) == gang } + [gang])
+        let groups = Set(self.gangs.groups(of: gang).map(\.key) + [gang])
         return groups.flatMap(self.cluster.members).filter { pod in
             pod.state.node != nil && !pod.state.isDaemonOrStaticPod && !self.isLeaving(pod)
         }

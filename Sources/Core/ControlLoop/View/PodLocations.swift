@@ -14,6 +14,7 @@ extension PodLocations {
     var nodes: [NodeName: NodeState] { self.cluster.nodes }
     var pods: [PodKey: ObservedPod] { self.cluster.pods }
     var groups: [PodGroupKey: PodGroup] { self.cluster.groups }
+    var gangs: GangDirectory { self.cluster.gangs }
     var topology: Topology { self.cluster.topology }
     var budgets: [DisruptionBudget] { self.cluster.budgets }
     var hasSynced: Bool { self.cluster.hasSynced }

@@ -60,6 +60,13 @@ struct PodCounters: Sendable {
 
     // MARK: Counters
 
+    /// Keeps the domains of labels, which stay valid while no node changes.
+    mutating func removeCounters() {
+        var empty = PodCounters()
+        (empty.labelDomains, empty.domainsByLabel) = (self.labelDomains, self.domainsByLabel)
+        self = empty
+    }
+
     /// The counter of pods that match all terms. A new counter includes the pods that currently have nodes.
     mutating func counter(
         matching terms: [PodAffinityTerm], topologyKey: String, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot

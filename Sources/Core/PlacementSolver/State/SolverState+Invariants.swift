@@ -26,7 +26,7 @@ extension SolverState {
         precondition(self.occupancy.volumes == compiled.occupancy.volumes, "volumes in use differ")
         precondition(self.claims.isEqual(to: compiled.claims), "claimed devices differ")
         precondition(self.claimedByPod == compiled.claimedByPod, "pods' claimed devices differ")
-        precondition(self.groups.leafByPod == compiled.groups.leafByPod, "group memberships differ")
+        precondition(self.groups.isEqual(to: compiled.groups), "groups or their members differ")
         precondition(self.exclusiveOwners == compiled.exclusiveOwners, "owners of exclusive domains differ")
         precondition(
             self.occupancy.indexes.units.map(\.contents) == compiled.occupancy.indexes.units.map(\.contents),

@@ -96,6 +96,7 @@ extension SolverState {
         var positions = [Int32](repeating: -1, count: self.occupancy.places.nodeByPod.count)
         for (new, old) in moves.enumerated() where old >= 0 { positions[Int(old)] = Int32(new) }
         self.occupancy.move(moves, to: positions)
+        self.groups.movePods(moves, to: positions)
         if !self.claimedByPod.isEmpty {
             self.claimedByPod = Dictionary(
                 uniqueKeysWithValues: self.claimedByPod.map { (Int(positions[$0.key]), $0.value) })

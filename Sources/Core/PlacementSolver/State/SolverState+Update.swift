@@ -20,8 +20,8 @@ extension SolverState {
     /// should keep two and update them in turn.
     ///
     /// - Precondition: No pod is assumed.
-    /// - Complexity: O(*c* log *n*), *c* changed objects and pods on their nodes. One pass over all pods if any pod was
-    ///   added or removed, belongs to a changed group, or has required anti-affinity.
+    /// - Complexity: O(*c* log *n*), *c* changed objects and pods on their nodes. One pass over all pods if a pod was
+    ///   added or removed, has required anti-affinity, or if a group has changed.
     @discardableResult
     public mutating func update(_ changes: SnapshotChanges) -> UpdateResult { self.update(changes, to: nil) }
 
@@ -50,7 +50,10 @@ extension SolverState {
         let regroups = self.regroups(changes, changed)
         let touched = self.touchedNodes(changed)
         let residents = self.apply(changes, changed, newer, vacating: touched)
-        if regroups { self.groups = GroupTree(self.snapshot) }
+        if regroups {
+            let pods = self.snapshot.podIndexes(of: changes.pods.map(\.key)).compactMap(\.self)
+            self.groups.update(pods, groupsChanged: changes.changesGroups, in: self.snapshot)
+        }
         for node in changed.nodes { if let node { self.refreshNode(node) } }
         self.settle(residents)
         // If pods contradict each other, the result depends on the order of booking, which is different in an update.
@@ -140,9 +143,9 @@ extension SolverState {
             removing: different.compactMap { changed.pods[$0] } + changed.removedPods, in: self.snapshot.pods)
     }
 
-    /// Whether a changed pod is or was a member of a group, the positions of pods change, or a group itself changes.
+    /// Whether a pod is new or changes its group or rank, or a group itself changes.
     private func regroups(_ changes: SnapshotChanges, _ changed: ChangedPositions) -> Bool {
-        changes.groups != nil || !changed.keepsPods
+        changes.changesGroups
             || changed.pods.indices.contains { position in
                 guard let old = changed.pods[position] else { return true }
                 return self.snapshot.pods[old].group != changes.pods[position].group
@@ -179,8 +182,12 @@ extension SolverState {
             self.claimFailures = [:]
             self.occupancy.forgetParts()
         }
-        if !self.counters.isEmpty { self.counters = PodCounters() }
-        if nodesChanged { self.cluster.forgetLabelAxes() }
+        if nodesChanged {
+            self.counters = PodCounters()
+            self.cluster.forgetLabelAxes()
+        } else if !self.counters.isEmpty {
+            self.counters.removeCounters()
+        }
         if !self.exclusiveOwners.isEmpty { self.exclusiveOwners = [:] }
         self.fillPlan = .none
         self.searchLimitReached = false

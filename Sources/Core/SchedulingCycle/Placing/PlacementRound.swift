@@ -14,14 +14,19 @@ struct PlacementRound {
     /// A round that decides nothing.
     init() {}
 
+    /// - Parameter excerpt: The part of the cluster that can make these assignments invalid.
     init(
-        _ facts: SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64
+        _ facts: SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64,
+        excerpt: ([Assignment]) -> ClusterSnapshot
     ) throws(RefusedPlan) {
         func verify(_ plan: Plan) -> [Violation] {
-            let violations = PlacementVerifier.violations(ofDecisionsIn: plan, facts.snapshot)
             // Unchanged reservations were verified when they were made.
-            guard plan.reservations != memory.reservations else { return violations }
-            return violations + PlacementVerifier.violations(ofReservationsIn: plan, facts.snapshot, atSeconds: now)
+            let reserves = plan.reservations != memory.reservations
+            let places = plan.assignments + (reserves ? plan.reservations.flatMap(\.places) : [])
+            guard reserves || !places.isEmpty || !plan.preemptions.isEmpty else { return [] }
+            let verifier = PlacementVerifier(snapshot: plan.preemptions.isEmpty ? excerpt(places) : facts.snapshot)
+            return verifier.violations(ofDecisionsIn: plan)
+                + (reserves ? verifier.violations(ofReservationsIn: plan, atSeconds: now) : [])
         }
         self.plan = try Planner.contained(facts, verifiedBy: verify) { containment in
             var cycle = PlanningCycle(facts.snapshot, facts, configuration, atSeconds: now)

@@ -27,8 +27,7 @@ package struct Placer: Sendable {
     private var heldRounds = 0
     /// The pods without a node that are in `state`.
     private var admitted: [PodKey: PodState] = [:]
-    /// The gangs of `admitted`. Nil if the groups in `state` are outdated for another reason.
-    private var admittedGangs: Set<PodGroupKey>?
+    private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
     /// How many workloads all plans so far have tried.
@@ -54,17 +53,14 @@ package struct Placer: Sendable {
     // MARK: Changes
 
     /// - Parameter changes: The difference from the previous snapshot; nil if unknown.
-    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a pod also renumbers the bound pods and the
-    ///   members of running gangs. A changed group takes a pass over all groups. Adding or removing a node compiles the
-    ///   cluster again.
+    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a pod or group also renumbers the bound pods
+    ///   and the running gangs. Adding or removing a node compiles the cluster again.
     package mutating func take(_ snapshot: ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot)
         var facts = changes
-        (facts.pods, facts.removedPods, facts.groups) = ([], [], nil)
-        if let groups = changes.groups {
-            for gang in self.directory.replaceGroups(by: groups) { self.activate(.gang(gang)) }
-            self.admittedGangs = nil
-        }
+        (facts.pods, facts.removedPods) = ([], [])
+        (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
+        self.noteGroups(changes, snapshot)
         self.noteNodes(changes)
         for pod in changes.pods { self.replace(pod.key, by: pod, &facts, snapshot) }
         for key in changes.removedPods { self.replace(key, by: nil, &facts, snapshot) }
@@ -80,6 +76,17 @@ package struct Placer: Sendable {
         ).changes(to: snapshot)
         changes.groups = snapshot.groups
         return changes
+    }
+
+    private mutating func noteGroups(_ changes: SnapshotChanges, _ snapshot: ClusterSnapshot) {
+        var (changed, removed) = (changes.changedGroups, changes.removedGroups)
+        if let all = changes.groups {
+            let known = self.directory.gangs.groups
+            (changed, removed) = (all.filter { known[$0.key] != $0 }, known.keys.filter { snapshot.group($0) == nil })
+        }
+        let gangs = self.directory.replaceGroups(by: changed, removing: removed)
+        for gang in gangs { self.activate(.gang(gang)) }
+        self.admittedGroups.noteChange(of: gangs)
     }
 
     private mutating func noteNodes(_ changes: SnapshotChanges) {
@@ -102,7 +109,7 @@ package struct Placer: Sendable {
     ) {
         let old =
             self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
-        self.directory.replace(old, by: new)
+        self.directory.replace(key, old, by: new)
         self.gain.note(from: old, to: new)
         if let old { self.shares.count(old, sign: -1) }
         if let new { self.shares.count(new, sign: 1) }
@@ -115,7 +122,7 @@ package struct Placer: Sendable {
             if let new { self.fill.note(new, isBound: true, in: snapshot) }
         }
         let (oldGang, newGang) = (old?.node == nil ? nil : old?.group, new?.node == nil ? nil : new?.group)
-        if oldGang != newGang { self.admittedGangs = nil }
+        if oldGang != newGang { self.admittedGroups.noteChange(of: [oldGang, newGang].compactMap(\.self)) }
         if let new, new.node != nil {
             facts.pods.append(new)
             self.admitted[key] = nil
@@ -149,10 +156,8 @@ package struct Placer: Sendable {
         changes.pods += pods.values.filter { self.admitted[$0.key] != $0 }
         changes.pods.sort { $0.key < $1.key }
         changes.removedPods = self.admitted.keys.filter { pods[$0] == nil }
-        if gangs != self.admittedGangs {
-            changes.groups = gangs.union(self.directory.runningGangs).flatMap(self.directory.groups(of:))
-        }
-        (self.admitted, self.admittedGangs) = (pods, gangs)
+        self.admitted = pods
+        self.admittedGroups.update(&changes, of: self.state.snapshot, activeGangs: gangs, self.directory)
         guard !changes.isEmpty else { return }
         self.state.update(changes)
         #if DEBUG
@@ -222,8 +227,10 @@ package struct Placer: Sendable {
         self.trialCount += self.active.count
         var memory = self.keeper.memory
         memory.shares = self.shares
-        round = try PlacementRound(
-            Planner.prepared(self.state, following: self.fill.plan), configuration, memory, atSeconds: now)
+        let facts = Planner.prepared(self.state, following: self.fill.plan)
+        round = try PlacementRound(facts, configuration, memory, atSeconds: now) {
+            self.directory.excerpt(of: facts.snapshot, for: $0)
+        }
         return round.plan
     }
 

@@ -40,7 +40,7 @@ struct WorkloadForm: Hashable, Sendable {
     init(_ workload: Workload, pending pods: [PodState], isSpecial: Bool, _ directory: WorkloadDirectory) {
         let first = pods[0]
         var groups: [PodGroup] = []
-        if case .gang(let gang) = workload { groups = directory.groups(of: gang) }
+        if case .gang(let gang) = workload { groups = directory.gangs.groups(of: gang) }
         let isFlat = groups.count <= 1 && !groups.contains { directory.hasBoundMembers($0.key) }
         let demand = PodDemand(first)
         let areEqual = pods.allSatisfy { pod in
