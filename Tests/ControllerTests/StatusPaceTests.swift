@@ -75,6 +75,15 @@ struct StatusPaceTests {
         #expect(told == [false, true, false, true, false])
     }
 
+    @Test("a position is written again when it has moved by more than a fifth")
+    func movingQueue() {
+        var pace = StatusPace()
+        let pending = PendingPod(pod: PodKey(namespace: "ml", name: "a"), reason: .insufficientGPUs)
+        _ = pace.isDue("uid", pending, position: 20, at: 0)
+        let told = (1...20).reversed().filter { pace.isDue("uid", pending, position: $0, at: Int64(21 - $0) * 60_000) }
+        #expect(told == [20, 15, 11, 8, 6, 4, 3, 2, 1])
+    }
+
     @Test("pods that were placed and are pending again start with a short wait")
     func waitsAgain() {
         var pace = StatusPace()

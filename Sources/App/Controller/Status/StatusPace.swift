@@ -22,10 +22,21 @@ struct StatusPace {
         var promisesStart: Bool { if case .waitForTermination? = self.fix { true } else { false } }
     }
 
+    /// A report is large, and a backlog has many thousands.
+    private final class ReportedBox: Sendable {
+        let value: Reported
+
+        init(_ value: Reported) { self.value = value }
+    }
+
     private struct Wait {
         let sinceMillis: Int64
         var dueMillis: Int64
-        var reported: Reported?
+        /// The last pass in which the object was pending.
+        var pass = 0
+        var box: ReportedBox?
+
+        var reported: Reported? { self.box?.value }
     }
 
     private static let firstMillis: Int64 = 2000
@@ -33,7 +44,7 @@ struct StatusPace {
 
     /// The state of each pending object, by UID.
     private var waits: [String: Wait] = [:]
-    private var seen: Set<String> = []
+    private var pass = 0
     /// When the next delayed report is due; nil if no report is waiting.
     private(set) var nextMillis: Int64?
 
@@ -43,7 +54,7 @@ struct StatusPace {
     /// Begins a pass over the pending objects of a plan. Objects that are not passed to `isDue` before `end` are no
     /// longer pending.
     mutating func begin() {
-        self.seen = []
+        self.pass += 1
         self.nextMillis = nil
     }
 
@@ -60,11 +71,11 @@ struct StatusPace {
         unserved: UnservedPod? = nil, position: Int? = nil, reservedNode: NodeName? = nil,
         start: (expected: ExpectedStart, atSeconds: Int64)? = nil, at now: Int64
     ) -> Bool {
-        self.seen.insert(uid)
         var reported = Reported(
             reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved,
             position: position, reservedNode: reservedNode)
         var wait = self.waits[uid] ?? Wait(sinceMillis: now, dueMillis: now + Self.firstMillis)
+        wait.pass = self.pass
         if wait.reported?.promisesStart == true, !reported.promisesStart {
             wait.dueMillis = min(wait.dueMillis, now + Self.firstMillis)
         }
@@ -75,6 +86,7 @@ struct StatusPace {
         {
             reported.start = wait.reported?.start
         }
+        if let position, let last = wait.reported?.position, Self.isNear(position, last) { reported.position = last }
         // A reservation is news, and it may be over before the next report is due.
         if let last = wait.reported, (last.reservedNode == nil) != (reservedNode == nil) {
             wait.dueMillis = min(wait.dueMillis, now + Self.firstMillis)
@@ -82,7 +94,7 @@ struct StatusPace {
         let isDue = wait.reported != reported && wait.dueMillis <= now && self.reportsLeft > 0
         if isDue {
             self.reportsLeft -= 1
-            wait.reported = reported
+            wait.box = ReportedBox(reported)
             wait.dueMillis = now + min(max(Self.firstMillis, now - wait.sinceMillis), Self.longestMillis)
         } else if wait.reported != reported {
             self.nextMillis = min(self.nextMillis ?? .max, wait.dueMillis)
@@ -91,11 +103,16 @@ struct StatusPace {
         return isDue
     }
 
+    /// Each start moves the whole queue. Only a move by more than a fifth is worth a write.
+    private static func isNear(_ position: Int, _ last: Int) -> Bool { abs(position - last) <= last / 5 }
+
     /// Whether an earlier plan reported the object as pending.
     func hasReported(_ uid: String) -> Bool { self.waits[uid]?.reported != nil }
 
-    mutating func end() { self.waits = self.waits.filter { self.seen.contains($0.key) } }
+    mutating func end() {
+        for uid in self.waits.compactMap({ $0.value.pass == self.pass ? nil : $0.key }) { self.waits[uid] = nil }
+    }
 
     /// Marks the object's last report as not written, so that it is repeated when the current backoff ends.
-    mutating func forget(_ uid: String) { self.waits[uid]?.reported = nil }
+    mutating func forget(_ uid: String) { self.waits[uid]?.box = nil }
 }

@@ -27,25 +27,26 @@ struct StatusUpdates {
         var updates: [StatusUpdate] = []
         var stillSaying: Set<String> = []
         self.pace.reportsLeft = Self.roundLimit
-        for pending in Self.newestFirst(report) {
-            guard let subject = StatusSubject(pending.pod, cache) else { continue }
-            self.reportWaiting(subject, pending, report, &updates, at: now)
+        let pending = report.plan.pending
+        for index in Self.newestFirst(report) {
+            guard let subject = StatusSubject(pending[index].pod, cache) else { continue }
+            self.reportWaiting(subject, pending[index], report, &updates, at: now)
         }
-        let waiting = Dictionary(
-            report.plan.pending.compactMap { pod in pod.group.map { ($0, pod) } },
-            uniquingKeysWith: { first, next in next.reason == .pinnedNodeUnavailable ? next : first })
+        let indexByGang = Dictionary(
+            pending.indices.compactMap { index in pending[index].group.map { ($0, index) } },
+            uniquingKeysWith: { first, next in pending[next].reason == .pinnedNodeUnavailable ? next : first })
         let placements = Self.placements(in: report)
         self.pace.reportsLeft = Self.roundLimit
         for group in report.snapshot.groups where group.parent == nil {
             guard let subject = StatusSubject(group, cache, paths) else { continue }
-            let stuck = waiting[group.key].flatMap { $0.reason == .pinnedNodeUnavailable ? $0 : nil }
-            if let stuck {
-                self.reportWaiting(subject, stuck, report, &updates, at: now)
+            let waiting = indexByGang[group.key].map { pending[$0] }
+            if let waiting, waiting.reason == .pinnedNodeUnavailable {
+                self.reportWaiting(subject, waiting, report, &updates, at: now)
             } else if let placement = placements[group.key], placement.isStarted {
                 let counts = "\(placement.placedCount) of \(placement.memberCount) members have nodes"
                 self.reportPlaced(subject, "\(counts) (min \(placement.minPods))", &updates, &stillSaying)
-            } else if let pending = waiting[group.key] {
-                self.reportWaiting(subject, pending, report, &updates, at: now)
+            } else if let waiting {
+                self.reportWaiting(subject, waiting, report, &updates, at: now)
             }
         }
         for key in reportedAsPending {
@@ -82,14 +83,14 @@ struct StatusUpdates {
     /// The most pods, and the most gangs, whose reasons one call returns.
     static let roundLimit = 400
 
-    /// The pending pods. If one call cannot report all, new pods need not wait for a long backlog.
-    private static func newestFirst(_ report: PlanReport) -> [PendingPod] {
+    /// The indexes of the pending pods. If one call cannot report all, new pods need not wait for a long backlog.
+    private static func newestFirst(_ report: PlanReport) -> [Int] {
         let (pending, snapshot) = (report.plan.pending, report.snapshot)
-        guard pending.count > Self.roundLimit else { return pending }
+        guard pending.count > Self.roundLimit else { return Array(pending.indices) }
         let created = snapshot.podIndexes(of: pending.map(\.pod)).map {
             $0.map { snapshot.pods[$0].creationSeconds } ?? 0
         }
-        return pending.indices.sorted { (created[$1], $0) < (created[$0], $1) }.map { pending[$0] }
+        return pending.indices.sorted { (created[$1], $0) < (created[$0], $1) }
     }
 
     /// Marks an update as not written, so that it is reported again.
