@@ -1,3 +1,5 @@
+import KubernetesAPI
+import KubernetesClient
 import Testing
 
 @testable import Controller
@@ -6,9 +8,9 @@ import Testing
 struct WorkPaceTests {
     private let start = ContinuousClock.now
 
-    @Test("a pod does not wait after a few quick cycles, and endless cycles take a fifth of the time")
-    func placing() throws {
-        var pace = WorkPace.placing
+    @Test("a change does not wait after a few quick cycles, and endless cycles take a fifth of the time")
+    func following() throws {
+        var pace = WorkPace.following
         var now = self.start
         for count in 1...1000 {
             now += .milliseconds(2)
@@ -22,9 +24,24 @@ struct WorkPaceTests {
         #expect(pace.nextStart == now + .milliseconds(10_850))
     }
 
+    @Test("ten cycles of 40 ms a second delay other changes, but no pod that needs a node")
+    func waitingPods() throws {
+        var pace = ImportPace()
+        func start(after json: String) throws -> ContinuousClock.Instant {
+            let text = #"{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p"},"spec":\#(json)}"#
+            let pod = try #require(
+                Array(text.utf8).withUnsafeBytes { ManifestReader.read($0, file: "p") }.objects.first)
+            return try #require(pace[ImportPace.Urgency(.upserted(pod), of: .pods)].nextStart)
+        }
+        let end = self.start + .seconds(5)
+        for count in 1...50 { pace.took(.milliseconds(40), until: self.start + .milliseconds(100 * count)) }
+        #expect(try start(after: "{}") <= end)
+        #expect(try start(after: #"{"nodeName":"n"}"#) > end + .seconds(1))
+    }
+
     @Test("work that does not wait for its pauses delays the next import by less than two seconds")
     func debt() {
-        var pace = WorkPace.placing
+        var pace = WorkPace.following
         for count in 1...150 { pace.took(.milliseconds(20), until: self.start + .milliseconds(20 * count)) }
         #expect(pace.nextStart == self.start + .milliseconds(4850))
     }

@@ -29,8 +29,8 @@ public actor Controller {
     let observer: ClusterObserver
     private let began = ContinuousClock.now
     private var wake: Task<Void, Never>?
-    private var importDue: Task<Void, Never>?
-    private var importPace = WorkPace.placing
+    private var importDue: (task: Task<Void, Never>, urgency: ImportPace.Urgency)?
+    private var importPace = ImportPace()
     var jobs: [BackgroundJob.Kind: BackgroundJob] = [:]
     let analysisThread = Background("analysis")
     let statusThread = Background("status")
@@ -160,7 +160,7 @@ public actor Controller {
         let wasLeader = self.loop.isLeader && !self.isStopping
         self.isStopping = true
         self.wake?.cancel()
-        self.importDue?.cancel()
+        self.importDue?.task.cancel()
         self.takeover?.cancel()
         let running =
             Array(self.running.values) + Array(self.runningPoolActions.values)
@@ -209,7 +209,7 @@ public actor Controller {
         case .replaced: self.unserved.remove(path)
         case .upserted, .removed: break
         }
-        if self.cache.take(change, of: path) { self.importSoon() }
+        if self.cache.take(change, of: path) { self.importSoon(ImportPace.Urgency(change, of: path)) }
     }
 
     /// Corrects the cache. A difference is a bug in Berth or in the API server, so it is logged as an error.
@@ -226,13 +226,17 @@ public actor Controller {
 
     private static let loggedDifferences = 10
 
-    /// Schedules an import. In a busy cluster it waits, so that more changes share it.
-    func importSoon() {
-        guard self.importDue == nil, self.cache.isSynced, !self.isStopping else { return }
-        self.importDue = Task {
-            await self.importPace.wait()
-            self.importNow()
+    /// Schedules an import, unless one with at least this urgency is scheduled.
+    func importSoon(_ urgency: ImportPace.Urgency = .usual) {
+        guard self.importDue.map({ $0.urgency < urgency }) ?? true, self.cache.isSynced, !self.isStopping else {
+            return
         }
+        self.importDue?.task.cancel()
+        let task = Task {
+            await self.importPace[urgency].wait()
+            if !Task.isCancelled { self.importNow() }
+        }
+        self.importDue = (task, urgency)
     }
 
     private func importNow() {
@@ -352,12 +356,12 @@ public actor Controller {
     func apply(_ event: Event) { self.apply([event]) }
 
     func apply(_ observed: [Event]) {
-        let cycle = self.loop.placements?.cycle
+        let cycle = self.loop.placementCycle
         if self.loop.isLeader { for record in PodRecord.all(in: observed, self.loop) { self.journal.audit(record) } }
         let watch = Stopwatch()
         let events = self.bookings.translate(observed, for: self.loop, atMillis: self.nowMillis)
         let output = self.loop.step(events, atMillis: self.nowMillis)
-        if let placements = self.loop.placements, placements.cycle != cycle {
+        if self.loop.placementCycle != cycle, let placements = self.loop.placements {
             if self.loop.configuration.worksInBackground {
                 self.noteVerdict(of: placements)
             } else {
