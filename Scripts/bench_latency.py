@@ -9,6 +9,8 @@ has its default settings.
   shared   the same with parts of GPUs, which kube-scheduler does not know
   large    5,000 nodes
   backlog  5,000 gangs of 2 to 4 pods wait, because they require more GPUs in one rack than any rack has free
+  gangs    5,000 nodes, and each running or arriving pod is a gang of its own
+  apart    5,000 nodes, and pods arrive in applications of ten, with anti-affinity between the pods of one application
 """
 import argparse
 import copy
@@ -32,7 +34,7 @@ from real_plane import RealPlane, missing_programs, wait_for
 
 GPU = "nvidia.com/gpu"
 RACK = "topology.kubernetes.io/rack"
-CLUSTERS = ["openb", "shared", "large", "backlog"]
+CLUSTERS = ["openb", "shared", "large", "backlog", "gangs", "apart"]
 
 
 def amounts(pod: Object) -> list[float]:
@@ -50,10 +52,14 @@ class Cluster:
         command = [str(pathlib.Path(__file__).with_name("openb_manifests.py")), *(str(traces / file) for file in files)]
         items = json.loads(subprocess.check_output([*command, "42"]))["items"]
         kinds = [item for item in items if item["kind"] == "Node"]
-        count = 5000 if name == "large" else len(kinds)
+        count = 5000 if name in ("large", "gangs", "apart") else len(kinds)
         self.nodes = [self.node(kinds[index % len(kinds)], index) for index in range(count)]
         self.mix = self.pods([item for item in items if item["kind"] == "Pod"], shares=name == "shared")
+        if name == "gangs":
+            self.mix = map(self.as_gang, self.mix)
         self.running = self.fill_half()
+        if name == "apart":
+            self.mix = itertools.starmap(self.apart, enumerate(self.mix))
 
     @staticmethod
     def node(kind: Object, index: int) -> Object:
@@ -71,6 +77,22 @@ class Cluster:
                 for limits in made["spec"]["containers"][0]["resources"].values():
                     limits[GPU] = "1"
             yield made
+
+    @staticmethod
+    def as_gang(member: Object) -> Object:
+        metadata = member["metadata"]
+        metadata["labels"] = metadata.get("labels", {}) | {"berth.dev/pod-group": metadata["name"]}
+        metadata["annotations"] = {"berth.dev/min-member": "1"}
+        return member
+
+    @staticmethod
+    def apart(number: int, replica: Object) -> Object:
+        labels = {"app": f"app-{number // 10}"}
+        replica["metadata"]["labels"] = replica["metadata"].get("labels", {}) | labels
+        term = {"labelSelector": {"matchLabels": labels}, "topologyKey": "kubernetes.io/hostname"}
+        anti_affinity = {"requiredDuringSchedulingIgnoredDuringExecution": [term]}
+        replica["spec"]["affinity"] = replica["spec"].get("affinity", {}) | {"podAntiAffinity": anti_affinity}
+        return replica
 
     def fill_half(self) -> list[Object]:
         """Puts pods on random nodes of two thirds of the cluster, until half of all GPUs are requested."""
