@@ -84,24 +84,33 @@ enum ClientBenchmarks {
         let running = Task { try await controller.run() }
         while await !controller.isReady { try await Task.sleep(for: .milliseconds(20)) }
         let (readyWall, ready) = ((ContinuousClock.now - began) / .seconds(1), ProcessFigures.cpuSeconds)
-        let before = await Figures(controller)
+        let idle = try await Self.idlePercentOfCore()
+        let (before, cpuBefore) = (await Figures(controller), ProcessFigures.cpuSeconds)
         let start = ContinuousClock.now
         _ = try await client.send("GET", "/go")
         // The time for which the server sends changes.
         try await Task.sleep(for: .seconds(Double(events) / 5000))
         let wall = (ContinuousClock.now - start) / .seconds(1)
-        let cpu = ProcessFigures.cpuSeconds - ready
+        let cpu = ProcessFigures.cpuSeconds - cpuBefore
         let after = await Figures(controller)
         print(
             #"{"name":"controller-at-5000","pods":\#(pods),"nodes":\#(nodes),"events":\#(events),"#
                 + #""readyCPUSeconds":\#(ready),"readyWallSeconds":\#(readyWall),"wallSeconds":\#(wall),"#
-                + #""CPUSeconds":\#(cpu),"percentOfCore":\#(Int(100 * cpu / wall)),"#
+                + #""idlePercentOfCore":\#(idle),"CPUSeconds":\#(cpu),"percentOfCore":\#(Int(100 * cpu / wall)),"#
                 + #""imports":\#(after.imports - before.imports),"#
                 + #""importSeconds":\#(after.importSeconds - before.importSeconds),"#
                 + #""cycles":\#(after.cycles - before.cycles),"cycleSeconds":\#(after.cycleSeconds - before.cycleSeconds),"#
                 + #""residentMiB":\#(ProcessFigures.residentMiB),"peakMiB":\#(ProcessFigures.peakMiB)}"#)
         running.cancel()
         _ = await running.result
+    }
+
+    /// Measures ten seconds, after a pause for the work that the first list has caused.
+    private static func idlePercentOfCore() async throws -> Double {
+        try await Task.sleep(for: .seconds(10))
+        let before = ProcessFigures.cpuSeconds
+        try await Task.sleep(for: .seconds(10))
+        return 10 * (ProcessFigures.cpuSeconds - before)
     }
 
     private struct Figures {
