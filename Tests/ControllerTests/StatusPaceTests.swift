@@ -84,6 +84,19 @@ struct StatusPaceTests {
         #expect(told == [20, 15, 11, 8, 6, 4, 3, 2, 1])
     }
 
+    @Test("a position is compared with the one that was written last, for whatever reason")
+    func positionOfOtherNews() {
+        var pace = StatusPace()
+        let plans: [(reason: ReasonCode, position: Int)] = [
+            (.insufficientGPUs, 100), (.insufficientGPUs, 100), (.insufficientCPU, 120), (.insufficientCPU, 80),
+        ]
+        let told = plans.enumerated().map { minute, plan in
+            let pending = PendingPod(pod: PodKey(namespace: "ml", name: "a"), reason: plan.reason)
+            return pace.isDue("uid", pending, position: plan.position, at: Int64(minute) * 60_000)
+        }
+        #expect(told == [false, true, true, true])
+    }
+
     @Test("pods that were placed and are pending again start with a short wait")
     func waitsAgain() {
         var pace = StatusPace()

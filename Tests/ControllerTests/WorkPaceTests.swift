@@ -24,7 +24,7 @@ struct WorkPaceTests {
         #expect(pace.nextStart == now + .milliseconds(10_850))
     }
 
-    @Test("ten cycles of 40 ms a second delay other changes, but no pod that needs a node")
+    @Test("ten cycles of 40 ms a second delay other changes, but no new pod")
     func waitingPods() throws {
         var pace = ImportPace()
         func start(after json: String) throws -> ContinuousClock.Instant {
@@ -37,6 +37,8 @@ struct WorkPaceTests {
         for count in 1...50 { pace.took(.milliseconds(40), until: self.start + .milliseconds(100 * count)) }
         #expect(try start(after: "{}") <= end)
         #expect(try start(after: #"{"nodeName":"n"}"#) > end + .seconds(1))
+        let reported = #"{},"status":{"conditions":[{"type":"berth.dev/Placed","status":"False"}]}"#
+        #expect(try start(after: reported) > end + .seconds(1))
     }
 
     @Test("work that does not wait for its pauses delays the next import by less than two seconds")

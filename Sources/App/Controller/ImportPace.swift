@@ -5,7 +5,7 @@ import KubernetesClient
 struct ImportPace {
     enum Urgency: Comparable {
         case usual
-        /// A pod without a node has changed.
+        /// A pod without a node is new or nominated. The changes of a known backlog are mostly Berth's own reports.
         case podWaits
 
         init(_ change: ReflectorChange, of path: ResourcePath) {
@@ -13,7 +13,9 @@ struct ImportPace {
                 self = .usual
                 return
             }
-            self = pod.value["spec"]?["nodeName"] == nil ? .podWaits : .usual
+            let isBacklog =
+                StatusWriter.isReportedAsPending(pod.value) && pod.value["status"]?["nominatedNodeName"] == nil
+            self = pod.value["spec"]?["nodeName"] == nil && !isBacklog ? .podWaits : .usual
         }
     }
 

@@ -10,9 +10,9 @@ package struct WorkPace: Sendable {
     /// When all pauses so far would end.
     private var pausedUntil: ContinuousClock.Instant?
 
-    /// Imports and cycles take about a fifth of the time at most. A change waits only after 30 ms of work in a row.
+    /// Most changes wait while imports and cycles take more than a fifth of the time, after 30 ms of work in a row.
     static let following = WorkPace(pauses: 5, allowance: .milliseconds(150), longestPause: .seconds(2))
-    /// A change of a pod without a node waits only if imports and cycles take more than half of the time.
+    /// A new pod waits only while imports and cycles take more than half of the time.
     static let placing = WorkPace(pauses: 2, allowance: .milliseconds(150), longestPause: .seconds(1))
     /// Quick analyses take a thirtieth of the time, and slow ones a sixth.
     static let analysis = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 5)

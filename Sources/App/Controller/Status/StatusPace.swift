@@ -94,6 +94,7 @@ struct StatusPace {
         let isDue = wait.reported != reported && wait.dueMillis <= now && self.reportsLeft > 0
         if isDue {
             self.reportsLeft -= 1
+            reported.position = position
             wait.box = ReportedBox(reported)
             wait.dueMillis = now + min(max(Self.firstMillis, now - wait.sinceMillis), Self.longestMillis)
         } else if wait.reported != reported {
