@@ -1,7 +1,8 @@
-import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
+
+@testable import SchedulingCycle
 
 @Suite("Placing only what a change can affect")
 struct PlacerTests {
@@ -44,19 +45,32 @@ struct PlacerTests {
         #expect(cluster.placer.trialCount <= 300 + 130)
     }
 
-    @Test("a gang starts when its last subgroup arrives, and a subgroup can become a gang of its own")
+    @Test("subgroups that arrive before their parent start with it, and a waiting one starts when it is set free")
     func changingGroups() throws {
         var cluster = PlacedCluster()
-        var (child, members) = Self.gang("child", of: 2)
-        let parent = PodGroup(key: PodGroupKey(namespace: "ml", name: "parent"), minMember: 2)
-        var sibling = Self.gang("sibling", of: 1)
-        (child.parent, sibling.0.parent) = (parent.key, parent.key)
-        try cluster.change { $0.nodes = (0..<4).map { .gpu("n\($0)", count: 8) } }
-        #expect(try cluster.change { ($0.changedGroups, $0.pods) = ([parent, child], members) }.isEmpty)
-        #expect(try cluster.change { ($0.changedGroups, $0.pods) = ([sibling.0], sibling.1) }.count == 3)
-        (child.parent, sibling.0.parent) = (nil, nil)
-        try cluster.change { ($0.changedGroups, $0.removedGroups) = ([child, sibling.0], [parent.key]) }
-        #expect(try cluster.change { $0.pods = [.gpu("late", count: 8, group: "child")] } == ["late"])
+        var parent = PodGroup(key: PodGroupKey(namespace: "ml", name: "parent"), minMember: 2)
+        var children = ["a", "b", "c"].map { Self.gang($0, of: 1) }
+        for index in children.indices { children[index].0.parent = parent.key }
+        try cluster.change { $0.nodes = (0..<3).map { .gpu("n\($0)", count: 8) } }
+        try cluster.change { $0.changedGroups = [children[0].0, children[1].0] }
+        let first = try cluster.change { ($0.changedGroups, $0.pods) = ([parent], children[0].1 + children[1].1) }
+        #expect(first == ["a-0", "b-0"])
+        parent.key = PodGroupKey(namespace: "ml", name: "incomplete")
+        children[2].0.parent = parent.key
+        #expect(try cluster.change { ($0.changedGroups, $0.pods) = ([parent, children[2].0], children[2].1) }.isEmpty)
+        children[2].0.parent = nil
+        #expect(
+            try cluster.change { ($0.changedGroups, $0.removedGroups) = ([children[2].0], [parent.key]) } == ["c-0"])
+    }
+
+    @Test("names the gangs that subgroups leave and join when their parent comes or goes")
+    func adoptedGroups() {
+        var directory = WorkloadDirectory()
+        let parent = PodGroup(key: PodGroupKey(namespace: "ml", name: "parent"), minMember: 1)
+        let child = PodGroup(key: PodGroupKey(namespace: "ml", name: "child"), parent: parent.key, minMember: 1)
+        #expect(directory.replaceGroups(by: [child], removing: []) == [child.key])
+        #expect(directory.replaceGroups(by: [parent], removing: []) == [child.key, parent.key])
+        #expect(directory.replaceGroups(by: [], removing: [parent.key]) == [child.key, parent.key])
     }
 
     @Test("a waiting gang of higher priority gets freed capacity before a pod that arrives at the same moment")

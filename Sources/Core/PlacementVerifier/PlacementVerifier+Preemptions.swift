@@ -115,7 +115,8 @@ extension PlacementVerifier {
         of reserved: [Assignment], after assigned: [Assignment], without gone: Set<PodKey>
     ) -> [Violation] {
         // Devices on other nodes do not matter here.
-        let held = HeldDevices(self.snapshot, on: Set(reserved.map(\.node))).byPod
+        let nodes = Set(reserved.map(\.node))
+        let held = HeldDevices(self.snapshot, on: nodes).byPod
         let placed = Dictionary(assigned.map { ($0.pod, $0) }) { first, _ in first }
         let pods = self.snapshot.pods.indices.compactMap { index -> PodState? in
             var pod = self.snapshot.pods[index]
@@ -125,8 +126,9 @@ extension PlacementVerifier {
                 pod.holdDevices(of: assignment)
                 return pod
             }
-            guard pod.node != nil else { return pod }
+            guard let node = pod.node else { return pod }
             if pod.isTerminating && !pod.isTerminationOverdue { return nil }
+            guard nodes.contains(node) else { return pod }
             pod.knownDevices = held[index] ?? []
             if pod.knownDevices.isEmpty { pod.knownDevices = Self.none(of: pod) }
             return pod

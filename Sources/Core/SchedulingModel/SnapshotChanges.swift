@@ -8,9 +8,9 @@ public struct SnapshotChanges: Hashable, Sendable {
     /// New and changed pods.
     public var pods: [PodState] = []
     public var removedPods: [PodKey] = []
-    /// All groups if any group was added, removed or changed; otherwise nil.
+    /// All groups. Nil if none was added, removed or changed, or if the differences are listed instead.
     public var groups: [PodGroup]?
-    /// New and changed groups, and removed ones: a shorter way to say the same. Empty unless `groups` is nil.
+    /// The differences between the groups: new and changed ones, and removed ones. Empty unless `groups` is nil.
     package var changedGroups: [PodGroup] = []
     package var removedGroups: [PodGroupKey] = []
     public var topology: Topology?

@@ -9,7 +9,7 @@ struct AdmittedGroups: Sendable {
     /// Notes groups that have changed or were removed, or whose bound members have changed.
     mutating func noteChange(of keys: some Sequence<PodGroupKey>) { self.outdated.formUnion(keys) }
 
-    /// Adds to `changes` what the groups of the state's snapshot need to be up to date.
+    /// Adds the changes of groups that bring the state's snapshot up to date.
     mutating func update(
         _ changes: inout SnapshotChanges, of snapshot: ClusterSnapshot, activeGangs: Set<PodGroupKey>,
         _ directory: WorkloadDirectory

@@ -31,21 +31,27 @@ extension WorkloadDirectory {
 
     /// The pods that match a required affinity or anti-affinity of these pods, and those whose anti-affinity matches
     /// one of them. Nil if there are too many to compare.
+    ///
+    /// - Complexity: O(distinct terms of anti-affinity). A pass over all pods if one of these pods has a term.
     private func pods(relatedTo assigned: [PodState], in snapshot: ClusterSnapshot) -> [PodKey]? {
         let constraints = assigned.compactMap(\.boxedConstraints?.value)
         let terms = Array(Set(constraints.flatMap { $0.requiredPodAffinity + $0.requiredPodAntiAffinity }))
-        guard assigned.count <= Self.comparedPodLimit else { return terms.isEmpty ? Array(self.repellers.keys) : nil }
-        let repelling = self.repellers.filter { _, terms in assigned.contains { $0.matches(anyOf: terms) } }.keys
-        return repelling + (terms.isEmpty ? [] : snapshot.pods.filter { $0.matches(anyOf: terms) }.map(\.key))
+        guard assigned.count <= Self.comparedPodLimit else {
+            return terms.isEmpty ? Array(self.podsByAntiAffinity.values.joined()) : nil
+        }
+        let repelling = self.podsByAntiAffinity.flatMap { term, pods in
+            assigned.contains { $0.matches(term) } ? pods : []
+        }
+        return repelling + (terms.isEmpty ? [] : snapshot.pods.filter { terms.contains(where: $0.matches) }.map(\.key))
     }
 }
 
 extension PodState {
-    fileprivate func matches(anyOf terms: [PodAffinityTerm]) -> Bool {
-        terms.contains { $0.matches(namespace: self.key.namespace, labels: self.labels) }
+    fileprivate func matches(_ term: PodAffinityTerm) -> Bool {
+        term.matches(namespace: self.key.namespace, labels: self.labels)
     }
 
-    /// Whether nodes and pods that the pod has no affinity with may still decide where it can run.
+    /// Whether the pod has a rule that depends on the whole cluster.
     fileprivate var reachesWholeCluster: Bool {
         guard let constraints = self.boxedConstraints?.value else { return false }
         return constraints.topologySpread.contains(where: \.isRequired)

@@ -3,8 +3,8 @@ import SchedulingModel
 /// The pods and groups of a cluster, by workload and by node.
 struct WorkloadDirectory: Sendable {
     private(set) var gangs = GangDirectory()
-    /// The required anti-affinity of each pod that has any.
-    private(set) var repellers: [PodKey: [PodAffinityTerm]] = [:]
+    /// The pods that have each term of required anti-affinity.
+    private(set) var podsByAntiAffinity: [PodAffinityTerm: Set<PodKey>] = [:]
     private var unbound: [PodKey: PodState] = [:]
     private var unboundByLeaf: [PodGroupKey: Set<PodKey>] = [:]
     private var boundByLeaf: [PodGroupKey: Set<PodKey>] = [:]
@@ -19,7 +19,12 @@ struct WorkloadDirectory: Sendable {
         self.unboundByLeaf.move(key, from: wasBound ? nil : old?.group, to: isBound ? nil : new?.group)
         self.boundByLeaf.move(key, from: wasBound ? old?.group : nil, to: isBound ? new?.group : nil)
         self.boundByNode.move(key, from: old?.node, to: new?.node)
-        self.repellers[key] = new?.keepsOthersAway == true ? new?.constraints.requiredPodAntiAffinity : nil
+        for term in old?.boxedConstraints?.value.requiredPodAntiAffinity ?? [] {
+            self.podsByAntiAffinity.move(key, from: term, to: nil)
+        }
+        for term in new?.boxedConstraints?.value.requiredPodAntiAffinity ?? [] {
+            self.podsByAntiAffinity.move(key, from: nil, to: term)
+        }
     }
 
     /// Records new, changed and removed groups.
