@@ -40,6 +40,19 @@ struct ControllerTests {
         #expect(audited == 3)
     }
 
+    @Test("a reason for a pod that has just been deleted is not counted as rejected")
+    func reasonForDeletedPod() async throws {
+        let cluster = Cluster()
+        try await cluster.addNode("n1", gpus: 1)
+        try await cluster.addPod("large", scheduler: "berth")
+        cluster.transport.add(.answer(404), to: "PATCH", "/pods/large/status")
+        let controller = cluster.controller()
+        try await cluster.withController(controller) {
+            try await eventually("the write has ended") { controller.metrics.text().contains(#"action="tell""#) }
+            #expect(controller.metrics.text().contains(#"{action="tell",result="not_found"} 1"#))
+        }
+    }
+
     @Test("a replica that is refused the lease is not ready and gives the reason, until it gets the lease")
     func refusedLease() async throws {
         let cluster = Cluster()

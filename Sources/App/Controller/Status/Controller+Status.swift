@@ -96,8 +96,10 @@ extension Controller {
             try await writer.write(update)
             self.metrics.add(.actions, ["tell", "success"])
         } catch {
+            // The object was deleted after the plan.
+            guard error.status?.code != 404 else { return self.metrics.add(.actions, ["tell", "not_found"]) }
             // The update is written again with a later plan, unless the server will never accept it.
-            let isFinal = [403, 404, 422].contains(error.status?.code)
+            let isFinal = [403, 422].contains(error.status?.code)
             if !isFinal { self.reporting.updates.forget(update) }
             self.metrics.add(.actions, ["tell", isFinal ? "rejected" : "unavailable"])
             self.journal.log(
