@@ -92,6 +92,7 @@ struct OpenbRunTests {
         "a broken table is refused with file, line, found and expected",
         arguments: [
             ("sn,cpu_milli,memory_mib,gpu,model\na,8000,1000,99,T4\n", nil as String?, "nodes.csv"),
+            ("sn,cpu_milli,memory_mib,gpu,model\n", nil, "only a header"),
             ("sn,cpu_milli,gpu,model\na,8000,1,T4\n", nil, "memory_mib"),
             ("sn,cpu_milli,memory_mib,gpu,model\na,1,1,1,T4\nb,1,1,1,T4\n", "7\n", "arrivals.txt"),
             ("sn,cpu_milli,memory_mib,gpu,model\na,1,1,1,T4\nb,1,1,1,T4\n", "one\n", "arrivals.txt"),

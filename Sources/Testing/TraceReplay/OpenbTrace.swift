@@ -45,6 +45,9 @@ public struct OpenbTrace: Sendable {
     /// Columns `sn`, `cpu_milli`, `memory_mib`, `gpu`, `model`.
     public static func nodes(file: String, text: String) throws(TraceError) -> [Node] {
         let table = try TraceTable(file: file, text: text)
+        guard table.rowCount > 0 else {
+            throw TraceError(file: file, line: 2, field: nil, found: "only a header", expected: "a node")
+        }
         var nodes: [Node] = []
         for row in 0..<table.rowCount {
             nodes.append(
