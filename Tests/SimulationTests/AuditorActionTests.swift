@@ -63,6 +63,20 @@ struct AuditorActionTests {
 
     // MARK: Releases
 
+    @Test("a node given away while a released pod may still hold it", arguments: [(599_000, true), (601_000, false)])
+    func releasedTwice(atMillis: Int64, isFinding: Bool) throws {
+        var store = SimulatedStore(topology: Topology())
+        var auditor = Auditor()
+        auditor.noteNode(.simulated("n0", Hardware(devices: 8), rack: "r0"), atMillis: 0)
+        for (name, time) in [("first", 0), ("second", atMillis)] {
+            store.create(Self.pod(name, on: nil, devices: 8).state, mechanism: .gate)
+            let pod = try #require(store.pods[Self.key(name)]).observed
+            _ = store.release(PodTarget(key: pod.state.key, uid: pod.uid, version: pod.version), to: Self.n0)
+            auditor.checkRoom(for: Assignment(pod: pod.state.key, node: Self.n0), store, atMillis: time)
+        }
+        #expect((auditor.finding?.contains("over-committed") == true) == isFinding)
+    }
+
     @Test("a gang member that starts with fewer peers than the gang's minimum")
     func tornGang() {
         let replica = Self.replica([Self.pod("a", on: nil, gang: 2), Self.pod("b", on: nil, gang: 2)])

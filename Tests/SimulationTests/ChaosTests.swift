@@ -49,6 +49,7 @@ struct ChaosTests {
             (71_000_070, "the claim of a lost machine was deleted before that of its successor was written"),
             (71_000_192, "a claim without machines was deleted by the next leader, while a successor was on its way"),
             (2_004_686, "a purchase counted as made twice although others were served by it: the auditor"),
+            (1_798_331_825_174, "a released gang that stayed unbound for ten minutes still held its node: the auditor"),
             (80_000_150, "a replica did not count devices that it had just allocated for a pod: the simulation"),
             (280_001_402, "pods were released again and again to room that is kept for one that never fits"),
             (931_001_824, "the port of a DaemonSet pod was forgotten while that pod was replaced"),

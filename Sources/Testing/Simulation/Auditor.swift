@@ -32,6 +32,8 @@ struct Auditor {
     /// The times of recent calls, by process and object.
     var callTimes: [String: [Int64]] = [:]
     private var allocatable: [NodeName: [(atMillis: Int64, amounts: ResourceAmounts)]] = [:]
+    /// When Berth last placed each pod.
+    private var placedMillis: [PodKey: Int64] = [:]
 
     mutating func report(_ finding: String) { self.finding = self.finding ?? finding }
 
@@ -75,12 +77,15 @@ struct Auditor {
 
     /// Checks that the pods Berth placed on a node fit the node's largest allocatable amounts of the last minute. Only
     /// resources that the new pod requests are checked. Other resources may be overcommitted by pods that were pinned
-    /// to an earlier node with the same name.
+    /// to an earlier node with the same name. A released pod that stays unbound counts only for `leavingMillis`.
     mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
+        self.placedMillis[newcomer.pod] = now
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
         let name = newcomer.node
+        let heldSince = now - ControlLoopConfiguration().leavingMillis
         let ours = store.pods.values.filter { pod in
-            pod.isPlacedByBerth && (pod.state.node ?? pod.observed.pinnedNode) == name
+            let isHeld = self.placedMillis[pod.key] ?? now > heldSince
+            return pod.isPlacedByBerth && (pod.state.node ?? (isHeld ? pod.observed.pinnedNode : nil)) == name
         }
         let history = self.allocatable[name] ?? []
         let start = history.lastIndex { $0.atMillis < now - 60_000 } ?? 0
