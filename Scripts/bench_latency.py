@@ -29,7 +29,7 @@ from collections.abc import Iterator
 
 import arrivals
 from arrivals import Object
-from bench_releases import PODS, Bindings, in_parallel, pod
+from bench_releases import PODS, Bindings, call, in_parallel, pod
 from real_plane import RealPlane, missing_programs, wait_for
 
 GPU = "nvidia.com/gpu"
@@ -185,6 +185,8 @@ class Run:
         wait_for("the gang is bound", lambda: len(bindings.times) >= 64, 60)
         millis = (max(bindings.times.values()) - created) * 1000
         print(f"| {self.name} | gang of 64, {title}: last creation to last binding | {millis:.0f} ms | |", flush=True)
+        # The cluster has too few empty nodes for two such gangs.
+        call(self.plane.connect(), "DELETE", f"{PODS}?labelSelector=berth.dev/pod-group%3D{name}")
 
     def run(self) -> None:
         if self.name != "shared":
