@@ -22,21 +22,31 @@ struct TopologyCells {
     }
 
     /// Divides every cell by another axis. New cells are numbered by old cell, then domain.
+    ///
+    /// - Complexity: O(nodes + cells + domains).
     func cut(by domainByNode: [Int32], domainCount: Int) -> TopologyCells {
-        var numbers = [Int32](repeating: -1, count: self.count * domainCount)
+        // The nodes of each domain, as a linked list.
+        var firstByDomain = [Int32](repeating: -1, count: domainCount)
+        var nextByNode = [Int32](repeating: -1, count: self.cellByNode.count)
         for (node, cell) in self.cellByNode.enumerated() where cell >= 0 {
-            numbers[Int(cell) * domainCount + Int(domainByNode[node])] = 0
+            nextByNode[node] = exchange(&firstByDomain[Int(domainByNode[node])], with: Int32(node))
         }
-        var next: Int32 = 0
-        for key in numbers.indices where numbers[key] == 0 {
-            numbers[key] = next
-            next += 1
-        }
+        // First, the parts of each old cell are numbered from zero.
         var cells = self.cellByNode
-        for (node, cell) in self.cellByNode.enumerated() where cell >= 0 {
-            cells[node] = numbers[Int(cell) * domainCount + Int(domainByNode[node])]
+        var parts = [(count: Int32, lastDomain: Int32)](repeating: (0, -1), count: self.count)
+        for domain in 0..<Int32(domainCount) {
+            var node = Int(firstByDomain[Int(domain)])
+            while node >= 0 {
+                let cell = Int(self.cellByNode[node])
+                if parts[cell].lastDomain != domain { parts[cell] = (parts[cell].count + 1, domain) }
+                cells[node] = parts[cell].count - 1
+                node = Int(nextByNode[node])
+            }
         }
-        return TopologyCells(cellByNode: cells, count: Int(next))
+        var total: Int32 = 0
+        let starts = parts.map { exchange(&total, with: total + $0.count) }
+        for (node, cell) in self.cellByNode.enumerated() where cell >= 0 { cells[node] += starts[Int(cell)] }
+        return TopologyCells(cellByNode: cells, count: Int(total))
     }
 
     func cut(by axis: TopologyAxis, _ state: inout SolverState) -> TopologyCells {
