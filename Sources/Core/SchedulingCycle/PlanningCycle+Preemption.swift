@@ -73,14 +73,9 @@ extension PlanningCycle {
         }
         guard !self.isAlreadySatisfied(unit) else { return false }
 
-        let search = PreemptionSearch(
-            subject: unit.subject, victims: self.victims(), rule: mayEvict ? rule : nil,
-            budgets: self.preemption.budgets,
-            stepLimit: max(1, self.preemption.stepsLeft / Self.shareOfSteps(unit.subject)))
-        let result = self.run(search)
-        if result.limitReached { self.preemptionLimitReached = true }
-        guard let victims = result.victims else {
-            let forbidden = mayEvict ? self.forbiddenEvictions(search) : nil
+        let search = mayEvict ? self.search(for: unit.subject, under: rule) : nil
+        guard let victims = self.victims(of: unit.subject, search) else {
+            let forbidden = search.flatMap { self.forbiddenEvictions($0) }
             if let forbidden { self.explainer.setFix(forbidden, of: pods) }
             if case .pod = unit.subject { self.preemption.hopeless[key] = .some(forbidden) }
             return false
@@ -92,6 +87,24 @@ extension PlanningCycle {
         }
         self.preempt(victims, for: unit)
         return true
+    }
+
+    private mutating func search(for subject: DemandUnit.Subject, under rule: EvictionRule) -> PreemptionSearch {
+        PreemptionSearch(
+            subject: subject, victims: self.candidates(), rule: rule, budgets: self.preemption.budgets,
+            stepLimit: max(1, self.preemption.stepsLeft / Self.shareOfSteps(subject)))
+    }
+
+    /// Nil if no allowed evictions are enough. Empty if the subject fits once the leaving pods are gone.
+    ///
+    /// - Parameter search: Nil if the subject may evict nothing. That saves sorting all running pods.
+    private mutating func victims(of subject: DemandUnit.Subject, _ search: PreemptionSearch?) -> [VictimUnit]? {
+        guard let search else {
+            return self.reservations.looking(at: &self.state) { PreemptionSearch.fits(subject, on: &$0) } ? [] : nil
+        }
+        let result = self.run(search)
+        if result.limitReached { self.preemptionLimitReached = true }
+        return result.victims
     }
 
     private mutating func run(_ search: PreemptionSearch) -> PreemptionSearch.Result {
@@ -180,7 +193,7 @@ extension PlanningCycle {
     }
 
     /// The pods that may be evicted now. A gang that got a member in this plan is left out.
-    private mutating func victims() -> VictimUnits {
+    private mutating func candidates() -> VictimUnits {
         var candidates = self.preemption.candidates ?? VictimUnits(self.state, self.rules)
         if self.preemption.seenPlacedCount != self.placedPods.count {
             self.preemption.seenPlacedCount = self.placedPods.count

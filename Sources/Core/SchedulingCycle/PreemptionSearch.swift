@@ -22,8 +22,7 @@ struct PreemptionSearch {
 
     let subject: DemandUnit.Subject
     let victims: VictimUnits
-    /// Nil if no pod may be evicted.
-    let rule: EvictionRule?
+    let rule: EvictionRule
     var budgets: BudgetLedger
     let stepLimit: Int
 
@@ -41,7 +40,7 @@ struct PreemptionSearch {
     /// - Parameter state: The cluster without the pods that are already terminating. Unchanged on return.
     func run(on state: inout SolverState) -> Result {
         var run = Run(search: self, stepsLeft: self.stepLimit)
-        if self.fits(on: &state, node: nil) { return Result(victims: [], stepCount: 1) }
+        if Self.fits(self.subject, on: &state) { return Result(victims: [], stepCount: 1) }
         switch self.subject {
         case .pod: self.lookOnNodes(&run, &state)
         case .group where self.stepLimit < Self.gangStepCount:
@@ -52,8 +51,9 @@ struct PreemptionSearch {
             victims: run.best?.set, stepCount: self.stepLimit - run.stepsLeft, limitReached: run.limitReached)
     }
 
-    private func fits(on state: inout SolverState, node: Int?) -> Bool {
-        switch self.subject {
+    /// - Parameter node: The node on which a single pod must fit; nil for any.
+    static func fits(_ subject: DemandUnit.Subject, on state: inout SolverState, node: Int? = nil) -> Bool {
+        switch subject {
         case .pod(let pod):
             if let node { return state.fit(pod, on: node) != nil }
             return state.bestNode(for: pod) != nil
@@ -74,9 +74,7 @@ struct PreemptionSearch {
         var units: [Int]
     }
 
-    private func isOpen(_ position: Int) -> Bool {
-        self.rule.map { self.victims.isOpen(position, under: $0) } ?? false
-    }
+    private func isOpen(_ position: Int) -> Bool { self.victims.isOpen(position, under: self.rule) }
 
     /// Searches each node as a region, in the order of the nodes' cheapest victims. Evicting a gang also evicts its
     /// members on other nodes.
@@ -179,7 +177,7 @@ struct PreemptionSearch {
             let start = state.checkpoint
             defer { state.rollback(to: start) }
             for pod in self.completed(units).lazy.flatMap(\.pods) { state.release(pod) }
-            return self.search.fits(on: &state, node: region.node)
+            return PreemptionSearch.fits(self.search.subject, on: &state, node: region.node)
         }
 
         /// The cost of evicting these units. If a whole gang is evicted, its members above the minimum count in
