@@ -15,6 +15,9 @@ extension SolverState {
         return divisions
     }
 
+    /// Finds the domains that every gang's search needs, so that later copies of the state share them.
+    package mutating func prepareForGangs() { _ = self.domainDivisions() }
+
     /// The number of each node's domain on the axis. Domains are numbered in their order.
     package mutating func domainNumbers(_ axis: TopologyAxis) -> [Int32] {
         axis == .host ? (0..<self.nodeCount).map(Int32.init) : self.axisDomains(axis).domainByNode

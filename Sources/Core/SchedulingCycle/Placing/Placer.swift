@@ -227,6 +227,7 @@ package struct Placer: Sendable {
         self.trialCount += self.active.count
         var memory = self.keeper.memory
         memory.shares = self.shares
+        if self.active.contains(where: \.isGang) { self.state.prepareForGangs() }
         let facts = Planner.prepared(self.state, following: self.fill.plan)
         round = try PlacementRound(facts, configuration, memory, atSeconds: now) {
             self.directory.excerpt(of: facts.snapshot, for: $0)

@@ -5,4 +5,6 @@ enum Workload: Hashable, Comparable, Sendable {
     case pod(PodKey)
     /// A top-level group.
     case gang(PodGroupKey)
+
+    var isGang: Bool { if case .gang = self { true } else { false } }
 }
