@@ -209,7 +209,9 @@ public actor Controller {
         case .replaced: self.unserved.remove(path)
         case .upserted, .removed: break
         }
-        if self.cache.take(change, of: path) { self.importSoon(ImportPace.Urgency(change, of: path)) }
+        guard self.cache.take(change, of: path) else { return }
+        // While actions queue up, more cycles bind no pod sooner, and each looks at every pod that is being placed.
+        self.importSoon(self.queue.isEmpty ? ImportPace.Urgency(change, of: path) : .usual)
     }
 
     /// Corrects the cache. A difference is a bug in Berth or in the API server, so it is logged as an error.

@@ -93,17 +93,22 @@ extension ControlLoop {
             self.cluster.terminatingSince.keys)
         facts.pods = settling.union(self.decisions.refusals.keys).union(self.preemptions.pods)
         if self.moves.deadline.map({ now < $0 }) == true { facts.pods.formUnion(self.moves.awaiting) }
-        if self.configuration.planner.preempts {
-            let deciding = settling.compactMap { self.pods[$0] }
-                .filter { $0.state.node == nil && self.place(of: $0) != nil }
-            facts.unsettledGroups = Set(deciding.compactMap(\.state.group))
-        }
+        if self.configuration.planner.preempts { facts.unsettledGroups = self.unsettledGroups(among: settling) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
         facts.spares = self.spares
         facts.probation = self.probation
         facts.probation.isActive = !self.health.nodesOnProbation.isEmpty
         return facts
+    }
+
+    private func unsettledGroups(among keys: Set<PodKey>) -> Set<PodGroupKey> {
+        let (pods, decisions) = (self.cluster.pods, self.decisions)
+        return Set(
+            keys.compactMap { key in
+                guard let pod = pods[key], let group = pod.state.group, pod.state.node == nil else { return nil }
+                return pod.pinnedNode != nil || decisions.assignment(of: key) != nil ? group : nil
+            })
     }
 
     private static func state(_ node: NodeState, _ decided: DecidedFacts) -> NodeState {
