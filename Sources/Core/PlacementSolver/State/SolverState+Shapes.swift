@@ -87,8 +87,6 @@ extension SolverState {
     /// not do it again.
     public mutating func compileForCopies() {
         for node in 0..<self.nodeCount { _ = self.fingerprint(of: node) }
-        guard !self.groups.groups.isEmpty else { return }
-        for level in self.snapshot.topology.levels.indices { _ = self.axisDomains(.level(level)) }
-        if self.cluster.hasNVLinkDomains { _ = self.axisDomains(.nvlink) }
+        if !self.groups.groups.isEmpty { self.prepareForGangs() }
     }
 }
