@@ -102,6 +102,7 @@ extension ControlLoop {
         return facts
     }
 
+    /// Does not call `place(of:)`, because a closure that calls it copies the whole loop for each pod.
     private func unsettledGroups(among keys: Set<PodKey>) -> Set<PodGroupKey> {
         let (pods, decisions) = (self.cluster.pods, self.decisions)
         return Set(
