@@ -13,7 +13,7 @@ DEBUG_FLAGS ?= -debug-info-format none -Xswiftc -index-ignore-system-modules
 CORE_TESTS := PrimitivesTests SchedulingModelTests PlacementSolverTests PlacementVerifierTests SchedulingCycleTests \
 	CapacityPlannerTests ControlLoopTests ServingAdvisorTests PlanReportTests SimulationTests TraceReplayTests
 # The test modules that use `Sample`.
-SAMPLED_TESTS := SchedulingCycleTests SimulationTests
+SAMPLED_TESTS := CapacityRequestsTests SchedulingCycleTests SimulationTests
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-18s %s\n", $$1, $$2 }'

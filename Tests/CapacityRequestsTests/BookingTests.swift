@@ -46,10 +46,14 @@ struct BookingTests {
         world.request("train", pods: 1)
         world.pass()
         world.add(.gpu("rival", count: 8, priority: 100))
+        // A pod has its own priority again once it is bound.
+        world.holdsActions = true
         for name in ["a", "b", "c"] { world.add(.gpu(name, count: gpus), using: "train") }
         let priorities = ["a", "b", "c"].map { world.loop.pod(PodKey(namespace: "ml", name: $0))?.state.priority }
         #expect(priorities.count { $0 != 0 } == (gpus == 8 ? 1 : 0))
+        world.holdsActions = false
         world.pass()
+        #expect(["a", "b", "c"].compactMap(world.node) == (gpus == 8 ? ["n0"] : []))
         #expect(world.status("train")?.phase == .used)
     }
 
@@ -276,7 +280,9 @@ struct BookingTests {
         #expect(world.cloud?.machines.isEmpty == true)
     }
 
-    @Test("with restarts, lost writes and repeated names, every node has one holder", arguments: 0..<40)
+    @Test(
+        "with restarts, lost writes and repeated names, every node has one holder",
+        arguments: Sample.first(12, of: UInt64(0)..<40))
     func chaos(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         var world = BookingWorld(racks: ["r1", "r1", "r2", "r2"])

@@ -3,8 +3,10 @@ import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 import TestSupport
+import Testing
 
-/// `Bookings` in front of a control loop, with an API server that stores requests and binds pods.
+/// `Bookings` in front of a control loop, with an API server that stores requests and binds pods. The loop has the
+/// controller's settings, and its background work takes no time.
 struct BookingWorld {
     static let epochSeconds: Int64 = 1_000_000
 
@@ -19,6 +21,11 @@ struct BookingWorld {
     private var version: UInt64 = 0
     /// The number of the next writes that do not arrive.
     var lostWriteCount = 0
+    /// Whether actions on pods wait. They are performed when this is turned off.
+    var holdsActions = false {
+        didSet { self.apply([]) }
+    }
+    private var heldActions: [Action] = []
     /// Nil if no nodes are bought.
     private(set) var cloud: Cloud?
 
@@ -33,7 +40,10 @@ struct BookingWorld {
 
     mutating func restart() {
         var configuration = ControlLoopConfiguration()
+        configuration.worksInBackground = true
+        configuration.planner.preempts = true
         configuration.planner.queue = .standard
+        configuration.nominatesReleases = true
         configuration.epochMillis = Self.epochSeconds * 1000
         self.version += 1
         configuration.tokenPrefix = "process-\(self.version)"
@@ -141,9 +151,20 @@ struct BookingWorld {
     }
 
     private mutating func apply(_ events: [Event]) {
+        self.step(events)
+        for _ in 0..<100 {
+            if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
+            guard let request = self.loop.takeAnalysisRequest(atMillis: self.now) else { return }
+            self.loop.receive(request.run())
+            self.step([.tick])
+        }
+        Issue.record("the loop still wants an analysis after 100 of them at \(self.now) ms")
+    }
+
+    private mutating func step(_ events: [Event]) {
         let cycle = self.loop.published?.cycle
         let translated = self.bookings.translate(events, for: self.loop, atMillis: self.now)
-        let actions = self.bookings.divert(self.loop.apply(translated, atMillis: self.now), of: self.loop)
+        self.heldActions += self.bookings.divert(self.loop.apply(translated, atMillis: self.now), of: self.loop)
         if let published = self.loop.published, published.cycle != cycle {
             self.bookings.note(published, pools: self.cloud == nil ? [] : [Cloud.pool], atMillis: self.now) {
                 $0.reason.rawValue
@@ -158,8 +179,9 @@ struct BookingWorld {
             request.status = write.status
             self.store(request)
         }
+        let actions = self.holdsActions ? [] : exchange(&self.heldActions, with: [])
         let results = actions.flatMap { self.perform($0) } + self.loop.takePoolActions().flatMap { self.perform($0) }
-        if !results.isEmpty { self.apply(results) }
+        if !results.isEmpty { self.step(results) }
     }
 
     private mutating func perform(_ action: PoolAction) -> [Event] {
