@@ -12,10 +12,10 @@ struct BackgroundTests {
     /// One full node, and a pool to buy from.
     init() {
         var configuration = CapacityWorld.configuration()
-        configuration.worksInBackground = true
         configuration.debounceMillis = 50
         self.world = CapacityWorld(
-            nodes: [.gpu("n", count: 8)], pods: [Self.pod("runs", 7, on: "n")], configuration: configuration)
+            nodes: [.gpu("n", count: 8)], pods: [Self.pod("runs", 7, on: "n")], holdsAnalyses: true,
+            configuration: configuration)
     }
 
     private static func pod(_ name: String, _ count: Int, on node: String? = nil, group: String? = nil) -> ObservedPod {
@@ -119,8 +119,6 @@ struct BackgroundTests {
 
     @Test("preempts for a waiting pod once the analysis finds that a budget allows it")
     mutating func preemptsFromBacklog() throws {
-        var configuration = CapacityWorld.configuration()
-        configuration.worksInBackground = true
         var urgent = Self.pod("urgent", 8)
         urgent.state.priority = 9
         func budget(_ allowed: Int) -> Event {
@@ -129,8 +127,7 @@ struct BackgroundTests {
             ])
         }
         self.world = CapacityWorld(
-            nodes: [.gpu("n", count: 8)], pods: [Self.pod("runs", 7, on: "n")], preempts: true,
-            configuration: configuration)
+            nodes: [.gpu("n", count: 8)], pods: [Self.pod("runs", 7, on: "n")], holdsAnalyses: true)
         self.world.apply([budget(0), .podChanged(urgent)])
         self.world.apply(budget(1))
         #expect(self.world.actions.isEmpty)

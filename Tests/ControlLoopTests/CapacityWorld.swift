@@ -4,10 +4,13 @@ import SchedulingCycle
 import SchedulingModel
 import TestSupport
 
-/// A control loop that leads and may buy nodes. The test answers for the API server and the cloud.
+/// A control loop that leads and may buy nodes. The test answers for the API server and the cloud. The background work is
+/// done before each call returns, unless the world `holdsAnalyses`.
 struct CapacityWorld {
     var loop: ControlLoop
     var now: Int64 = 0
+    /// Whether the test takes the analyses from the loop itself, and decides when their results arrive.
+    var holdsAnalyses: Bool
     /// Requested pool actions that have not been answered.
     var asked: [PoolAction] = []
     /// Requested actions on pods.
@@ -30,14 +33,13 @@ struct CapacityWorld {
             minNodes: minNodes, maxNodes: maxNodes)
     }
 
-    static func configuration() -> ControlLoopConfiguration {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
+    /// `base` with short delays for purchases and scale-downs.
+    static func configuration(from base: ControlLoopConfiguration = .releasingAtOnce) -> ControlLoopConfiguration {
+        var configuration = base
         configuration.purchaseDelayMillis = 0
         configuration.joinMillis = 600_000
         configuration.idleMillis = 60_000
         configuration.settleMillis = 5000
-        configuration.epochMillis = 1_000_000_000
         configuration.tokenPrefix = "t"
         return configuration
     }
@@ -45,12 +47,13 @@ struct CapacityWorld {
     /// Starts the loop with the given nodes and pods, after the provider was listed once.
     init(
         nodes: [NodeState] = [], pods: [ObservedPod], groups: [PodGroup] = [], pool: NodePool = Self.pool(),
-        claims: [LaunchClaim] = [], machines: [ListedMachine] = [], listed: Bool = true, preempts: Bool = false,
-        configuration: ControlLoopConfiguration = Self.configuration()
+        claims: [LaunchClaim] = [], machines: [ListedMachine] = [], listed: Bool = true, preempts: Bool = true,
+        holdsAnalyses: Bool = false, configuration: ControlLoopConfiguration = Self.configuration()
     ) {
         var configuration = configuration
         configuration.planner.preempts = preempts
         self.loop = ControlLoop(configuration: configuration)
+        self.holdsAnalyses = holdsAnalyses
         self.apply(.leadershipGained)
         self.apply(
             .observed(ObservedCluster(nodes: nodes, pods: pods, groups: groups, pools: [pool], claims: claims)))
@@ -62,7 +65,7 @@ struct CapacityWorld {
     /// - Parameter taints: The taints of the first node.
     static func bought(
         _ count: Int, pods: [ObservedPod], groups: [PodGroup] = [], pool: NodePool = Self.pool(), taints: [Taint] = [],
-        configuration: ControlLoopConfiguration = Self.configuration()
+        holdsAnalyses: Bool = false, configuration: ControlLoopConfiguration = Self.configuration()
     ) -> CapacityWorld {
         let names = (0..<count).map { "m\($0 + 1)" }
         return CapacityWorld(
@@ -74,7 +77,7 @@ struct CapacityWorld {
                     phase: .launched, machines: [.init(id: MachineID(name), phase: .joined)], version: 5)
             },
             machines: names.map { .init(id: MachineID($0), offering: self.spot, token: "t-\($0)") },
-            configuration: configuration)
+            holdsAnalyses: holdsAnalyses, configuration: configuration)
     }
 
     static func node(_ name: String, taints: [Taint] = []) -> NodeState {
@@ -86,7 +89,12 @@ struct CapacityWorld {
     mutating func apply(_ event: Event) { self.apply([event]) }
 
     mutating func apply(_ events: [Event]) {
-        self.actions += self.loop.apply(events, atMillis: self.now)
+        if self.holdsAnalyses {
+            self.actions += self.loop.apply(events, atMillis: self.now)
+            self.loop.runFillPlan()
+        } else {
+            self.actions += self.loop.drive(events, atMillis: self.now)
+        }
         self.asked += self.loop.takePoolActions()
     }
 

@@ -14,26 +14,30 @@ struct CleanupTests {
         return ObservedPod(state: state, uid: "p", version: version, mechanism: .binding)
     }
 
+    private mutating func cleanups(after events: [Event], atMillis time: Int64) -> [Cleanup] {
+        self.loop.drive(events, atMillis: time) { $0.step($1, atMillis: time).cleanups }
+    }
+
     private mutating func start(_ cluster: ObservedCluster) -> [Cleanup] {
-        self.loop.step([.leadershipGained, .observed(cluster)], atMillis: 0).cleanups
+        self.cleanups(after: [.leadershipGained, .observed(cluster)], atMillis: 0)
     }
 
     @Test("a pod's claims are freed once at a time, with growing pauses, until the watch shows them free")
     mutating func repeats() throws {
         var cleanup = try #require(self.start(ObservedCluster(pods: [Self.claiming(isReserved: true)])).first)
         #expect(cleanup.kind == .freeClaims && self.loop.needs(cleanup))
-        #expect(self.loop.step([.nodeChanged(.gpu("other", count: 1))], atMillis: 0).cleanups.isEmpty)
+        #expect(self.cleanups(after: [.nodeChanged(.gpu("other", count: 1))], atMillis: 0).isEmpty)
         var now: Int64 = 0
         for longest: Int64 in [1000, 2000, 4000] {
             self.loop.finish(cleanup, atMillis: now)
             let next = try #require(self.loop.nextDeadlineMillis)
             #expect((longest / 2...longest).contains(next - now))
             now = next
-            cleanup = try #require(self.loop.step([.tick], atMillis: now).cleanups.first)
+            cleanup = try #require(self.cleanups(after: [.tick], atMillis: now).first)
         }
         self.loop.finish(cleanup, atMillis: now)
         let freed = Self.claiming(isReserved: false, version: 2)
-        #expect(self.loop.step([.podChanged(freed)], atMillis: now).cleanups.isEmpty)
+        #expect(self.cleanups(after: [.podChanged(freed)], atMillis: now).isEmpty)
         #expect(self.loop.nextDeadlineMillis == nil)
     }
 
@@ -45,7 +49,7 @@ struct CleanupTests {
         ])
     mutating func overtaken(event: Event) throws {
         let cleanup = try #require(self.start(ObservedCluster(pods: [Self.claiming(isReserved: true)])).first)
-        #expect(self.loop.step([event], atMillis: 1).cleanups.isEmpty)
+        #expect(self.cleanups(after: [event], atMillis: 1).isEmpty)
         #expect(!self.loop.needs(cleanup))
     }
 

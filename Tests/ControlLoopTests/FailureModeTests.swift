@@ -22,13 +22,11 @@ struct FailureModeTests {
     private static func leader(
         nodes: [NodeState], pods: [ObservedPod], gangs: [String: Int] = [:]
     ) -> (loop: ControlLoop, actions: [Action]) {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
-        var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        var loop = ControlLoop(configuration: .releasingAtOnce)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         let groups = gangs.map { PodGroup(key: PodGroupKey(namespace: "ml", name: $0.key), minMember: $0.value) }
         let cluster = ObservedCluster(nodes: nodes, pods: pods, groups: groups)
-        let actions = loop.apply(.observed(cluster), atMillis: 0)
+        let actions = loop.drive(.observed(cluster), atMillis: 0)
         return (loop, actions)
     }
 
@@ -41,10 +39,10 @@ struct FailureModeTests {
         ]
         var (loop, actions) = Self.leader(nodes: nodes, pods: pods, gangs: ["a": 2, "b": 2])
         #expect(actions.evicted.isEmpty && actions.released.isEmpty)
-        actions = loop.apply(.tick, atMillis: 60_000)
+        actions = loop.drive(.tick, atMillis: 60_000)
         #expect(actions.evicted == ["b-0"])
         let again = Self.pod("b-0", group: "b", uid: "b-0 again", version: 9)
-        #expect(loop.apply(.podChanged(again), atMillis: 60_100).released == ["a-1"])
+        #expect(loop.drive(.podChanged(again), atMillis: 60_100).released == ["a-1"])
     }
 
     @Test(
@@ -58,7 +56,7 @@ struct FailureModeTests {
         let other = Self.pod("other")
         var (loop, _) = Self.leader(
             nodes: [.gpu("n1", count: 8)], pods: [running, Self.pod("a-1", group: "a"), other], gangs: ["a": 2])
-        let evicted = loop.apply(.tick, atMillis: 60_000).evicted + loop.apply(.tick, atMillis: 600_000).evicted
+        let evicted = loop.drive(.tick, atMillis: 60_000).evicted + loop.drive(.tick, atMillis: 600_000).evicted
         #expect(evicted == (asksExtender ? ["a-0"] : []))
     }
 
@@ -66,10 +64,10 @@ struct FailureModeTests {
     func helpsNobody() {
         let pods = [Self.pod("a-0", group: "a", bound: "n1"), Self.pod("a-1", group: "a")]
         var (loop, _) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: pods, gangs: ["a": 2])
-        #expect(loop.apply(.tick, atMillis: 60_000).evicted.isEmpty)
+        #expect(loop.drive(.tick, atMillis: 60_000).evicted.isEmpty)
         #expect(loop.nextDeadlineMillis == nil)
-        _ = loop.apply(.podChanged(Self.pod("b")), atMillis: 100_000)
-        #expect(loop.apply(.tick, atMillis: 160_000).evicted == ["a-0"])
+        _ = loop.drive(.podChanged(Self.pod("b")), atMillis: 100_000)
+        #expect(loop.drive(.tick, atMillis: 160_000).evicted == ["a-0"])
     }
 
     @Test("a gang that was complete is not evicted because its size was increased")
@@ -77,10 +75,10 @@ struct FailureModeTests {
         var (loop, _) = Self.leader(
             nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a-0", group: "a", bound: "n1")], gangs: ["a": 1])
         let larger = PodGroup(key: PodGroupKey(namespace: "ml", name: "a"), minMember: 2)
-        _ = loop.apply(
+        _ = loop.drive(
             [.groupChanged(larger), .podChanged(Self.pod("a-1", group: "a")), .podChanged(Self.pod("b"))],
             atMillis: 1000)
-        for minute in 1...5 { #expect(loop.apply(.tick, atMillis: Int64(minute) * 60_000 + 1000).evicted.isEmpty) }
+        for minute in 1...5 { #expect(loop.drive(.tick, atMillis: Int64(minute) * 60_000 + 1000).evicted.isEmpty) }
     }
 
     @Test("running members are not evicted because others have finished")
@@ -90,9 +88,9 @@ struct FailureModeTests {
         ]
         var (loop, _) = Self.leader(
             nodes: [.gpu("n1", count: 8), .gpu("n2", count: 8)], pods: pods, gangs: ["a": 2])
-        _ = loop.apply(
+        _ = loop.drive(
             [.podRemoved(pods[1].state.key, uid: pods[1].uid), .nodeRemoved(NodeName("n2"))], atMillis: 1000)
-        for minute in 1...5 { #expect(loop.apply(.tick, atMillis: Int64(minute) * 60_000 + 1000).evicted.isEmpty) }
+        for minute in 1...5 { #expect(loop.drive(.tick, atMillis: Int64(minute) * 60_000 + 1000).evicted.isEmpty) }
     }
 
     @Test("a gang without a known size waits for its starting members, not for a declared number")
@@ -100,21 +98,21 @@ struct FailureModeTests {
         var (loop, _) = Self.leader(nodes: (1...4).map { .gpu("n\($0)", count: 8) }, pods: [])
         var group = PodGroup(key: PodGroupKey(namespace: "ml", name: "a"), minMember: 1)
         group.isMinimumDeclared = false
-        var released = loop.apply([.podChanged(Self.pod("a-0", group: "a")), .groupChanged(group)], atMillis: 100)
+        var released = loop.drive([.podChanged(Self.pod("a-0", group: "a")), .groupChanged(group)], atMillis: 100)
             .released
-        released += loop.apply(.podChanged(Self.pod("a-1", group: "a")), atMillis: 3000).released
-        released += loop.apply(.tick, atMillis: 7999).released
+        released += loop.drive(.podChanged(Self.pod("a-1", group: "a")), atMillis: 3000).released
+        released += loop.drive(.tick, atMillis: 7999).released
         #expect(released.isEmpty)
         #expect(loop.nextDeadlineMillis == 8000)
         var declared = loop
-        #expect(loop.apply(.tick, atMillis: 8000).released.sorted() == ["a-0", "a-1"])
+        #expect(loop.drive(.tick, atMillis: 8000).released.sorted() == ["a-0", "a-1"])
         // The PodGroup was created after its pods.
         group.isMinimumDeclared = true
         group.minMember = 3
-        #expect(declared.apply(.groupChanged(group), atMillis: 7999).released.isEmpty)
-        #expect(declared.apply(.tick, atMillis: 60_000).released.isEmpty)
+        #expect(declared.drive(.groupChanged(group), atMillis: 7999).released.isEmpty)
+        #expect(declared.drive(.tick, atMillis: 60_000).released.isEmpty)
         #expect(
-            declared.apply(.podChanged(Self.pod("a-2", group: "a")), atMillis: 60_001).released.sorted() == [
+            declared.drive(.podChanged(Self.pod("a-2", group: "a")), atMillis: 60_001).released.sorted() == [
                 "a-0", "a-1", "a-2",
             ])
     }
@@ -123,8 +121,8 @@ struct FailureModeTests {
     func completed() {
         let pods = [Self.pod("a-0", group: "a", bound: "n1"), Self.pod("a-1", group: "a")]
         var (loop, _) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: pods, gangs: ["a": 2])
-        #expect(loop.apply(.nodeChanged(.gpu("n2", count: 8)), atMillis: 30_000).released == ["a-1"])
-        #expect(loop.apply(.tick, atMillis: 200_000).evicted.isEmpty)
+        #expect(loop.drive(.nodeChanged(.gpu("n2", count: 8)), atMillis: 30_000).released == ["a-1"])
+        #expect(loop.drive(.tick, atMillis: 200_000).evicted.isEmpty)
     }
 
     @Test("a pin to a node that other pods have filled is given up after a while")
@@ -132,16 +130,16 @@ struct FailureModeTests {
         let pods = [Self.pod("a", pinned: "n1"), Self.pod("other", bound: "n1")]
         var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: pods)
         #expect(actions.evicted.isEmpty)
-        actions = loop.apply(.tick, atMillis: 30_000)
+        actions = loop.drive(.tick, atMillis: 30_000)
         #expect(actions.evicted == ["a"])
-        #expect(loop.apply(.tick, atMillis: 90_000).evicted.isEmpty)
+        #expect(loop.drive(.tick, atMillis: 90_000).evicted.isEmpty)
     }
 
     @Test("a pin that a slow scheduler will still use is kept")
     func slowScheduler() {
         var (loop, _) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a", pinned: "n1")])
-        #expect(loop.apply(.tick, atMillis: 30_000).evicted.isEmpty)
-        #expect(loop.apply(.tick, atMillis: 300_000).evicted.isEmpty)
+        #expect(loop.drive(.tick, atMillis: 30_000).evicted.isEmpty)
+        #expect(loop.drive(.tick, atMillis: 300_000).evicted.isEmpty)
     }
 
     @Test("a terminating pod does not count as a member, so no other member starts because of it")
@@ -158,11 +156,11 @@ struct FailureModeTests {
         var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a")])
         var (waits, now) = ([Int64](), Int64(0))
         while let action = actions.first, case .release = action.kind {
-            #expect(loop.apply(.finished(action.id, .unavailable), atMillis: now).isEmpty)
+            #expect(loop.drive(.finished(action.id, .unavailable), atMillis: now).isEmpty)
             let due = loop.nextDeadlineMillis ?? now
             waits.append(due - now)
             now = due
-            actions = loop.apply(.tick, atMillis: now)
+            actions = loop.drive(.tick, atMillis: now)
         }
         #expect(waits.count == 6)
         #expect(zip(waits, waits.dropFirst(2)).allSatisfy { $0 < $1 })
@@ -186,12 +184,12 @@ struct FailureModeTests {
     func doubtOutlivesARefusal() {
         var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a")])
         #expect(actions.released == ["a"])
-        _ = loop.apply(.finished(actions[0].id, .unknown), atMillis: 20)
-        actions = loop.apply(.tick, atMillis: 1020)
+        _ = loop.drive(.finished(actions[0].id, .unknown), atMillis: 20)
+        actions = loop.drive(.tick, atMillis: 1020)
         #expect(actions.released == ["a"])
         // The first request may have succeeded, even if the second one is rejected.
-        _ = loop.apply(.finished(actions[0].id, .rejected("denied by a policy")), atMillis: 1030)
-        #expect(loop.apply(.podChanged(Self.pod("b", version: 2)), atMillis: 1040).released.isEmpty)
+        _ = loop.drive(.finished(actions[0].id, .rejected("denied by a policy")), atMillis: 1030)
+        #expect(loop.drive(.podChanged(Self.pod("b", version: 2)), atMillis: 1040).released.isEmpty)
     }
 
     @Test(
@@ -200,37 +198,37 @@ struct FailureModeTests {
     func nodeComesBack(isLost: Bool) throws {
         var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a")])
         let release = try #require(actions.first)
-        if isLost { _ = loop.apply(.finished(release.id, .unknown), atMillis: 5) }
-        actions = loop.apply(.nodeRemoved(NodeName("n1")), atMillis: 10)
+        if isLost { _ = loop.drive(.finished(release.id, .unknown), atMillis: 5) }
+        actions = loop.drive(.nodeRemoved(NodeName("n1")), atMillis: 10)
         let read = actions.first { if case .read = $0.kind { true } else { false } }
         #expect((read != nil) == isLost, "one call is under way for a pod at a time")
-        if let read { _ = loop.apply(.finished(read.id, .found(Self.pod("a"))), atMillis: 20) }
-        actions = loop.apply(.nodeChanged(.gpu("n1", count: 8)), atMillis: 1300)
-        actions += loop.apply(.podChanged(Self.pod("b", version: 2)), atMillis: 1400)
+        if let read { _ = loop.drive(.finished(read.id, .found(Self.pod("a"))), atMillis: 20) }
+        actions = loop.drive(.nodeChanged(.gpu("n1", count: 8)), atMillis: 1300)
+        actions += loop.drive(.podChanged(Self.pod("b", version: 2)), atMillis: 1400)
         #expect(actions.released.isEmpty)
         // The first request did succeed.
-        _ = loop.apply(.podChanged(Self.pod("a", version: 3, pinned: "n1")), atMillis: 2000)
-        actions = loop.apply(.tick, atMillis: 61_000)
+        _ = loop.drive(.podChanged(Self.pod("a", version: 3, pinned: "n1")), atMillis: 2000)
+        actions = loop.drive(.tick, atMillis: 61_000)
         #expect(actions.released.isEmpty)
-        #expect(loop.apply(.nodeChanged(.gpu("n1", count: 16)), atMillis: 61_100).released == ["b"])
+        #expect(loop.drive(.nodeChanged(.gpu("n1", count: 16)), atMillis: 61_100).released == ["b"])
     }
 
     @Test("a clock that jumps back changes nothing; one that jumps ahead triggers what is due, once")
     func clockJumps() {
         var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a")])
-        _ = loop.apply(.finished(actions[0].id, .unknown), atMillis: 5000)
-        #expect(loop.apply(.tick, atMillis: 1).isEmpty)
-        actions = loop.apply(.tick, atMillis: 9_000_000)
+        _ = loop.drive(.finished(actions[0].id, .unknown), atMillis: 5000)
+        #expect(loop.drive(.tick, atMillis: 1).isEmpty)
+        actions = loop.drive(.tick, atMillis: 9_000_000)
         #expect(actions.released == ["a"])
-        #expect(loop.apply(.tick, atMillis: 9_000_001).isEmpty)
+        #expect(loop.drive(.tick, atMillis: 9_000_001).isEmpty)
     }
 
     @Test("if a list lacks a node, decisions for that node are checked again")
     func lostInAList() {
         var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a")])
         #expect(actions.released == ["a"])
-        _ = loop.apply(.finished(actions[0].id, .unknown), atMillis: 8)
-        actions = loop.apply(
+        _ = loop.drive(.finished(actions[0].id, .unknown), atMillis: 8)
+        actions = loop.drive(
             .observed(ObservedCluster(nodes: [.gpu("n2", count: 8)], pods: [Self.pod("a")])), atMillis: 9)
         guard case .read? = actions.first?.kind else {
             Issue.record("no read of the pod that was decided on: \(actions)")

@@ -53,7 +53,7 @@ struct LaunchTests {
         var loop = ControlLoop(configuration: CapacityWorld.configuration())
         let cluster = ObservedCluster(
             nodes: [], pods: [gated("a"), gated("b")], groups: pair, pools: [CapacityWorld.pool()])
-        #expect(loop.apply(.observed(cluster), atMillis: 0).isEmpty)
+        #expect(loop.drive(.observed(cluster), atMillis: 0).isEmpty)
         #expect(loop.takePoolActions().isEmpty)
         #expect(loop.published?.purchases?.purchases.map(\.nodeCount) == [2])
         #expect(loop.published?.newNodes.count == 2)
@@ -128,7 +128,7 @@ struct LaunchTests {
         let pods = [
             pod("low", count: 4, on: "n1"), pod("high", count: 8, priority: 9), pod("small", count: 4),
         ]
-        let world = CapacityWorld(nodes: [.gpu("n1", count: 8)], pods: pods, preempts: true)
+        let world = CapacityWorld(nodes: [.gpu("n1", count: 8)], pods: pods)
         #expect(world.actions.contains { if case .evict = $0.kind { true } else { false } })
         #expect(world.briefs == ["record t-1 1 in a launching []"])
     }

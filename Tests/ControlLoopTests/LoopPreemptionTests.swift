@@ -21,14 +21,11 @@ struct LoopPreemptionTests {
     private static func leader(
         _ pods: [ObservedPod], gangs: [String: Int] = [:]
     ) -> (loop: ControlLoop, actions: [Action]) {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
-        configuration.planner.preempts = true
-        var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        var loop = ControlLoop(configuration: .releasingAtOnce)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         let groups = gangs.map { PodGroup(key: PodGroupKey(namespace: "ml", name: $0.key), minMember: $0.value) }
         let cluster = ObservedCluster(nodes: Self.nodes, pods: pods, groups: groups)
-        let actions = loop.apply(.observed(cluster), atMillis: 0)
+        let actions = loop.drive(.observed(cluster), atMillis: 0)
         return (loop, actions)
     }
 
@@ -38,12 +35,12 @@ struct LoopPreemptionTests {
         #expect(actions.briefs.sorted() == ["evict old", "nominate new n1"])
         var leaving = Self.pod("old", bound: "n1", version: 2)
         leaving.state.isTerminating = true
-        actions = loop.apply(.podChanged(leaving), atMillis: 10)
+        actions = loop.drive(.podChanged(leaving), atMillis: 10)
         #expect(actions.briefs.isEmpty)
-        actions = loop.apply(.podRemoved(leaving.state.key, uid: "old"), atMillis: 20)
+        actions = loop.drive(.podRemoved(leaving.state.key, uid: "old"), atMillis: 20)
         #expect(actions.briefs == ["release new n1"])
         // The evicted pod is recreated and waits for capacity after the pod that replaced it.
-        #expect(loop.apply(.podChanged(Self.pod("old", uid: "again", version: 9)), atMillis: 30).briefs.isEmpty)
+        #expect(loop.drive(.podChanged(Self.pod("old", uid: "again", version: 9)), atMillis: 30).briefs.isEmpty)
     }
 
     @Test("after a restart the nomination reserves the capacity: no further pod is evicted, and no other pod gets it")
@@ -62,18 +59,18 @@ struct LoopPreemptionTests {
         var (loop, actions) = Self.leader([Self.pod("old", bound: "n1"), Self.pod("new", priority: 1)])
         for action in actions {
             if case .evict = action.kind {
-                _ = loop.apply(.finished(action.id, .rejected("the budget is spent")), atMillis: 10)
+                _ = loop.drive(.finished(action.id, .rejected("the budget is spent")), atMillis: 10)
             } else {
-                _ = loop.apply(.finished(action.id, .succeeded), atMillis: 9)
+                _ = loop.drive(.finished(action.id, .succeeded), atMillis: 9)
             }
         }
         #expect(loop.published?.plan.preemptions.isEmpty == true)
         var shown = Self.pod("new", priority: 1, version: 3)
         shown.state.nominatedNode = NodeName("n1")
-        actions = loop.apply(.podChanged(shown), atMillis: 20)
+        actions = loop.drive(.podChanged(shown), atMillis: 20)
         #expect(actions.briefs.isEmpty || actions.briefs == ["nominate new nowhere"])
         // The eviction is repeated after half a minute.
-        #expect(loop.apply(.tick, atMillis: 31_000).briefs.contains("evict old"))
+        #expect(loop.drive(.tick, atMillis: 31_000).briefs.contains("evict old"))
     }
 
     @Test("a nomination for a different node than the pod's pin is removed, also after a restart")
@@ -120,14 +117,14 @@ struct LoopPreemptionTests {
         let keeper = Self.pod("keeper", count: 2, priority: 9, bound: "n1")
         var (loop, actions) = Self.leader(gang + [keeper, pinned], gangs: ["g": 3])
         #expect(actions.briefs.isEmpty)
-        actions = loop.apply(.tick, atMillis: 30_000)
+        actions = loop.drive(.tick, atMillis: 30_000)
         let eviction = try #require(actions.first)
         #expect(actions.briefs == ["evict g-2"])
-        _ = loop.apply(.finished(eviction.id, .rejected("denied by a policy")), atMillis: 30_010)
+        _ = loop.drive(.finished(eviction.id, .rejected("denied by a policy")), atMillis: 30_010)
         pinned.state.schedulingPhase = .bound(NodeName("n1"))
         pinned.version = 2
-        actions = loop.apply(.podChanged(pinned), atMillis: 30_020)
-        actions += loop.apply(.podChanged(Self.pod("new", count: 4, priority: 1)), atMillis: 30_030)
+        actions = loop.drive(.podChanged(pinned), atMillis: 30_020)
+        actions += loop.drive(.podChanged(Self.pod("new", count: 4, priority: 1)), atMillis: 30_030)
         // After the rejected eviction, neither this pod nor its gang is evicted for a while.
         #expect(!actions.briefs.contains { $0.hasPrefix("evict") })
     }
@@ -141,7 +138,7 @@ struct LoopPreemptionTests {
             gang + [keeper, Self.pod("new", count: 2, priority: 1)], gangs: ["g": 2])
         #expect(actions.briefs.sorted() == ["evict g-2", "nominate new n1"])
         let eviction = try #require(actions.first { if case .evict = $0.kind { true } else { false } })
-        _ = loop.apply(.finished(eviction.id, .unknown), atMillis: 10)
+        _ = loop.drive(.finished(eviction.id, .unknown), atMillis: 10)
         return loop
     }
 
@@ -150,27 +147,27 @@ struct LoopPreemptionTests {
     )
     func refusedAfterALostTry() throws {
         var loop = try Self.lostShrink()
-        let again = try #require(loop.apply(.tick, atMillis: 1100).first)
+        let again = try #require(loop.drive(.tick, atMillis: 1100).first)
         #expect([again].briefs == ["evict g-2"])
-        _ = loop.apply(.finished(again.id, .rejected("denied by a policy")), atMillis: 1200)
-        #expect(loop.apply(.tick, atMillis: 40_000).briefs.isEmpty)
+        _ = loop.drive(.finished(again.id, .rejected("denied by a policy")), atMillis: 1200)
+        #expect(loop.drive(.tick, atMillis: 40_000).briefs.isEmpty)
         // The lost reply can no longer arrive.
-        let read = try #require(loop.apply(.tick, atMillis: 60_100).first)
+        let read = try #require(loop.drive(.tick, atMillis: 60_100).first)
         #expect([read].briefs == ["read g-2"])
         let found = Self.pod("g-2", count: 2, bound: "n1", group: "g")
-        #expect(loop.apply(.finished(read.id, .found(found)), atMillis: 60_110).briefs == ["evict g-2"])
+        #expect(loop.drive(.finished(read.id, .found(found)), atMillis: 60_110).briefs == ["evict g-2"])
     }
 
     @Test("the capacity of a pod whose eviction may still take effect is not used, also after leadership was lost")
     func evictionAfterStepDown() throws {
         var loop = try Self.lostShrink()
         func isCountedOn(atMillis time: Int64) -> Bool {
-            _ = loop.apply(
+            _ = loop.drive(
                 .groupChanged(PodGroup(key: PodGroupKey(namespace: "ml", name: "\(time)"), minMember: 1)),
                 atMillis: time)
             return loop.published?.snapshot.pods.first { $0.key.name == "g-2" }?.isTerminating == false
         }
-        _ = loop.apply(.leadershipLost, atMillis: 20)
+        _ = loop.drive(.leadershipLost, atMillis: 20)
         #expect(!isCountedOn(atMillis: 30))
         #expect(isCountedOn(atMillis: 60_030))
     }
@@ -178,8 +175,8 @@ struct LoopPreemptionTests {
     @Test("an eviction without a response is not repeated if the gang has lost other members in the meantime")
     func lostTryOfATornGang() throws {
         var loop = try Self.lostShrink()
-        _ = loop.apply(.podRemoved(PodKey(namespace: "ml", name: "g-1"), uid: "g-1"), atMillis: 500)
-        #expect(!loop.apply(.tick, atMillis: 1100).briefs.contains("evict g-2"))
+        _ = loop.drive(.podRemoved(PodKey(namespace: "ml", name: "g-1"), uid: "g-1"), atMillis: 500)
+        #expect(!loop.drive(.tick, atMillis: 1100).briefs.contains("evict g-2"))
     }
 
     @Test("if a whole gang is evicted, a member that was to be evicted for one pod is evicted for another")
@@ -187,11 +184,11 @@ struct LoopPreemptionTests {
         let gang = (0...2).map { Self.pod("g-\($0)", count: 2, bound: "n1", group: "g") }
         let pods = [Self.pod("keeper", count: 2, priority: 9, bound: "n1"), Self.pod("small", count: 2, priority: 2)]
         var (loop, actions) = Self.leader(gang + pods, gangs: ["g": 2])
-        actions += loop.apply(.podChanged(Self.pod("large", count: 4, priority: 1)), atMillis: 1)
+        actions += loop.drive(.podChanged(Self.pod("large", count: 4, priority: 1)), atMillis: 1)
         #expect(actions.briefs.filter { $0.hasPrefix("evict") }.sorted() == ["evict g-0", "evict g-1", "evict g-2"])
-        for action in actions { _ = loop.apply(.finished(action.id, .unavailable), atMillis: 5) }
-        _ = loop.apply(.podRemoved(PodKey(namespace: "ml", name: "small"), uid: "small"), atMillis: 6)
-        let again = loop.apply(.tick, atMillis: 5000).briefs.filter { $0.hasPrefix("evict") }
+        for action in actions { _ = loop.drive(.finished(action.id, .unavailable), atMillis: 5) }
+        _ = loop.drive(.podRemoved(PodKey(namespace: "ml", name: "small"), uid: "small"), atMillis: 6)
+        let again = loop.drive(.tick, atMillis: 5000).briefs.filter { $0.hasPrefix("evict") }
         #expect(again.sorted() == ["evict g-0", "evict g-1", "evict g-2"])
     }
 
@@ -202,21 +199,21 @@ struct LoopPreemptionTests {
             Issue.record("no eviction")
             return
         }
-        _ = loop.apply(.finished(eviction.id, .unavailable), atMillis: 5)
-        _ = loop.apply(.podRemoved(PodKey(namespace: "ml", name: "new"), uid: "new"), atMillis: 6)
-        actions = loop.apply(.tick, atMillis: 5000)
+        _ = loop.drive(.finished(eviction.id, .unavailable), atMillis: 5)
+        _ = loop.drive(.podRemoved(PodKey(namespace: "ml", name: "new"), uid: "new"), atMillis: 6)
+        actions = loop.drive(.tick, atMillis: 5000)
         #expect(actions.briefs.isEmpty)
     }
 
-    @Test("without the setting no pod is evicted")
+    @Test("with preemption disabled no pod is evicted, and the pod of higher priority reserves the node")
     func off() {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
+        var configuration = ControlLoopConfiguration.releasingAtOnce
+        configuration.planner.preempts = false
         var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         let pods = [Self.pod("old", bound: "n1"), Self.pod("new", priority: 1)]
         let cluster = ObservedCluster(nodes: Self.nodes, pods: pods)
-        #expect(loop.apply(.observed(cluster), atMillis: 0).briefs.isEmpty)
+        #expect(loop.drive(.observed(cluster), atMillis: 0).briefs == ["nominate new n1"])
     }
 }
 

@@ -18,14 +18,16 @@ struct LoopReservationTests {
         return ObservedPod(state: state, uid: name, version: 1, mechanism: mechanism)
     }
 
-    /// Two nodes with one running pod each.
-    private static func world(_ waiting: ObservedPod, maxNodes: Int = 0, inBackground: Bool = true) -> CapacityWorld {
+    /// Two nodes with one running pod each. The analyses are held, because reservations must not wait for them.
+    private static func world(
+        _ waiting: ObservedPod, maxNodes: Int = 0, inBackground: Bool = true, holdsAnalyses: Bool = true
+    ) -> CapacityWorld {
         var configuration = CapacityWorld.configuration()
-        (configuration.worksInBackground, configuration.planner.queue) = (inBackground, .standard)
+        configuration.worksInBackground = inBackground
         return CapacityWorld(
             nodes: [.gpu("a", count: 8), .gpu("b", count: 8)],
             pods: [Self.pod("few", 2, on: "a", limit: 3600), Self.pod("all", 8, on: "b", limit: 3600), waiting],
-            pool: CapacityWorld.pool(maxNodes: maxNodes), preempts: true, configuration: configuration)
+            pool: CapacityWorld.pool(maxNodes: maxNodes), holdsAnalyses: holdsAnalyses, configuration: configuration)
     }
 
     /// The requested actions in words. Nominations succeed, and the watch shows them.
@@ -102,19 +104,16 @@ struct LoopReservationTests {
     @Test("a pod that kube-scheduler places reserves nothing, and its entry says so", arguments: [true, false])
     func foreignPodAlone(inBackground: Bool) throws {
         let pod = Self.pod("ordinary", 8, waited: Self.patience, by: .scheduler)
-        var world = Self.world(pod, inBackground: inBackground)
-        if let request = world.loop.takeAnalysisRequest(atMillis: world.now) { world.loop.receive(request.run()) }
-        world.apply(.tick)
+        let world = Self.world(pod, inBackground: inBackground, holdsAnalyses: false)
         let plan = try #require(world.loop.published?.plan)
         #expect(plan.reservations.isEmpty && plan.queue.map(\.cannotReserve) == [true])
     }
 
     @Test("ends the reservation when a node is bought for the pod")
-    func bought() throws {
+    func bought() {
         var world = Self.world(Self.pod("large", 8, waited: Self.patience), maxNodes: 1)
         #expect(Self.settle(&world) == ["nominate large a"])
-        let request = world.loop.takeAnalysisRequest(atMillis: world.now)
-        world.loop.receive(try #require(request).run())
+        world.holdsAnalyses = false
         world.apply(.tick)
         #expect(Self.settle(&world) == ["nominate large nowhere"])
     }

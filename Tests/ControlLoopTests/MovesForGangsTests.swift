@@ -23,14 +23,13 @@ struct MovesForGangsTests {
     /// `small` on node `a` is all that keeps the gang from starting, and it fits beside `fixed` on node `b`.
     private static func world(movesPods: Bool = true, _ edit: (inout ObservedPod) -> Void = { _ in }) -> CapacityWorld {
         var configuration = CapacityWorld.configuration()
-        (configuration.worksInBackground, configuration.planner.queue) = (true, .standard)
         configuration.planner.queue.movesPods = movesPods
         var (small, fixed) = (Self.pod("small", 2, on: "a"), Self.pod("fixed", 4, on: "b"))
         fixed.state.refusesDisruption = true
         edit(&small)
         return CapacityWorld(
             nodes: [.gpu("a", count: 8), .gpu("b", count: 8)], pods: [small, fixed, Self.pod("g-0", 8, group: "g")],
-            groups: [Self.gang("g")], pool: CapacityWorld.pool(maxNodes: 0), preempts: true,
+            groups: [Self.gang("g")], pool: CapacityWorld.pool(maxNodes: 0), holdsAnalyses: true,
             configuration: configuration)
     }
 

@@ -26,19 +26,17 @@ struct PinnedCapacityTests {
 
     /// When a gated pod of another team is released to `n1`, in seconds; nil if not within 20 minutes.
     private static func release(beside pinned: ObservedPod, check: (ControlLoop) -> Void = { _ in }) -> Int64? {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
-        var loop = ControlLoop(configuration: configuration)
+        var loop = ControlLoop(configuration: .releasingAtOnce)
         let pods = [
             pinned, ObservedPod(state: .gpu("web", count: 2, on: "n1"), uid: "web", version: 1, mechanism: .scheduler),
             ObservedPod(state: .gpu("other", count: 4, priority: -1), uid: "other", version: 1, mechanism: .binding),
         ]
         let groups = pinned.state.group.map { [PodGroup(key: $0, minMember: 1)] } ?? []
         let cluster = ObservedCluster(nodes: [.gpu("n1", count: 8)], pods: pods, groups: groups)
-        var (actions, now) = (loop.apply([.leadershipGained, .observed(cluster)], atMillis: 0), Int64(0))
+        var (actions, now) = (loop.drive([.leadershipGained, .observed(cluster)], atMillis: 0), Int64(0))
         while !actions.contains(where: { $0.target.key.name == "other" }) {
             guard let next = loop.nextDeadlineMillis, next <= 1_200_000 else { return nil }
-            (actions, now) = (loop.apply(.tick, atMillis: next), next)
+            (actions, now) = (loop.drive(.tick, atMillis: next), next)
         }
         check(loop)
         return now / 1000

@@ -7,13 +7,11 @@ import Testing
 struct PlannedDeviceTests {
     @Test("are identified by name while the pod is being bound, even if its node publishes others in the meantime")
     func republished() {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
-        var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        var loop = ControlLoop(configuration: .releasingAtOnce)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         let pod = ObservedPod(state: .claiming("p", 1), uid: "p", version: 1, mechanism: .binding)
         let cluster = ObservedCluster(nodes: [.claimable("n1", .gpus(3))], pods: [pod])
-        let actions = loop.apply(.observed(cluster), atMillis: 0)
+        let actions = loop.drive(.observed(cluster), atMillis: 0)
         guard case .bind(_, let assignment)? = actions.first?.kind else {
             Issue.record("nothing is bound")
             return
@@ -24,18 +22,16 @@ struct PlannedDeviceTests {
         let reversed = DeviceInventory(
             devices: names.map { ClaimableDevice(driver: "gpu.nvidia.com", name: $0) },
             selections: [.gpu: SelectedDevices(matching: [0, 1, 2])])
-        _ = loop.apply(.nodeChanged(.claimable("n1", reversed)), atMillis: 1)
+        _ = loop.drive(.nodeChanged(.claimable("n1", reversed)), atMillis: 1)
         #expect(loop.published?.snapshot.pods.first?.claimedDevices.map(\.device) == [0])
-        _ = loop.apply(.nodeChanged(.claimable("n1", .gpus(0))), atMillis: 2)
+        _ = loop.drive(.nodeChanged(.claimable("n1", .gpus(0))), atMillis: 2)
         #expect(loop.published?.snapshot.pods.first?.claimedDevices == [])
         #expect(loop.published?.isAccepted == true)
     }
 
     @Test("are allocated one pod after the other if the pods need different ones", arguments: [false, true])
     func inTurn(needsPair: Bool) {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
-        var loop = ControlLoop(configuration: configuration)
+        var loop = ControlLoop(configuration: .releasingAtOnce)
         var pods = [("any", 1), ("two", 2)].map { name, count in
             ObservedPod(
                 state: .claiming(name, count, isAllocatedByPlanner: false), uid: name, version: 1, mechanism: .gate)
@@ -46,15 +42,15 @@ struct PlannedDeviceTests {
             ]
         }
         let cluster = ObservedCluster(nodes: [.claimable("n1", .gpus(3))], pods: pods)
-        let first = loop.apply([.leadershipGained, .observed(cluster)], atMillis: 0)
+        let first = loop.drive([.leadershipGained, .observed(cluster)], atMillis: 0)
         #expect(first.map(\.target.uid).sorted() == (needsPair ? ["two"] : ["any", "two"]))
         var (waiting, pinned) = (loop, pods[1])
         (pinned.mechanism, pinned.pinnedNode, pinned.version) = (.scheduler, NodeName("n1"), 2)
-        #expect(waiting.apply(.podChanged(pinned), atMillis: 0).isEmpty)
+        #expect(waiting.drive(.podChanged(pinned), atMillis: 0).isEmpty)
         // The wait ends even if kube-scheduler never binds the first pod.
-        #expect(waiting.apply(.tick, atMillis: 30_000).map(\.target.uid) == (needsPair ? ["any"] : []))
+        #expect(waiting.drive(.tick, atMillis: 30_000).map(\.target.uid) == (needsPair ? ["any"] : []))
         let bound = ObservedPod(
             state: .claiming("two", 2, on: "n1", holding: [0, 1]), uid: "two", version: 2, mechanism: .scheduler)
-        #expect(loop.apply(.podChanged(bound), atMillis: 1).map(\.target.uid) == (needsPair ? ["any"] : []))
+        #expect(loop.drive(.podChanged(bound), atMillis: 1).map(\.target.uid) == (needsPair ? ["any"] : []))
     }
 }

@@ -19,7 +19,7 @@ struct ProbationTests {
     private static func members(_ count: Int) -> [Event] { (0..<count).map { .podChanged(Self.pod("g-\($0)")) } }
 
     /// Six nodes, of which `n0` has just been repaired.
-    private static func world(pods: [ObservedPod], inBackground: Bool = false) -> CapacityWorld {
+    private static func world(pods: [ObservedPod], inBackground: Bool = true) -> CapacityWorld {
         var configuration = CapacityWorld.configuration()
         configuration.worksInBackground = inBackground
         var nodes = (0..<6).map { CapacityWorld.node("n\($0)") }
@@ -34,16 +34,11 @@ struct ProbationTests {
         world.actions.compactMap { if case .bind(_, let place) = $0.kind { place.node.rawValue } else { nil } }.sorted()
     }
 
-    private static func analyse(_ world: inout CapacityWorld) {
-        if let request = world.loop.takeAnalysisRequest(atMillis: world.now) { world.loop.receive(request.run()) }
-        world.apply(.tick)
-    }
-
     @Test("a large gang waits until the probation ends", arguments: [false, true])
     func ends(inBackground: Bool) {
         var world = Self.world(pods: [Self.pod("job", on: "n5")], inBackground: inBackground)
         world.apply([Self.gang(5)] + Self.members(5))
-        Self.analyse(&world)
+        world.holdsAnalyses = true
         world.pass(Self.probationMillis - 1000)
         #expect(Self.nodes(world).isEmpty)
         #expect(world.loop.nextDeadlineMillis ?? .max <= Self.probationMillis)
@@ -76,7 +71,6 @@ struct ProbationTests {
         var world = Self.world(pods: isBesideService ? [service] : [], inBackground: inBackground)
         let size = isBesideService ? 5 : 6
         world.apply([Self.gang(size)] + Self.members(size))
-        Self.analyse(&world)
         #expect(Self.nodes(world).count == size)
     }
 

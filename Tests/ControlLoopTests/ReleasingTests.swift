@@ -25,15 +25,14 @@ struct ReleasingTests {
         _ pods: [ObservedPod], nodes: [String] = ["n1", "n2"], minMember: Int = 2, planned preempts: Bool = true,
         node: (String) -> NodeState = { .gpu($0, count: 8) }
     ) -> (loop: ControlLoop, actions: [Action]) {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
+        var configuration = ControlLoopConfiguration.releasingAtOnce
         configuration.nominatesReleases = true
         configuration.planner.preempts = preempts
         var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "gang"), minMember: minMember)
         let cluster = ObservedCluster(nodes: nodes.map(node), pods: pods, groups: [gang])
-        let actions = loop.apply(.observed(cluster), atMillis: 0)
+        let actions = loop.drive(.observed(cluster), atMillis: 0)
         return (loop, actions)
     }
 
@@ -46,7 +45,7 @@ struct ReleasingTests {
             guard case .nominate(let target, let node) = action.kind, var pod = loop.pod(target.key) else { continue }
             pod.version += 1
             pod.state.nominatedNode = node
-            further += loop.apply([.finished(action.id, .succeeded), .podChanged(pod)], atMillis: time)
+            further += loop.drive([.finished(action.id, .succeeded), .podChanged(pod)], atMillis: time)
         }
         return further
     }
@@ -55,11 +54,12 @@ struct ReleasingTests {
     func nominatesFirst() {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
         #expect(Set(actions.steps) == ["nominate a n1", "nominate b n2"])
+        #expect(loop.takeReleaseRecords().map(\.action) == actions)
         #expect(Self.confirm([actions[0]], in: &loop, atMillis: 10).isEmpty)
-        #expect(loop.apply(.tick, atMillis: 5000).isEmpty)
+        #expect(loop.drive(.tick, atMillis: 5000).isEmpty)
         #expect(Self.confirm([actions[1]], in: &loop, atMillis: 5010).isEmpty)
         #expect(loop.nextDeadlineMillis == 5110)
-        actions = loop.apply(.tick, atMillis: 5110)
+        actions = loop.drive(.tick, atMillis: 5110)
         #expect(actions.steps == ["release a n1", "release b n2"])
         let records = loop.takeReleaseRecords()
         #expect(records.map(\.action) == actions)
@@ -71,12 +71,12 @@ struct ReleasingTests {
     func refused() {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
         _ = Self.confirm([actions[0]], in: &loop, atMillis: 10)
-        actions = loop.apply(.finished(actions[1].id, .rejected("denied by a policy")), atMillis: 20)
-        actions += loop.apply(.tick, atMillis: 1000)
+        actions = loop.drive(.finished(actions[1].id, .rejected("denied by a policy")), atMillis: 20)
+        actions += loop.drive(.tick, atMillis: 1000)
         #expect(actions.steps == ["nominate a -"])
         #expect(loop.published?.plan.pending.contains { $0.pod.name == "b" } == true)
         // The gang is not retried for a while, and then as a whole.
-        actions = loop.apply(.tick, atMillis: 30_020)
+        actions = loop.drive(.tick, atMillis: 30_020)
         #expect(Set(actions.steps) == ["nominate a n1", "nominate b n2"])
     }
 
@@ -86,11 +86,11 @@ struct ReleasingTests {
     func repeated(result: ActionResult) {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
         _ = Self.confirm([actions[0]], in: &loop, atMillis: 10)
-        #expect(loop.apply(.finished(actions[1].id, result), atMillis: 20).isEmpty)
-        actions = loop.apply(.tick, atMillis: 1020)
+        #expect(loop.drive(.finished(actions[1].id, result), atMillis: 20).isEmpty)
+        actions = loop.drive(.tick, atMillis: 1020)
         #expect(actions.steps == ["nominate b n2"])
         #expect(Self.confirm(actions, in: &loop, atMillis: 1030).isEmpty)
-        #expect(loop.apply(.tick, atMillis: 1130).steps == ["release a n1", "release b n2"])
+        #expect(loop.drive(.tick, atMillis: 1130).steps == ["release a n1", "release b n2"])
     }
 
     @Test(
@@ -107,10 +107,10 @@ struct ReleasingTests {
         #expect(actions.count == 2)
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
         var undisturbed = loop
-        #expect(undisturbed.apply(.tick, atMillis: 110).steps == ["release a n1", "release b n2"])
+        #expect(undisturbed.drive(.tick, atMillis: 110).steps == ["release a n1", "release b n2"])
         let rival = ObservedPod(
             state: .claiming("rival", 1, on: "n2", holding: [0]), uid: "rival", version: 50, mechanism: .scheduler)
-        actions = loop.apply(.podChanged(rival), atMillis: 50) + loop.apply(.tick, atMillis: 110)
+        actions = loop.drive(.podChanged(rival), atMillis: 50) + loop.drive(.tick, atMillis: 110)
         #expect(!actions.steps.contains { $0.hasPrefix("release") })
     }
 
@@ -118,10 +118,10 @@ struct ReleasingTests {
     func overtaken() {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
-        _ = loop.apply(.podChanged(Self.rival(on: "n2")), atMillis: 50)
-        actions = loop.apply(.tick, atMillis: 110)
+        _ = loop.drive(.podChanged(Self.rival(on: "n2")), atMillis: 50)
+        actions = loop.drive(.tick, atMillis: 110)
         #expect(Set(actions.steps) == ["nominate a -", "nominate b -"])
-        actions = loop.apply(.nodeChanged(.gpu("n3", count: 8)), atMillis: 200)
+        actions = loop.drive(.nodeChanged(.gpu("n3", count: 8)), atMillis: 200)
         #expect(actions.steps.contains("nominate b n3") || actions.steps.contains("nominate a n3"))
     }
 
@@ -132,17 +132,17 @@ struct ReleasingTests {
             var pod = ObservedPod(
                 state: .gpu(name, count: 0, on: node), uid: name, version: version, mechanism: .scheduler)
             pod.state.creationSeconds = 0
-            actions += loop.apply(.podChanged(pod), atMillis: now)
+            actions += loop.drive(.podChanged(pod), atMillis: now)
         }
         for name in ["old-0", "old-1"] { bind(name, to: nil, version: 1, atMillis: 1) }
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
         actions = []
         bind("old-0", to: "n3", version: 2, atMillis: 50)
-        actions += loop.apply(.tick, atMillis: 110)
+        actions += loop.drive(.tick, atMillis: 110)
         bind("old-1", to: "n3", version: 2, atMillis: 180)
-        actions += loop.apply(.tick, atMillis: 210)
+        actions += loop.drive(.tick, atMillis: 210)
         #expect(actions.steps.isEmpty)
-        #expect(loop.apply(.tick, atMillis: 310).steps == ["release a n1", "release b n2"])
+        #expect(loop.drive(.tick, atMillis: 310).steps == ["release a n1", "release b n2"])
     }
 
     @Test("a gang is not released onto a node that was cordoned or lost after the nomination")
@@ -150,8 +150,8 @@ struct ReleasingTests {
         for taint in [Taint.unschedulable, Taint.notReady] {
             var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
             _ = Self.confirm(actions, in: &loop, atMillis: 10)
-            _ = loop.apply(.nodeChanged(.gpu("n2", count: 8, taints: [taint])), atMillis: 50)
-            actions = loop.apply(.tick, atMillis: 110)
+            _ = loop.drive(.nodeChanged(.gpu("n2", count: 8, taints: [taint])), atMillis: 50)
+            actions = loop.drive(.tick, atMillis: 110)
             #expect(Set(actions.steps) == ["nominate a -", "nominate b -"])
         }
     }
@@ -160,8 +160,8 @@ struct ReleasingTests {
     func deleted(minMember: Int) {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")], minMember: minMember)
         _ = Self.confirm([actions[0]], in: &loop, atMillis: 10)
-        actions = loop.apply(.podRemoved(Self.pod("b").state.key, uid: "b"), atMillis: 20)
-        actions += loop.apply(.tick, atMillis: 200)
+        actions = loop.drive(.podRemoved(Self.pod("b").state.key, uid: "b"), atMillis: 20)
+        actions += loop.drive(.tick, atMillis: 200)
         #expect(actions.steps == (minMember == 1 ? ["release a n1"] : ["nominate a -"]))
     }
 
@@ -170,44 +170,44 @@ struct ReleasingTests {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")], nodes: ["n1", "n2", "n3"])
         let refused = actions[1]
         _ = Self.confirm([actions[0]], in: &loop, atMillis: 10)
-        actions = loop.apply(.podChanged(Self.pod("c")), atMillis: 20)
+        actions = loop.drive(.podChanged(Self.pod("c")), atMillis: 20)
         #expect(actions.steps == ["nominate c n3"])
-        #expect(loop.apply(.finished(refused.id, .rejected("denied by a policy")), atMillis: 30).steps.isEmpty)
-        #expect(loop.apply(.tick, atMillis: 500).steps.isEmpty)
+        #expect(loop.drive(.finished(refused.id, .rejected("denied by a policy")), atMillis: 30).steps.isEmpty)
+        #expect(loop.drive(.tick, atMillis: 500).steps.isEmpty)
         _ = Self.confirm(actions, in: &loop, atMillis: 510)
-        #expect(loop.apply(.tick, atMillis: 610).steps == ["release a n1", "release c n3"])
+        #expect(loop.drive(.tick, atMillis: 610).steps == ["release a n1", "release c n3"])
     }
 
     @Test("a release without a response is repeated together with recreated members, not alone")
     func repeatedWithOthers() {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
-        actions = loop.apply(.tick, atMillis: 110)
+        actions = loop.drive(.tick, atMillis: 110)
         #expect(actions.steps == ["release a n1", "release b n2"])
-        _ = loop.apply([.finished(actions[0].id, .succeeded), .finished(actions[1].id, .unknown)], atMillis: 120)
-        _ = loop.apply(.podRemoved(Self.pod("a").state.key, uid: "a"), atMillis: 130)
+        _ = loop.drive([.finished(actions[0].id, .succeeded), .finished(actions[1].id, .unknown)], atMillis: 120)
+        _ = loop.drive(.podRemoved(Self.pod("a").state.key, uid: "a"), atMillis: 130)
         var successor = Self.pod("a", version: 20)
         successor.uid = "a2"
-        actions = loop.apply(.podChanged(successor), atMillis: 140)
+        actions = loop.drive(.podChanged(successor), atMillis: 140)
         #expect(actions.steps == ["nominate a n1"])
-        let repeated = loop.apply(.tick, atMillis: 2000)
+        let repeated = loop.drive(.tick, atMillis: 2000)
         #expect(!repeated.steps.contains("release b n2"), "a is not ready yet")
         _ = Self.confirm(actions + repeated, in: &loop, atMillis: 2010)
-        #expect(loop.apply(.tick, atMillis: 2110).steps == ["release a n1", "release b n2"])
+        #expect(loop.drive(.tick, atMillis: 2110).steps == ["release a n1", "release b n2"])
     }
 
     @Test("a node that is lost before the release stops the gang")
     func nodeLost() {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
-        actions = loop.apply(.nodeRemoved(NodeName("n2")), atMillis: 20)
+        actions = loop.drive(.nodeRemoved(NodeName("n2")), atMillis: 20)
         guard let read = actions.first(where: { if case .read = $0.kind { true } else { false } }) else {
             Issue.record("the state of b is not read again: \(actions.steps)")
             return
         }
-        #expect(loop.apply(.tick, atMillis: 500).steps.isEmpty)
-        actions = loop.apply(.finished(read.id, .found(Self.pod("b", nominated: "n2", version: 9))), atMillis: 600)
-        actions += loop.apply(.tick, atMillis: 800)
+        #expect(loop.drive(.tick, atMillis: 500).steps.isEmpty)
+        actions = loop.drive(.finished(read.id, .found(Self.pod("b", nominated: "n2", version: 9))), atMillis: 600)
+        actions += loop.drive(.tick, atMillis: 800)
         #expect(Set(actions.steps) == ["nominate a -", "nominate b -"])
     }
 
@@ -215,13 +215,13 @@ struct ReleasingTests {
     func leadershipLost() {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
-        #expect(loop.apply(.leadershipLost, atMillis: 20).isEmpty)
-        #expect(loop.apply(.tick, atMillis: 500).isEmpty)
-        actions = loop.apply(.leadershipGained, atMillis: 1000)
+        #expect(loop.drive(.leadershipLost, atMillis: 20).isEmpty)
+        #expect(loop.drive(.tick, atMillis: 500).isEmpty)
+        actions = loop.drive(.leadershipGained, atMillis: 1000)
         // The nominations are written again, because kube-scheduler may have lost them.
         #expect(Set(actions.steps) == ["nominate a n1", "nominate b n2"])
-        _ = loop.apply(actions.map { .finished($0.id, .succeeded) }, atMillis: 1010)
-        #expect(loop.apply(.tick, atMillis: 1110).steps == ["release a n1", "release b n2"])
+        _ = loop.drive(actions.map { .finished($0.id, .succeeded) }, atMillis: 1010)
+        #expect(loop.drive(.tick, atMillis: 1110).steps == ["release a n1", "release b n2"])
     }
 
     @Test("nominations of an earlier process are removed, also if preemption is disabled")
@@ -232,21 +232,20 @@ struct ReleasingTests {
 
     @Test("a single pod that kube-scheduler places is nominated if that is configured", arguments: [true, false])
     func planned(isConfigured: Bool) {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
+        var configuration = ControlLoopConfiguration.releasingAtOnce
         configuration.nominatesPlannedPods = isConfigured
         var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         var pod = Self.pod("a", group: nil)
         pod.mechanism = .scheduler
         // kube-scheduler has nominated a node for this pod, where it evicts others.
         var other = Self.pod("b", count: 9, group: nil, nominated: "n1")
         other.mechanism = .scheduler
         let cluster = ObservedCluster(nodes: [.gpu("n1", count: 8)], pods: [pod, other])
-        var actions = loop.apply(.observed(cluster), atMillis: 0)
+        var actions = loop.drive(.observed(cluster), atMillis: 0)
         #expect(actions.steps == (isConfigured ? ["nominate a n1"] : []))
         _ = Self.confirm(actions, in: &loop, atMillis: 10)
-        actions = loop.apply(.nodeRemoved(NodeName("n1")), atMillis: 20)
+        actions = loop.drive(.nodeRemoved(NodeName("n1")), atMillis: 20)
         #expect(actions.steps == (isConfigured ? ["nominate a -"] : []))
     }
 
@@ -266,7 +265,7 @@ struct ReleasingTests {
         var (loop, actions) = Self.leader([Self.pod("a", group: nil), rival])
         actions = Self.confirm(actions, in: &loop, atMillis: 10)
         #expect(actions.isEmpty == (gpus == 0))
-        actions += loop.apply(.tick, atMillis: 110)
+        actions += loop.drive(.tick, atMillis: 110)
         #expect(actions.steps == ["release a n1"])
     }
 
@@ -275,15 +274,14 @@ struct ReleasingTests {
         var state = PodState.claiming("p", 2, isAllocatedByPlanner: false)
         state.requests[.nvidiaGPU] = 2
         state.constraints.deviceClaims[0].replacedResource = .nvidiaGPU
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
+        var configuration = ControlLoopConfiguration.releasingAtOnce
         configuration.nominatesReleases = true
         var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         let pod = ObservedPod(state: state, uid: "p", version: 1, mechanism: .gate)
-        let nominations = loop.apply(
+        let nominations = loop.drive(
             .observed(ObservedCluster(nodes: [.claimable("a", .gpus(4))], pods: [pod])), atMillis: 0)
-        let actions = Self.confirm(nominations, in: &loop, atMillis: 1) + loop.apply(.tick, atMillis: 1_000)
+        let actions = Self.confirm(nominations, in: &loop, atMillis: 1) + loop.drive(.tick, atMillis: 1_000)
         #expect(actions.steps == ["release p a"])
     }
 }

@@ -4,9 +4,9 @@ import SchedulingModel
 @testable import TestSupport
 
 /// The cluster of a scenario, with a loop that leads it. Every call succeeds at once and its result is watched at once,
-/// except launches, which the scenario answers.
+/// except launches, which the scenario answers. The background work takes no time, unless the scenario delays it.
 struct ScriptedCluster {
-    private var loop = ControlLoop(configuration: CapacityWorld.configuration())
+    private var loop = ControlLoop(configuration: .controller)
     private var startCount = 0
     private var now: Int64 = 0
     private var version: UInt64 = 0
@@ -17,6 +17,9 @@ struct ScriptedCluster {
     private var claims: [String: LaunchClaim] = [:]
     private var machines: [ListedMachine] = []
     private var openLaunches: [(id: ActionID, claim: LaunchClaim)] = []
+    private var delaysAnalysis = false
+    /// The result of the analysis that is still running. As in the controller, no other one begins meanwhile.
+    private var delayedAnalysis: Analysis?
     /// Events that the loop has not seen yet.
     private var events: [Event] = []
     private var transcript: [String] = []
@@ -35,7 +38,8 @@ struct ScriptedCluster {
 
     private mutating func read(_ line: inout ScenarioLine) throws(ScenarioError) {
         switch line.verb {
-        case "start": self.start()
+        case "start": self.start(repairs: line.flag("repairs"))
+        case "delay", "finish": try self.readAnalysis(&line)
         case "pass":
             guard let seconds = Int64(try line.name()) else { throw line.error("expected seconds") }
             self.pass(until: self.now + seconds * 1000)
@@ -54,10 +58,15 @@ struct ScriptedCluster {
                 LaunchClaim(
                     token: "old-\(name)", pool: "gpus", offering: machine.offering, count: 1, sinceMillis: 0,
                     phase: .launched, machines: [.init(id: machine.id, phase: .joined)]))
+        case "fault", "recover":
+            guard var node = self.nodes[NodeName(try line.name())] else { throw line.error("unknown node") }
+            node.healthFacts.reports = line.verb == "fault" ? [HealthReport(.fault, signal: "XID", text: "XID")] : []
+            self.put(node)
         case "lose": self.remove(MachineID(try line.name()))
         case "gang":
             let key = PodGroupKey(namespace: "ml", name: try line.name())
-            self.groups.append(PodGroup(key: key, minMember: try line.integer("min") ?? 1))
+            let size = try line.integer("min") ?? 1
+            self.groups.append(PodGroup(key: key, minMember: size, desiredMembers: size))
             self.events += self.groups.suffix(1).map(Event.groupChanged)
         case "pod": try self.readPod(&line)
         case "end": self.remove(PodKey(namespace: "ml", name: try line.name()))
@@ -75,12 +84,26 @@ struct ScriptedCluster {
         }
     }
 
+    private mutating func readAnalysis(_ line: inout ScenarioLine) throws(ScenarioError) {
+        guard try line.name() == "analysis" else { throw line.error("expected the word analysis") }
+        self.settle()
+        self.delaysAnalysis = line.verb == "delay"
+        guard !self.delaysAnalysis else { return }
+        guard let analysis = self.delayedAnalysis.take() else { throw line.error("no analysis is running") }
+        self.loop.receive(analysis)
+        self.settle()
+    }
+
     private mutating func readPod(_ line: inout ScenarioLine) throws(ScenarioError) {
         let name = try line.name()
         var state = PodState.gpu(
             name, count: try line.integer("gpus") ?? 8, on: try line.value("on"), group: try line.value("gang"))
         state.labels = ["app": try line.value("app") ?? name]
-        var pod = ObservedPod(state: state, uid: "uid-\(self.version)", version: 0, mechanism: .binding)
+        if let waited = try line.integer("waited") {
+            state.creationSeconds = (self.loop.configuration.epochMillis + self.now) / 1000 - Int64(waited)
+        }
+        var pod = ObservedPod(
+            state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
         pod.restartsWithGang = line.flag("restarts-with-gang")
         if let node = try line.value("pinned") {
             (pod.mechanism, pod.pinnedNode, pod.isPinnedByUs) = (.scheduler, NodeName(node), true)
@@ -89,12 +112,14 @@ struct ScriptedCluster {
     }
 
     /// Starts a new process, which knows only what the API server has.
-    private mutating func start() {
+    private mutating func start(repairs: Bool) {
         self.startCount += 1
-        var configuration = CapacityWorld.configuration()
+        var configuration = CapacityWorld.configuration(from: .controller)
+        configuration.health.repairs = repairs
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)
         self.openLaunches = []
+        self.delayedAnalysis = nil
         let cluster = ObservedCluster(
             nodes: self.nodes.values.sorted { $0.name < $1.name }, pods: Array(self.pods.values), groups: self.groups,
             pools: self.pools, claims: Array(self.claims.values))
@@ -152,9 +177,19 @@ struct ScriptedCluster {
             let output = self.loop.step(exchange(&self.events, with: []), atMillis: self.now)
             for action in output.actions { self.perform(action) }
             for action in output.poolActions { self.perform(action) }
+            if self.runBackgroundWork() { continue }
             if self.events.isEmpty, self.loop.nextDeadlineMillis ?? .max > self.now { return }
         }
         preconditionFailure("the loop does not come to rest: \(self.transcript.suffix(5))")
+    }
+
+    /// - Returns: Whether the loop has received an analysis.
+    private mutating func runBackgroundWork() -> Bool {
+        self.loop.runFillPlan()
+        guard self.delayedAnalysis == nil, let analysis = self.loop.takeAnalysisRequest(atMillis: self.now)?.run()
+        else { return false }
+        if self.delaysAnalysis { self.delayedAnalysis = analysis } else { self.loop.receive(analysis) }
+        return !self.delaysAnalysis
     }
 
     private mutating func note(_ text: String) { self.transcript.append("\(self.now / 1000)s \(text)") }
@@ -170,7 +205,11 @@ struct ScriptedCluster {
         case .evict(_, let reason):
             self.note("evict \(pod.state.key.name): \(String(describing: reason).prefix { $0 != "(" })")
             self.remove(pod.state.key)
-        case .nominate, .read: self.note("unexpected \(action.kind)")
+        case .nominate(_, let node):
+            self.note("nominate \(pod.state.key.name) to \(node?.rawValue ?? "no node")")
+            pod.state.nominatedNode = node
+            self.put(pod)
+        case .read: self.note("unexpected \(action.kind)")
         }
     }
 

@@ -165,10 +165,8 @@ struct SpareTests {
 
     @Test("a loop that works in the background takes its spares from the analysis")
     func background() throws {
-        var configuration = CapacityWorld.configuration()
-        configuration.worksInBackground = true
         var world = CapacityWorld(
-            nodes: ["b1", "b2", "b3"].map(Self.node), pods: [], groups: [Self.gang()], configuration: configuration)
+            nodes: ["b1", "b2", "b3"].map(Self.node), pods: [], groups: [Self.gang()], holdsAnalyses: true)
         world.apply(Self.members.map(Event.podChanged))
         let request = world.loop.takeAnalysisRequest(atMillis: 0)
         world.loop.receive(try #require(request).run())

@@ -1,11 +1,10 @@
-import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
 
 @testable import ControlLoop
 
-/// A loop that runs no cycle by itself: the test takes surveys, changes the cluster, and then lets the loop act.
+/// A loop whose analyses are held: the test takes surveys, changes the cluster, and then lets the loop act.
 private struct SurveyWorld {
     var world: CapacityWorld
     /// Whether the last survey made the loop ask for another cycle.
@@ -13,18 +12,13 @@ private struct SurveyWorld {
 
     /// - Parameter count: The number of bought nodes: `m1`, `m2`, …
     init(bought count: Int = 0, _ pods: [ObservedPod], groups: [PodGroup] = [], pool: NodePool = CapacityWorld.pool()) {
-        var configuration = CapacityWorld.configuration()
-        configuration.debounceMillis = 1 << 40
-        self.world = .bought(count, pods: pods, groups: groups, pool: pool, configuration: configuration)
+        self.world = .bought(count, pods: pods, groups: groups, pool: pool, holdsAnalyses: true)
     }
 
     mutating func survey(after millis: Int64 = 0) throws -> CapacitySurvey {
         self.world.pass(millis)
-        var loop = self.world.loop
-        _ = loop.updateSnapshot(Instant(millis: self.world.now))
-        let snapshot = loop.kept.snapshot
-        let plan = try Planner(configuration: loop.configuration.planner).plan(snapshot)
-        return loop.surveyCapacity(plan, snapshot, isNews: true, Instant(millis: self.world.now))
+        let request = self.world.loop.takeAnalysisRequest(atMillis: self.world.now)
+        return try #require(request?.run().survey)
     }
 
     @discardableResult

@@ -22,12 +22,10 @@ struct StuckPodTests {
 
     /// A leading loop with a gang of two and the given pods.
     private static func leader(_ pods: [ObservedPod], nodes: [NodeState] = nodes) -> ControlLoop {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
-        var loop = ControlLoop(configuration: configuration)
-        _ = loop.apply(.leadershipGained, atMillis: 0)
+        var loop = ControlLoop(configuration: .releasingAtOnce)
+        _ = loop.drive(.leadershipGained, atMillis: 0)
         let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
-        _ = loop.apply(.observed(ObservedCluster(nodes: nodes, pods: pods, groups: [gang])), atMillis: 0)
+        _ = loop.drive(.observed(ObservedCluster(nodes: nodes, pods: pods, groups: [gang])), atMillis: 0)
         return loop
     }
 
@@ -35,7 +33,7 @@ struct StuckPodTests {
     private static func evictions(_ loop: inout ControlLoop, untilMillis end: Int64) -> [String] {
         var evicted: [String] = []
         while let next = loop.nextDeadlineMillis, next <= end {
-            for action in loop.apply(.tick, atMillis: next) {
+            for action in loop.drive(.tick, atMillis: next) {
                 if case .evict(let target, let reason) = action.kind { evicted.append("\(target.key.name) \(reason)") }
             }
         }
@@ -104,9 +102,7 @@ struct StuckPodTests {
 
     @Test("a member that its gang's rack cannot take is told that Berth will restart the gang, and gets no other fix")
     func restartInAnotherRack() throws {
-        var configuration = ControlLoopConfiguration()
-        configuration.debounceMillis = 0
-        var loop = ControlLoop(configuration: configuration)
+        var loop = ControlLoop(configuration: .releasingAtOnce)
         var waiting = Self.pod("g-1", isRecreated: true)
         waiting.mechanism = .gate
         var gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
@@ -115,7 +111,7 @@ struct StuckPodTests {
             nodes: [.gpu("n1", count: 8, rack: "a"), .gpu("n2", count: 8, rack: "b"), .gpu("n3", count: 8, rack: "b")],
             pods: [Self.pod("g-0", bound: "n1", isRecreated: true), waiting], groups: [gang],
             topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]))
-        _ = loop.apply([.leadershipGained, .observed(cluster)], atMillis: 0)
+        _ = loop.drive([.leadershipGained, .observed(cluster)], atMillis: 0)
         let pending = try #require(Self.pending(loop, "g-1"))
         #expect(pending.fix == nil && pending.evidence.detail?.contains("After 60 s below its minimum") == true)
         #expect(Self.evictions(&loop, untilMillis: 60_000) == ["g-0 gangIncomplete(ml/g)"])

@@ -1,0 +1,59 @@
+import ControlLoop
+import SchedulingCycle
+import SchedulingModel
+import Testing
+
+extension ControlLoopConfiguration {
+    /// The settings of a controller with an empty `berth.yaml`.
+    static var controller: ControlLoopConfiguration {
+        var configuration = ControlLoopConfiguration()
+        configuration.worksInBackground = true
+        configuration.planner.preempts = true
+        configuration.planner.queue = .standard
+        configuration.nominatesReleases = true
+        configuration.epochMillis = 1_000_000_000
+        return configuration
+    }
+
+    /// The controller's settings without the two waits before a release: for further members, and for nominations. A
+    /// test that answers the actions itself can then expect a release, or none, in answer to an event.
+    static var releasingAtOnce: ControlLoopConfiguration {
+        var configuration = Self.controller
+        configuration.debounceMillis = 0
+        configuration.nominatesReleases = false
+        return configuration
+    }
+}
+
+/// Runs the loop as the controller does, except that the background work takes no time.
+extension ControlLoop {
+    mutating func drive(_ event: Event, atMillis time: Int64) -> [Action] { self.drive([event], atMillis: time) }
+
+    /// Like `apply`, but also returns the actions that follow from the background work.
+    mutating func drive(_ events: [Event], atMillis time: Int64) -> [Action] {
+        self.drive(events, atMillis: time) { $0.apply($1, atMillis: time) }
+    }
+
+    /// - Parameter pass: Passes events to the loop, and returns the part of the output that the test needs.
+    mutating func drive<Item>(
+        _ events: [Event], atMillis time: Int64, by pass: (inout ControlLoop, [Event]) -> [Item]
+    ) -> [Item] {
+        var items = pass(&self, events)
+        for _ in 0..<100 {
+            self.runFillPlan()
+            if let request = self.takeAnalysisRequest(atMillis: time) {
+                self.receive(request.run())
+            } else if self.nextDeadlineMillis ?? .max > time {
+                return items
+            }
+            items += pass(&self, [.tick])
+        }
+        Issue.record("the loop still has work after 100 rounds at \(time) ms")
+        return items
+    }
+
+    /// Computes a fill plan if the loop wants one.
+    mutating func runFillPlan() {
+        if let request = self.takeFillRequest() { self.receive(request.run()) }
+    }
+}
