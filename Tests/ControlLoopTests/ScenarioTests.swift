@@ -19,7 +19,7 @@ struct ScenarioTests {
 
     @Test("there are scenarios to run")
     func present() {
-        #expect(Self.fileNames.count >= 6)
+        #expect(Self.fileNames.count >= 9)
     }
 
     @Test("the loop answers each batch of events with the actions that are written below it", arguments: Self.fileNames)
