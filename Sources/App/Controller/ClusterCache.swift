@@ -126,8 +126,8 @@ extension ClusterCache {
         private(set) var isGivenUp = false
         /// The version of the newest list.
         private var listedVersion = ""
-        /// The state of each changed object at the last import; the inner nil means that it did not exist. Nil before
-        /// the first import.
+        /// For each changed object, the last state of the object that had its name at the last import; the inner nil
+        /// means that there was none. Nil before the first import.
         private var changed: [ManifestObject.Key: ManifestObject?]?
 
         /// The number of list requests that are in progress while the watch continues.
@@ -168,7 +168,7 @@ extension ClusterCache {
         private mutating func set(_ key: ManifestObject.Key, to object: ManifestObject?) {
             let old = self.objects[key]
             self.objects[key] = object
-            if self.changed?[key] == nil { self.changed?[key] = .some(old) }
+            if self.changed?[key].map({ $0?.uid == old?.uid }) ?? true { self.changed?[key] = .some(old) }
         }
 
         /// - Returns: Whether the content differs from the known object.

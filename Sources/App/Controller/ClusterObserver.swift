@@ -48,6 +48,12 @@ final class ClusterObserver {
     /// Pods that do not exist yet, which a dry run creates from their workloads, are left out because no action on them
     /// is possible.
     func observe(_ changes: ClusterCache.Changes) -> [Event] {
+        // A StatefulSet deletes a failed pod at once, so a refused pod may already be among the removed objects.
+        let refusals = [changes.removed, changes.objects].joined().compactMap(KubeletRefusal.init)
+        return refusals.map(Event.podRefused) + self.importChanges(changes)
+    }
+
+    private func importChanges(_ changes: ClusterCache.Changes) -> [Event] {
         let isClaim: (ManifestObject) -> Bool = { self.buysNodes && $0.kind == "ConfigMap" }
         self.importer.setListed(changes.listed)
         var imported = self.importer.take(

@@ -145,9 +145,7 @@ package struct PlanRun: Sendable {
             return .failed(.badInput, cluster.doubts.filter(\.isLoss).map { "error: \($0.message)" })
         }
         var response = self.plan(
-            cluster, claims, settings, found, omissions: omissions, faults: faults,
-            stranded: Self.strandedPods(others, cluster.snapshot),
-            objects: others)
+            cluster, claims, settings, found, omissions: omissions, faults: faults, objects: others)
         response.standardError = Self.text(of: findings) + response.standardError
         return response
     }
@@ -192,7 +190,7 @@ package struct PlanRun: Sendable {
 
     private func plan(
         _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
-        omissions: [String], faults: FaultMemory?, stranded: [PodKey: ManifestObject], objects: [ManifestObject]
+        omissions: [String], faults: FaultMemory?, objects: [ManifestObject]
     ) -> CommandResponse {
         var snapshot = self.restricted(cluster.snapshot)
         let (pools, findings) = NodePoolBuilder(
@@ -202,10 +200,12 @@ package struct PlanRun: Sendable {
         let waiting = snapshot.pods.count { $0.schedulingPhase == .pending }
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
-            let foreign = snapshot.foreignPods(among: objects, settings)
+            let facts = LoopFacts(
+                faults: faults, refusals: objects.compactMap(KubeletRefusal.init),
+                stranded: Self.strandedPods(objects, cluster.snapshot),
+                foreign: snapshot.foreignPods(among: objects, settings))
             func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
-                try self.oneTick(
-                    snapshot, pools, claims, settings, faults: faults, stranded: stranded, foreign: foreign)
+                try self.oneTick(snapshot, pools, claims, settings, facts)
             }
             var published = try plan(snapshot)
             var notices: [InputDoubt] = []
@@ -262,32 +262,42 @@ package struct PlanRun: Sendable {
         return Dictionary(pods.map { (PodKey(namespace: $0.key.namespace, name: $0.key.name), $0) }) { $1 }
     }
 
+    /// What the controller's loop would know besides the snapshot.
+    private struct LoopFacts {
+        let faults: FaultMemory?
+        let refusals: [KubeletRefusal]
+        /// See `strandedPods`.
+        let stranded: [PodKey: ManifestObject]
+        /// See `ControlLoopConfiguration.foreignPods`.
+        let foreign: Set<PodKey>
+    }
+
     /// Runs one cycle of the controller's loop as a leader, without performing its actions.
     private func oneTick(
         _ snapshot: ClusterSnapshot, _ pools: [NodePool], _ claims: [LaunchClaim], _ settings: BerthConfiguration,
-        faults: FaultMemory?, stranded: [PodKey: ManifestObject], foreign: Set<PodKey>
+        _ facts: LoopFacts
     ) throws(RefusedPlan) -> PublishedPlan {
         var configuration = ControlLoopConfiguration(settings)
         configuration.epochMillis = self.request.atSeconds * 1000
         configuration.debounceMillis = 0
         configuration.purchaseDelayMillis = 0
         configuration.trustsClaims = true
-        configuration.foreignPods = foreign
+        configuration.foreignPods = facts.foreign
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
         var loop = ControlLoop(configuration: configuration)
         let reader = ObservedPodReader(configuration: settings)
         let pods = snapshot.pods.map { state in
-            stranded[state.key].map { reader.observed($0, state) }
+            facts.stranded[state.key].map { reader.observed($0, state) }
                 ?? ObservedPod(state: state, uid: "", version: 0, mechanism: .scheduler)
         }
         let cluster = ObservedCluster(
             nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.apply(.leadershipGained, atMillis: 0)
-        if let faults { loop.receive(.read(faults), atMillis: 0) }
-        _ = loop.apply(.observed(cluster), atMillis: 0)
+        if let faults = facts.faults { loop.receive(.read(faults), atMillis: 0) }
+        _ = loop.apply(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
         if case .refused(let violations) = published.verdict {
             throw RefusedPlan(plan: published.plan, violations: violations)
@@ -306,7 +316,7 @@ package struct PlanRun: Sendable {
         }
         var next = snapshot
         next.apply(changes)
-        return try self.oneTick(next, pools, claims, settings, faults: faults, stranded: stranded, foreign: foreign)
+        return try self.oneTick(next, pools, claims, settings, facts)
     }
 
     /// Removes the pending pods of other namespaces if only one namespace was requested.

@@ -101,6 +101,8 @@ extension PlanReport {
                 .init("limit", .integer(limit)),
             ]
         case .nodeUnhealthy(let report): [.init("report", .string(report))]
+        case .kubeletRefused(let quote, let until):
+            [.init("report", .string(quote)), .init("until", .string(WaitText.time(until)))]
         case .missingNodeFeature(let feature): [.init("feature", .string(feature))]
         case .volumeUnavailable(let claim, let why):
             [.init("claim", .string(claim)), .init("why", .string(why))]

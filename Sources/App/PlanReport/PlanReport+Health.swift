@@ -107,6 +107,7 @@ extension PlanReport {
             lines.append("  \(style.warning(gang.state.rawValue)): \(self.message(for: gang))")
             lines.append("      " + style.quiet("fix: ") + self.remedy(for: gang))
         }
+        lines += self.refusalLines(style)
         let alike = Dictionary(grouping: self.unhealthyNodes) { [$0.health.state.rawValue, $0.health.cause ?? "-"] }
         if !alike.isEmpty {
             var columns = AlignedColumns()
@@ -137,9 +138,8 @@ extension PlanReport {
                 .init("fix", .string(self.remedy(for: gang))),
             ])
         }
-        return [("unhealthyNodes", nodes), ("impairedGangs", gangs)].filter { !$1.isEmpty }.map {
-            .init($0, .array($1))
-        }
+        return [("unhealthyNodes", nodes), ("impairedGangs", gangs), ("refusals", self.refusalValues)]
+            .filter { !$1.isEmpty }.map { .init($0, .array($1)) }
     }
 }
 

@@ -36,6 +36,7 @@ extension PlanReport {
         for report in node.healthFacts.reports {
             columns.add("reports", report.text + (report.isDoubted ? " (doubted: too many nodes report it)" : ""))
         }
+        for pause in node.healthFacts.pauses { columns.add("refusals", Self.message(for: pause)) }
         if node.hasAccelerators { columns.add("GPU pods", Self.use(of: node)) }
         for taint in node.taints where taint.key == Taint.spareKey { columns.add("spare of", "gang \(taint.value)") }
         if node.healthFacts.isDueForRepair { columns.add("repair", "Berth moves the node's pods away") }
@@ -45,6 +46,9 @@ extension PlanReport {
     /// How Berth uses the node for new accelerator pods.
     private static func use(of node: NodeState) -> String {
         if node.isClosed { return node.health.state == .healthy ? "no new ones: the node is cordoned" : "no new ones" }
+        if node.healthFacts.pauses.contains(where: { $0.isActive && $0.scope == .devices }) {
+            return "none like the refused ones"
+        }
         if let end = node.healthFacts.probationEndSeconds, node.faultRisk != .unhealthy {
             return
                 "small work first; on probation until \(UTCCalendar.text(secondsSince1970: end)), so large gangs wait"

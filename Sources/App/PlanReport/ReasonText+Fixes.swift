@@ -121,6 +121,7 @@ extension ReasonText {
         case .nodeUnschedulable: "uncordon nodes"
         case .nodeNotReady: "bring nodes back to Ready"
         case .nodeUnhealthy: "repair nodes"
+        case .kubeletRefused: "correct what the kubelet reports"
         case .nodeAffinityMismatch: "relax the nodeSelector or node affinity"
         case .untoleratedTaint: "tolerate the taint"
         case .hostPortConflict: "use another host port"

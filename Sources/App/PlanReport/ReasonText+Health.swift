@@ -3,8 +3,9 @@ import SchedulingModel
 
 extension ReasonText {
     private static let namedUnhealthyNodes = 2
-    private static let shortages: [ReasonCode] = [
-        .nodeUnhealthy, .insufficientGPUs, .insufficientDevices, .topologyDomainTooSmall,
+    /// The reasons of pods that more usable devices would help.
+    static let shortages: [ReasonCode] = [
+        .nodeUnhealthy, .kubeletRefused, .insufficientGPUs, .insufficientDevices, .topologyDomainTooSmall,
     ]
 
     /// A suffix for the reason of a pod that lacks devices. It names unhealthy nodes that the pod could otherwise use,
@@ -30,6 +31,25 @@ extension ReasonText {
             named.append("; node \(node.name) reports \(report.text)")
         }
         return named.joined()
+    }
+
+    /// A suffix that quotes the kubelet of the first node that the pod avoids because of a refusal.
+    func refusals(_ pending: PendingPod) -> String {
+        guard !self.refusingNodes.isEmpty,
+            Self.shortages.contains(pending.reason)
+                || [.insufficientCPU, .insufficientMemory].contains(pending.reason),
+            let pod = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0] })
+        else { return "" }
+        let constraints = pod.constraints
+        for node in self.refusingNodes where constraints.selects(node) && pod.excludingReport(of: node) == nil {
+            guard let pause = pod.excludingPause(of: node), constraints.untoleratedTaint(of: node) == nil else {
+                continue
+            }
+            return
+                "; the kubelet of \(node.name) refused such a pod (\(pause.last.quote)), and Berth tries again at "
+                + WaitText.time(pause.endSeconds)
+        }
+        return ""
     }
 
     /// A suffix for the reason of a pod that lacks devices. It names a spare that the pod may not use, which looks free.

@@ -14,6 +14,8 @@ struct ReasonText: Sendable {
     /// Nodes with accelerators that are not healthy.
     let unhealthyNodes: [NodeState]
     let nodesOnProbation: [NodeState]
+    /// Nodes whose kubelet has recently refused pods.
+    let refusingNodes: [NodeState]
     let spareNodes: [NodeState]
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
@@ -44,6 +46,7 @@ struct ReasonText: Sendable {
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
         self.nodesOnProbation = snapshot.nodes.filter { $0.isOnProbation && !$0.isClosed }
+        self.refusingNodes = snapshot.nodes.filter { !$0.healthFacts.pauses.isEmpty }
         self.spareNodes = snapshot.nodes.filter { $0.taints.contains { $0.key == Taint.spareKey } }
         let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
         let topologyKeys = Set(terms.map(\.topologyKey))
@@ -87,10 +90,11 @@ struct ReasonText: Sendable {
 
     /// The message at any length: the cause first, and the least important detail last.
     func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?) -> String {
-        let hardware = self.brokenHardware(pending)
+        let hardware = self.brokenHardware(pending) + (pending.reason == .kubeletRefused ? "" : self.refusals(pending))
         var (cause, details) = (self.reasonAlone(pending, in: gang), hardware)
         // If repairs would let the pod start, the shortage is only a consequence.
-        if case .relaxConstraint(.nodeUnhealthy, _)? = pending.fix, pending.reason != .nodeUnhealthy, !hardware.isEmpty
+        if case .relaxConstraint(let code, _)? = pending.fix, [.nodeUnhealthy, .kubeletRefused].contains(code),
+            pending.reason != code, !hardware.isEmpty
         {
             (cause, details) = (String(hardware.trimmingPrefix("; ")), "; on the other nodes: \(cause)")
         }
@@ -138,6 +142,8 @@ struct ReasonText: Sendable {
         case .nodeNotReady:
             return self.closed("not ready", pending)
         case .nodeUnhealthy: return self.closed("unhealthy", pending)
+        case .kubeletRefused:
+            return String(self.refusals(pending).trimmingPrefix("; ")) + self.nodeCount(.kubeletRefused, evidence)
         case .untoleratedTaint: return self.taint(pending)
         case .nodeAffinityMismatch: return self.selector(pending)
         case .volumeNodeAffinityMismatch:
@@ -327,6 +333,7 @@ struct ReasonText: Sendable {
         case .nodeUnschedulable: "node cordoned"
         case .nodeNotReady: "node not ready"
         case .nodeUnhealthy: "node unhealthy"
+        case .kubeletRefused: "refused by the kubelet"
         case .untoleratedTaint: "untolerated taint"
         case .nodeAffinityMismatch: "node affinity mismatch"
         case .hostPortConflict: "host port taken"
@@ -386,7 +393,7 @@ extension ReasonCode {
             .insufficientDeviceCounters,
             .insufficientDeviceCapacity, .untoleratedDeviceTaint, .incompleteDevicePool, .deviceSelectorFailed,
             .tooManyDevices, .claimMissing, .claimBeingDeleted, .deviceClassMissing, .claimAllocatedElsewhere,
-            .deviceSelectorUndecided, .nodeUnhealthy:
+            .deviceSelectorUndecided, .nodeUnhealthy, .kubeletRefused:
             true
         case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced, .nodesReserved,
             .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused:

@@ -111,7 +111,7 @@ struct CapacityDemand {
             .topologySpreadViolated, .podAffinityUnsatisfied, .podAntiAffinityViolated, .topologyDomainTooSmall,
             .domainOccupied, .insufficientDevices, .noMatchingDevices, .deviceConstraintUnsatisfied,
             .insufficientDeviceCounters, .insufficientDeviceCapacity, .untoleratedDeviceTaint, .siblingsUnplaced,
-            .nodeUnhealthy, .noNodes, .searchLimitReached:
+            .nodeUnhealthy, .kubeletRefused, .noNodes, .searchLimitReached:
             true
         }
     }

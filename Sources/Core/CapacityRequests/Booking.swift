@@ -101,7 +101,7 @@ struct Booking: Sendable {
         let isLost = self.places.contains { position, place in
             guard let now = node(place.node.name), self.request.standIns.indices.contains(position) else { return true }
             let pod = self.request.standIns[position].state
-            return pod.constraints.untoleratedTaint(of: now) != nil || pod.excludingReport(of: now) != nil
+            return pod.constraints.untoleratedTaint(of: now) != nil || pod.avoids(now)
                 || now.devicePools != place.node.devicePools || now.claimableDevices != place.node.claimableDevices
         }
         if isLost { self.loseNodes() }

@@ -16,7 +16,7 @@ extension PublishedPlan {
         // A cordon, a fault or a spare's taint may end, and the trial on empty nodes has left such nodes out.
         let hasClosedNode = self.snapshot.nodes.contains { node in
             node.matches(anyOf: selectors)
-                && (first.constraints.untoleratedTaint(of: node) != nil || first.excludingReport(of: node) != nil)
+                && (first.constraints.untoleratedTaint(of: node) != nil || first.avoids(node))
         }
         if !hasClosedNode, unserved.allSatisfy(lasting.contains) { return true }
         return Set(members.flatMap(\.deviceRequests).map(\.resource)).contains { resource in

@@ -162,6 +162,7 @@ public struct ControlLoop: Sendable {
             self.noteNodeGone(name, now)
         case .podChanged(let pod): guard self.see(pod, now) else { return }
         case .podRemoved(let key, let uid): guard self.forget(key, uid: uid) else { return }
+        case .podRefused(let refusal): return self.health.note(refusal, now)
         case .groupChanged(let group):
             guard self.cluster.take(group) else { return }
             self.noteChange(of: group.key)

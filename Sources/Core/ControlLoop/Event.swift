@@ -15,6 +15,9 @@ public enum Event: Hashable, Sendable {
     case podChanged(ObservedPod)
     /// Ignored if the key now belongs to a pod with another UID.
     case podRemoved(PodKey, uid: String)
+    /// A kubelet has refused a pod. It may be reported several times. It comes before the other events of its batch,
+    /// and does not replace the pod's `podRemoved`.
+    case podRefused(KubeletRefusal)
     case groupChanged(PodGroup)
     case groupRemoved(PodGroupKey)
     /// Replaces all known budgets.

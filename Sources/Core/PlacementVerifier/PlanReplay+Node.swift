@@ -14,7 +14,7 @@ extension PlanReplay {
     func nodeViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
         // A pod without constraints can only be refused by a taint or by the node's health.
         if self.constraints(of: pod) === ConstraintsBox.empty, self.snapshot.nodes[node].taints.isEmpty,
-            self.snapshot.nodes[node].healthFacts.reports.isEmpty
+            self.snapshot.nodes[node].healthFacts.reports.isEmpty, self.snapshot.nodes[node].healthFacts.pauses.isEmpty
         {
             return []
         }
@@ -27,6 +27,9 @@ extension PlanReplay {
         }
         if let report = self.snapshot.pods[pod].excludingReport(of: state) {
             kinds.append(.nodeUnhealthy(report: report.text))
+        }
+        if let pause = self.snapshot.pods[pod].excludingPause(of: state) {
+            kinds.append(.kubeletRefused(quote: pause.last.quote))
         }
         if !Self.allows(constraints, state) { kinds.append(.nodeAffinityMismatch) }
         kinds += Set(constraints.nodeFeatures).subtracting(state.declaredFeatures).sorted().map {

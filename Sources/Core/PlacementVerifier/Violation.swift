@@ -14,6 +14,7 @@ public struct Violation: Hashable, Sendable {
         case insufficient(ResourceName, total: Int64, allocatable: Int64)
         case untoleratedTaint(Taint)
         case nodeUnhealthy(report: String)
+        case kubeletRefused(quote: String)
         case nodeAffinityMismatch
         case hostPortConflict(HostPort, holder: PodKey)
         /// A DaemonSet pod will use the port on this node.

@@ -201,7 +201,7 @@ extension SchedulingConstraints {
         case .podAffinityUnsatisfied: self.requiredPodAffinity = []
         case .podAntiAffinityViolated: self.requiredPodAntiAffinity = []
         case .nodeUnschedulable: self.tolerations.append(Toleration(key: Taint.unschedulable.key))
-        case .nodeUnhealthy: self.tolerations.append(.faults)
+        case .nodeUnhealthy, .kubeletRefused: self.tolerations.append(.faults)
         case .nodeNotReady:
             self.tolerations += [Taint.notReady.key, Taint.unreachableKey].map { Toleration(key: $0) }
         default: break

@@ -18,7 +18,7 @@ extension FixSearch {
             if let fix = self.groupToleration(top) { return fix }
         case .nodeAffinityMismatch, .hostPortConflict, .volumeNodeAffinityMismatch, .topologySpreadViolated,
             .podAffinityUnsatisfied, .podAntiAffinityViolated, .nodeUnschedulable, .nodeNotReady, .missingNodeFeature,
-            .nodeUnhealthy:
+            .nodeUnhealthy, .kubeletRefused:
             if let fix = self.groupRelaxed(top, explanation.reason) { return fix }
         default: break
         }
@@ -40,7 +40,7 @@ extension FixSearch {
     private mutating func moreUsableNodes(forGroup top: Int) -> Fix? {
         self.groupSharing(top) ?? self.groupToleration(top) ?? self.groupRelaxed(top, .nodeUnschedulable)
             ?? self.groupRelaxed(top, .nodeNotReady)
-            ?? self.groupRelaxed(top, .nodeUnhealthy)
+            ?? self.groupRelaxed(top, .nodeUnhealthy) ?? self.groupRelaxed(top, .kubeletRefused)
     }
 
     func pending(_ top: Int) -> [Int] {

@@ -64,7 +64,7 @@ struct FixSearch {
         case .podAffinityUnsatisfied, .podAntiAffinityViolated:
             return self.relaxed(pod, explanation.reason).flatMap { _ in self.withoutAffinity(pod, explanation.reason) }
         case .nodeAffinityMismatch, .hostPortConflict, .volumeNodeAffinityMismatch, .topologySpreadViolated,
-            .nodeUnschedulable, .nodeNotReady, .nodeUnhealthy, .missingNodeFeature:
+            .nodeUnschedulable, .nodeNotReady, .nodeUnhealthy, .kubeletRefused, .missingNodeFeature:
             return self.relaxed(pod, explanation.reason)
         case .insufficientGPUs, .insufficientCPU, .insufficientMemory, .insufficientResource, .insufficientGPUMemory,
             .tooManyPods, .unsuitableGPUs, .tooManyVolumes, .volumeInUse, .insufficientDevices,
@@ -99,6 +99,7 @@ struct FixSearch {
     private mutating func moreUsableNodes(_ pod: Int) -> Fix? {
         self.sharing(pod) ?? self.toleration(pod) ?? self.relaxed(pod, .nodeUnschedulable)
             ?? self.relaxed(pod, .nodeNotReady) ?? self.relaxed(pod, .nodeUnhealthy)
+            ?? self.relaxed(pod, .kubeletRefused)
     }
 
     private mutating func lowerDemand(_ pod: Int, _ explanation: Diagnosis.Explanation) -> Fix? {

@@ -48,7 +48,8 @@ struct ReasonFunnel {
     private static func fails(_ reason: RejectionReason, _ stage: Stage) -> Bool {
         switch (reason, stage) {
         case (.volumeUnavailable, .volumeClaim), (.nodeAffinityMismatch, .selection), (.untoleratedTaint, .taints),
-            (.nodeUnhealthy, .taints), (.missingNodeFeature, .selection), (.hostPortConflict, .ports),
+            (.nodeUnhealthy, .taints), (.kubeletRefused, .taints), (.missingNodeFeature, .selection),
+            (.hostPortConflict, .ports),
             (.volumeNodeAffinityMismatch, .volumes),
             (.volumeInUse, .volumes), (.noFreeVolume, .volumes), (.tooManyVolumes, .volumes),
             (.topologySpreadViolated, .spread), (.podAffinityUnsatisfied, .podAffinity),
@@ -166,7 +167,7 @@ extension RejectionReason {
         case .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict, .volumeUnavailable,
             .volumeNodeAffinityMismatch, .volumeInUse, .noFreeVolume, .tooManyVolumes, .missingNodeFeature,
             .topologySpreadViolated, .podAffinityUnsatisfied, .podAntiAffinityViolated, .claimUnavailable,
-            .claimAllocatedElsewhere, .devicesUnavailable, .nodeUnhealthy:
+            .claimAllocatedElsewhere, .devicesUnavailable, .nodeUnhealthy, .kubeletRefused:
             false
         }
     }

@@ -20,6 +20,7 @@ extension PodState {
         var refusesDisruption: Bool = false
         var deadline: WorkDeadline?
         var jobRetries: JobRetries?
+        var controllerName: String?
         var runTime = RunTime()
         var queueStanding = QueueStanding.waiting
         var succession = Succession.placedByBerth

@@ -291,6 +291,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     public var deviceChoices: [NodeName: [DeviceSet]] = [:]
     /// Whether the pod stays off nodes that are on probation after a repair. Only the control loop sets this.
     package var avoidsProbation = false
+    /// The pod's controller, if a `RefusalPause` concerns only its pods. Only the control loop sets this.
+    package var refusedController: ControllerKey?
 
     public init() {}
 

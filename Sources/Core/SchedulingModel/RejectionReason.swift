@@ -4,6 +4,8 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case nodeUnschedulable = "NodeUnschedulable"
     case nodeNotReady = "NodeNotReady"
     case nodeUnhealthy = "NodeUnhealthy"
+    /// The node's kubelet has recently refused such a pod.
+    case kubeletRefused = "KubeletRefused"
     case untoleratedTaint = "UntoleratedTaint"
     case nodeAffinityMismatch = "NodeAffinityMismatch"
     case hostPortConflict = "HostPortConflict"
@@ -66,6 +68,9 @@ public enum RejectionReason: Hashable, Sendable {
     case untoleratedTaint(Taint)
     /// The node reports a fault or maintenance. `report` is the condition or label with its value.
     case nodeUnhealthy(report: String)
+    /// The node's kubelet has refused such a pod. `quote` is its reason and message. Berth tries the node again at
+    /// `untilSeconds`, in seconds since 1970.
+    case kubeletRefused(quote: String, untilSeconds: Int64)
     case nodeAffinityMismatch
     case hostPortConflict(HostPort)
     /// Amounts in the resource's unit: millicores, bytes, devices.
@@ -101,6 +106,7 @@ public enum RejectionReason: Hashable, Sendable {
             taint.key == Taint.unschedulable.key
                 ? .nodeUnschedulable : taint.marksNodeDown ? .nodeNotReady : .untoleratedTaint
         case .nodeUnhealthy: .nodeUnhealthy
+        case .kubeletRefused: .kubeletRefused
         case .nodeAffinityMismatch: .nodeAffinityMismatch
         case .hostPortConflict: .hostPortConflict
         case .insufficient(.cpu, _, _, _): .insufficientCPU
@@ -133,7 +139,8 @@ public enum RejectionReason: Hashable, Sendable {
         case .hostPortConflict, .volumeInUse, .topologySpreadViolated, .podAntiAffinityViolated: true
         case .devicesUnavailable(let shortage): shortage.cause.isUpToOthers
         case .untoleratedTaint, .nodeAffinityMismatch, .volumeUnavailable, .volumeNodeAffinityMismatch, .noFreeVolume,
-            .missingNodeFeature, .podAffinityUnsatisfied, .claimUnavailable, .claimAllocatedElsewhere, .nodeUnhealthy:
+            .missingNodeFeature, .podAffinityUnsatisfied, .claimUnavailable, .claimAllocatedElsewhere, .nodeUnhealthy,
+            .kubeletRefused:
             false
         }
     }

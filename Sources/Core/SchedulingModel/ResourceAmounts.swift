@@ -21,6 +21,13 @@ public struct ResourceAmounts: Hashable, Sendable {
 
     public var isEmpty: Bool { self.entries.isEmpty }
 
+    /// Only the extended resources, such as devices.
+    package var extended: ResourceAmounts {
+        var amounts = self
+        amounts.entries.removeAll { !$0.name.isExtended }
+        return amounts
+    }
+
     public subscript(name: ResourceName) -> Int64 {
         get { self.entries.first { $0.name == name }?.amount ?? 0 }
         set {

@@ -108,6 +108,7 @@ extension ScenarioRenderer {
         case .tooManyVolumes(let driver, let requested, let free, let limit):
             return "volumes of \(driver) \(requested) > \(free) of \(limit)"
         case .nodeUnhealthy(let report): return "reports \(report)"
+        case .kubeletRefused(let quote, _): return "refused such a pod: \(quote)"
         case .missingNodeFeature(let feature): return "lacks \(feature)"
         case .topologySpreadViolated(let key): return "spread over \(key)"
         case .podAffinityUnsatisfied(let key): return "no pod to be near in its \(key)"

@@ -28,19 +28,21 @@ struct HealthUpdates {
     /// The most members of one gang that get the condition.
     private static let memberLimit = 64
 
-    /// The last event about each object, by UID.
-    private var events: [String: (note: String, atMillis: Int64)] = [:]
+    /// The last event about each object, by UID and reason.
+    private var events: [[String]: (note: String, atMillis: Int64)] = [:]
     private var conditions: [PodKey: Condition] = [:]
 
     /// The events to write now. The call records them as written.
     mutating func dueEvents(_ report: PlanReport, _ cache: ClusterCache, at now: Int64) -> [ClusterEvent] {
         let known = exchange(&self.events, with: [:])
-        return (Self.nodeEvents(report, cache) + Self.gangEvents(report, cache)).filter { event in
-            guard self.events[event.uid] == nil else { return false }
-            let last = known[event.uid].flatMap {
+        let all = Self.nodeEvents(report, cache) + Self.refusalEvents(report, cache) + Self.gangEvents(report, cache)
+        return all.filter { event in
+            let key = [event.uid, event.reason]
+            guard self.events[key] == nil else { return false }
+            let last = known[key].flatMap {
                 $0.note == event.note && now < $0.atMillis + Self.repeatMillis ? $0 : nil
             }
-            self.events[event.uid] = last ?? (event.note, now)
+            self.events[key] = last ?? (event.note, now)
             return last == nil
         }
     }
@@ -70,14 +72,29 @@ struct HealthUpdates {
     /// Kubernetes itself reports nodes that are down. Planned maintenance and doubted signals would only cause noise.
     private static func nodeEvents(_ report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
         report.unhealthyNodes.compactMap { name, health in
-            guard !health.state.isDown, let found = health.report, found.kind.isFailure, !found.isDoubted,
-                let node = cache.object(.nodes, ManifestObject.Key(namespace: "", name: name.rawValue))
-            else { return nil }
+            guard !health.state.isDown, let found = health.report, found.kind.isFailure, !found.isDoubted else {
+                return nil
+            }
             let effect = found.closesNode ? "places no new accelerator pod there" : "uses it as the last choice"
-            return ClusterEvent(
-                apiVersion: "v1", kind: "Node", namespace: "", name: name.rawValue, uid: node.uid,
-                reason: ReasonCode.nodeUnhealthy.rawValue, note: "node \(name) \(health.predicate); Berth \(effect)",
-                isWarning: true, action: "Watching")
+            return Self.event(
+                on: name, ReasonCode.nodeUnhealthy.rawValue, "node \(name) \(health.predicate); Berth \(effect)", cache)
+        }
+    }
+
+    /// The newest pause of each node comes first, so only that one is reported.
+    private static func refusalEvents(_ report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
+        report.refusalPauses.filter(\.isActive).reversed().compactMap {
+            Self.event(on: $0.last.node, "KubeletRefusedPod", PlanReport.message(for: $0), cache)
+        }
+    }
+
+    private static func event(
+        on name: NodeName, _ reason: String, _ note: String, _ cache: ClusterCache
+    ) -> ClusterEvent? {
+        cache.object(.nodes, ManifestObject.Key(namespace: "", name: name.rawValue)).map { node in
+            ClusterEvent(
+                apiVersion: "v1", kind: "Node", namespace: "", name: name.rawValue, uid: node.uid, reason: reason,
+                note: note, isWarning: true, action: "Watching")
         }
     }
 

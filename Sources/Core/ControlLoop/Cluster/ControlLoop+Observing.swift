@@ -45,6 +45,7 @@ extension ControlLoop {
         }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.cluster.take(pod, now)
+        self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
             let group = self.groups[key]
@@ -81,6 +82,7 @@ extension ControlLoop {
             self.impairedGangs.podRemoved(pod.state, from: self.nodes[node], self.now)
         }
         self.cluster.remove(key)
+        self.noteDeparture(of: pod.state)
         self.kept.noteChange(of: key)
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)

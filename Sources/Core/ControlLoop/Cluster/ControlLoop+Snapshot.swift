@@ -56,6 +56,10 @@ extension ControlLoop {
         pods.formUnion(unsettled.flatMap(self.cluster.members).map(\.state.key))
         pods.formUnion(decided.spares.affectedPods(since: before.spares, in: self.cluster))
         pods.formUnion(decided.probation.affectedPods(since: before.probation, in: self.cluster))
+        let controllers = before.pausedControllers.symmetricDifference(decided.pausedControllers)
+        if !controllers.isEmpty {
+            pods.formUnion(self.pods.filter { controllers.contains($0.value.state.controller) }.keys)
+        }
         for key in pods {
             let before = snapshot.podIndex(of: key).map { snapshot.pods[$0] }
             let state = self.pods[key].flatMap { self.fact($0, decided, now) }
@@ -99,6 +103,7 @@ extension ControlLoop {
         facts.spares = self.spares
         facts.probation = self.probation
         facts.probation.isActive = !self.health.nodesOnProbation.isEmpty
+        facts.pausedControllers = self.health.refusals.pausedControllers
         return facts
     }
 
@@ -142,6 +147,9 @@ extension ControlLoop {
         }
         decided.spares.admit(&state)
         decided.probation.restrict(&state, in: self.groups)
+        if state.node == nil, decided.pausedControllers.contains(state.controller) {
+            state.constraints.refusedController = state.controller
+        }
         return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
     }
 

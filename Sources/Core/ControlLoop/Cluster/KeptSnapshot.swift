@@ -58,4 +58,6 @@ struct DecidedFacts {
     var closedNodes: Set<NodeName> = []
     var spares = Spares()
     var probation = Probation()
+    /// See `RefusalMemory.pausedControllers`.
+    var pausedControllers: Set<ControllerKey> = []
 }

@@ -93,6 +93,7 @@ struct SnapshotDigest {
         for report in node.healthFacts.reports { self.mix("\(report.text):\(report.closesNode)") }
         if node.healthFacts.rememberedRisk != .usual { self.mix(UInt64(node.healthFacts.rememberedRisk.rawValue)) }
         if node.isOnProbation { self.mix("probation") }
+        for pause in node.healthFacts.pauses { self.mix("\(pause.last.uid):\(pause.scope):\(pause.isActive)") }
         for pool in node.devicePools {
             self.mix(pool.resource.rawValue)
             self.mix("\(pool.kind)")

@@ -46,9 +46,24 @@ extension ControlLoop {
     /// Updates the nodes whose health has changed with time or with other nodes, and stores the memory of faults.
     mutating func reviewHealth(_ now: Instant) {
         guard self.hasSynced else { return }
-        for name in self.health.takeStale(now) {
+        self.judgeAgain(self.health.reviewRefusals(self.nodes, now), now)
+        self.judgeAgain(self.health.takeStale(now), now)
+        if let call = self.health.takeStoreCall(isLeader: self.isLeader, now) { self.outbox.ask(call) }
+    }
+
+    private mutating func judgeAgain(_ names: [NodeName], _ now: Instant) {
+        for name in names {
             if let node = self.nodes[name], self.see(node, now) { self.outbox.requestCycle() }
         }
-        if let call = self.health.takeStoreCall(isLeader: self.isLeader, now) { self.outbox.ask(call) }
+    }
+
+    /// Call it after the pod has been removed.
+    mutating func noteDeparture(of pod: PodState) {
+        guard let node = pod.node, self.health.refusals.verdicts[node] != nil, !pod.deviceRequests.isEmpty,
+            // A refused pod is removed too, but it never held a device.
+            pod.runTime.startSeconds != nil,
+            !self.cluster.pods(on: node).contains(where: { !$0.state.deviceRequests.isEmpty })
+        else { return }
+        self.health.lastDevicePodLeft(node, self.now)
     }
 }

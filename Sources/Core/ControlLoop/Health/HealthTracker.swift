@@ -1,13 +1,14 @@
 import SchedulingModel
 
-/// Completes the health of each node with what one node alone cannot show: its machine's past faults, whether its
-/// signal is believable, and whether it is due for repair.
+/// Completes the health of each node with what one node alone cannot show: its machine's past faults, the pods that
+/// its kubelet has refused, whether its signal is believable, and whether it is due for repair.
 ///
 /// Protocol of use: 1. pass each new version of a node through `judge`; 2. pass the nodes of `takeStale` through it
 /// again.
 struct HealthTracker: Sendable {
     private(set) var memory = FaultMemory()
     private var store = FaultStore()
+    private(set) var refusals = RefusalMemory()
     /// Nodes that are down or have a report.
     private(set) var unhealthyNodes: Set<NodeName> = []
     private(set) var nodesOnProbation: Set<NodeName> = []
@@ -54,6 +55,12 @@ struct HealthTracker: Sendable {
         if let known, known.providerID != node.providerID { self.remove(known, now) }
         self.reviews[node.name] = nil
         self.nodesOnProbation.remove(node.name)
+        if let known, known.devicePools != node.devicePools {
+            self.refusals.outdate(on: node.name, atSeconds: self.seconds(now)) { $0.cause != .other }
+        }
+        let verdict = self.refusals.verdicts[node.name]
+        node.healthFacts.reports.removeAll { $0.signal == RefusalMemory.signal }
+        if let report = verdict?.report { node.healthFacts.reports.append(report) }
         let isStarting = self.noteStart(of: node, now)
         self.count(node, isStarting: isStarting)
         node.healthFacts = HealthFacts(
@@ -62,6 +69,7 @@ struct HealthTracker: Sendable {
                 report.isDoubted = report.kind.isFailure && self.doubted.contains(report.signal)
                 return report
             })
+        node.healthFacts.pauses = verdict?.pauses ?? []
         guard self.acceleratorNodes.contains(node.name), !isStarting else { return node }
         if self.policy.remembersFaults { self.remember(&node, isFirstList: isFirstList, now) }
         if self.policy.repairs { node.healthFacts.isDueForRepair = self.decideRepair(of: node, now) }
@@ -77,7 +85,29 @@ struct HealthTracker: Sendable {
         (self.faultySince[node.name], self.reviews[node.name]) = (nil, nil)
         self.dueForRepair.remove(node.name)
         self.endFault(on: node.rememberedMachine, now)
+        self.refusals.forget(node.name, atSeconds: self.seconds(now))
     }
+
+    // MARK: Pods
+
+    mutating func note(_ refusal: KubeletRefusal, _ now: Instant) {
+        self.refusals.note(refusal, atSeconds: self.seconds(now))
+    }
+
+    mutating func podChanged(_ pod: PodState, _ now: Instant) { self.refusals.note(pod, atSeconds: self.seconds(now)) }
+
+    /// A pod that did not fit between the others fits on the empty node.
+    mutating func lastDevicePodLeft(_ node: NodeName, _ now: Instant) {
+        self.refusals.outdate(on: node, atSeconds: self.seconds(now)) { $0.cause == .alignment }
+    }
+
+    /// The nodes for which the refusals have other consequences now, sorted.
+    mutating func reviewRefusals(_ nodes: [NodeName: NodeState], _ now: Instant) -> [NodeName] {
+        let commonCount = max(2, min(self.acceleratorNodes.count, self.limit + 1))
+        return self.refusals.review(nodes, commonNodeCount: commonCount, atSeconds: self.seconds(now))
+    }
+
+    // MARK: Time
 
     /// The nodes whose judgement may have changed although they have not, sorted.
     mutating func takeStale(_ now: Instant) -> [NodeName] {
@@ -98,10 +128,11 @@ struct HealthTracker: Sendable {
         return stale.sorted()
     }
 
-    /// When `takeStale` or `takeStoreCall` has a result.
+    /// When `reviewRefusals`, `takeStale` or `takeStoreCall` has a result.
     func nextDeadline(isLeader: Bool) -> Instant? {
         let call = self.policy.remembersFaults ? self.store.deadline(isLeader: isLeader) : nil
-        return [self.reviews.isEmpty ? nil : self.firstReview, call].compactMap(\.self).min()
+        let refusals = self.refusals.nextReviewSeconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
+        return [self.reviews.isEmpty ? nil : self.firstReview, call, refusals].compactMap(\.self).min()
     }
 
     /// A new node without devices is starting until it has devices and no fault, or until it should have joined.

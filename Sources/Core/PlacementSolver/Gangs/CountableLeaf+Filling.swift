@@ -45,6 +45,14 @@ extension CountableLeaf {
             return (-preferences[lhs], state.bystanderUnits(node: left), state.cluster.treePosition[left])
                 < (-preferences[rhs], state.bystanderUnits(node: right), state.cluster.treePosition[right])
         }.map { nodes[$0] }
+        if state.classes.shapes[self.shape].prefersEmptyNodes {
+            var left = count
+            return ordered.sorted { state.bystanderUnits(node: $0) > state.bystanderUnits(node: $1) }.map { node in
+                let share = min(left, Int(capacity[node]))
+                left -= share
+                return Share(node: node, count: share)
+            }
+        }
         return Self.fewest(count, of: ordered.map { Int(capacity[$0]) }).map {
             Share(node: ordered[$0.part], count: $0.count)
         }

@@ -49,6 +49,8 @@ struct RejectionSearch {
         if let taint = constraints.untoleratedTaint(of: nodeState) { reasons.append(.untoleratedTaint(taint)) }
         if let report = state.snapshot.pods[self.pod].excludingReport(of: nodeState) {
             reasons.append(.nodeUnhealthy(report: report.text))
+        } else if let pause = state.snapshot.pods[self.pod].excludingPause(of: nodeState) {
+            reasons.append(.kubeletRefused(quote: pause.last.quote, untilSeconds: pause.endSeconds))
         }
         if !constraints.selects(nodeState) { reasons.append(.nodeAffinityMismatch) }
         if let feature = constraints.missingFeature(of: nodeState) {

@@ -138,10 +138,11 @@ struct NodeSearch {
         let scores = preferences.scores(of: fitting.map(\.node), for: self.pod, &state)
         let sharesByNature = state.classes.rules[self.shape].mayShareDevices
         let sharedNodes = state.classes.shapes[self.shape].sharedNodes
+        let sign = state.classes.shapes[self.shape].prefersEmptyNodes ? -1 : 1
         let orders = fitting.indices.map { index in
             let node = fitting[index].node
             let wastesWholeDevice = sharesByNature && !sharedNodes.contains(node)
-            return (-scores[index], wastesWholeDevice ? 1 : 0, state.bystanderUnits(node: node), node)
+            return (-scores[index], wastesWholeDevice ? 1 : 0, sign * state.bystanderUnits(node: node), node)
         }
         return orders.indices.min { orders[$0] < orders[$1] }.map { fitting[$0] }
     }

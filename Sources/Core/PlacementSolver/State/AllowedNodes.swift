@@ -7,6 +7,8 @@ struct AllowedNodes {
     private(set) var shared: NodeBitset
     /// Whether any allowed node has a soft taint that the pod does not tolerate.
     private(set) var meetSoftTaints = false
+    /// Whether any node has recently refused such a pod because of its NUMA policy.
+    let wasMisaligned: Bool
 
     /// - Complexity: One check per kind of nodes. Selectors, volumes and node features are checked for each node.
     init(_ key: PodDemand, _ nodes: [NodeState], _ kinds: NodeKinds) {
@@ -14,6 +16,9 @@ struct AllowedNodes {
         let judgements = kinds.examples.map { KindJudgement(key, $0) }
         let looksAtEachNode =
             !constraints.selectsEveryNode || constraints.volumes != .none || !constraints.nodeFeatures.isEmpty
+        self.wasMisaligned =
+            judgements.contains(where: \.wasMisaligned)
+            && kinds.kindByNode.contains { judgements[Int($0)].wasMisaligned }
         self.allowed = NodeBitset(capacity: nodes.count)
         self.shared = NodeBitset(capacity: nodes.count)
         for (node, kind) in kinds.kindByNode.enumerated() where judgements[Int(kind)].isAllowed {
@@ -40,10 +45,11 @@ struct AllowedNodes {
         let isAllowed: Bool
         let isShared: Bool
         let hasSoftTaint: Bool
+        let wasMisaligned: Bool
 
         init(_ key: PodDemand, _ node: NodeState) {
             self.isAllowed =
-                key.constraints.untoleratedTaint(of: node) == nil && key.example.excludingReport(of: node) == nil
+                key.constraints.untoleratedTaint(of: node) == nil && !key.example.avoids(node)
                 && key.deviceRequests.allSatisfy { request in
                     node.pool(for: request.resource).map { Self.canServe(request, $0) }
                         ?? key.constraints.deviceClaims.contains { $0.replacedResource == request.resource }
@@ -51,6 +57,7 @@ struct AllowedNodes {
             self.isShared = key.deviceRequests.contains { request in
                 node.pool(for: request.resource).map { $0.kind != .exclusive || $0.migProfile != nil } ?? false
             }
+            self.wasMisaligned = key.example.wasMisaligned(on: node)
             self.hasSoftTaint = node.taints.contains { taint in
                 !taint.isHard && !key.constraints.tolerations.contains { $0.tolerates(taint) }
             }

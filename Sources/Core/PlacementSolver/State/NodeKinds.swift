@@ -13,6 +13,7 @@ struct NodeKinds: Sendable {
         let taints: [Taint]
         let reports: [HealthReport]
         let isOnProbation: Bool
+        let pauses: [RefusalPause]
         let pools: [DevicePool]
         /// Equal inventories usually are the same object in memory. If not, their nodes form two kinds and are checked
         /// twice.
@@ -22,6 +23,7 @@ struct NodeKinds: Sendable {
             self.taints = node.taints
             self.reports = node.healthFacts.reports
             self.isOnProbation = node.isOnProbation
+            self.pauses = node.healthFacts.pauses
             self.pools = node.devicePools
             self.inventory = node.claimableDevices.map(ObjectIdentifier.init)
         }
@@ -33,6 +35,7 @@ struct NodeKinds: Sendable {
             && nodes[node].claimableDevices === nodes[node - 1].claimableDevices
             && nodes[node].healthFacts.reports == nodes[node - 1].healthFacts.reports
             && nodes[node].isOnProbation == nodes[node - 1].isOnProbation
+            && nodes[node].healthFacts.pauses == nodes[node - 1].healthFacts.pauses
     }
 
     /// - Complexity: O(*n*). A node is hashed only if it differs from the previous one.

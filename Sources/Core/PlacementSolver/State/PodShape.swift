@@ -23,6 +23,8 @@ struct PodShape {
     /// The allowed nodes on which a slot or fraction can use devices that are configured for sharing.
     let sharedNodes: NodeBitset
     var claims = ShapeClaims.none
+    /// Whether the pods take the nodes with the most free devices, not the fewest. See `PodState.wasMisaligned`.
+    var prefersEmptyNodes = false
     /// Counters for the required pod affinity terms. They count existing pods that match all of the terms.
     var affinityCounters: [Int] = []
     var antiAffinityCounters: [Int] = []

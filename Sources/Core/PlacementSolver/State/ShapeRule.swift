@@ -42,7 +42,7 @@ extension ShapeRule {
         let hasPreferences =
             !(constraints.preferredNodeAffinity.isEmpty && constraints.preferredPodAffinity.isEmpty
             && constraints.preferredPodAntiAffinity.isEmpty && constraints.topologySpread.allSatisfy(\.isRequired))
-            || meetsSoftTaints
+            || meetsSoftTaints || shape.prefersEmptyNodes
         let isCoupled =
             !(constraints.requiredPodAffinity.isEmpty && constraints.requiredPodAntiAffinity.isEmpty
             && constraints.topologySpread.allSatisfy { !$0.isRequired }

@@ -56,6 +56,7 @@ extension SolverState {
             poolRow: key.deviceRequests.first.flatMap { self.cluster.poolRowByResource[$0.resource] },
             constraints: constraints, namespace: key.namespace, allowedNodes: nodes.allowed, sharedNodes: nodes.shared)
         shape.claims = claims
+        shape.prefersEmptyNodes = nodes.wasMisaligned
         self.addCounters(to: &shape, key)
         let number = self.classes.add(
             shape, key, fingerprint: PodDemand.fingerprint(of: pod, in: self.snapshot.pods),

@@ -102,6 +102,8 @@ package struct HealthFacts: Hashable, Sendable {
     package var probationEndSeconds: Int64?
     /// Whether Berth moves the node's pods away because of a fault.
     package var isDueForRepair = false
+    /// What follows from the pods that the kubelet has recently refused, oldest first.
+    package var pauses: [RefusalPause] = []
 
     package init(reports: [HealthReport] = []) { self.reports = reports }
 }
@@ -169,9 +171,12 @@ extension PodState {
     }
 
     /// Whether a fault keeps the pod off a node. See `excludingReport(of:)`.
-    package var heedsFaults: Bool {
-        guard self.usesDevices, let constraints = self.boxedConstraints?.value else { return self.usesDevices }
-        return constraints.requiredNodeAffinity?.onlyNode == nil
-            && !constraints.tolerations.contains { $0.key == Toleration.faults.key }
+    package var heedsFaults: Bool { self.usesDevices && !self.ignoresHealth }
+
+    /// Whether the pod tolerates faults, or can only run on one named node.
+    var ignoresHealth: Bool {
+        guard let constraints = self.boxedConstraints?.value else { return false }
+        return constraints.requiredNodeAffinity?.onlyNode != nil
+            || constraints.tolerations.contains { $0.key == Toleration.faults.key }
     }
 }

@@ -114,7 +114,8 @@ extension KeptMembers {
             "resourceClaims": .everything, "schedulingGroup": .everything, "workloadRef": .everything,
         ]),
         "status": .only([
-            "phase": .everything, "nominatedNodeName": .everything, "containerStatuses": .shared(13, Self.allocations),
+            "phase": .everything, "reason": .everything, "message": .everything, "nominatedNodeName": .everything,
+            "containerStatuses": .shared(13, Self.allocations),
             "conditions": .picked(
                 by: "type", [ManifestObject.placedCondition, "PodResizePending"],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition]),

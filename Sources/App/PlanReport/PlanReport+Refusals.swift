@@ -1,0 +1,43 @@
+package import SchedulingModel
+
+/// Says which pods the kubelets have refused, and which pods avoid these nodes.
+extension PlanReport {
+    /// Sorted by node, then from oldest to newest.
+    package var refusalPauses: [RefusalPause] { self.reasons.refusingNodes.flatMap(\.healthFacts.pauses) }
+
+    /// What the kubelet said, and what follows.
+    package static func message(for pause: RefusalPause) -> String {
+        let devices = pause.last.devices.entries.map { "\($0.amount) \($0.name)" }.joined(separator: " and ")
+        let (refused, affected) =
+            switch pause.scope {
+            case .devices: ("with \(devices)", "pods with at least as many")
+            case .controller: ("of \(pause.last.controller)", "its pods")
+            }
+        let effect =
+            pause.isActive
+            ? "\(affected) avoid the node until \(WaitText.time(pause.endSeconds))"
+            : "the pause ended at \(WaitText.time(pause.endSeconds))"
+        return "the kubelet of \(pause.last.node) refused \(AmountText.count(pause.count, "pod")) \(refused) "
+            + "(\(pause.last.quote)); \(effect)"
+    }
+
+    /// Lines for the section on health.
+    func refusalLines(_ style: TableStyle) -> [String] {
+        let (pauses, label) = (self.refusalPauses, style.warning(ReasonCode.kubeletRefused.rawValue))
+        let hidden = pauses.count - Self.listedPauseLimit
+        return pauses.prefix(Self.listedPauseLimit).map { "  \(label): \(Self.message(for: $0))" }
+            + (hidden > 0 ? ["  and \(hidden) more; see -o json"] : [])
+    }
+
+    private static let listedPauseLimit = 10
+
+    var refusalValues: [ReportValue] {
+        self.refusalPauses.map { pause in
+            .object([
+                .init("node", .string(pause.last.node.rawValue)), .init("reason", .string(pause.last.reason)),
+                .init("pods", .integer(pause.count)), .init("until", .string(WaitText.time(pause.endSeconds))),
+                .init("message", .string(Self.message(for: pause))),
+            ])
+        }
+    }
+}
