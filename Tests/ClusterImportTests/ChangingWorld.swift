@@ -68,7 +68,7 @@ struct ChangingWorld {
         let name =
             kind == .namespace
             ? self.pick(["ml", "default", "x"])
-            : "\(kind == .csiNode ? "node" : kind.name.lowercased())\(self.number(0...3))"
+            : "\([.csiNode, .nodeResourceTopology].contains(kind) ? "node" : kind.name.lowercased())\(self.number(0...3))"
         let namespace = self.pick(["default", "default", "ml"])
         let uid = "uid: u\(self.number(0...1))"
         if kind == .pod { return self.pod(name, namespace, uid) }
@@ -109,6 +109,9 @@ struct ChangingWorld {
             "volumeBindingMode: \(self.pick(["Immediate", "WaitForFirstConsumer", "WaitForFirstConsumer"])), "
                 + "provisioner: \(self.pick(["csidriver0", "csidriver1", "kubernetes.io/no-provisioner"]))"
         case .csiNode: "spec: {drivers: [{name: csidriver\(self.number(0...1)), allocatable: {count: \(number)}}]}"
+        case .nodeResourceTopology:
+            "topologyPolicies: [\(self.pick(["None", "Restricted"]))], zones: [{name: node-0, type: Node, "
+                + "resources: [{name: nvidia.com/gpu, capacity: 4, allocatable: 4, available: \(number)}]}]"
         case .csiDriver: "spec: {storageCapacity: \(number > 0)}"
         case .storageCapacity:
             "storageClassName: storageclass\(number), nodeTopology: {}, capacity: \(self.number(0...3))Gi"

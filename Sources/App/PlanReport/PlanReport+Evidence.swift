@@ -92,6 +92,12 @@ extension PlanReport {
                 .init("resource", .string(resource.rawValue)), .init("requestedMiB", .integer(requested)),
                 .init("bestFreeMiB", .optional(bestFree)), .init("deviceMiB", .optional(device)),
             ]
+        case .numaMisaligned(let conflict):
+            [
+                .init("policy", .string(conflict.policy)), .init("resource", .string(conflict.resource.rawValue)),
+                .init("requested", .integer(conflict.requested)),
+                .init("freeByNUMANode", .array(conflict.free.map { .integer($0) })),
+            ]
         case .volumeInUse(let volume): [.init("volume", .string(volume))]
         case .noFreeVolume(let storageClass): [.init("storageClass", .string(storageClass))]
         case .tooManyVolumes(let driver, let requested, let free, let limit):

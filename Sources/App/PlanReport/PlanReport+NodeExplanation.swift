@@ -38,6 +38,10 @@ extension PlanReport {
         }
         for pause in node.healthFacts.pauses { columns.add("refusals", Self.message(for: pause)) }
         if node.hasAccelerators { columns.add("GPU pods", Self.use(of: node)) }
+        for devices in node.numa?.devices ?? [] {
+            let free = devices.available.map(String.init).joined(separator: " + ")
+            columns.add("NUMA", "\(node.numa?.policy.rawValue ?? ""); \(free) \(devices.resource) reported as free")
+        }
         for taint in node.taints where taint.key == Taint.spareKey { columns.add("spare of", "gang \(taint.value)") }
         if node.healthFacts.isDueForRepair { columns.add("repair", "Berth moves the node's pods away") }
         return columns.lines(indentation: 2)

@@ -5,7 +5,8 @@ extension ReasonText {
     private static let namedUnhealthyNodes = 2
     /// The reasons of pods that more usable devices would help.
     static let shortages: [ReasonCode] = [
-        .nodeUnhealthy, .kubeletRefused, .insufficientGPUs, .insufficientDevices, .topologyDomainTooSmall,
+        .nodeUnhealthy, .kubeletRefused, .numaMisaligned, .insufficientGPUs, .insufficientDevices,
+        .topologyDomainTooSmall,
     ]
 
     /// A suffix for the reason of a pod that lacks devices. It names unhealthy nodes that the pod could otherwise use,

@@ -130,7 +130,7 @@ struct ReasonText: Sendable {
         switch pending.reason {
         case .insufficientGPUs, .insufficientCPU, .insufficientMemory, .insufficientResource, .tooManyPods,
             .unsuitableGPUs, .insufficientGPUMemory, .hostPortConflict, .volumeUnavailable, .volumeInUse,
-            .tooManyVolumes, .missingNodeFeature:
+            .tooManyVolumes, .missingNodeFeature, .numaMisaligned:
             return self.shortage(pending) + self.origins(of: pending)
         case .insufficientDevices, .noMatchingDevices, .deviceConstraintUnsatisfied, .insufficientDeviceCounters,
             .insufficientDeviceCapacity, .untoleratedDeviceTaint, .incompleteDevicePool, .deviceSelectorFailed,
@@ -340,6 +340,7 @@ struct ReasonText: Sendable {
         case .insufficientGPUs: "insufficient GPUs"
         case .insufficientGPUMemory: "insufficient GPU memory"
         case .unsuitableGPUs: "unsuitable GPUs"
+        case .numaMisaligned: "devices on different NUMA nodes"
         case .insufficientCPU: "insufficient cpu"
         case .insufficientMemory: "insufficient memory"
         case .insufficientResource: "insufficient resources"
@@ -393,7 +394,7 @@ extension ReasonCode {
             .insufficientDeviceCounters,
             .insufficientDeviceCapacity, .untoleratedDeviceTaint, .incompleteDevicePool, .deviceSelectorFailed,
             .tooManyDevices, .claimMissing, .claimBeingDeleted, .deviceClassMissing, .claimAllocatedElsewhere,
-            .deviceSelectorUndecided, .nodeUnhealthy, .kubeletRefused:
+            .deviceSelectorUndecided, .nodeUnhealthy, .kubeletRefused, .numaMisaligned:
             true
         case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced, .nodesReserved,
             .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused:

@@ -111,7 +111,7 @@ struct CapacityDemand {
             .topologySpreadViolated, .podAffinityUnsatisfied, .podAntiAffinityViolated, .topologyDomainTooSmall,
             .domainOccupied, .insufficientDevices, .noMatchingDevices, .deviceConstraintUnsatisfied,
             .insufficientDeviceCounters, .insufficientDeviceCapacity, .untoleratedDeviceTaint, .siblingsUnplaced,
-            .nodeUnhealthy, .kubeletRefused, .noNodes, .searchLimitReached:
+            .nodeUnhealthy, .kubeletRefused, .numaMisaligned, .noNodes, .searchLimitReached:
             true
         }
     }

@@ -65,6 +65,12 @@ extension PlanReplay {
         }
     }
 
+    func numaViolations(of pod: Int, on node: Int) -> [Violation.Kind] {
+        guard let layout = self.snapshot.nodes[node].numa else { return [] }
+        let others = self.podsOnNode[node].map { self.snapshot.pods[$0] }
+        return layout.conflict(of: self.snapshot.pods[pod], beside: others).map { [.numaMisaligned($0)] } ?? []
+    }
+
     /// The requested amounts must be free. If the node is already overcommitted on a resource, only pods that do not
     /// request that resource may be added.
     func amountViolations(of pod: Int, on node: Int) -> [Violation.Kind] {

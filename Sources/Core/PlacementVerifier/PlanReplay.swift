@@ -84,6 +84,7 @@ package struct PlanReplay {
         self.indexDomains(of: pod)
         var kinds = self.nodeViolations(of: pod, on: node)
         kinds += self.amountViolations(of: pod, on: node)
+        kinds += self.numaViolations(of: pod, on: node)
         kinds += self.antiAffinityViolations(of: pod, on: node)
         kinds += self.spreadViolations(of: pod, on: node)
         let waiting = self.snapshot.pods[pod].group.map { self.waitingMembers(under: self.forest.root(of: $0)) } ?? []

@@ -34,6 +34,7 @@ public struct Violation: Hashable, Sendable {
 
         // Devices.
         case devicesUnsorted
+        case numaMisaligned(NUMAConflict)
         case unsuitablePool(ResourceName)
         case deviceCountWrong(ResourceName, requested: Int, given: Int)
         case deviceNotRequested(ResourceName, index: Int)

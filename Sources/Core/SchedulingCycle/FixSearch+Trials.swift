@@ -55,6 +55,7 @@ extension FixSearch {
             if daemon.hasHostPorts { node.reservedPorts += daemon.constraints.hostPorts }
         }
         node.heldClaims = []
+        node.numa = node.numa?.empty
         node.name = NodeName("\(node.name)-new-\(number)")
         if node.labels["kubernetes.io/hostname"] != nil { node.labels["kubernetes.io/hostname"] = node.name.rawValue }
         return node

@@ -68,7 +68,7 @@ struct FixSearch {
             return self.relaxed(pod, explanation.reason)
         case .insufficientGPUs, .insufficientCPU, .insufficientMemory, .insufficientResource, .insufficientGPUMemory,
             .tooManyPods, .unsuitableGPUs, .tooManyVolumes, .volumeInUse, .insufficientDevices,
-            .insufficientDeviceCounters, .insufficientDeviceCapacity:
+            .insufficientDeviceCounters, .insufficientDeviceCapacity, .numaMisaligned:
             return self.moreCapacity(pod) ?? self.lowerDemand(pod, explanation)
         case .noMatchingDevices: return self.fewerDevices(pod)
         case .volumeUnavailable, .invalidRequest, .groupInvalid, .claimMissing, .deviceClassMissing,
@@ -157,7 +157,7 @@ struct FixSearch {
                 && reasons.allSatisfy { reason in
                     switch reason {
                     case .insufficient, .insufficientDeviceMemory, .hostPortConflict, .tooManyVolumes, .volumeInUse,
-                        .devicesUnavailable:
+                        .devicesUnavailable, .numaMisaligned:
                         reason.isResolvableByPreemption
                     default: false
                     }

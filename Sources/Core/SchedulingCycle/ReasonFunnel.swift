@@ -62,9 +62,11 @@ struct ReasonFunnel {
         case (.devicesUnavailable, .devicePools): true
         // Individual devices are checked only on nodes with enough free devices or slots. A node that has free slots
         // but too little memory on each card is closer to a fit than a node without free slots.
-        case (.insufficient, .amounts), (.unsuitableDevices, .devices), (.insufficientDeviceMemory, .devices): true
+        case (.insufficient, .amounts), (.unsuitableDevices, .devices), (.insufficientDeviceMemory, .devices),
+            (.numaMisaligned, .devices):
+            true
         case (.insufficient, .unsuitableDevices), (.unsuitableDevices, .unsuitableDevices),
-            (.insufficientDeviceMemory, .unsuitableDevices):
+            (.insufficientDeviceMemory, .unsuitableDevices), (.numaMisaligned, .unsuitableDevices):
             !reason.isResolvableByPreemption && reason.isAboutDevices
         case (.insufficient, .neverEnough), (.insufficient, .neverEnoughAnywhere): !reason.isResolvableByPreemption
         default: false
@@ -163,7 +165,7 @@ extension RejectionReason {
     fileprivate var isAboutDevices: Bool {
         switch self {
         case .insufficient(let resource, _, _, _): resource.isAccelerator
-        case .unsuitableDevices, .insufficientDeviceMemory: true
+        case .unsuitableDevices, .insufficientDeviceMemory, .numaMisaligned: true
         case .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict, .volumeUnavailable,
             .volumeNodeAffinityMismatch, .volumeInUse, .noFreeVolume, .tooManyVolumes, .missingNodeFeature,
             .topologySpreadViolated, .podAffinityUnsatisfied, .podAntiAffinityViolated, .claimUnavailable,

@@ -19,6 +19,7 @@ extension NodeState {
         var heldClaims: [HeldClaim] = []
         var unreportedDevices: ResourceName?
         var healthFacts = HealthFacts()
+        var numa: NUMALayout?
     }
 
     typealias Storage = SharedStorage<Fields>

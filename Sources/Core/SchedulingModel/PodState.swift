@@ -293,6 +293,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     package var avoidsProbation = false
     /// The pod's controller, if a `RefusalPause` concerns only its pods. Only the control loop sets this.
     package var refusedController: ControllerKey?
+    /// The extended resources of each container that requests any, in order. Nil unless several containers do.
+    package var devicesByContainer: [ResourceAmounts]?
 
     public init() {}
 

@@ -12,6 +12,8 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case insufficientGPUs = "InsufficientGPUs"
     case insufficientGPUMemory = "InsufficientGPUMemory"
     case unsuitableGPUs = "UnsuitableGPUs"
+    /// Enough devices are free, but not on the NUMA nodes that the kubelet's policy requires.
+    case numaMisaligned = "NUMAMisaligned"
     case insufficientCPU = "InsufficientCPU"
     case insufficientMemory = "InsufficientMemory"
     case insufficientResource = "InsufficientResource"
@@ -80,6 +82,7 @@ public enum RejectionReason: Hashable, Sendable {
     case unsuitableDevices(resource: ResourceName, requested: Int, suitable: Int)
     /// Enough slots are free, but no device has enough memory. `bestFreeMiB` is nil if the device's memory is unknown.
     case insufficientDeviceMemory(resource: ResourceName, requestedMiB: Int64, bestFreeMiB: Int64?, deviceMiB: Int64?)
+    case numaMisaligned(NUMAConflict)
     case volumeUnavailable(claim: String, why: String)
     case volumeNodeAffinityMismatch
     /// Another pod uses a volume that cannot be shared: a `ReadWriteOncePod` claim or an inline disk.
@@ -114,6 +117,7 @@ public enum RejectionReason: Hashable, Sendable {
         case .insufficient(.pods, _, _, _): .tooManyPods
         case .insufficient(let resource, _, _, _): resource.isAccelerator ? .insufficientGPUs : .insufficientResource
         case .unsuitableDevices: .unsuitableGPUs
+        case .numaMisaligned: .numaMisaligned
         case .insufficientDeviceMemory: .insufficientGPUMemory
         case .volumeUnavailable: .volumeUnavailable
         case .volumeNodeAffinityMismatch: .volumeNodeAffinityMismatch
@@ -135,6 +139,7 @@ public enum RejectionReason: Hashable, Sendable {
         case .insufficient(_, let requested, _, let allocatable): requested <= allocatable
         case .unsuitableDevices(_, let requested, let suitable): requested <= suitable
         case .insufficientDeviceMemory(_, let requested, _, let device): device.map { requested <= $0 } ?? false
+        case .numaMisaligned(let conflict): conflict.fitsEmptyNode
         case .tooManyVolumes(_, let requested, _, let limit): requested <= limit
         case .hostPortConflict, .volumeInUse, .topologySpreadViolated, .podAntiAffinityViolated: true
         case .devicesUnavailable(let shortage): shortage.cause.isUpToOthers

@@ -109,6 +109,9 @@ extension ScenarioRenderer {
             return "volumes of \(driver) \(requested) > \(free) of \(limit)"
         case .nodeUnhealthy(let report): return "reports \(report)"
         case .kubeletRefused(let quote, _): return "refused such a pod: \(quote)"
+        case .numaMisaligned(let conflict):
+            return
+                "\(conflict.policy): \(conflict.requested) > \(conflict.free.map(String.init).joined(separator: "+"))"
         case .missingNodeFeature(let feature): return "lacks \(feature)"
         case .topologySpreadViolated(let key): return "spread over \(key)"
         case .podAffinityUnsatisfied(let key): return "no pod to be near in its \(key)"

@@ -103,6 +103,7 @@ struct SnapshotDigest {
             for memory in pool.memoryMiBByDevice { self.mix(UInt64(bitPattern: memory)) }
         }
         if let inventory = node.claimableDevices { self.mix(self.digest(of: inventory)) }
+        if let numa = node.numa { self.mix("\(numa.policy) \(numa.devices)") }
         for claim in node.heldClaims { self.mix(claim.isAbandoned ? "\(claim.name)?" : claim.name) }
         for value in node.topologyPath { self.mix(value ?? "?") }
         self.mix(node.nvlinkDomain ?? "?")

@@ -17,7 +17,8 @@ extension ControlLoop {
 
     /// - Returns: Whether the node has changed.
     mutating func see(_ observed: NodeState, _ now: Instant) -> Bool {
-        let node = self.health.judge(observed, known: self.nodes[observed.name], now)
+        var node = self.health.judge(observed, known: self.nodes[observed.name], now)
+        node.countNUMAPods(known: self.nodes[observed.name], self.cluster.pods(on: observed.name))
         let isNews = self.cluster.take(node)
         self.noteNode(node, now)
         if isNews { self.kept.noteChange(of: node.name) }
@@ -37,8 +38,12 @@ extension ControlLoop {
         var cluster = cluster
         let listed = Set(cluster.nodes.map(\.name))
         for node in self.nodes.values where !listed.contains(node.name) { self.health.remove(node, now) }
-        cluster.nodes = cluster.nodes.map {
-            self.health.judge($0, known: self.nodes[$0.name], isFirstList: !self.hasSynced, now)
+        let hasNUMA = cluster.nodes.contains { $0.numa != nil }
+        let podsByNode = hasNUMA ? Dictionary(grouping: cluster.pods, by: \.state.node) : [:]
+        cluster.nodes = cluster.nodes.map { listed in
+            var node = self.health.judge(listed, known: self.nodes[listed.name], isFirstList: !self.hasSynced, now)
+            node.countNUMAPods(known: self.nodes[listed.name], podsByNode[listed.name] ?? [])
+            return node
         }
         return cluster
     }

@@ -34,8 +34,14 @@ struct RejectionSearch {
     private func capacityRejections(on node: Int, _ state: SolverState) -> [RejectionReason] {
         let short = self.shortAmounts(on: node, state)
         let isShortOfDevices = short.contains { $0.code == .insufficientGPUs }
+        let misaligned = state.numaConflict(of: self.pod, on: node).map { [RejectionReason.numaMisaligned($0)] } ?? []
         return short
-            + self.deviceRejections(on: node, state).filter { reason in
+            + (self.deviceRejections(on: node, state) + misaligned).filter { reason in
+                if case .numaMisaligned(let conflict) = reason,
+                    state.snapshot.nodes[node].allocatable[conflict.resource] < conflict.requested
+                {
+                    return false
+                }
                 guard isShortOfDevices else { return !short.contains(reason) }
                 // A lack of devices is already reported. Unsuitable devices are an additional reason.
                 return reason.code != .insufficientGPUs && !reason.isResolvableByPreemption

@@ -7,6 +7,8 @@ struct AllowedNodes {
     private(set) var shared: NodeBitset
     /// Whether any allowed node has a soft taint that the pod does not tolerate.
     private(set) var meetSoftTaints = false
+    /// Whether the kubelet of any allowed node may have to align the pod's devices.
+    private(set) var meetNUMAPolicies = false
     /// Whether any node has recently refused such a pod because of its NUMA policy.
     let wasMisaligned: Bool
 
@@ -31,6 +33,7 @@ struct AllowedNodes {
             self.allowed.insert(node)
             if judgements[Int(kind)].isShared { self.shared.insert(node) }
             self.meetSoftTaints = self.meetSoftTaints || judgements[Int(kind)].hasSoftTaint
+            if judgements[Int(kind)].isAligned { self.meetNUMAPolicies = true }
         }
     }
 
@@ -45,6 +48,7 @@ struct AllowedNodes {
         let isAllowed: Bool
         let isShared: Bool
         let hasSoftTaint: Bool
+        let isAligned: Bool
         let wasMisaligned: Bool
 
         init(_ key: PodDemand, _ node: NodeState) {
@@ -57,6 +61,7 @@ struct AllowedNodes {
             self.isShared = key.deviceRequests.contains { request in
                 node.pool(for: request.resource).map { $0.kind != .exclusive || $0.migProfile != nil } ?? false
             }
+            self.isAligned = node.numa != nil && !key.requests.extended.isEmpty
             self.wasMisaligned = key.example.wasMisaligned(on: node)
             self.hasSoftTaint = node.taints.contains { taint in
                 !taint.isHard && !key.constraints.tolerations.contains { $0.tolerates(taint) }

@@ -14,6 +14,7 @@ struct NodeKinds: Sendable {
         let reports: [HealthReport]
         let isOnProbation: Bool
         let pauses: [RefusalPause]
+        let hasNUMAPolicy: Bool
         let pools: [DevicePool]
         /// Equal inventories usually are the same object in memory. If not, their nodes form two kinds and are checked
         /// twice.
@@ -24,6 +25,7 @@ struct NodeKinds: Sendable {
             self.reports = node.healthFacts.reports
             self.isOnProbation = node.isOnProbation
             self.pauses = node.healthFacts.pauses
+            self.hasNUMAPolicy = node.numa != nil
             self.pools = node.devicePools
             self.inventory = node.claimableDevices.map(ObjectIdentifier.init)
         }
@@ -36,6 +38,7 @@ struct NodeKinds: Sendable {
             && nodes[node].healthFacts.reports == nodes[node - 1].healthFacts.reports
             && nodes[node].isOnProbation == nodes[node - 1].isOnProbation
             && nodes[node].healthFacts.pauses == nodes[node - 1].healthFacts.pauses
+            && (nodes[node].numa == nil) == (nodes[node - 1].numa == nil)
     }
 
     /// - Complexity: O(*n*). A node is hashed only if it differs from the previous one.

@@ -25,6 +25,8 @@ struct PodShape {
     var claims = ShapeClaims.none
     /// Whether the pods take the nodes with the most free devices, not the fewest. See `PodState.wasMisaligned`.
     var prefersEmptyNodes = false
+    /// See `AllowedNodes.meetNUMAPolicies`.
+    var meetsNUMAPolicies = false
     /// Counters for the required pod affinity terms. They count existing pods that match all of the terms.
     var affinityCounters: [Int] = []
     var antiAffinityCounters: [Int] = []
@@ -34,7 +36,7 @@ struct PodShape {
     var isCountable: Bool {
         !self.constraints.holdsPortsOrVolumes && self.deviceRequests.count <= 1
             && self.deviceRequests.allSatisfy { $0.kind == .whole || $0.kind.isMIG } && self.claims.isEmpty
-            && self.constraints.deviceChoices.isEmpty
+            && self.constraints.deviceChoices.isEmpty && !self.meetsNUMAPolicies
     }
 }
 

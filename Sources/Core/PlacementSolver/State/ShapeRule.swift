@@ -19,6 +19,7 @@ struct ShapeRule: Sendable {
     let claimsDevices: Bool
     /// Whether the shape is restricted to certain sets of devices on some nodes (`deviceChoices`).
     let choosesDevices: Bool
+    let meetsNUMAPolicies: Bool
     /// The free devices that a node must have for the shape's claims.
     let claimedUnits: Int32
     /// Whether the shape requests a slot or a fraction.
@@ -55,7 +56,7 @@ extension ShapeRule {
             level: Int32(FreeUnitIndex.level(of: shape.requests.first { $0.row == levelRow }?.amount ?? 0)),
             deviceRequestCount: Int32(shape.deviceRequests.count),
             holdsPortsOrVolumes: constraints.holdsPortsOrVolumes, claimsDevices: !shape.claims.isEmpty,
-            choosesDevices: !constraints.deviceChoices.isEmpty,
+            choosesDevices: !constraints.deviceChoices.isEmpty, meetsNUMAPolicies: shape.meetsNUMAPolicies,
             claimedUnits: Int32(clamping: shape.claims.leastCount),
             mayShareDevices: shape.deviceRequests.contains { $0.kind == .slot || $0.kind == .fraction },
             hasPreferences: hasPreferences, isCoupledAcrossNodes: isCoupled)

@@ -48,6 +48,7 @@ extension SolverState {
     @inline(__always)
     func chooseDevices(_ pod: Int, _ shape: Int, on node: Int) -> HeldDevices? {
         let rule = self.classes.rules[shape]
+        if rule.meetsNUMAPolicies, self.numaConflict(of: pod, on: node) != nil { return nil }
         if rule.claimsDevices { return self.chooseDevicesAndClaims(pod, shape, on: node) }
         if rule.deviceRequestCount == 0 { return HeldDevices.none }
         guard rule.choosesDevices, let sets = self.deviceSets(of: shape, on: node) else {

@@ -34,6 +34,8 @@ extension SolverState {
                 mix(Int64(load.thousandths) << 32 ^ Int64(load.clientCount) << 8 ^ Int64(load.wholeCount))
             }
         }
+        // Equal free amounts do not say on which NUMA nodes they are.
+        if self.snapshot.nodes[node].numa != nil { mix(Int64(node)) }
         self.claims.mix(node, into: mix)
         return max(1, mixed)
     }

@@ -57,6 +57,7 @@ extension SolverState {
             constraints: constraints, namespace: key.namespace, allowedNodes: nodes.allowed, sharedNodes: nodes.shared)
         shape.claims = claims
         shape.prefersEmptyNodes = nodes.wasMisaligned
+        shape.meetsNUMAPolicies = nodes.meetNUMAPolicies
         self.addCounters(to: &shape, key)
         let number = self.classes.add(
             shape, key, fingerprint: PodDemand.fingerprint(of: pod, in: self.snapshot.pods),

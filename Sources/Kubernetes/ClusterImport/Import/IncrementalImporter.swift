@@ -146,7 +146,7 @@ public final class IncrementalImporter {
         if key.kind.subject == .topology { self.mustReadDeclaredTopology = true }
         let dependencies = self.objects.put(object, key)
         self.setFindings(self.objects.findings(about: key), about: key)
-        if key.kind == .node || key.kind == .csiNode {
+        if key.kind == .node || key.kind == .csiNode || key.kind == .nodeResourceTopology {
             // Most node updates do not affect the node's pods. `importNodes` marks the pods stale if the imported node
             // has really changed.
             self.staleNodes.insert(key.name)

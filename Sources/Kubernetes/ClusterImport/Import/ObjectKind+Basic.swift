@@ -27,6 +27,9 @@ extension ObjectKind {
         "CSIDriver.storage.k8s.io", plural: "csidrivers", isClusterWide: true, readAs: CSIDriver.self)
     static let storageCapacity = ObjectKind(
         "CSIStorageCapacity.storage.k8s.io", plural: "csistoragecapacities", readAs: CSIStorageCapacity.self)
+    static let nodeResourceTopology = ObjectKind(
+        "NodeResourceTopology.topology.node.k8s.io", plural: "noderesourcetopologies", isClusterWide: true,
+        readAs: NodeResourceTopology.self)
     static let resourceSlice = ObjectKind(
         "ResourceSlice.resource.k8s.io", plural: "resourceslices", isClusterWide: true, about: .devices,
         readAs: ResourceSlice.self)
@@ -48,7 +51,7 @@ extension ObjectKind {
     static let basic: [ObjectKind] = [
         .namespace, .volume, .volumeClaim, .node, .pod, .limitRange, .resourceQuota, .priorityClass, .budget,
         .runtimeClass, .storageClass, .csiNode, .csiDriver, .storageCapacity, .resourceSlice, .deviceClass,
-        .deviceTaintRule, .resourceClaim, .resourceClaimTemplate, .computeDomain,
+        .deviceTaintRule, .resourceClaim, .resourceClaimTemplate, .computeDomain, .nodeResourceTopology,
     ]
 
     /// The kinds for which the import has to distinguish an empty list from a list that was not read.

@@ -31,7 +31,7 @@ struct NodeImport {
     let declared: DeclaredTopology
     let rules: DeviceRules
     let health: HealthImport
-    /// Contains the node's CSINode object, which lists its storage drivers.
+    /// Contains the objects that are named like the node: its CSINode and its NodeResourceTopology.
     let objects: ObjectDirectory
     let devices: DeviceCatalog
     /// Finds any pod by namespace and name.
@@ -56,6 +56,8 @@ struct NodeImport {
         let drivers: CSINode? = self.objects.read(.csiNode, "", node.metadata.name)
         state.volumeLimits = drivers?.volumeLimits.mapValues { Int(clamping: $0) } ?? [:]
         state.declaredFeatures = Set(node.declaredFeatures)
+        let zones: NodeResourceTopology? = self.objects.read(.nodeResourceTopology, "", node.metadata.name)
+        state.numa = zones.flatMap { NUMALayout($0, problems: &problems) }
         state.claimableDevices = self.devices.inventory(of: state.name, labels)
         if let inventory = state.claimableDevices {
             state.heldClaims = self.devices.heldClaims(on: state.name, inventory, pod: self.pod)
