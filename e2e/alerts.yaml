@@ -171,6 +171,19 @@ tests:
               summary: More than a fifth of the GPUs is free, and pods have waited for an hour
               description: The page of the controller shows what each of them waits for.
 
+  - name: a pod in a crash loop holds its GPUs
+    interval: 1m
+    input_series:
+      - {series: 'berth_idle_held_gpus{workload_namespace="ml",cause="CrashLoop"}', values: '8x8 stale 8x10'}
+    alert_rule_test:
+      - alertname: GPUsHeldWithoutWork
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, workload_namespace: ml, cause: CrashLoop}
+            exp_annotations:
+              summary: Pods in ml hold GPUs and do no work (CrashLoop)
+              description: They hold 8 GPUs. Their events with the reason IdleGPUs say what helps.
+
   - name: a node dies under a gang, and an agent reports faults everywhere
     interval: 1m
     input_series:

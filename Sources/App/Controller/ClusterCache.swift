@@ -1,5 +1,6 @@
 import KubernetesAPI
 import KubernetesClient
+import SchedulingModel
 import Synchronization
 
 /// The objects that the reflectors have seen, by collection, and the changes that have not been imported yet.
@@ -95,6 +96,10 @@ final class ClusterCache: Sendable {
 
     func object(_ path: ResourcePath, _ key: ManifestObject.Key) -> ManifestObject? {
         self.collections.withLock { $0[path]?.objects[key] }
+    }
+
+    func pod(_ key: PodKey) -> ManifestObject? {
+        self.object(.pods, ManifestObject.Key(namespace: key.namespace, name: key.name))
     }
 
     /// In no particular order.

@@ -26,8 +26,8 @@ final class ClusterObserver {
     private var monthLeftMicroUSD: Int64?
     /// Pods whose condition says that they are pending, whether or not that is still true.
     private(set) var reportedAsPending: Set<PodKey> = []
-    /// Pods whose condition says that a broken node affects their gang.
-    private(set) var reportedAsImpaired: Set<PodKey> = []
+    /// The conditions by which Berth has reported trouble on pods, whether or not that is still true.
+    private(set) var falseConditions: Set<HealthCondition.Key> = []
 
     init(configuration: BerthConfiguration, buysNodes: Bool = false, isDryRun: Bool = false) {
         self.configuration = configuration
@@ -60,8 +60,10 @@ final class ClusterObserver {
             changes.objects.filter { !isClaim($0) }, removed: changes.removed.filter { !isClaim($0) })
         self.requestChanges = self.requests.take(changes.objects, removed: changes.removed, self.importer, &imported)
         let claims = changes.objects.filter(isClaim).compactMap(LaunchClaimObject.claim)
-        for pod in imported.removedPods { self.reportedAsPending.remove(pod.key) }
-        self.reportedAsImpaired.subtract(imported.removedPods.map(\.key))
+        for pod in imported.removedPods {
+            self.reportedAsPending.remove(pod.key)
+            self.noteConditions(nil, of: pod.key)
+        }
         let pods = imported.pods.compactMap { pod in pod.object.map { self.observed($0, pod.state) } }
         self.surroundings = imported.surroundings ?? self.surroundings
         let isFirst = self.topology == nil
@@ -102,15 +104,19 @@ final class ClusterObserver {
         } else {
             self.reportedAsPending.remove(state.key)
         }
-        let isImpaired = object.value["status"]?["conditions"]?.elements.contains {
-            $0["type"]?.string == ManifestObject.gangHealthyCondition && $0["status"]?.string == "False"
-        }
-        if isImpaired == true {
-            self.reportedAsImpaired.insert(state.key)
-        } else {
-            self.reportedAsImpaired.remove(state.key)
-        }
+        self.noteConditions(object.value["status"]?["conditions"], of: state.key)
         return self.podReader.observed(object, state)
+    }
+
+    private func noteConditions(_ conditions: JSONValue?, of pod: PodKey) {
+        for kind in HealthCondition.Kind.allCases {
+            let condition = conditions?.elements.first { $0["type"]?.string == kind.type }
+            if condition?["status"]?.string == "False" {
+                self.falseConditions.insert(HealthCondition.Key(pod: pod, kind: kind))
+            } else if !self.falseConditions.isEmpty {
+                self.falseConditions.remove(HealthCondition.Key(pod: pod, kind: kind))
+            }
+        }
     }
 
     /// Takes new prices and limits, and returns the event for the loop; none before the first import.

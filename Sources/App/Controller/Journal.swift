@@ -64,6 +64,7 @@ public struct Journal: Sendable {
         case .evict(_, .pinnedWithoutRoom(let node)): line["fullNode"] = .string(node.rawValue)
         case .evict(_, .gangIncomplete(let group)): line["incompleteGang"] = .string(group.description)
         case .evict(_, .gangBroken(let group)): line["brokenGang"] = .string(group.description)
+        case .evict(_, .notStarted(let group)): line["unstartedGang"] = .string(group.description)
         case .evict(_, .preempted(let preemptor)): line["preemptor"] = .string("\(preemptor)")
         case .evict(_, .interrupted(let node)): line["interruptedNode"] = .string(node.rawValue)
         case .evict(_, .consolidated(let node)): line["emptiedNode"] = .string(node.rawValue)

@@ -9,8 +9,12 @@ extension PlanReport {
     private func lines(about subject: Subject, _ style: TableStyle) -> [String] {
         let lines =
             switch subject {
-            case .pod(let key): self.explainPod(key, style) + self.impairment(of: self.gang(ofMember: key), style)
-            case .group(let key): self.explainGroup(key, style) + self.impairment(of: key, style)
+            case .pod(let key):
+                self.explainPod(key, style) + self.impairment(of: self.gang(ofMember: key), style)
+                    + self.idleLines(style) { $0.pods.contains(key) }
+            case .group(let key):
+                self.explainGroup(key, style) + self.impairment(of: key, style)
+                    + self.idleLines(style) { $0.gang == key }
             }
         let warnings = self.warnings.isEmpty ? [] : self.warningSection(style) + [""]
         return warnings + lines
@@ -96,6 +100,7 @@ extension PlanReport {
             lines += evidence.bestNodeReasons.map { "  \(self.reasons.sentence(for: $0))" }
         }
         lines += self.domainTable(evidence)
+        if let holders = self.idleHolders(inTheWayOf: pending) { lines += ["", "In its way", "  \(holders)"] }
         if let node = self.startingNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a node that is starting")): \(node)"]
         } else if let node = self.newNodes[pending.pod] {
@@ -103,7 +108,7 @@ extension PlanReport {
         } else if let fix = pending.fix {
             lines += ["", "\(style.good("Fix")) (\(fix.kindName))"]
             lines.append("  \(self.reasons.fixMessage(pending) ?? "")")
-        } else if pending.reason != .nodesReserved {
+        } else if ![.nodesReserved, .startTimedOut].contains(pending.reason) {
             lines += ["", "No small change was found that would help"]
         }
         if let unserved = self.purchases?.unserved(pending.pod) {

@@ -73,9 +73,12 @@ extension PlanReport {
                 return "pod \(successor.pod.name) is pending: "
                     + (self.wayOut(of: successor) ?? self.message(for: successor))
             }
-            return gang.worst.fate == .gone
-                ? "create the missing pod again, or delete the gang"
-                : "bring the node back, or make sure that its machine is off and run: \(taint)"
+            guard gang.worst.fate == .gone else {
+                return "bring the node back, or make sure that its machine is off and run: \(taint)"
+            }
+            return gang.running.contains { self.pod($0)?.controllerName != nil }
+                ? "wait for its controller to create the missing pod again; if it does not, delete the gang"
+                : "create the missing pod again, or delete the gang"
         }
     }
 
@@ -107,6 +110,7 @@ extension PlanReport {
             lines.append("  \(style.warning(gang.state.rawValue)): \(self.message(for: gang))")
             lines.append("      " + style.quiet("fix: ") + self.remedy(for: gang))
         }
+        lines += self.idleTableLines(style)
         lines += self.refusalLines(style)
         let alike = Dictionary(grouping: self.unhealthyNodes) { [$0.health.state.rawValue, $0.health.cause ?? "-"] }
         if !alike.isEmpty {
@@ -138,8 +142,11 @@ extension PlanReport {
                 .init("fix", .string(self.remedy(for: gang))),
             ])
         }
-        return [("unhealthyNodes", nodes), ("impairedGangs", gangs), ("refusals", self.refusalValues)]
-            .filter { !$1.isEmpty }.map { .init($0, .array($1)) }
+        return [
+            ("unhealthyNodes", nodes), ("impairedGangs", gangs), ("refusals", self.refusalValues),
+            ("idleHolders", self.idleHolderValues),
+        ]
+        .filter { !$1.isEmpty }.map { .init($0, .array($1)) }
     }
 }
 

@@ -115,6 +115,8 @@ extension PlanReport {
                 last.flatMap { $0.evidence == pending.evidence ? $0.value : nil } ?? self.value(of: pending.evidence)
             last = (pending.evidence, evidence)
             let newNode = self.startingNodes[pending.pod]?.rawValue ?? self.newNodes[pending.pod]?.description
+            let notes = [("newNode", newNode), ("idleHolders", self.idleHolders(inTheWayOf: pending))]
+                .compactMap { key, text in text.map { ReportValue.Member(key, .string($0)) } }
             return .object(
                 [
                     .init("namespace", .string(pending.pod.namespace)),
@@ -124,7 +126,7 @@ extension PlanReport {
                     .init("message", .string(self.message(for: pending))),
                     .init("evidence", evidence),
                     .init("fix", self.fixValue(of: pending, &listed)),
-                ] + (newNode.map { [.init("newNode", .string($0))] } ?? []))
+                ] + notes)
         }
     }
 

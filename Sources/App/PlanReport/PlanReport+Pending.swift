@@ -5,6 +5,7 @@ extension PlanReport {
     private struct Answer: Hashable {
         var reason: ReasonCode
         var message: String
+        var idleHolders: String?
         /// Why no node is bought, or why one is although the fix needs none.
         var purchase: String?
         var fix: String?
@@ -66,6 +67,7 @@ extension PlanReport {
     private func answer(to pending: PendingPod) -> Answer {
         var answer = Answer(
             reason: pending.reason, message: self.message(for: pending),
+            idleHolders: self.idleHolders(inTheWayOf: pending),
             purchase: self.whyNotBought(pending),
             fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false)
         if case .changeRollout? = pending.fix, self.newNodes[pending.pod] != nil {
@@ -93,6 +95,7 @@ extension PlanReport {
                     "\(entry.namespace)/\(NameFolding.text(pods))"
                 }
             lines.append("  \(who)  \(style.warning(answer.reason.rawValue)): \(answer.message)")
+            if let holders = answer.idleHolders { lines.append("      " + style.quiet("in its way: ") + holders) }
             if let purchase = answer.purchase { lines.append("      " + purchase) }
             guard let fix = answer.fix, fix != shownFix else { continue }
             shownFix = fix

@@ -28,6 +28,8 @@ public struct PlanReport: Sendable {
     public var unbound: Set<PodKey> = []
     /// Started gangs that broken nodes affect.
     package var impairedGangs: [ImpairedGang] = []
+    /// The pods and gangs that hold devices and do no work, the most devices first.
+    package var idleHolders: [IdleHolder] = []
     /// The time of the plan, in seconds since 1970.
     package var atSeconds: Int64 = 0
     /// Whether the reader may list only the pods of the namespace that a text is about. See `confined`.

@@ -138,7 +138,7 @@ extension ReasonText {
             .insufficientDevices, .noMatchingDevices, .deviceConstraintUnsatisfied, .insufficientDeviceCounters,
             .insufficientDeviceCapacity, .untoleratedDeviceTaint, .incompleteDevicePool, .deviceSelectorFailed,
             .tooManyDevices, .claimMissing, .claimBeingDeleted, .deviceClassMissing, .claimAllocatedElsewhere,
-            .deviceSelectorUndecided, .placementRefused, .numaMisaligned:
+            .deviceSelectorUndecided, .placementRefused, .numaMisaligned, .startTimedOut:
             "relax the constraint that causes this: \(ReasonText.words(for: reason))"
         }
     }

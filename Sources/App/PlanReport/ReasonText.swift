@@ -154,7 +154,7 @@ struct ReasonText: Sendable {
         case .domainOccupied:
             return evidence.detail ?? "every domain in which the gang fits is used exclusively by another group"
         case .tooFewMembers: return self.tooFewMembers(evidence, gang)
-        case .groupInvalid, .invalidRequest, .pinnedNodeUnavailable:
+        case .groupInvalid, .invalidRequest, .pinnedNodeUnavailable, .startTimedOut:
             return evidence.detail ?? "its declaration is not valid"
         case .siblingsUnplaced: return self.siblings(evidence, gang)
         case .nodesReserved: return evidence.detail ?? "the free capacity is reserved for another workload"
@@ -378,6 +378,7 @@ struct ReasonText: Sendable {
         case .noNodes: "no nodes"
         case .searchLimitReached: "search limit reached"
         case .placementRefused: "placement refused"
+        case .startTimedOut: "start timed out"
         }
     }
 }
@@ -397,7 +398,7 @@ extension ReasonCode {
             .deviceSelectorUndecided, .nodeUnhealthy, .kubeletRefused, .numaMisaligned:
             true
         case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced, .nodesReserved,
-            .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused:
+            .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused, .startTimedOut:
             false
         }
     }

@@ -35,7 +35,7 @@ enum WaitText {
     private static func words(for obstacle: ExpectedStart.Obstacle) -> String {
         switch obstacle {
         case .doesNotFit: "it would not start even if all running pods ended"
-        case .heldForGood: "services or notebooks hold the capacity that it needs"
+        case .heldForGood: "services, notebooks or idle pods hold the capacity that it needs"
         case .limitReached: "it needs new nodes, and a limit on spending or on a pool holds them back"
         case .awaitsNewNode: "it waits for a new node"
         case .awaitsTermination: "it waits for pods to terminate"

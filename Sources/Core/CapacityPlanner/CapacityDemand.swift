@@ -102,7 +102,7 @@ struct CapacityDemand {
         switch reason {
         case .volumeUnavailable, .volumeInUse, .tooFewMembers, .groupInvalid, .invalidRequest, .pinnedNodeUnavailable,
             .incompleteDevicePool, .deviceSelectorFailed, .tooManyDevices, .claimMissing, .claimBeingDeleted,
-            .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .placementRefused:
+            .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .placementRefused, .startTimedOut:
             false
         case .nodesReserved: true
         case .nodeUnschedulable, .nodeNotReady, .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict,

@@ -81,6 +81,8 @@ public enum EvictionReason: Hashable, Sendable {
     case gangMoves(PodGroupKey, from: NodeName)
     /// The pod fits on another node, and this waiting gang can start once it is there.
     case moved(for: PodGroupKey)
+    /// The pod's gang has not started within `health.startTimeoutSeconds`. The whole gang queues again.
+    case notStarted(PodGroupKey)
 }
 
 extension EvictionReason {
@@ -88,7 +90,8 @@ extension EvictionReason {
     public var isInterruption: Bool {
         switch self {
         case .interrupted, .gangMoves: true
-        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated, .moved:
+        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated, .moved,
+            .notStarted:
             false
         }
     }

@@ -29,6 +29,7 @@ public struct ControlLoop: Sendable {
     /// The nodes that the last analysis reserved for waiting work.
     var reservedNodes: Set<NodeName> = []
     var impairedGangs = ImpairedGangs()
+    var idleHolders = IdleHolders()
     var outbox: Outbox
     var decisions: PodDecisions
     var gathering: GatheringGroups
@@ -45,6 +46,7 @@ public struct ControlLoop: Sendable {
     var consolidation = Consolidation()
     var cleanups = Cleanups()
     var moves = MovesForGangs()
+    var startTimeouts = StartTimeouts()
     private var cycleDueMillis: Instant?
     /// When the last cycle ran.
     private(set) var cycleMillis = Instant.min
@@ -205,6 +207,7 @@ public struct ControlLoop: Sendable {
     func cycleDeadlines(after time: Instant) -> [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
         deadlines += self.queueDeadlines
+        deadlines += self.startTimeouts.deadlines + [self.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {
             deadlines += self.preemptionDeadlines + self.capacityCycleDeadlines(after: time)
         } else {

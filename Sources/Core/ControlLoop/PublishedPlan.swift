@@ -28,6 +28,8 @@ public struct PublishedPlan: Sendable {
     public var startingNodes: [PodKey: NodeName] = [:]
     /// Started gangs that broken nodes affect, sorted by key.
     package var impairedGangs: [ImpairedGang] = []
+    /// The pods and gangs that hold devices and do no work, the most devices first.
+    package var idleHolders: [IdleHolder] = []
     /// Pods with a node in the snapshot that are not bound yet.
     public var unbound: Set<PodKey> = []
     /// Why the verifier rejected a trial plan of the capacity planner. A violation is a bug in Berth; nothing is then

@@ -79,7 +79,7 @@ struct FixSearch {
         case .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .topologyDomainTooSmall, .domainOccupied,
             .tooFewMembers, .siblingsUnplaced, .deviceConstraintUnsatisfied,
             .untoleratedDeviceTaint, .incompleteDevicePool, .claimBeingDeleted, .claimAllocatedElsewhere,
-            .deviceSelectorUndecided, .placementRefused:
+            .deviceSelectorUndecided, .placementRefused, .startTimedOut:
             return nil
         }
     }

@@ -21,11 +21,13 @@ extension PodState {
         var deadline: WorkDeadline?
         var jobRetries: JobRetries?
         var controllerName: String?
+        var boxedStall: SharedStorage<Stall>?
         var runTime = RunTime()
         var queueStanding = QueueStanding.waiting
         var succession = Succession.placedByBerth
         var boxedRollout: RolloutBox?
         var isTerminationOverdue: Bool = false
+        var isControlledByPod = false
         var boxedOrigins: DemandOriginsBox?
     }
 

@@ -63,6 +63,8 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case searchLimitReached = "SearchLimitReached"
     /// The verifier refused what the planner had decided for the pod or its gang. That is a bug in Berth.
     case placementRefused = "PlacementRefused"
+    /// The gang was evicted because it did not start in time, and waits before it is placed again.
+    case startTimedOut = "StartTimedOut"
 }
 
 /// Why one node currently rejects one pod.

@@ -12,6 +12,7 @@ package struct HealthSettings: Hashable, Sendable {
     init(reading fields: ObjectReader) {
         fields.refuseFields(besides: [
             "signals", "builtInSignals", "faultLimitPercent", "memory", "probationSeconds", "repair",
+            "startTimeoutSeconds",
         ])
         self.signals =
             fields.objects("signals").compactMap(HealthSignal.init(reading:))
@@ -23,6 +24,8 @@ package struct HealthSettings: Hashable, Sendable {
         self.policy.probationSeconds =
             fields.integer("probationSeconds", in: 0...7 * 86_400) ?? self.policy.probationSeconds
         self.policy.repairs = fields.boolean("repair") ?? self.policy.repairs
+        self.policy.startTimeoutSeconds = fields.integer("startTimeoutSeconds", in: 0...7 * 86_400)
+            .flatMap { $0 > 0 ? $0 : nil }
     }
 }
 

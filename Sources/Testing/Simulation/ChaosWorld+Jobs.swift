@@ -85,7 +85,7 @@ extension Auditor {
             else { continue }
             switch reason {
             case .preempted, .interrupted, .gangMoves, .gangBroken: continue
-            case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .consolidated, .moved: break
+            case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .consolidated, .moved, .notStarted: break
             }
             let lost = replica.view.pods.values.count {
                 $0.state.jobRetries?.job == retries.job && replica.isLeaving($0)

@@ -88,6 +88,14 @@ groups:
         annotations:
           summary: '{{ $value | humanize }} nodes report {{ $labels.signal }}'
           description: Their agent may be broken, so Berth still uses these nodes as the last choice. Check the agent.
+      - alert: GPUsHeldWithoutWork
+        # A crashing container runs now and then, so the gauge has gaps.
+        expr: max by (workload_namespace, cause) (max_over_time(berth_idle_held_gpus[5m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Pods in {{ $labels.workload_namespace }} hold GPUs and do no work ({{ $labels.cause }})
+          description: They hold {{ $value | humanize }} GPUs. Their events with the reason IdleGPUs say what helps.
       - alert: GPUsHeldIdle
         expr: max by (workload) (berth_workload_gpus_idle) > 0
         for: 6h

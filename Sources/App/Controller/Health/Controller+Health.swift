@@ -6,7 +6,8 @@ import SchedulingModel
 
 /// The state of the controller's reports about health, and of its calls for the memory of faults.
 struct HealthReporting {
-    fileprivate var updates = HealthUpdates()
+    fileprivate var events = HealthEvents()
+    fileprivate var conditions = HealthConditions()
     /// The task that writes conditions; nil if none is running.
     fileprivate(set) var round: Task<Void, Never>?
     /// The doubted signals that are in the log.
@@ -27,33 +28,35 @@ extension Controller {
                 .warning, "many nodes report one fault; the agent may be broken, so the nodes stay open",
                 [("signal", signal), ("nodes", String(nodes.count))])
         }
-        guard self.loop.isLeader else { return self.health.updates = HealthUpdates() }
-        self.reporting.events += self.health.updates.dueEvents(report, self.cache, at: self.nowMillis)
-        self.writeGangConditions()
+        guard self.loop.isLeader else {
+            return (self.health.events, self.health.conditions) = (HealthEvents(), HealthConditions())
+        }
+        self.reporting.events += self.health.events.due(report, self.cache, at: self.nowMillis)
+        self.writeHealthConditions()
     }
 
-    private func writeGangConditions() {
+    private func writeHealthConditions() {
         guard self.health.round == nil, self.loop.isLeader, !self.isStopping, let report = self.report else { return }
-        let due = self.health.updates.dueConditions(report, flagged: self.observer.reportedAsImpaired, self.cache)
+        let due = self.health.conditions.due(report, flagged: self.observer.falseConditions, self.cache)
         guard !due.isEmpty else { return }
         self.health.round = Task {
             for condition in due where !self.isStopping { await self.write(condition) }
             // The pause limits the writes for a flapping node, and the retries.
             try? await Task.sleep(for: .seconds(1))
             self.health.round = nil
-            self.writeGangConditions()
+            self.writeHealthConditions()
         }
     }
 
-    private func write(_ condition: HealthUpdates.Condition) async {
-        let path = ResourcePath.pod(condition.pod.namespace, condition.pod.name).subresource("status")
+    private func write(_ condition: HealthCondition) async {
+        let path = ResourcePath.pod(condition.key.pod.namespace, condition.key.pod.name).subresource("status")
         let patch = condition.patch(since: Timestamp.wholeSeconds(Timestamp.now()))
         do throws(KubernetesError) {
             try await self.client.fenced(by: self.election.fence).patch(path, .strategic, patch)
             self.metrics.add(.actions, ["tell", "success"])
         } catch {
             let isFinal = [403, 404, 422].contains(error.status?.code)
-            if !isFinal { self.health.updates.forget(condition) }
+            if !isFinal { self.health.conditions.forget(condition) }
             self.metrics.add(.actions, ["tell", isFinal ? "rejected" : "unavailable"])
         }
     }
@@ -72,6 +75,8 @@ extension Metrics {
             (["\($0.gang)", $0.state.rawValue, "\($0.worst.node)"], Double($0.heldDevices))
         }
         self.replace(.impairedGangs, by: Dictionary(gangs) { $1 })
+        let idle = report.idleHolders.map { ([$0.pod.namespace, $0.stall.cause.name], Double($0.deviceCount)) }
+        self.replace(.idleHeldGPUs, by: Dictionary(idle, uniquingKeysWith: +))
     }
 }
 
@@ -85,4 +90,7 @@ extension Metrics.Family {
     static let impairedGangs = Self(
         "berth_impaired_gang_gpus", .gauge, labels: ["gang", "reason", "faulty_node"],
         "GPUs that the working members of a gang hold, for each gang that a broken node affects")
+    static let idleHeldGPUs = Self(
+        "berth_idle_held_gpus", .gauge, labels: ["workload_namespace", "cause"],
+        "GPUs that pods hold without doing work, by the pods' namespace and by cause")
 }

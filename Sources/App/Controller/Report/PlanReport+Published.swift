@@ -32,6 +32,7 @@ extension PlanReport {
                 plan: obstacles.explaining(published.purchases ?? PurchasePlan()), hoursPerWeek: settings.hoursPerWeek)
         }
         self.impairedGangs = published.impairedGangs
+        self.idleHolders = published.idleHolders
         self.warnings = self.healthWarnings
         self.newNodes = published.newNodes
         self.atSeconds = published.wallSeconds

@@ -39,6 +39,9 @@ extension EvictionReason {
         case .gangBroken(let gang):
             "gang \(gang) cannot be completed: one of its pods cannot be bound to its node and will not be replaced. "
                 + "Other pods get its capacity; create the gang again"
+        case .notStarted(let gang):
+            "gang \(gang) has not started within health.startTimeoutSeconds; its pods are evicted, and it queues again "
+                + "after a pause"
         case .preempted(let preemptor): "evicted for pod \(preemptor), which has a higher priority"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"

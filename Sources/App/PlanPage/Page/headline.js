@@ -126,9 +126,12 @@ function drawWarnings({ warnings = [] }, list) {
 /** The most nodes with one cause, and the most gangs, that the list of broken things names. */
 const BROKEN_NAMED = 8;
 
-/** Lists the gangs that broken nodes affect, then the unhealthy nodes by cause. A node's name selects it on the map. */
+/**
+ * Lists the gangs that broken nodes affect, idle GPUs, the kubelets' refusals, and the unhealthy nodes by cause. A node's
+ * name selects it on the map.
+ */
 function drawBroken(cluster, list, select) {
-  const { impairedGangs = [], unhealthyNodes = [] } = cluster.plan;
+  const { impairedGangs = [], unhealthyNodes = [], idleHolders = [], refusals = [] } = cluster.plan;
   // Drawing the same list again would take the focus from its buttons.
   if (list.drawnPlan === cluster.plan) return;
   list.drawnPlan = cluster.plan;
@@ -161,7 +164,13 @@ function drawBroken(cluster, list, select) {
         ` — ${entries[0].cause}`,
       ),
     );
-  const otherGangs = more(gangs) ? [element('li', {}, `…${more(gangs)} gangs`)] : [];
-  list.hidden = !gangs.length && !nodes.length;
-  list.replaceChildren(...gangs.slice(0, BROKEN_NAMED), ...otherGangs, ...nodes);
+  const item = (title, text) => element('li', {}, element('b', {}, title), `: ${text}`);
+  const idle = idleHolders.map(({ message, fix }) => item('Idle GPUs', `${message}. Fix: ${fix}`));
+  const refused = refusals.map(({ message }) => item('Refused pods', message));
+  const first = (items, noun) => [
+    ...items.slice(0, BROKEN_NAMED),
+    ...(more(items) ? [element('li', {}, `…${more(items)} ${noun}`)] : []),
+  ];
+  list.replaceChildren(...first(gangs, 'gangs'), ...first(idle, 'workloads'), ...first(refused, 'refusals'), ...nodes);
+  list.hidden = !list.children.length;
 }

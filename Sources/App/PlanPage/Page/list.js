@@ -18,6 +18,8 @@ const REASONS = {
   NodeUnschedulable: 'Nodes are cordoned',
   NodeNotReady: 'Nodes are not ready',
   NodeUnhealthy: 'Nodes are unhealthy',
+  KubeletRefused: 'Kubelets have refused such pods',
+  NUMAMisaligned: 'The free GPUs are on different NUMA nodes',
   TopologyDomainTooSmall: 'No domain is large enough',
   DomainOccupied: 'The domain is used exclusively',
   TooFewMembers: 'Members are missing',
@@ -36,6 +38,8 @@ const NODES_BY_REASON = {
   NodeUnschedulable: 'cordoned',
   NodeNotReady: 'not ready',
   NodeUnhealthy: 'unhealthy',
+  KubeletRefused: 'whose kubelet refused such a pod',
+  NUMAMisaligned: 'with the free GPUs on different NUMA nodes',
   UnsuitableGPUs: 'without suitable GPUs',
 };
 /** Turns `TooManyPods` into "Too many pods". */
@@ -319,6 +323,7 @@ class ListView {
     const [best] = evidence.domains;
     if (short.length) lines.push(this.#shortfalls(short, best));
     lines.push(element('p', {}, entry.message));
+    if (entry.idleHolders) lines.push(element('p', {}, `In its way: ${entry.idleHolders}`));
     if (best?.fittingMembers && page.cluster.plan.summary.placedPods)
       lines.push(element('p', {}, 'Counted when this gang was planned. Workloads planned later may use these GPUs.'));
     const byReason = Object.entries(evidence.nodesByReason)

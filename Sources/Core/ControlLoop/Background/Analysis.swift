@@ -19,6 +19,7 @@ package struct Analysis: Sendable {
     var impairedGangs: [ImpairedGang] = []
     var spares = Spares()
     var probation = Probation()
+    var idleHolders = IdleHolders()
 }
 
 /// The computation of an `Analysis`. It holds its own copy of the loop, so it can run on any thread.
@@ -65,7 +66,7 @@ extension ControlLoop {
         var analysis = Analysis(
             time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
         analysis.impairedGangs = self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view)
-        (analysis.spares, analysis.probation) = (self.spares, self.probation)
+        (analysis.spares, analysis.probation, analysis.idleHolders) = (self.spares, self.probation, self.idleHolders)
         return analysis
     }
 
@@ -82,6 +83,11 @@ extension ControlLoop {
             decisions: [])
         self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
+        let idle = analysis.idleHolders.remaining(after: analysis.outcome.plan, self.view)
+        self.published?.idleHolders = idle
+        if exchange(&self.idleHolders, with: analysis.idleHolders).pods != analysis.idleHolders.pods {
+            self.outbox.requestCycle()
+        }
         if exchange(&self.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
         if exchange(&self.probation, with: analysis.probation) != analysis.probation,
             !self.health.nodesOnProbation.isEmpty

@@ -56,6 +56,7 @@ extension ControlLoop {
         pods.formUnion(unsettled.flatMap(self.cluster.members).map(\.state.key))
         pods.formUnion(decided.spares.affectedPods(since: before.spares, in: self.cluster))
         pods.formUnion(decided.probation.affectedPods(since: before.probation, in: self.cluster))
+        pods.formUnion(before.idlePods.symmetricDifference(decided.idlePods))
         let controllers = before.pausedControllers.symmetricDifference(decided.pausedControllers)
         if !controllers.isEmpty {
             pods.formUnion(self.pods.filter { controllers.contains($0.value.state.controller) }.keys)
@@ -104,6 +105,9 @@ extension ControlLoop {
         facts.probation = self.probation
         facts.probation.isActive = !self.health.nodesOnProbation.isEmpty
         facts.pausedControllers = self.health.refusals.pausedControllers
+        facts.idlePods = self.idleHolders.pods
+        facts.pausedGroups = Set(self.startTimeouts.pauses(at: now).keys.flatMap(self.gangs.groups(of:)).map(\.key))
+        facts.pods.formUnion(facts.pausedGroups.flatMap(self.cluster.members).map(\.state.key))
         return facts
     }
 
@@ -145,6 +149,10 @@ extension ControlLoop {
         if state.schedulingPhase == .pending, let group = state.group, decided.gatheringGroups.contains(group) {
             state.schedulingPhase = .awaitingMembers
         }
+        if state.schedulingPhase == .pending, let group = state.group, decided.pausedGroups.contains(group) {
+            state.schedulingPhase = .invalid("its gang waits after a start timeout")
+        }
+        if state.node != nil, decided.idlePods.contains(state.key) { state.markIdle() }
         decided.spares.admit(&state)
         decided.probation.restrict(&state, in: self.groups)
         if state.node == nil, decided.pausedControllers.contains(state.controller) {

@@ -60,4 +60,8 @@ struct DecidedFacts {
     var probation = Probation()
     /// See `RefusalMemory.pausedControllers`.
     var pausedControllers: Set<ControllerKey> = []
+    /// See `IdleHolders.pods`.
+    var idlePods: Set<PodKey> = []
+    /// The groups of the gangs that wait after a start timeout.
+    var pausedGroups: Set<PodGroupKey> = []
 }

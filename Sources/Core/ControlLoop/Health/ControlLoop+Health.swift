@@ -25,12 +25,13 @@ extension ControlLoop {
         return isNews
     }
 
-    /// Chooses the spares, and the gangs that may use nodes on probation.
+    /// Chooses the spares and the gangs that may use nodes on probation, and finds the pods whose end cannot be expected.
     mutating func revisePrecautions() {
         let nominated = self.cluster.nominees.compactMap { self.pods[$0]?.state.nominatedNode }
         let promised = self.reservedNodes.union(nominated).union(self.preemptions.nominations.values)
         self.spares = self.spares.revised(besides: promised, self.view)
         self.probation = Probation(isActive: !self.health.nodesOnProbation.isEmpty, beside: self.spares, self.view)
+        self.idleHolders = IdleHolders(self.view)
     }
 
     /// A full list with the health of its nodes completed.

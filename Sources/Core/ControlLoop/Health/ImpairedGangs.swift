@@ -61,7 +61,9 @@ struct ImpairedGangs: Sendable {
         // A pod that came after the node had lost a device cannot hold that device.
         let isLater =
             node.closingReport == nil && node.health.sinceSeconds.map { pod.state.creationSeconds > $0 } ?? false
-        return pod.state.usesDevices && !view.isLeaving(pod) && !isLater ? .onFaultyNode : nil
+        // The kubelet may still refuse a pod that it has not admitted.
+        let holdsDevices = pod.state.usesDevices && pod.state.stall?.cause != .notAdmitted
+        return holdsDevices && !view.isLeaving(pod) && !isLater ? .onFaultyNode : nil
     }
 
     /// Nil if the gang has recovered from its losses.

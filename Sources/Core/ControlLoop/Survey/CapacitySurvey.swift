@@ -21,6 +21,7 @@ struct CapacitySurvey: Sendable {
         var purchasing: Purchasing
         var consolidation: Consolidation
         var recovery: GangRecovery
+        var startTimeouts: StartTimeouts
     }
 
     /// The state on which all purchases and scale-downs of the survey rest.

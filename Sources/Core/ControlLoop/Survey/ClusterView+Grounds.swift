@@ -61,6 +61,9 @@ extension ClusterView {
             }
             self.addMembers(of: Set(groups), to: &grounds)
             grounds.rules = [self.budgetsAllow(keys)] + self.areReplaced(keys)
+            if case .notStarted? = reasons.values.first {
+                grounds.rules += keys.map { self.pods[$0]?.state.stall?.isBeforeStart ?? false }
+            }
         // Each of these proposals is either harmless when stale, or checked again when it is applied.
         case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying, .postponeNotices,
             .cleanUp:

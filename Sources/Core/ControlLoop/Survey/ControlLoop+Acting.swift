@@ -44,6 +44,7 @@ extension ControlLoop {
         self.purchasing = memory.purchasing
         self.consolidation.adopt(memory.consolidation, isStale: isStale, now)
         self.recovery.adopt(memory.recovery)
+        self.startTimeouts.adopt(memory.startTimeouts)
         if self.budgets != basis.budgets { self.recovery.budgetsChanged(now) }
         if isStale { self.outbox.requestCycle() }
         return decision

@@ -29,7 +29,7 @@ extension ControlLoop {
             leeways: draft.steps.contains(where: \.proposal.givesUpNode) ? view.leeways : [:])
         let memory = CapacitySurvey.Memory(
             templates: draft.loop.templates, purchasing: draft.loop.purchasing, consolidation: draft.loop.consolidation,
-            recovery: draft.loop.recovery)
+            recovery: draft.loop.recovery, startTimeouts: draft.loop.startTimeouts)
         return CapacitySurvey(decision: decision, steps: draft.steps, lead: (basis, memory))
     }
 
@@ -79,6 +79,7 @@ private struct Draft {
     ) throws(RefusedPlan) -> CapacityDecision {
         // 1. Free the capacity that is held without use.
         self.add(self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view))
+        self.add(self.loop.startTimeouts.survey(self.view))
         self.add(self.loop.cleanups.survey(plan, self.view))
         guard self.loop.managesNodes else {
             self.loop.recovery.noteGangsOnTheirWay(nil)

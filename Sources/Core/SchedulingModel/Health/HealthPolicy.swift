@@ -8,6 +8,8 @@ package struct HealthPolicy: Hashable, Sendable {
     package var repairs = false
     /// See `faultLimit(among:)`.
     package var faultLimitPercent = 20
+    /// How long a gang may hold its nodes without starting before it is evicted; nil for no limit.
+    package var startTimeoutSeconds: Int64?
 
     package init() {}
 

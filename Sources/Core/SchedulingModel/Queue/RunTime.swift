@@ -12,6 +12,8 @@ package struct RunTime: Hashable, Sendable {
     package var estimateSeconds: Int64?
     /// Whether the pod belongs to a service or a notebook, which runs until somebody stops it.
     package var isService = false
+    /// Whether the pod does no work, so that only a limit ends it. Only the control loop sets this.
+    package var isIdle = false
 
     package init(
         startSeconds: Int64? = nil, limitSeconds: Int64? = nil, stopSeconds: Int64? = nil,
@@ -65,6 +67,9 @@ extension PodState {
     /// Whether the pod is expected to keep its capacity unless it is evicted.
     package var runsForGood: Bool {
         if self.isTerminating { return self.isTerminationOverdue }
-        return self.isDaemonOrStaticPod || self.runTime.isService && !self.runTime.isStated
+        return self.isDaemonOrStaticPod || (self.runTime.isService || self.runTime.isIdle) && !self.runTime.isStated
     }
+
+    /// Notes that the pod does no work, so that it will not end when its owner expects.
+    package mutating func markIdle() { (self.runTime.isIdle, self.runTime.estimateSeconds) = (true, nil) }
 }

@@ -343,7 +343,14 @@ public final class IncrementalImporter {
                     found += imported.problems.map { $0.finding(at: place) }
                 }
                 pod.state = imported.state
-                return conventions.claim(of: wire)
+                let claim = conventions.claim(of: wire)
+                // The start of any other pod should not cost a scheduling cycle.
+                if let object = pod.object, imported.state.node != nil, imported.state.usesDevices || claim != nil,
+                    let stall = Stall(of: wire, status: object.value["status"], self.objects)
+                {
+                    pod.state?.stall = stall
+                }
+                return claim
             }
         }
         self.podDependencies.record(dependencies, of: pod, before: pod.dependencies)

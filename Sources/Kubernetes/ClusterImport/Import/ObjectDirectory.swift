@@ -94,6 +94,8 @@ final class ObjectDirectory {
 
     func runTime(ofControllersOf pod: Pod) -> RunTime { self.runTimes.runTime(ofControllersOf: pod, note: self.note) }
 
+    func jobState(of pod: Pod) -> RunTimeIndex.JobState { self.runTimes.jobState(of: pod, note: self.note) }
+
     /// The ComputeDomain for which NVIDIA's driver creates this ResourceClaimTemplate.
     func computeDomain(ofTemplate name: String, in namespace: String) -> ComputeDomain? {
         let template = ObjectKey(.resourceClaimTemplate, namespace, name)

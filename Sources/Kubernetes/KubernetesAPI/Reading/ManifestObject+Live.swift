@@ -20,12 +20,14 @@ extension ManifestObject {
         return Key(namespace: metadata?["namespace"]?.string ?? "", name: metadata?["name"]?.string ?? "")
     }
 
-    /// The pod condition by which Berth reports whether a pod or its gang is placed. Trimmed pods keep only this
-    /// condition, `gangHealthyCondition` and `PodResizePending`.
+    /// The pod condition by which Berth reports whether a pod or its gang is placed.
     public static let placedCondition = "berth.dev/Placed"
 
     /// The pod condition by which Berth reports that a broken node affects the pod's gang.
     package static let gangHealthyCondition = "berth.dev/GangHealthy"
+
+    /// The pod condition by which Berth reports that the pod holds devices and does no work.
+    package static let workingCondition = "berth.dev/Working"
 
     /// Why the API server would refuse the pods of a manifest. Nil for objects from a cluster, and for mistakes that do
     /// not prevent a useful plan.
@@ -95,8 +97,17 @@ extension KeptMembers {
         "ports": .whole("containerPort", "hostPort", "hostIP", "protocol"),
         "env": .picked(by: "name", Container.rankVariables, .whole("name", "value")),
     ])
-    private static let allocations = Self.only([
+    // Without the start time of a running container, so that the pods of one template share their statuses.
+    private static let containerStatuses = Self.only([
         "name": .everything, "allocatedResources": .everything, "resources": .whole("requests"),
+        "restartCount": .everything, "lastState": .only(["terminated": .whole("startedAt", "finishedAt")]),
+        "state": .only([
+            "waiting": .whole("reason"), "running": .whole(), "terminated": .whole("exitCode", "finishedAt"),
+        ]),
+    ])
+    private static let initContainerStatuses = Self.only([
+        "name": .everything, "restartCount": .everything,
+        "state": .only(["waiting": .whole("reason"), "running": .whole(), "terminated": .whole("exitCode")]),
     ])
     private static let volumes = Self.whole(
         "name", "persistentVolumeClaim", "ephemeral", "gcePersistentDisk", "awsElasticBlockStore", "iscsi", "rbd")
@@ -115,9 +126,10 @@ extension KeptMembers {
         ]),
         "status": .only([
             "phase": .everything, "reason": .everything, "message": .everything, "nominatedNodeName": .everything,
-            "containerStatuses": .shared(13, Self.allocations),
+            "containerStatuses": .shared(13, Self.containerStatuses),
+            "initContainerStatuses": .shared(15, Self.initContainerStatuses),
             "conditions": .picked(
-                by: "type", [ManifestObject.placedCondition, "PodResizePending"],
+                by: "type", [ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending"],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition]),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,
         ]),

@@ -1,0 +1,77 @@
+import KubernetesAPI
+import KubernetesClient
+import PlanReport
+import SchedulingModel
+
+/// Decides which events report broken nodes and troubled workloads. Each is written when it changes, and once an hour
+/// while plans are made, because Kubernetes events expire after an hour.
+struct HealthEvents {
+    private static let repeatMillis: Int64 = 3_600_000
+
+    /// The last event about each object, by UID and reason.
+    private var events: [[String]: (note: String, atMillis: Int64)] = [:]
+
+    /// The events to write now. The call records them as written.
+    mutating func due(_ report: PlanReport, _ cache: ClusterCache, at now: Int64) -> [ClusterEvent] {
+        let known = exchange(&self.events, with: [:])
+        let all =
+            Self.nodeEvents(report, cache) + Self.refusalEvents(report, cache) + Self.workloadEvents(report, cache)
+        return all.filter { event in
+            let key = [event.uid, event.reason]
+            guard self.events[key] == nil else { return false }
+            let last = known[key].flatMap {
+                $0.note == event.note && now < $0.atMillis + Self.repeatMillis ? $0 : nil
+            }
+            self.events[key] = last ?? (event.note, now)
+            return last == nil
+        }
+    }
+
+    /// Kubernetes itself reports nodes that are down. Planned maintenance and doubted signals would only cause noise.
+    private static func nodeEvents(_ report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
+        report.unhealthyNodes.compactMap { name, health in
+            guard !health.state.isDown, let found = health.report, found.kind.isFailure, !found.isDoubted else {
+                return nil
+            }
+            let effect = found.closesNode ? "places no new accelerator pod there" : "uses it as the last choice"
+            return Self.event(
+                on: name, ReasonCode.nodeUnhealthy.rawValue, "node \(name) \(health.predicate); Berth \(effect)", cache)
+        }
+    }
+
+    /// The newest pause of each node comes first, so only that one is reported.
+    private static func refusalEvents(_ report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
+        report.refusalPauses.filter(\.isActive).reversed().compactMap {
+            Self.event(on: $0.last.node, "KubeletRefusedPod", PlanReport.message(for: $0), cache)
+        }
+    }
+
+    private static func event(
+        on name: NodeName, _ reason: String, _ note: String, _ cache: ClusterCache
+    ) -> ClusterEvent? {
+        cache.object(.nodes, ManifestObject.Key(namespace: "", name: name.rawValue)).map { node in
+            ClusterEvent(
+                apiVersion: "v1", kind: "Node", namespace: "", name: name.rawValue, uid: node.uid, reason: reason,
+                note: note, isWarning: true, action: "Watching")
+        }
+    }
+
+    /// For each workload an event on its affected pod, or else on a running one, and on that pod's owner, such as a Job.
+    private static func workloadEvents(_ report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
+        report.troubles.flatMap { trouble -> [ClusterEvent] in
+            guard let pod = trouble.pods.lazy.compactMap(cache.pod).first else { return [] }
+            func event(_ apiVersion: String?, _ kind: String?, _ name: String?, _ uid: String?) -> ClusterEvent? {
+                guard let apiVersion, let kind, let name, let uid else { return nil }
+                return ClusterEvent(
+                    apiVersion: apiVersion, kind: kind, namespace: pod.key.namespace, name: name, uid: uid,
+                    reason: trouble.reason, note: trouble.note, isWarning: true, action: "Watching")
+            }
+            let owner = pod.value["metadata"]?["ownerReferences"]?.elements.first { $0["controller"]?.boolean == true }
+            return [
+                event("v1", "Pod", pod.key.name, pod.uid),
+                event(
+                    owner?["apiVersion"]?.string, owner?["kind"]?.string, owner?["name"]?.string, owner?["uid"]?.string),
+            ].compactMap(\.self)
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package import SchedulingModel
+
+/// Names the pods and gangs that hold GPUs and do no work.
+extension PlanReport {
+    /// The reason of events and conditions about them.
+    package static let idleReason = "IdleGPUs"
+
+    /// The most holders that the reason of a pending pod names, and the most that the table lists.
+    private static let namedHolderLimit = 2
+    private static let listedHolderLimit = 10
+
+    /// Who holds how many GPUs, and why they are idle.
+    package static func message(for holder: IdleHolder) -> String {
+        let (who, culprit) =
+            holder.gang.map { ("gang \($0)", "pod \(holder.pod.name) on \(holder.node)") }
+            ?? ("pod \(holder.pod) on \(holder.node)", "it")
+        return "\(who) holds \(Self.idleCount(holder)): \(culprit) \(holder.stall.cause.predicate)"
+    }
+
+    private static func idleCount(_ holder: IdleHolder) -> String { AmountText.count(holder.deviceCount, "idle GPU") }
+
+    /// What the holder's owner can do.
+    package static func remedy(for holder: IdleHolder) -> String {
+        let describe = "kubectl describe pod -n \(holder.pod.namespace) \(holder.pod.name)"
+        let workload = holder.gang == nil ? "its workload" : "the gang"
+        return switch holder.stall.cause {
+        case .notAdmitted, .starting, .cannotStart: "see \(describe), and correct or delete \(workload)"
+        case .initializing(let container), .initCrashLoop(let container), .crashLoop(let container):
+            "see kubectl logs -n \(holder.pod.namespace) \(holder.pod.name) -c \(container), and correct or delete "
+                + workload
+        case .awaitsOwnPods: "run fewer drivers at once, or request no GPU for them"
+        case .finished:
+            "delete the pod. As init containers with restartPolicy: Always, its sidecars would end with the work"
+        case .jobEnded(let job), .jobFailed(let job): "delete \(job), or let it clean up its pods"
+        }
+    }
+
+    /// Names the idle holders on the nodes that a pending pod could use; nil if there are none, or if more GPUs would
+    /// not help the pod.
+    func idleHolders(inTheWayOf pending: PendingPod) -> String? {
+        guard !self.idleHolders.isEmpty, Self.isHelpedByFreeGPUs(pending.reason), let pod = self.pod(pending.pod),
+            pod.usesDevices
+        else { return nil }
+        let constraints = pod.constraints
+        func suits(_ node: NodeState) -> Bool {
+            constraints.selects(node) && constraints.untoleratedTaint(of: node) == nil && !pod.avoids(node)
+                && (pod.claimsDevices || pod.deviceRequests.allSatisfy { node.pool(for: $0.resource) != nil })
+        }
+        var named: [String] = []
+        for holder in self.idleHolders where holder.nodes.contains(where: { self.node($0).map(suits) ?? false }) {
+            guard named.count < Self.namedHolderLimit else {
+                named.append("more GPUs are idle")
+                break
+            }
+            named.append(
+                self.isConfined && holder.pod.namespace != pending.pod.namespace
+                    ? "a workload in namespace \(holder.pod.namespace) holds \(Self.idleCount(holder)): "
+                        + "a pod \(holder.stall.cause.anonymousPredicate)"
+                    : Self.message(for: holder))
+        }
+        return named.isEmpty ? nil : named.joined(separator: "; ")
+    }
+
+    private static func isHelpedByFreeGPUs(_ reason: ReasonCode) -> Bool {
+        ReasonText.shortages.contains(reason)
+            || [.insufficientGPUMemory, .insufficientDeviceCapacity, .insufficientDeviceCounters].contains(reason)
+    }
+
+    /// The lines for `berth explain` about the holders that `isMeant` selects.
+    func idleLines(_ style: TableStyle, where isMeant: (IdleHolder) -> Bool) -> [String] {
+        self.idleHolders.filter(isMeant).flatMap {
+            ["", style.warning(Self.idleReason), "  \(Self.message(for: $0))", "  Fix: \(Self.remedy(for: $0))"]
+        }
+    }
+
+    /// Lines for the section on health.
+    func idleTableLines(_ style: TableStyle) -> [String] {
+        let hidden = self.idleHolders.count - Self.listedHolderLimit
+        return self.idleHolders.prefix(Self.listedHolderLimit).flatMap {
+            [
+                "  \(style.warning(Self.idleReason)): \(Self.message(for: $0))",
+                "      " + style.quiet("fix: ") + Self.remedy(for: $0),
+            ]
+        } + (hidden > 0 ? ["  and \(hidden) more; see -o json"] : [])
+    }
+
+    var idleHolderValues: [ReportValue] {
+        self.idleHolders.map { holder in
+            .object([
+                .init("group", .optional(holder.gang?.description)), .init("pod", .string(holder.pod.description)),
+                .init("node", .string(holder.node.rawValue)), .init("cause", .string(holder.stall.cause.name)),
+                .init("gpus", .integer(holder.deviceCount)), .init("message", .string(Self.message(for: holder))),
+                .init("fix", .string(Self.remedy(for: holder))),
+            ])
+        }
+    }
+}
+
+extension Stall.Cause {
+    /// The stable name in plans and metrics.
+    package var name: String {
+        switch self {
+        case .notAdmitted, .starting, .initializing: "SlowStart"
+        case .cannotStart: "CannotStart"
+        case .initCrashLoop, .crashLoop: "CrashLoop"
+        case .finished: "ContainerFinished"
+        case .jobEnded, .jobFailed: "JobEnded"
+        case .awaitsOwnPods: "AwaitsOwnPods"
+        }
+    }
+
+    /// The end of a sentence about the pod.
+    fileprivate var predicate: String {
+        switch self {
+        case .initializing(let container): "has not finished its init container \(container)"
+        case .initCrashLoop(let container): "is in a crash loop of its init container \(container)"
+        case .crashLoop(let container): "is in a crash loop of its container \(container)"
+        case .finished(let container): "keeps running although its container \(container) has ended"
+        case .jobEnded(let job): "keeps running although \(job) has ended"
+        case .jobFailed(let job): "keeps running although \(job) has failed"
+        case .notAdmitted, .starting, .cannotStart, .awaitsOwnPods: self.anonymousPredicate
+        }
+    }
+
+    /// `predicate` without the names that the pod's owner chose.
+    fileprivate var anonymousPredicate: String {
+        switch self {
+        case .notAdmitted, .starting: "is still creating its containers"
+        case .initializing: "has not finished its init containers"
+        case .cannotStart(let reason): "cannot start (\(reason))"
+        case .initCrashLoop, .crashLoop: "is in a crash loop"
+        case .finished: "keeps running although its work has ended"
+        case .jobEnded, .jobFailed: "keeps running although its job has ended"
+        case .awaitsOwnPods: "is a driver that waits for its own pods"
+        }
+    }
+}
