@@ -249,7 +249,8 @@ package struct PlanRun: Sendable {
     }
 
     /// Pods that Berth pinned to a node that no longer exists. Berth wrote their node affinity, so the plan reports the
-    /// lost node, as the controller does, and not an affinity mismatch. Also the pods whose condition names a lost member.
+    /// lost node, as the controller does, and not an affinity mismatch. Also the pods whose condition names a lost member,
+    /// and the released pods whose binding has failed.
     private static func strandedPods(
         _ objects: [ManifestObject], _ snapshot: ClusterSnapshot
     ) -> [PodKey: ManifestObject] {
@@ -258,6 +259,7 @@ package struct PlanRun: Sendable {
             let pin = object.value["metadata"]?["annotations"]?[ObservedPodReader.pinAnnotation]?.string
             return pin.map { snapshot.nodeIndex(of: NodeName($0)) == nil } ?? false
                 || ObservedPodReader.lostMember(namedBy: object) != nil
+                || pin != nil && ObservedPodReader.schedulerVerdict(on: object)?.isError == true
         }
         return Dictionary(pods.map { (PodKey(namespace: $0.key.namespace, name: $0.key.name), $0) }) { $1 }
     }
@@ -281,6 +283,7 @@ package struct PlanRun: Sendable {
         configuration.epochMillis = self.request.atSeconds * 1000
         configuration.debounceMillis = 0
         configuration.purchaseDelayMillis = 0
+        configuration.pinMillis = 0
         configuration.trustsClaims = true
         configuration.foreignPods = facts.foreign
         configuration.leavesPodsToAutoscaler = false

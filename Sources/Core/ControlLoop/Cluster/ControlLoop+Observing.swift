@@ -56,7 +56,8 @@ extension ControlLoop {
         let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
         self.preemptions.noteShown(pod.state.nominatedNode, of: key)
-        self.recovery.podChanged(pod, now)
+        let hasCapacity = pod.schedulerVerdict != nil && self.hasFreeCapacity(forPinned: pod)
+        self.recovery.podChanged(pod, known: known?.uid == pod.uid ? known : nil, hasCapacity: hasCapacity, now)
         let isNews = known.map { !$0.saysTheSame(as: pod) } ?? true
         if isNews { self.kept.noteChange(of: key) }
         if pod.state.nominatedNode != known?.state.nominatedNode {

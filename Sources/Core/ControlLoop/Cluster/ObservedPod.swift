@@ -14,6 +14,22 @@ public struct ObservedPod: Hashable, Sendable {
         case scheduler
     }
 
+    /// Why a kube-scheduler has not bound a pod, according to the condition `PodScheduled`.
+    package enum SchedulerVerdict: Hashable, Sendable {
+        /// The pod does not fit, by the scheduler's rules.
+        case unschedulable(message: String)
+        /// The pod fits, but a later step failed. An admission policy may have refused the binding.
+        case error(message: String)
+
+        var message: String {
+            switch self {
+            case .unschedulable(let message), .error(let message): message
+            }
+        }
+
+        package var isError: Bool { if case .error = self { true } else { false } }
+    }
+
     private struct Fields: Hashable, Sendable {
         var state: PodState
         var uid: String
@@ -27,6 +43,7 @@ public struct ObservedPod: Hashable, Sendable {
         var restartsWithGang = false
         var terminatesBySeconds: Int64?
         var lostMember: ImpairedGang.Member?
+        var boxedVerdict: SharedStorage<SchedulerVerdict>?
     }
 
     private var storage: SharedStorage<Fields>
@@ -91,6 +108,11 @@ public struct ObservedPod: Hashable, Sendable {
     package var lostMember: ImpairedGang.Member? {
         get { self.storage.fields.lostMember }
         set { self.ownStorage().fields.lostMember = newValue }
+    }
+    /// Recorded only for a pod that Berth has released and that is not bound.
+    package var schedulerVerdict: SchedulerVerdict? {
+        get { self.storage.fields.boxedVerdict?.fields }
+        set { self.ownStorage().fields.boxedVerdict = newValue.map(SharedStorage.init) }
     }
 
     public init(

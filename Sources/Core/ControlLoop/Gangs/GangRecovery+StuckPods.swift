@@ -73,6 +73,14 @@ extension GangRecovery {
     private func pending(_ pod: ObservedPod, _ surroundings: Surroundings, _ view: ClusterView) -> PendingPod {
         let key = pod.state.key
         let group = surroundings.hierarchy.gang(of: pod.state)
+        if self.pinned.holds[key]?.isRefused == true, let verdict = pod.schedulerVerdict, let node = pod.pinnedNode,
+            view.nodes[node] != nil, verdict.isError || view.hasFreeCapacity(forPinned: pod)
+        {
+            let detail = "its scheduler does not bind it to node \(node), so it no longer holds capacity there"
+            return PendingPod(
+                pod: key, group: group, reason: .placementRefused,
+                evidence: Evidence(detail: "\(detail): \(verdict.message)"))
+        }
         let relation = pod.isPinnedByUs ? "was released to" : "is pinned by its node affinity to"
         var detail =
             "the pod \(relation) node \(pod.pinnedNode?.rawValue ?? ""), which \(self.stateOfNode(pod, surroundings, view))"

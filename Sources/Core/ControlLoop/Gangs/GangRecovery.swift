@@ -13,7 +13,10 @@ struct GangRecovery: Sendable {
 
     // MARK: Events
 
-    mutating func podChanged(_ pod: ObservedPod, _ now: Instant) { self.pinned.note(pod, now) }
+    /// See `PinnedPods.note`.
+    mutating func podChanged(_ pod: ObservedPod, known: ObservedPod?, hasCapacity: Bool, _ now: Instant) {
+        self.pinned.note(pod, known: known, hasCapacity: hasCapacity, now)
+    }
 
     mutating func podRemoved(_ pod: PodKey) { self.pinned.forget(pod) }
 

@@ -8,18 +8,23 @@ struct PinnedPods: Sendable {
 
     init(lookMillis: Int64) { self.lookMillis = lookMillis }
 
-    mutating func note(_ pod: ObservedPod, _ now: Instant) {
+    /// - Parameters:
+    ///   - known: The pod as it was seen last; nil if it is new.
+    ///   - hasCapacity: Whether the pod's node has its requests free now.
+    mutating func note(_ pod: ObservedPod, known: ObservedPod?, hasCapacity: Bool, _ now: Instant) {
         let key = pod.state.key
-        if pod.pinnedNode == nil || pod.state.node != nil || pod.state.isTerminating {
-            self.holds[key] = nil
-        } else if self.holds[key] == nil {
-            self.holds[key] = Hold(sinceMillis: now, lookMillis: now + self.lookMillis)
+        guard pod.pinnedNode != nil, pod.state.node == nil, !pod.state.isTerminating else { return self.forget(key) }
+        var hold = self.holds[key] ?? Hold(sinceMillis: now, lookMillis: now + self.lookMillis)
+        if known == nil { hold.isCopy = true }
+        if pod.schedulerVerdict != known?.schedulerVerdict {
+            hold.isRefused = pod.schedulerVerdict.map { $0.isError || hold.isCopy || hasCapacity } ?? false
         }
+        self.holds[key] = hold
     }
 
     mutating func forget(_ pod: PodKey) { self.holds[pod] = nil }
 
-    /// Pods whose node had no capacity for them at the last check.
+    /// Pods that could not be bound at the last check.
     var stuck: Set<PodKey> { Set(self.holds.filter(\.value.isFutile).keys) }
 
     /// - Returns: The pods whose nodes are to be checked now.
@@ -29,7 +34,10 @@ struct PinnedPods: Sendable {
         return due
     }
 
-    mutating func noteLook(at pod: PodKey, isStuck: Bool) { self.holds[pod]?.isFutile = isStuck }
+    mutating func noteLook(at pod: PodKey, isStuck: Bool) {
+        let isRefused = self.holds[pod]?.isRefused ?? false
+        self.holds[pod]?.isFutile = isStuck || isRefused
+    }
 
     /// Brings forward the next check of stuck pods. Called after the cluster has changed, because their nodes may have
     /// capacity again.
@@ -52,7 +60,8 @@ struct PinnedPods: Sendable {
     /// Takes over the checks that a survey has made, for the pods that are still pinned.
     mutating func adoptLooks(of surveyed: PinnedPods) {
         for (pod, hold) in surveyed.holds where self.holds[pod]?.sinceMillis == hold.sinceMillis {
-            self.holds[pod] = hold
+            self.holds[pod]?.lookMillis = hold.lookMillis
+            self.holds[pod]?.isFutile = hold.isFutile
         }
     }
 
@@ -64,6 +73,10 @@ struct Hold: Hashable {
     var sinceMillis: Instant
     var lookMillis: Instant
     /// The result of the last check. For a gang, true means that evicting its members would not help. For a pinned pod,
-    /// true means that the pod did not fit on its node.
+    /// true means that the pod could not be bound.
     var isFutile = false
+    /// For a pinned pod: whether it was first seen with its pin, like a copy of a released pod.
+    var isCopy = false
+    /// For a pinned pod: whether its scheduler does not bind it, and keeping capacity for it would not change that.
+    var isRefused = false
 }

@@ -82,7 +82,8 @@ extension ControlLoop {
     /// Whether Berth may write or remove the pod's nomination (`status.nominatedNodeName`).
     ///
     /// - Pods that Berth places: always.
-    /// - Pods pinned to a node: only to correct a nomination to another node, which would block capacity there.
+    /// - Pods pinned to a node: only to remove a nomination that would block capacity in vain, because it is to
+    ///   another node or the pod's scheduler refuses the pod.
     /// - Gangs placed by a kube-scheduler that asks the extender: if Berth preempts. Without a nomination pods of lower
     ///   priority would take the capacity.
     /// - Single pods placed by kube-scheduler: only if `nominations: planned` is configured, and only nominations that
@@ -91,7 +92,10 @@ extension ControlLoop {
     /// - Parameter before: The node that Berth had nominated for the pod.
     private func mayChangeNomination(_ pod: ObservedPod, before: NodeName?) -> Bool {
         guard pod.mechanism == .scheduler else { return true }
-        if pod.pinnedNode != nil { return pod.state.nominatedNode != pod.pinnedNode }
+        if pod.pinnedNode != nil {
+            let isRefused = self.pinned.holds[pod.state.key]?.isRefused == true && !self.holdsPinnedNode(pod, self.now)
+            return isRefused || pod.state.nominatedNode != pod.pinnedNode
+        }
         // If Berth does not preempt, the nominations that kube-scheduler wrote stay.
         if pod.state.group != nil { return self.configuration.planner.preempts && pod.asksExtender }
         return self.configuration.nominatesPlannedPods

@@ -65,7 +65,11 @@ extension KeptMembers.Picked {
     fileprivate func rule(forElementAt position: Int, of source: TapeSource) -> KeptMembers? {
         guard let text = source.text(self.member.elements, of: position), !text.isEmpty else { return self.rule }
         if self.texts.elements.contains(where: { text.elementsEqualBytes($0.elements) }) { return self.rule }
-        return self.wholeTexts.elements.contains { text.elementsEqualBytes($0.elements) } ? .everything : nil
+        if self.wholeTexts.elements.contains(where: { text.elementsEqualBytes($0.elements) }) { return .everything }
+        guard !self.otherTexts.elements.isEmpty, let other = source.text(self.otherMember.elements, of: position) else {
+            return nil
+        }
+        return self.otherTexts.elements.contains { other.elementsEqualBytes($0.elements) } ? .everything : nil
     }
 }
 

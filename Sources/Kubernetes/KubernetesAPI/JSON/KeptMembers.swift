@@ -30,6 +30,9 @@ enum KeptMembers: Sendable {
         let rule: KeptMembers
         /// Elements with one of these texts are kept too, and without applying `rule`.
         let wholeTexts: Lasting<Lasting<UInt8>>
+        /// So are elements whose field `otherMember` equals one of `otherTexts`.
+        let otherMember: Lasting<UInt8>
+        let otherTexts: Lasting<Lasting<UInt8>>
     }
 
     /// Values that are never freed. `@unchecked Sendable` is safe, because the memory is only written in `init`.
@@ -54,10 +57,14 @@ extension KeptMembers {
         .only(Lasting(keys.map { Entry(key: Lasting($0.utf8), rule: .everything) }))
     }
 
-    static func picked(by member: String, _ texts: [String], _ rule: KeptMembers, whole: [String] = []) -> KeptMembers {
+    static func picked(
+        by member: String, _ texts: [String], _ rule: KeptMembers, whole: [String] = [],
+        wholeBy other: (member: String, texts: [String]) = ("", [])
+    ) -> KeptMembers {
         let picked = Picked(
             member: Lasting(member.utf8), texts: Lasting(texts.map { Lasting($0.utf8) }), rule: rule,
-            wholeTexts: Lasting(whole.map { Lasting($0.utf8) }))
+            wholeTexts: Lasting(whole.map { Lasting($0.utf8) }), otherMember: Lasting(other.member.utf8),
+            otherTexts: Lasting(other.texts.map { Lasting($0.utf8) }))
         return .picked(Lasting(CollectionOfOne(picked)))
     }
 

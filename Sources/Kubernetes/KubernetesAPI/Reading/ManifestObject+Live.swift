@@ -130,7 +130,8 @@ extension KeptMembers {
             "initContainerStatuses": .shared(15, Self.initContainerStatuses),
             "conditions": .picked(
                 by: "type", [ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending"],
-                .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition]),
+                .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
+                wholeBy: ("reason", ["SchedulerError", "Unschedulable"])),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,
         ]),
     ])
