@@ -14,11 +14,17 @@ extension ReasonText {
         switch pending.reason {
         case .insufficientGPUs:
             self.containers(of: pending, \.isAccelerator) + self.silentMachine(pending) + self.claimableOnly(pending)
-        case .insufficientCPU: self.containers(of: pending) { $0 == .cpu }
-        case .insufficientMemory: self.containers(of: pending) { $0 == .memory }
+        case .insufficientCPU: self.containers(of: pending) { $0 == .cpu } + self.deferredResize(pending)
+        case .insufficientMemory: self.containers(of: pending) { $0 == .memory } + self.deferredResize(pending)
         case .volumeInUse: self.claimsWithoutVolumes(pending)
         default: ""
         }
+    }
+
+    /// The node looks less full than it counts, because the larger size of a pod that waits to grow is taken.
+    private func deferredResize(_ pending: PendingPod) -> String {
+        guard let pod = pending.evidence.bestNode.flatMap({ self.resizingPodByNode[$0] }) else { return "" }
+        return "; that counts the deferred resize of pod \(pod)"
     }
 
     private func containers(of pending: PendingPod, _ isShort: (ResourceName) -> Bool) -> String {

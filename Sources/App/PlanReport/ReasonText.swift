@@ -26,6 +26,8 @@ struct ReasonText: Sendable {
     /// The nodes with each value of a label. Only for the topology keys of required anti-affinity.
     private(set) var nodesByLabel: [String: [String: [NodeName]]] = [:]
     let stuckPodByNode: [NodeName: PendingPod]
+    /// For each node, the first pod with a deferred resize. Empty unless a pod lacks CPU or memory.
+    private(set) var resizingPodByNode: [NodeName: PodKey] = [:]
     private var nodeCountByTaint: [Taint: Int] = [:]
     private(set) var unmatchedLabels: [UnmatchedLabels: String] = [:]
     /// The messages of evictions, by their first victim. All members of a gang share one, and it may be long.
@@ -65,6 +67,11 @@ struct ReasonText: Sendable {
         if pending.contains(where: { $0.reason == .noMatchingDevices }) {
             let devices = snapshot.nodes.lazy.flatMap { $0.claimableDevices?.devices ?? [] }
             self.claimableProducts = Set(devices.compactMap(\.product))
+        }
+        if pending.contains(where: { [.insufficientCPU, .insufficientMemory].contains($0.reason) }) {
+            for pod in snapshot.pods.reversed() where pod.origins.hasDeferredResize {
+                if let node = pod.node { self.resizingPodByNode[node] = pod.key }
+            }
         }
         if pending.contains(where: { $0.reason == .nodeAffinityMismatch }) {
             self.labelValues = Self.labelValues(of: snapshot.nodes)

@@ -80,11 +80,14 @@ public struct DemandOrigins: Hashable, Sendable {
     public var shares: [Share] = []
     /// The overhead that the runtime class adds to the containers' requests.
     public var overhead = ResourceAmounts()
+    /// Whether a running pod's requests include an increase that its kubelet has deferred.
+    package var hasDeferredResize = false
 
     public init() {}
 
     public var isEmpty: Bool {
         self.volumes.isEmpty && self.unboundClaims.isEmpty && self.shares.isEmpty && self.overhead.isEmpty
+            && !self.hasDeferredResize
     }
 }
 

@@ -108,7 +108,9 @@ struct GangNode {
     /// Renumbers the members if subgroups count their ranks separately, so that the gang has each rank once. The order
     /// within each subgroup stays.
     mutating func makeRanksUnique() {
-        guard !self.children.isEmpty, case let members = self.allMembers, Set(members.map(\.rank)).count < members.count
+        guard !self.children.isEmpty, case let members = self.allMembers,
+            case let staying = members.filter({ !$0.pod.metadata.isTerminating }),
+            Set(staying.map(\.rank)).count < staying.count
         else { return }
         let hints = members.map { RankHint.of($0.pod) }
         var ranks = RankHint.ranks(hints)[...]

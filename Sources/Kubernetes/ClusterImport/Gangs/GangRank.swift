@@ -32,12 +32,23 @@ struct RankHint: Hashable, Comparable {
 }
 
 extension RankHint {
+    /// The ranks of the pods, in the given order. A terminating pod has the same rank as its replacement.
+    static func ranks(of pods: [Pod]) -> [Int] {
+        let hints = pods.map(Self.of)
+        guard pods.contains(where: \.metadata.isTerminating) else { return Self.ranks(hints) }
+        let staying = Set(pods.indices.filter { !pods[$0].metadata.isTerminating }.compactMap { hints[$0] })
+        let ranked = pods.indices.filter { !pods[$0].metadata.isTerminating || hints[$0].map(staying.contains) != true }
+        let ranks = Self.ranks(ranked.map { hints[$0] })
+        let byPod = Dictionary(uniqueKeysWithValues: zip(ranked, ranks))
+        let byHint = Dictionary(zip(ranked.map { hints[$0] }, ranks)) { first, _ in first }
+        return pods.indices.map { byPod[$0] ?? byHint[hints[$0]] ?? 0 }
+    }
+
     /// The ranks of the pods, in the given order. Each rank is used once. Pods with equal hints are ranked in the given
     /// order; pods without a hint come last.
     ///
     /// If all pods have different hints, a missing member leaves a gap in the ranks: each role takes the ranks up to
-    /// its largest index, and the next role starts after them. Otherwise, as with a pod and its replacement, ranks have
-    /// no gaps.
+    /// its largest index, and the next role starts after them. Otherwise ranks have no gaps.
     static func ranks(_ hints: [RankHint?]) -> [Int] {
         let order = hints.indices.sorted { lhs, rhs in
             switch (hints[lhs], hints[rhs]) {

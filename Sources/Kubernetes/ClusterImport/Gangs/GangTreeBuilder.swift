@@ -88,7 +88,7 @@ struct GangTreeBuilder {
     }
 
     private func fill(_ node: inout GangNode, with pods: [Pod], _ declaration: GangDeclaration) {
-        let ranks = RankHint.ranks(pods.map(RankHint.of))
+        let ranks = RankHint.ranks(of: pods)
         let wishes = pods.map(self.conventions.wish)
         node.members = pods.indices.map { index in
             GangNode.Member(

@@ -20,6 +20,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         /// Whether the pod has a non-empty `status` but no UID. The status may then be the only sign that the pod was
         /// exported from a cluster.
         var hasStatus = false
+        var hasDeferredResize = false
         var hasErrors: Bool
         var refusal: Refusal?
     }
@@ -78,6 +79,9 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
     /// When the kubelet started the pod, in seconds since 1970.
     package var startSeconds: Int64? { self.storage.fields.startSeconds }
 
+    /// Whether the pod has asked for more resources, and its kubelet waits until they are free.
+    package var hasDeferredResize: Bool { self.storage.fields.hasDeferredResize }
+
     /// The resources that the pod's running containers hold.
     public var allocations: [ContainerAllocation] { self.storage.fields.allocations }
 
@@ -116,11 +120,11 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         pod.nominatedNodeName = status?.string("nominatedNodeName").flatMap { $0.isEmpty ? nil : $0 }
         pod.startSeconds = status?.value["startTime"]?.string.flatMap(RFC3339.seconds)
         pod.allocations = status?.objects("containerStatuses", as: ContainerAllocation.self) ?? []
-        let conditions = status?.value["conditions"]?.elements
-        let isInfeasible = conditions?.contains {
-            $0["type"]?.string == "PodResizePending" && $0["reason"]?.string == "Infeasible"
+        let resize = status?.value["conditions"]?.elements.first { $0["type"]?.string == "PodResizePending" }?["reason"]
+        pod.hasDeferredResize = resize?.string == "Deferred"
+        if resize?.string == "Infeasible" {
+            for index in pod.allocations.indices { pod.allocations[index].isFinal = true }
         }
-        if isInfeasible ?? false { for index in pod.allocations.indices { pod.allocations[index].isFinal = true } }
         pod.claimStatus = status.flatMap(PodClaimStatus.init(reading:))
         pod.hasStatus = metadata.uid == nil && status?.value.members.contains { _ in true } ?? false
         pod.hasErrors = fields.errorCount > errorsBefore
