@@ -1,12 +1,15 @@
 import ControlLoop
 import SchedulingModel
 
-/// How often a run has used repairs and spares. Tests read it to know that the worlds reach this code.
+/// How often a run has used repairs, spares and start timeouts. Tests read it to know that the worlds reach this code.
 package struct HealthCounts: Hashable, Sendable {
     package var repairs = 0
     package var evictionsForRepairs = 0
     package var placementsOnSpares = 0
     package var purchasesOfSpares = 0
+    package var evictionsForStartTimeouts = 0
+    /// The most that one plan has named.
+    package var idleHolders = 0
 }
 
 /// Checks that Berth keeps work off broken nodes, and reports the gangs that they stall.

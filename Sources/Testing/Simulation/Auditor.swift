@@ -26,6 +26,9 @@ struct Auditor {
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]
     var healthCounts = HealthCounts()
+    var seenRefusals = SeenRefusals()
+    /// Since when each pod that cannot start has been missing from the leader's plan, by UID.
+    var unnamedSince: [String: Int64] = [:]
     var refusals = RefusalRecord()
     /// Since when each possible fault of the queue has lasted.
     var queueDoubts: [String: Int64] = [:]

@@ -38,6 +38,8 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case ignoresFaults
     /// Berth's plans do not name the gangs that a dead node stalls.
     case hidesStalledGangs
+    /// Berth does not see that kubelets refuse pods, and its plans do not name the pods that cannot start.
+    case ignoresKubelets
 
     /// The extender loses its plan when it is asked about another pod.
     case forgetsPlanWhenAsked
@@ -63,7 +65,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .keepsIdleNodes: configuration.idleMillis = Self.neverMillis
         case .ignoresPodsOfRequests, .ignoresDeletedRequests: break
         case .ignoresSuccessors, .keepsRestOfGang, .keepsRequests, .takesDevicesOfOthers, .forgetsPlanWhenAsked: break
-        case .ignoresFaults, .hidesStalledGangs: break
+        case .ignoresFaults, .hidesStalledGangs, .ignoresKubelets: break
         }
     }
 }

@@ -29,6 +29,8 @@ public struct ChaosOptions: Hashable, Sendable {
     public var hasDaemonSets: Bool?
     /// Whether nodes report faults, conditions flap, kubelets die and agents break. Nil to let the seed decide.
     public var hasBrokenHardware: Bool?
+    /// Whether device plugins fail and images cannot be pulled. Nil: in one world of 19.
+    package var hasFailingKubelets: Bool?
     /// Whether pods come in streams with run times, and nodes are reserved. Nil: in one world of eleven.
     package var hasQueue: Bool?
     /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.

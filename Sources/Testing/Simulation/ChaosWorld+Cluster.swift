@@ -29,7 +29,9 @@ extension ChaosWorld {
                 self.after(100...2000, .reconcile(index))
             }
         case .node(let node): if self.lacksDaemons(node) { self.after(200...4000, .runDaemons(node.name)) }
-        case .nodeGone, .group, .groupGone, .budgets, .claim, .claimGone, .pools, .deviceClaim, .deviceClaimGone: break
+        case .nodeGone, .group, .groupGone, .budgets, .claim, .claimGone, .pools, .deviceClaim, .deviceClaimGone,
+            .podRefused:
+            break
         }
     }
 
@@ -48,7 +50,7 @@ extension ChaosWorld {
         }
     }
 
-    /// Admits the pod, or fails it if resources are missing.
+    /// Admits the pod, or fails it if resources are missing or the device plugin is broken.
     mutating func kubeletTakes(_ key: PodKey, _ uid: String) {
         guard let pod = self.store.pod(key, uid: uid), !pod.isRunning, let name = pod.state.node,
             let node = self.store.nodes[name]
@@ -56,12 +58,15 @@ extension ChaosWorld {
         if node.taints.contains(.notReady) { return }
         guard self.auditor.checkReservation(of: pod.observed, on: name, self.store) else { return }
         let others = self.store.pods(on: name).filter(\.isRunning).map(\.state)
-        if node.takes(pod.state, beside: others) {
+        let failsAllocation = self.failsAllocation(pod.state, on: name)
+        if node.takes(pod.state, beside: others), !failsAllocation {
             self.store.update(key) { $0.isRunning = true }
+            self.reportStart(of: key)
             self.startRun(of: key, uid: uid)
         } else {
             self.count("kubelet refuses")
             self.note("the kubelet of \(name) refuses \(key)")
+            self.reportRefusal(of: pod, on: name, reason: failsAllocation ? "UnexpectedAdmissionError" : "OutOfcpu")
             self.store.remove(key)
         }
     }
@@ -74,8 +79,9 @@ extension ChaosWorld {
         }
         for ordinal in 0..<workload.podCount where self.store.pods[workload.podKey(ordinal)] == nil {
             self.workloads[index].createdSeconds = self.now / 1000
-            self.store.create(
-                self.workloads[index].pod(ordinal), mechanism: workload.mechanism, asksExtender: workload.asksExtender)
+            var pod = self.workloads[index].pod(ordinal)
+            pod.controllerName = workload.name
+            self.store.create(pod, mechanism: workload.mechanism, asksExtender: workload.asksExtender)
             self.kueue?.annotate(self.store.pods[workload.podKey(ordinal)]?.observed, of: index)
         }
     }

@@ -16,6 +16,7 @@ extension ChaosWorld {
         if self.kueue != nil { disturbances += Self.kueueDisturbances }
         if self.deviceAllocator != nil { disturbances += [{ $0.republishDevices() }, { $0.republishDevices() }] }
         if self.hasBrokenHardware { disturbances += Self.healthDisturbances }
+        if self.kubelets.occur { disturbances += Self.kubeletDisturbances }
         if !self.daemonSets.isEmpty { disturbances += [{ $0.changeDaemonSets() }, { $0.changeDaemonSets() }] }
         if !self.cloud.pools.isEmpty {
             disturbances += [{ $0.changeCapacity() }, { $0.interruptMachine() }, { $0.removeClaim() }]

@@ -133,7 +133,7 @@ extension ChaosWorld {
     func deadline(of index: Int) -> Int64? {
         let horizon = self.now + self.replicas[index].clockOffset + 12 * 3_600_000
         return self.replicas[index].nextDeadlineMillis.flatMap {
-            self.hasBrokenHardware && $0 > horizon ? nil : $0
+            (self.hasBrokenHardware || self.kubelets.occur) && $0 > horizon ? nil : $0
         }
     }
 }

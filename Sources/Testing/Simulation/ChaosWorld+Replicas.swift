@@ -36,6 +36,15 @@ extension ChaosWorld {
 
     /// Applies the change to the replica's view, and passes the resulting events to its control loop.
     mutating func take(_ change: SimulatedStore.Change, by index: Int) {
+        if case .node(let node) = change { self.auditor.seenRefusals.forget(node.name) }
+        if case .nodeGone(let name) = change { self.auditor.seenRefusals.forget(name) }
+        if case .podRefused(let refusal) = change {
+            if refusal.cause == .allocation, self.kubelets.brokenPlugins.contains(refusal.node) {
+                self.auditor.seenRefusals.note(
+                    refusal, by: index, atMillis: self.now + self.replicas[index].clockOffset)
+            }
+            return self.show([refusal], to: index)
+        }
         let before = self.replicas[index].view.devices
         self.replicas[index].view.take(change)
         if self.replicas[index].seesWhole, self.kueue == nil {
@@ -51,7 +60,9 @@ extension ChaosWorld {
     mutating func relist(_ index: Int) {
         self.replicas[index].epoch += 1
         self.replicas[index].view = SimulatedReplica.View(self.store)
-        self.apply(.observed(self.listingRequests(self.store.observed, by: index)), to: index)
+        self.auditor.seenRefusals.forget(replica: index)
+        let list = Event.observed(self.listingRequests(self.store.observed, by: index))
+        self.show(self.kubelets.refusals, to: index, before: [list])
     }
 
     // MARK: The loop
@@ -78,6 +89,7 @@ extension ChaosWorld {
         self.publishToExtender(of: index)
         if !actions.isEmpty {
             self.auditor.check(actions, of: self.replicas[index], atMillis: self.now)
+            if self.kubelets.occur { self.auditor.checkKubelets(actions, of: index, self) }
             for action in actions {
                 self.note("replica \(index) asks \(action.id) \(action.kind.brief)")
                 self.replicas[index].noteAsked(action)
@@ -178,6 +190,7 @@ extension ChaosWorld {
         configuration.planner.preempts = true
         if self.hasQueue { configuration.planner.queue = Self.queuePolicy }
         (configuration.health.repairs, configuration.health.probationSeconds) = (self.health.repairs, 30)
+        configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
         configuration.nominatesReleases = self.nominatesReleases
         configuration.tokenPrefix = "r\(index)g\(self.replicas[index].generation)"
         configuration.purchaseDelayMillis = 500

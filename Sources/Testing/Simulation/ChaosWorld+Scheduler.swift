@@ -49,7 +49,7 @@ struct SimulatedScheduler {
             self.assumed[key] = nil
             self.aside = []
         case .node, .nodeGone, .deviceClaim, .deviceClaimGone: self.aside = []
-        case .group, .groupGone, .budgets, .claim, .claimGone, .pools: break
+        case .group, .groupGone, .budgets, .claim, .claimGone, .pools, .podRefused: break
         }
     }
 

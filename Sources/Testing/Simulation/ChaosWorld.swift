@@ -60,6 +60,7 @@ struct ChaosWorld {
         case publish(NodeName, [String])
         case kueue(KueueStep)
         case health(HealthStep)
+        case kubeletFault(KubeletStep)
         case disturb
         case elect
         case restart(Int)
@@ -74,6 +75,7 @@ struct ChaosWorld {
     let hasDaemonSets: Bool
     let hasBrokenHardware: Bool
     var health: HealthState
+    var kubelets: KubeletFaults
     /// Whether pods have run times, and Berth orders its queue and reserves nodes.
     let hasQueue: Bool
     var generator: SeededGenerator
@@ -121,6 +123,7 @@ struct ChaosWorld {
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
         self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
         self.health = HealthState(seed: seed, hasBrokenHardware: self.hasBrokenHardware)
+        self.kubelets = KubeletFaults(seed: seed, occur: options.hasFailingKubelets ?? (seed % 19 == 18))
         self.hasQueue = options.hasQueue ?? (seed % 11 == 10)
         self.generator = SeededGenerator(seed: seed)
         self.kueue = options.hasKueue ?? (seed % 17 == 16) ? SimulatedKueue() : nil
@@ -143,7 +146,7 @@ struct ChaosWorld {
             self.now = next.atMillis
             stepCount += 1
             if stepCount > self.options.stepLimit { return "no end: \(stepCount) steps, now \(next.step)" }
-            if self.now > self.options.chaosMillis + self.options.quietMillis {
+            if self.now > self.options.chaosMillis + self.options.quietMillis + self.kubelets.memoryMillis {
                 return
                     "no fixed point: \(self.options.quietMillis / 1000) s after the last fault there is still \(next.step)"
             }
@@ -154,6 +157,7 @@ struct ChaosWorld {
             self.auditor.checkStandIns(self)
             if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
             if self.hasQueue { self.auditor.checkQueue(self) }
+            if self.kubelets.occur { self.auditor.checkIdleHolders(self) }
             if let finding = self.auditor.finding { return finding }
         }
         return self.auditor.finalFinding(of: self)
@@ -196,6 +200,7 @@ struct ChaosWorld {
         case .publish(let node, let devices): self.publish(node, devices)
         case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
+        case .kubeletFault(let step): self.perform(step)
         case .disturb: self.disturb()
         case .elect: self.elect()
         case .restart(let replica): self.restart(replica)

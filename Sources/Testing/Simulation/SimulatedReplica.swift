@@ -166,6 +166,7 @@ struct SimulatedReplica {
             case .nodeGone(let name): self.nodes[name] = nil
             case .pod(let pod): self.pods[pod.state.key] = pod
             case .podGone(let key, let uid): if self.pods[key]?.uid == uid { self.pods[key] = nil }
+            case .podRefused: break
             case .group(let group): self.groups[group.key] = group
             case .groupGone(let key): self.groups[key] = nil
             case .budgets(let budgets): self.budgets = budgets
@@ -183,7 +184,7 @@ extension SimulatedStore.Change {
     var kindIndex: Int {
         switch self {
         case .node, .nodeGone: 0
-        case .pod, .podGone: 1
+        case .pod, .podGone, .podRefused: 1
         case .group, .groupGone: 2
         case .budgets: 3
         case .claim, .claimGone: 4
@@ -199,6 +200,7 @@ extension SimulatedStore.Change {
         case .nodeGone(let name): .nodeRemoved(name)
         case .pod(let pod): .podChanged(pod)
         case .podGone(let key, let uid): .podRemoved(key, uid: uid)
+        case .podRefused(let refusal): .podRefused(refusal)
         case .group(let group): .groupChanged(group)
         case .groupGone(let key): .groupRemoved(key)
         case .budgets(let budgets): .budgetsChanged(budgets)

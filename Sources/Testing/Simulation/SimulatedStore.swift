@@ -27,6 +27,7 @@ struct SimulatedStore {
         case nodeGone(NodeName)
         case pod(ObservedPod)
         case podGone(PodKey, uid: String)
+        case podRefused(KubeletRefusal)
         case group(PodGroup)
         case groupGone(PodGroupKey)
         case budgets([DisruptionBudget])
@@ -101,6 +102,8 @@ struct SimulatedStore {
         self.changes.append(.nodeGone(node))
         for pod in self.pods(on: node) { self.remove(pod.key) }
     }
+
+    mutating func report(_ refusal: KubeletRefusal) { self.changes.append(.podRefused(refusal)) }
 
     mutating func put(daemons: [PodState]) {
         for index in self.pools.indices { self.pools[index].daemons = daemons }
