@@ -190,6 +190,45 @@ struct DeviceRuleTests {
             ])
         #expect(
             World.kinds(world, World.assign("p", "a", Self.slot(0, memory: 8)))
-                == [.deviceNotByPluginRule(Self.gpu, index: 0, expected: 0)])
+                == [
+                    .deviceNotByPluginRule(Self.gpu, index: 0, expected: 0),
+                    .deviceMemoryExceeded(Self.gpu, index: 0, usedMiB: 28, deviceMiB: 24),
+                ])
+    }
+
+    /// The violations of a new client on two cards of 24 MiB with three slots, beside bound clients of these sizes.
+    private static func kinds(
+        of size: Int64, at index: Int, beside sizes: [Int64], haveStarted: Bool = true,
+        by chooser: DevicePool.Chooser = .pluginDistributed
+    ) -> [Violation.Kind] {
+        let bound = sizes.enumerated().map { number, size in
+            var pod = World.pod("old\(number)", on: "a", request: World.slot(memory: size))
+            pod.runTime.startSeconds = haveStarted ? 1 : nil
+            return pod
+        }
+        let world = World.snapshot(
+            [World.node("a", pool: World.shared(slots: 3, devices: 2, by: chooser))],
+            bound + [World.pod("p", request: World.slot(memory: size))])
+        return World.kinds(world, World.assign("p", "a", Self.slot(index, memory: size)))
+    }
+
+    @Test("a client must fit beside the largest clients, although they are assumed to be on another card")
+    func worstCard() {
+        #expect(Self.kinds(of: 10, at: 1, beside: [14, 1, 1]) == [])
+        #expect(
+            Self.kinds(of: 11, at: 1, beside: [14, 1, 1])
+                == [.deviceMemoryExceeded(Self.gpu, index: 1, usedMiB: 25, deviceMiB: 24)])
+        #expect(Self.kinds(of: 8, at: 1, beside: [8, 8, 8], by: .pluginPacked) == [])
+        #expect(
+            Self.kinds(of: 9, at: 1, beside: [8, 8, 8], by: .pluginPacked)
+                == [.deviceMemoryExceeded(Self.gpu, index: 1, usedMiB: 25, deviceMiB: 24)])
+    }
+
+    @Test("a client must leave enough memory for those that may start after it")
+    func startsFirst() {
+        #expect(Self.kinds(of: 1, at: 0, beside: [14, 14]) == [])
+        #expect(
+            Self.kinds(of: 1, at: 0, beside: [14, 14], haveStarted: false)
+                == [.deviceMemoryExceeded(Self.gpu, index: 0, usedMiB: 28, deviceMiB: 24)])
     }
 }

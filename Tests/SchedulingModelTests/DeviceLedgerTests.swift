@@ -100,6 +100,25 @@ struct DeviceLedgerChoosingTests {
         #expect(node.add(.slot(memoryMiB: 4_000)) == [0])
     }
 
+    @Test("a client must fit beside the largest, because the cards of the others are only assumed")
+    func assumedCards() {
+        var node = Node(cards: 2, slots: 4, memoryMiB: 15_360)
+        for size: Int64 in [9_000, 1_000, 1_000] { #expect(node.add(.slot(memoryMiB: size)) != nil) }
+        #expect(node.add(.slot(memoryMiB: 6_361)) == nil)
+        #expect(node.add(.slot(memoryMiB: 6_360)) == [1])
+    }
+
+    @Test("if the cards' memory is unknown, declared thousandths have the same budget")
+    func assumedThousandths() {
+        func slot(_ thousandths: Int) -> DeviceRequest {
+            DeviceRequest(resource: .nvidiaGPU, kind: .slot, count: 1, thousandthsPerDevice: thousandths)
+        }
+        var node = Node(cards: 2, slots: 4)
+        for size in [600, 100, 100] { #expect(node.add(slot(size)) != nil) }
+        #expect(node.add(slot(401)) == nil)
+        #expect(node.add(slot(400)) == [1])
+    }
+
     @Test("cards that the plugin cannot choose now are ignored")
     func closedCards() {
         var node = Node(cards: 2, slots: 4, memoryMiB: 16_000)
@@ -140,7 +159,7 @@ struct DeviceLedgerChoosingTests {
         #expect(node.add(.slot()) == [0])
     }
 
-    @Test("members of one group never share a card")
+    @Test("members of one group get different cards")
     func groupMembers() {
         var node = Node(cards: 2, slots: 4)
         #expect(node.add(.slot(), avoiding: []) == [0])

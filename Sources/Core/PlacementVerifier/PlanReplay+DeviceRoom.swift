@@ -67,7 +67,7 @@ extension PlanReplay {
     }
 
     /// If a plugin picks the device, the plan must name the lowest index that the plugin may pick. The client must fit
-    /// on every device that the plugin may pick, so that the plan is valid for any choice.
+    /// on every device that the plugin may pick with the assumed loads. `worstCardViolations` checks all other loads.
     func pluginViolations(
         _ request: DeviceRequest, _ device: DeviceAssignment, for pod: Int, on node: Int, pool position: Int
     ) -> [Violation.Kind] {

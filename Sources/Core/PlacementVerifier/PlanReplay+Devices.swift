@@ -24,6 +24,7 @@ extension PlanReplay {
         for request in self.snapshot.pods[pod].deviceRequests where !replaced.contains(request.resource) {
             kinds += self.serve(request, from: &left, for: pod, on: node)
         }
+        kinds += self.worstCardViolations(of: pod, devices, on: node).filter { !kinds.contains($0) }
         return kinds + left.map { .deviceNotRequested($0.resource, index: $0.index) }
     }
 

@@ -46,6 +46,7 @@ public struct Violation: Hashable, Sendable {
         /// on this pool.
         case deviceMisstated(ResourceName, index: Int)
         case deviceOccupied(ResourceName, index: Int)
+        /// If a plugin picks the device, `usedMiB` may be the worst case on any device of the pool.
         case deviceMemoryExceeded(ResourceName, index: Int, usedMiB: Int64, deviceMiB: Int64?)
         case clientMemoryExceeded(ResourceName, index: Int, askedMiB: Int64, limitMiB: Int64)
         case deviceThousandthsExceeded(ResourceName, index: Int, used: Int)

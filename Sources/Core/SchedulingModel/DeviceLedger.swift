@@ -1,6 +1,6 @@
 /// The load on each device of one pool.
 ///
-/// The allocation rules are in `DeviceRule`. To use a ledger:
+/// The allocation rules are in `DeviceRule` and `SlotBudget`. To use a ledger:
 ///
 /// 1. Call `choose` to find the devices that a request would get. It changes nothing.
 /// 2. Call `take` to record each device as allocated.
@@ -8,16 +8,21 @@
 public struct DeviceLedger: Hashable, Sendable {
     public let pool: DevicePool
     public private(set) var loads: [DeviceLoad]
+    /// Nil unless a device plugin picks the devices.
+    package private(set) var budget: SlotBudget?
     private let rule: DeviceRule
 
     public init(pool: DevicePool) {
         self.init(pool: pool, loads: pool.idleLoads)
     }
 
-    /// A ledger that starts with existing loads, one per device.
-    public init(pool: DevicePool, loads: [DeviceLoad]) {
+    /// A ledger that starts with existing loads, one per device. Their clients count only on these devices.
+    public init(pool: DevicePool, loads: [DeviceLoad]) { self.init(pool: pool, loads: loads, budget: SlotBudget(pool)) }
+
+    package init(pool: DevicePool, loads: [DeviceLoad], budget: SlotBudget?) {
         self.pool = pool
         self.loads = loads
+        self.budget = budget
         self.rule = DeviceRule(pool)
     }
 
@@ -37,8 +42,11 @@ public struct DeviceLedger: Hashable, Sendable {
     }
 
     /// The devices that `request` would get, lowest index first, or nil if it does not fit. See `DeviceRule.choose`.
+    /// If a plugin picks the device, the request must also fit wherever the plugin put the other clients.
     public func choose(_ request: DeviceRequest, avoiding avoided: Set<Int> = []) -> [Int]? {
-        guard request.isServed(by: self.pool) else { return nil }
+        guard request.isServed(by: self.pool), self.budget?.admits(DeviceDemandRule(request)) ?? true else {
+            return nil
+        }
         return self.rule.choose(
             DeviceDemandRule(request), from: self.loads, self.loads.indices, avoiding: DeviceSet(avoided))?.indices
     }
@@ -76,6 +84,7 @@ public struct DeviceLedger: Hashable, Sendable {
 
     private mutating func book(_ assignment: DeviceAssignment, sign: Int) {
         guard self.loads.indices.contains(assignment.index) else { return }
+        self.budget?.book(assignment, sign: sign)
         self.rule.book(
             memoryMiB: assignment.memoryMiB ?? 0, thousandths: Int32(clamping: assignment.thousandths ?? 0),
             isFraction: assignment.kind == .fraction, on: &self.loads[assignment.index], sign: sign)

@@ -59,9 +59,9 @@ public struct DeviceRule: Hashable, Sendable {
     /// Each device serves one client, or several that declare fractions.
     public let isExclusive: Bool
     public let isMIG: Bool
-    /// Whether a device plugin, not the planner, decides which device a client of this pool gets. A request then has to
-    /// fit on every device that the plugin may choose. False for exclusive pools: all whole devices are equal,
-    /// whichever the plugin chooses.
+    /// Whether a device plugin, not the planner, decides which device a client of this pool gets. The loads of the
+    /// devices are then a guess, and `SlotBudget` protects their memory. False for exclusive pools: all whole devices
+    /// are equal, whichever the plugin chooses.
     public let isPickedByPlugin: Bool
     /// Whether the plugin chooses the device with the most clients, not the fewest.
     public let isPacked: Bool
@@ -132,9 +132,10 @@ public struct DeviceRule: Hashable, Sendable {
     /// The devices that `request` would get, or nil if it does not fit. The caller checks whether the pool serves such
     /// requests at all.
     ///
-    /// If a plugin picks the device, the request must fit on every device that the plugin may pick. The result is then
-    /// the device with the lowest index among these. If the planner picks, it takes the fullest device on which the
-    /// request fits. Ties go to the lowest index.
+    /// If a plugin picks the device, the request must fit on every device that the plugin may pick with these loads.
+    /// The result is the lowest index among these. It is a guess: `DeviceLedger.choose` also checks that the memory
+    /// suffices if the guess is wrong. If the planner picks, it takes the fullest device on which the request fits.
+    /// Ties go to the lowest index.
     ///
     /// - Parameters:
     ///   - range: The positions of the pool's devices in `loads`.

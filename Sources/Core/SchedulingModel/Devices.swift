@@ -21,10 +21,10 @@ public struct DevicePool: Hashable, Sendable {
 
     /// The component that picks the device for a pod, and its rule.
     public enum Chooser: Hashable, Sendable {
-        /// The plugin picks the device with the fewest clients, lowest index first. This is its default for shared
-        /// devices.
+        /// The plugin picks the device with the fewest clients, and breaks ties by chance. This is its default for
+        /// shared devices.
         case pluginDistributed
-        /// The plugin picks the device with the most clients that has a free slot, lowest index first.
+        /// The plugin picks the device with the most clients that has a free slot, and breaks ties by chance.
         case pluginPacked
         /// The planner picks the device, and the node's agent follows.
         case planner

@@ -213,6 +213,8 @@ public struct PodState: Hashable, Sendable {
     public mutating func holdDevices(of assignment: Assignment) {
         self.knownDevices = assignment.devices
         self.claimedDevices = assignment.claimedDevices
+        // A pod that a trial moves has yet to get its slot from the new node's device plugin.
+        if assignment.devices.contains(where: { $0.isAssumed && $0.kind != .whole }) { self.runTime.startSeconds = nil }
     }
 
     /// Removes the pin to one node that Berth sets when it releases a pod. The pin says nothing about what the pod

@@ -100,7 +100,8 @@ extension ScenarioRenderer {
         case .insufficientDeviceMemory(let resource, let requested, let free, let total):
             let known = free.map { "\($0)MiB" } ?? "unknown"
             let size = total.map { "\($0)MiB" } ?? "unknown"
-            return "\(Self.short(resource)) memory \(requested)MiB > \(known) of \(size)"
+            let relation = requested > free ?? -1 ? ">" : "<="
+            return "\(Self.short(resource)) memory \(requested)MiB \(relation) \(known) of \(size)"
         case .volumeUnavailable(let claim, let why): return "claim \(claim): \(why)"
         case .volumeNodeAffinityMismatch: return "volume elsewhere"
         case .volumeInUse(let volume): return "\(volume) in use"

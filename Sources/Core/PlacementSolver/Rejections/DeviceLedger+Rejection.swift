@@ -13,10 +13,24 @@ extension DeviceLedger {
         if let reason = self.memoryRejection(request, usable) ?? self.computeRejection(request, usable) {
             return reason
         }
+        if self.budget?.admits(DeviceDemandRule(request)) == false { usable = [] }
         return .insufficient(
             resource: request.resource, requested: Int64(request.count),
             free: Int64(usable.count { self.hasRoom(for: request, at: $0) }),
             allocatable: Int64(self.pool.deviceCount * (request.count > 1 ? 1 : self.pool.slotsPerDevice)))
+    }
+
+    /// The memory shortage of the first request that does not fit after the earlier ones of its pod. Nil if there is
+    /// none, or if the planner picks the devices.
+    func memoryRejection(ofSeveral requests: [DeviceRequest]) -> RejectionReason? {
+        var ledger = self
+        for request in requests where self.isPickedByPlugin && request.resource == self.pool.resource {
+            guard let chosen = ledger.choose(request) else {
+                return ledger.memoryRejection(request, ledger.candidates(for: request))
+            }
+            for device in ledger.assignments(request, at: chosen) { ledger.take(device) }
+        }
+        return nil
     }
 
     /// Returns a reason if enough devices are usable, but none has the requested share of compute free. Applies only if
@@ -34,8 +48,8 @@ extension DeviceLedger {
     }
 
     /// Returns a reason if even an idle device has too little memory, or if enough devices are usable but none has
-    /// enough free memory. The reported free memory is the largest of any device, or the smallest if a plugin may pick
-    /// any of them.
+    /// enough free memory. The reported free memory is the largest of any device. If a plugin picks the device, it is
+    /// what is free in the worst case. That covers the request if the pod only has to wait for others to start.
     private func memoryRejection(
         _ request: DeviceRequest, _ usable: [Int]
     ) -> RejectionReason? {
@@ -47,8 +61,9 @@ extension DeviceLedger {
         }
         let limit = min(total, self.pool.memoryMiBLimitPerClient ?? total)
         let free = usable.map { max(0, min(limit, total - self.loads[$0].missingMiB - self.loads[$0].memoryMiB)) }
-        let decisive = (self.isPickedByPlugin ? free.min() : free.max()) ?? 0
-        guard asked > limit || usable.count >= request.count && decisive < asked else { return nil }
+        let decisive = self.budget.map { min(free.min() ?? 0, max(0, $0.leastFree)) } ?? free.max() ?? 0
+        let isShort = decisive < asked || self.budget?.admits(DeviceDemandRule(request)) == false
+        guard asked > limit || usable.count >= request.count && isShort else { return nil }
         return .insufficientDeviceMemory(
             resource: request.resource, requestedMiB: asked, bestFreeMiB: decisive, deviceMiB: limit)
     }

@@ -122,6 +122,9 @@ struct RejectionSearch {
             state.chooseSeveralDevices(requests, of: self.pod, on: node) == nil
         else { return reasons }
         // The requests fit one by one, but not together.
+        if let reason = state.occupancy.devices.ledger(of: pool).memoryRejection(ofSeveral: requests) {
+            return [reason]
+        }
         let kind = state.occupancy.devices.kind(of: pool)
         return [
             .insufficient(

@@ -63,6 +63,12 @@ struct NodeSearch {
         if state.classes.shapes[self.shape].claims.tellNodesApart {
             return self.nodeByClaims(in: candidates, &state)
         }
+        guard let packed = self.packedNode(in: candidates, &state) else { return nil }
+        return self.nodeWithSimilarSizes(insteadOf: packed, in: candidates, state) ?? packed
+    }
+
+    /// The node that the fill plan suggests, or else the fullest.
+    private func packedNode(in candidates: NodeBitset, _ state: inout SolverState) -> Candidate? {
         if state.hasFillPlan, !state.classes.rules[self.shape].claimsDevices {
             guard let planned = self.nodeByFillPlan(in: candidates, &state) else { return nil }
             return self.nodeThatSparesEmptyNodes(insteadOf: planned, in: candidates, &state) ?? planned
@@ -154,7 +160,7 @@ extension SolverState {
     /// Without preferences the pod goes to the node that is left with the fewest free devices (best fit). Ties go to
     /// the node with the lowest level of free CPU, then to the lowest index. A slot or fraction uses devices configured
     /// for sharing before a whole one. A pod without devices uses nodes without devices first, then those with the
-    /// fewest free ones.
+    /// fewest free ones. On cards that a device plugin picks, a single pod prefers a node with pods of its own size.
     ///
     /// With preferences (preferred affinity, soft taints, ScheduleAnyway spread) the highest score wins. Ties go to
     /// nodes with shared devices for a slot or fraction, then to the fewest free devices, then to the lowest index. A
@@ -184,6 +190,7 @@ extension SolverState {
         if let healthy, let repaired = search.repairedNode(in: healthy, self) { return repaired }
         let candidates = healthy ?? allowed
         guard let place = search.ownPlace(in: candidates, self) else { return nil }
-        return search.nodeThatSparesEmptyNodes(insteadOf: place, in: candidates, &self) ?? place
+        let packed = search.nodeThatSparesEmptyNodes(insteadOf: place, in: candidates, &self) ?? place
+        return search.nodeWithSimilarSizes(insteadOf: packed, in: candidates, self) ?? packed
     }
 }

@@ -16,6 +16,8 @@ struct DeviceTable: Sendable {
     /// Devices of pool *p* are `firstDevice[p] ..< firstDevice[p + 1]`.
     let firstDevice: [Int32]
     private(set) var loads: [DeviceLoad]
+    /// By pool; nil unless a device plugin picks the pool's devices. Empty if the cluster has no such pool.
+    private(set) var budgets: [SlotBudget?]
 
     init(_ nodes: [NodeState], rowByResource: [ResourceName: Int]) {
         var kinds: [DevicePool] = []
@@ -52,9 +54,16 @@ struct DeviceTable: Sendable {
             loads.replaceSubrange(Int(firstDevice[pool])..<Int(firstDevice[pool + 1]), with: kinds[Int(kind)].idleLoads)
         }
         self.loads = loads
+        let budgets = kinds.map(SlotBudget.init)
+        self.budgets = budgets.allSatisfy { $0 == nil } ? [] : kindByPool.map { budgets[Int($0)] }
     }
 
     // MARK: Looking
+
+    @inline(__always)
+    var hasBudgets: Bool { !self.budgets.isEmpty }
+
+    func budget(of pool: Int) -> SlotBudget? { self.hasBudgets ? self.budgets[pool] : nil }
 
     @inline(__always)
     func pools(of node: Int) -> Range<Int> { Int(self.firstPool[node])..<Int(self.firstPool[node + 1]) }
@@ -85,7 +94,10 @@ struct DeviceTable: Sendable {
     /// The devices of `pool` that a request would get if the pool serves it. Nil if it does not fit.
     @inline(__always)
     func choose(_ request: DeviceDemandRule, from pool: Int, avoiding avoided: DeviceSet) -> DeviceSet? {
-        self.rule(of: pool).choose(request, from: self.loads, self.devices(of: pool), avoiding: avoided)
+        let rule = self.rule(of: pool)
+        let chosen = rule.choose(request, from: self.loads, self.devices(of: pool), avoiding: avoided)
+        guard rule.isPickedByPlugin, chosen != nil else { return chosen }
+        return self.budget(of: pool)?.admits(request) ?? true ? chosen : nil
     }
 
     /// `choose` for one of several requests of a pod.
@@ -99,14 +111,16 @@ struct DeviceTable: Sendable {
     ) -> DeviceSet? {
         let rule = self.rule(of: pool)
         var loads = Array(self.loads[self.devices(of: pool)])
-        var avoided = avoided
+        var (avoided, budget) = (avoided, self.budget(of: pool))
         let mayCoincide = rule.isPickedByPlugin && request.kind != .fraction && request.count == 1
         for device in own {
             rule.book(
                 memoryMiB: device.memoryMiB ?? 0, thousandths: Int32(clamping: device.thousandths ?? 0),
                 isFraction: device.kind == .fraction, on: &loads[device.index], sign: 1)
+            budget?.book(device, sign: 1)
             if !mayCoincide { avoided.insert(device.index) }
         }
+        guard budget?.admits(DeviceDemandRule(request)) ?? true else { return nil }
         return rule.choose(DeviceDemandRule(request), from: loads, loads.indices, avoiding: avoided)
     }
 
@@ -173,7 +187,8 @@ struct DeviceTable: Sendable {
 
     /// The ledger of a pool, for reports and rejection reasons.
     func ledger(of pool: Int) -> DeviceLedger {
-        DeviceLedger(pool: self.kind(of: pool), loads: Array(self.loads[self.devices(of: pool)]))
+        DeviceLedger(
+            pool: self.kind(of: pool), loads: Array(self.loads[self.devices(of: pool)]), budget: self.budget(of: pool))
     }
 
     // MARK: Booking
@@ -181,6 +196,7 @@ struct DeviceTable: Sendable {
     /// Removes all clients from the devices of a node.
     mutating func clear(_ node: Int) {
         for pool in self.pools(of: node) {
+            if self.hasBudgets { self.budgets[pool]?.removeAll() }
             for device in self.devices(of: pool) {
                 let missing = self.loads[device].missingMiB
                 self.loads[device] = DeviceLoad()
@@ -191,6 +207,17 @@ struct DeviceTable: Sendable {
 
     mutating func book(_ request: DeviceDemandRule, in pool: Int, devices: DeviceSet, sign: Int) {
         self.rule(of: pool).book(request, on: &self.loads, self.devices(of: pool), at: devices, sign: sign)
+    }
+
+    /// Adds a pod's slots to the budgets of the node, or removes them if `sign` is -1.
+    ///
+    /// - Precondition: `hasBudgets`.
+    mutating func bookSlots(of pod: Int, on node: Int, sign: Int, _ snapshot: ClusterSnapshot) {
+        for pool in self.pools(of: node) where self.rule(of: pool).isPickedByPlugin {
+            let resource = self.kind(of: pool).resource
+            let isBoundHere = snapshot.pods[pod].node == snapshot.nodes[node].name
+            self.budgets[pool]?.book(snapshot.pods[pod], of: resource, isBoundHere: isBoundHere, sign: sign)
+        }
     }
 
     /// Marks booked clients as waiting for other pods to leave, or removes the mark with `sign` -1.

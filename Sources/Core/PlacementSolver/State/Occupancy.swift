@@ -26,13 +26,14 @@ struct Occupancy: Sendable {
 
     // MARK: Pods
 
-    /// Books a pod's amounts, ports and volumes.
+    /// Books a pod's amounts, slots, ports and volumes.
     @inline(__always)
     mutating func enter(
         _ pod: Int, on node: Int, _ classes: PodClasses, _ cluster: ClusterTables, _ snapshot: ClusterSnapshot
     ) {
         self.places.enter(pod, on: node)
         self.book(pod, on: node, sign: -1, classes, cluster, snapshot)
+        if self.devices.hasBudgets { self.devices.bookSlots(of: pod, on: node, sign: 1, snapshot) }
         if self.holdsPortsOrVolumes(pod, classes, snapshot) {
             let constraints = snapshot.pods[pod].constraints
             self.ports.take(constraints.hostPorts, on: node)
@@ -47,6 +48,7 @@ struct Occupancy: Sendable {
     ) {
         self.places.leave(pod, from: node)
         self.book(pod, on: node, sign: 1, classes, cluster, snapshot)
+        if self.devices.hasBudgets { self.devices.bookSlots(of: pod, on: node, sign: -1, snapshot) }
         if self.holdsPortsOrVolumes(pod, classes, snapshot) {
             let constraints = snapshot.pods[pod].constraints
             self.volumes.unmount(constraints.volumeUses, from: node)

@@ -28,6 +28,10 @@ extension SolverState {
         }
         for pool in self.occupancy.devices.pools(of: node) {
             mix(Int64(self.occupancy.devices.kindByPool[pool]))
+            for client in self.occupancy.devices.budget(of: pool)?.clients ?? [] {
+                mix(client.size)
+                mix(Int64(client.device ?? -1) << 1 | (client.hasStarted ? 1 : 0))
+            }
             for device in self.occupancy.devices.devices(of: pool) {
                 let load = self.occupancy.devices.loads[device]
                 mix(load.memoryMiB)

@@ -19,6 +19,7 @@ extension SolverState {
             self.cluster.allocatable == compiled.cluster.allocatable && self.occupancy.free == compiled.occupancy.free,
             "free amounts differ")
         precondition(self.occupancy.devices.loads == compiled.occupancy.devices.loads, "device loads differ")
+        precondition(self.occupancy.devices.budgets == compiled.occupancy.devices.budgets, "slot budgets differ")
         for pod in self.occupancy.places.bookings.indices {
             precondition(self.devices(of: pod) == compiled.devices(of: pod), "devices of pod \(pod) differ")
         }
@@ -67,6 +68,12 @@ extension SolverState {
             for pod in self.pods(on: node) { ledgers.take(self.devices(of: pod)) }
             for (kept, counted) in zip(self.deviceLedgers(on: node), ledgers) {
                 kept.checkInvariants()
+                var budget = SlotBudget(kept.pool)
+                for pod in self.pods(on: node).map({ self.snapshot.pods[$0] }) {
+                    budget?.book(
+                        pod, of: kept.pool.resource, isBoundHere: pod.node == self.snapshot.nodes[node].name, sign: 1)
+                }
+                precondition(kept.budget == budget, "slots on node \(node) differ from a fresh count")
                 precondition(
                     kept.loads.map(\.clientCount) == counted.loads.map(\.clientCount),
                     "device clients on \(self.snapshot.nodes[node].name) differ from a fresh count")

@@ -4,7 +4,7 @@ import SchedulingModel
 /// The changes of a cluster that can make a refused workload fit. They are the planner's queueing hints: a workload is
 /// tried again only if a quick count says that it may fit now.
 struct CapacityGain: Sendable {
-    /// Nodes that were added or changed, or on which a pod has left or begun to terminate.
+    /// Nodes that were added or changed, or on which a pod has left, begun to terminate, or got its shared card.
     private(set) var nodes: Set<NodeName> = []
     /// Whether a change on one node may have opened others, as when a pod with anti-affinity leaves.
     private(set) var isEverywhere = false
@@ -28,6 +28,16 @@ struct CapacityGain: Sendable {
         }
         self.note(node)
         if old.keepsOthersAway { self.noteEverywhere() }
+    }
+
+    /// Notes a pod's start on cards that a device plugin picks. Later pods can no longer start before it, so more of
+    /// them may fit. See `SlotBudget`.
+    mutating func noteStart(from old: PodState, to new: PodState, in state: SolverState) {
+        guard old.runTime.startSeconds == nil, new.runTime.startSeconds != nil, let name = new.node,
+            new.deviceRequests.contains(where: { $0.kind != .whole }),
+            state.snapshot.nodeIndex(of: name).map(state.hasPluginChoice(on:)) ?? false
+        else { return }
+        self.note(name)
     }
 
     /// The forms that may fit because of these changes.

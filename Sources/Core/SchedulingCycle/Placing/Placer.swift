@@ -111,6 +111,7 @@ package struct Placer: Sendable {
             self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
         self.directory.replace(key, old, by: new)
         self.gain.note(from: old, to: new)
+        if let old, let new { self.gain.noteStart(from: old, to: new, in: self.state) }
         if let old { self.shares.count(old, sign: -1) }
         if let new { self.shares.count(new, sign: 1) }
         for pod in [old, new] {
