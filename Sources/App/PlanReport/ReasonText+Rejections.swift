@@ -78,5 +78,6 @@ extension ReasonText {
         }
         let free = bestFree.map { "free \($0)" } ?? "free unknown"
         return "insufficient GPU memory: requested \(requested) MiB on one \(resource), \(free), each has \(device)"
+            + Self.startsAwaited(requested: requested, free: bestFree)
     }
 }

@@ -17,6 +17,7 @@ struct ReasonText: Sendable {
     /// Nodes whose kubelet has recently refused pods.
     let refusingNodes: [NodeState]
     let spareNodes: [NodeState]
+    let hasMixedSlotSizes: Bool
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
     /// The models of the accelerators that drivers publish.
@@ -44,6 +45,7 @@ struct ReasonText: Sendable {
             largest[entry.name] = max(largest[entry.name] ?? 0, entry.amount)
         }
         self.largestAllocatable = largest
+        self.hasMixedSlotSizes = Self.hasMixedSlotSizes(snapshot, pending: pending)
         self.stuckPodByNode = Self.stuckPods(among: pending, in: snapshot)
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
@@ -193,6 +195,7 @@ struct ReasonText: Sendable {
         if let hopeless = shortfalls.lazy.compactMap(self.sentence(ifHopeless:)).first { return hopeless }
         if let onBest = evidence.bestNodeReasons.first(where: { $0.code == pending.reason }) {
             return self.sentence(for: onBest) + (evidence.bestNode.map { " (best node \($0))" } ?? "")
+                + self.pluginChoice(behind: onBest, on: evidence.bestNode)
         }
         if let shortfall = shortfalls.first { return Self.sentence(for: shortfall) }
         return evidence.detail ?? Self.words(for: pending.reason) + self.nodeCount(pending.reason, evidence)
