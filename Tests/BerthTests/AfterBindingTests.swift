@@ -55,7 +55,7 @@ struct AfterBindingTests {
     func pausedPod() {
         let status = "phase: Failed, startTime: '2026-01-02T23:59:50Z', reason: TopologyAffinityError, message: no way"
         let text = Self.plan([SmallPlan.node("a"), Self.pod("failed", status), Self.pod("next", on: nil)])
-        let reason = "KubeletRefused: the kubelet of a refused such a pod (TopologyAffinityError: no way)"
+        let reason = "KubeletRefused: the kubelet refused such a pod (TopologyAffinityError: no way)"
         #expect(text.contains(reason) && text.contains("2026-01-03T00:00:50Z"), "\(text)")
     }
 

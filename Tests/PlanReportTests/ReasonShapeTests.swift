@@ -1,7 +1,7 @@
-import SchedulingModel
 import Testing
 
 @testable import PlanReport
+@testable import SchedulingModel
 
 @Suite("The shape of a reason")
 struct ReasonShapeTests {
@@ -77,6 +77,16 @@ struct ReasonShapeTests {
             case .noNodes: ("no nodes", nil)
             case .searchLimitReached: ("reached its limit", nil)
             case .placementRefused: ("refused", nil)
+            case .startTimedOut: ("did not start", nil)
+            case .kubeletRefused: ("kubelet refused", .kubeletRefused(quote: self.name, untilSeconds: 0))
+            case .numaMisaligned:
+                (
+                    "policy restricted",
+                    .numaMisaligned(
+                        NUMAConflict(
+                            policy: "restricted", resource: .nvidiaGPU, requested: 4, free: [3, 3], fitsEmptyNode: true)
+                    )
+                )
             }
         }
 

@@ -151,8 +151,7 @@ struct ReasonText: Sendable {
         case .nodeNotReady:
             return self.closed("not ready", pending)
         case .nodeUnhealthy: return self.closed("unhealthy", pending)
-        case .kubeletRefused:
-            return String(self.refusals(pending).trimmingPrefix("; ")) + self.nodeCount(.kubeletRefused, evidence)
+        case .kubeletRefused: return self.shortage(pending)
         case .untoleratedTaint: return self.taint(pending)
         case .nodeAffinityMismatch: return self.selector(pending)
         case .volumeNodeAffinityMismatch:
@@ -163,8 +162,9 @@ struct ReasonText: Sendable {
         case .domainOccupied:
             return evidence.detail ?? "every domain in which the gang fits is used exclusively by another group"
         case .tooFewMembers: return self.tooFewMembers(evidence, gang)
-        case .groupInvalid, .invalidRequest, .pinnedNodeUnavailable, .startTimedOut:
+        case .groupInvalid, .invalidRequest, .pinnedNodeUnavailable:
             return evidence.detail ?? "its declaration is not valid"
+        case .startTimedOut: return evidence.detail ?? "its gang did not start in time, and waits for its next try"
         case .siblingsUnplaced: return self.siblings(evidence, gang)
         case .nodesReserved: return evidence.detail ?? "the free capacity is reserved for another workload"
         case .noNodes: return evidence.detail ?? "the input has no nodes"
