@@ -24,6 +24,47 @@ struct MonthlySpendingTests {
         #expect(record.spentMicroUSD == 2)
     }
 
+    @Test("the record grows while a machine runs, and a new controller stops buying at the limit")
+    func spending() async throws {
+        let (server, token) = try BuyingWorld.server(components: ["buy-nodes"])
+        let inner = InProcessTransport(server)
+        let (client, transport) = (KubernetesClient(transport: inner), BearerTransport(inner, token: token))
+        let cloud = SimulatedNodePoolProvider(capacity: [BuyingWorld.offering("eu-west-1a"): 4])
+        func run(limitMicroUSD limit: Int64, _ body: (Controller) async throws -> Void) async throws {
+            var configuration = BuyingWorld.configuration(zones: ["eu-west-1a"], priceStepMicroUSD: 1_000_000)
+            configuration.capacity.maxPerMonthMicroUSD = limit
+            var options = ControllerOptions()
+            (options.capacity, options.spendingInterval) = (CapacityOptions(provider: cloud), .milliseconds(200))
+            let controller = Controller(
+                KubernetesClient(transport: transport), configuration: configuration, options: options)
+            let running = Task { try await controller.run() }
+            defer { running.cancel() }
+            try await body(controller)
+            running.cancel()
+            _ = await running.result
+        }
+        func recorded(_ key: String) async -> Int64 {
+            let path = ResourcePath(
+                apiVersion: "v1", plural: "configmaps", namespace: "berth-system", name: MonthlySpending.name)
+            return (try? await client.get(path))?.root["data"]?[key]?.string.flatMap { Int64($0) } ?? 0
+        }
+        try await client.addPodGroup("pair", minMember: 1)
+        try await client.addGatedMember("a")
+        try await run(limitMicroUSD: 1_000_000_000) { _ in
+            try await eventually("a second write of the record") { await recorded("spentMicroUSD") > 0 }
+        }
+        // This limit would pay for an hour of two machines, if nothing had been spent.
+        let price = await recorded("perHourMicroUSD")
+        try await client.addGatedMember("b")
+        try await run(limitMicroUSD: 2 * price) { controller in
+            try await eventually("the limit holds the second pod") {
+                controller.metrics.text().contains("berth_pods_held_by_spend_limit{limit=\"month\",pool=\"\"} 1")
+                    && controller.metrics.text().contains("berth_spend_usd_this_month 0.")
+            }
+        }
+        #expect(await cloud.boughtCount == 1)
+    }
+
     @Test("a new controller reads the record, and buys only if the rest pays for an hour", arguments: [false, true])
     func restart(isUsedUp: Bool) async throws {
         let (server, token) = try BuyingWorld.server(components: ["buy-nodes"])

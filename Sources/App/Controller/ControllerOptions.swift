@@ -19,6 +19,8 @@ public struct ControllerOptions: Sendable {
     /// Nil if no nodes are bought or scaled down.
     public var capacity: CapacityOptions?
     package var bookingTimes = BookingTimes()
+    /// How often the month's spending is recorded.
+    package var spendingInterval = Duration.seconds(30)
 
     public init() {}
 }

@@ -7,8 +7,6 @@ import SchedulingModel
 
 /// The limits in dollars: the month's record, and what the limits hold back.
 extension Controller {
-    private static let recordInterval = Duration.seconds(30)
-
     /// Keeps the month's record until the task is cancelled. Returns at once without `capacity.maxUSDPerMonth`.
     func followMonthlySpending() async {
         guard self.buysNodes, let limit = self.configuration.capacity.maxPerMonthMicroUSD else { return }
@@ -19,7 +17,7 @@ extension Controller {
             } catch {
                 self.journal.log(.warning, "the month's spending cannot be recorded", [("problem", "\(error)")])
             }
-        } while (try? await Task.sleep(for: Self.recordInterval)) != nil
+        } while (try? await Task.sleep(for: self.options.spendingInterval)) != nil
     }
 
     /// Reads the record and passes the rest of the limit to the loop. The leader also writes the record.
@@ -29,9 +27,9 @@ extension Controller {
         let namespace = self.options.leaseNamespace
         var path = ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: namespace)
         let selection = ListSelection(fieldSelector: "metadata.name=\(MonthlySpending.name)")
-        let object = try await self.client.list(path, selection).objects.first?.value
+        let object = try await self.client.list(path, selection).objects.first
         let now = Int64(Date().timeIntervalSince1970)
-        guard var record = object.map(MonthlySpending.init) ?? MonthlySpending(atSeconds: now) else {
+        guard var record = object.map({ MonthlySpending($0.value) }) ?? MonthlySpending(atSeconds: now) else {
             self.journal.log(
                 .warning, "nothing is bought: the month's record is unreadable; correct or delete it",
                 [("configMap", "\(namespace)/\(MonthlySpending.name)")])
@@ -43,7 +41,7 @@ extension Controller {
         self.apply(self.observer.use(monthLeftMicroUSD: max(0, limit - record.spentMicroUSD)))
         // The machines are known only once the launch claims have been listed.
         guard self.loop.isLeader, self.accepted != nil else { return record.spentMicroUSD }
-        let version = object?["metadata"]?["resourceVersion"]?.string
+        let version = object?.resourceVersion
         let client = self.client.fenced(by: self.election.fence)
         if version == nil {
             try await client.create(record.json(namespace: namespace, version: nil), in: path)
