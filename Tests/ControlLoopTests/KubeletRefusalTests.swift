@@ -59,9 +59,9 @@ struct KubeletRefusalTests {
             self.world.apply([.podRefused(refusal), .podRefused(refusal)])
         }
 
-        mutating func admit(_ controller: String, on node: String) {
+        mutating func admit(_ controller: String, on node: String, ago: Int64 = 0) {
             var state = PodState.gpu("\(controller)-runs", count: 1, on: node)
-            (state.controllerName, state.runTime.startSeconds) = (controller, self.seconds)
+            (state.controllerName, state.runTime.startSeconds) = (controller, self.seconds - ago)
             self.world.apply(.podChanged(ObservedPod(state: state, uid: "runs", version: 1, mechanism: .scheduler)))
         }
 
@@ -115,11 +115,13 @@ struct KubeletRefusalTests {
         #expect(cluster.health("n0") == .healthy)
     }
 
-    @Test("a node that refuses the pods of several workloads is faulty until it admits one")
+    @Test("a node that refuses the pods of several workloads, also after a pause, is faulty until it admits one")
     func faulty() {
         var cluster = Cluster(used: [4, 8])
         for controller in ["a", "b"] { cluster.refuse(controller, on: "n0") }
+        cluster.refuse("c", on: "n0")
         #expect(cluster.health("n0") == .degraded)
+        cluster.world.pass(60_000)
         cluster.refuse("c", on: "n0")
         cluster.world.pass(300_000)
         #expect(cluster.health("n0") == .faulty)
@@ -138,6 +140,23 @@ struct KubeletRefusalTests {
         #expect(cluster.probe("bad") == nil)
         #expect(cluster.probe("good") != nil)
         #expect(["n0", "n1", "n2"].map(cluster.health) == [.healthy, .healthy, .healthy])
+    }
+
+    @Test("a pod from before a bad update does not show that the nodes are at fault")
+    func badUpdate() {
+        var cluster = Cluster(used: [0, 0])
+        cluster.admit("bad", on: "n0")
+        cluster.world.pass(10_000)
+        for node in ["n0", "n1"] { cluster.refuse("bad", on: node) }
+        cluster.admit("bad", on: "n0", ago: 10)
+        #expect(cluster.probe("good") != nil)
+    }
+
+    @Test("a refused pod with one GPU does not make other pods spread")
+    func singleDevice() {
+        var cluster = Cluster(used: [6, 4, 0])
+        cluster.refuse("a", on: "n0", "TopologyAffinityError")
+        #expect(cluster.probe("b") == "n1")
     }
 
     @Test("equal pods of many Jobs that every node refuses close no node")

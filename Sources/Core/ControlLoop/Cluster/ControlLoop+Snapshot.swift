@@ -155,9 +155,7 @@ extension ControlLoop {
         if state.node != nil, decided.idlePods.contains(state.key) { state.markIdle() }
         decided.spares.admit(&state)
         decided.probation.restrict(&state, in: self.groups)
-        if state.node == nil, decided.pausedControllers.contains(state.controller) {
-            state.constraints.refusedController = state.controller
-        }
+        state.markRefused(ifAmong: decided.pausedControllers)
         return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
     }
 

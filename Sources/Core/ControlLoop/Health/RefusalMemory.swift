@@ -24,6 +24,16 @@ struct RefusalMemory: Sendable {
         var current: [KubeletRefusal] { self.refusals.filter { !self.outdated.contains($0.uid) } }
     }
 
+    /// Equal pods of one controller.
+    private struct PodKind: Hashable {
+        let controller: ControllerKey
+        let requests: ResourceAmounts
+
+        init(_ pod: PodState) { (self.controller, self.requests) = (pod.controller, pod.requests) }
+
+        init(_ refusal: KubeletRefusal) { (self.controller, self.requests) = (refusal.controller, refusal.requests) }
+    }
+
     /// Only for the nodes with a pause or a report.
     private(set) var verdicts: [NodeName: Verdict] = [:]
     /// The controllers for which some node has a pause of their own.
@@ -32,8 +42,8 @@ struct RefusalMemory: Sendable {
     private(set) var nextReviewSeconds: Int64?
 
     private var records: [NodeName: Record] = [:]
-    /// For the controller of each refused pod, whether a kubelet has admitted one of its pods.
-    private var isAdmitted: [ControllerKey: Bool] = [:]
+    /// For each kind of refused pod, when a kubelet last admitted one, in seconds since 1970.
+    private var admittedSeconds: [PodKind: Int64] = [:]
 
     /// The signal of the verdicts' reports.
     static let signal = "KubeletRefusals"
@@ -59,15 +69,15 @@ struct RefusalMemory: Sendable {
         refusals.append(refusal)
         refusals.sort { ($0.atSeconds, $0.uid) < ($1.atSeconds, $1.uid) }
         self.records[refusal.node, default: Record()].refusals = refusals.suffix(Self.keptCountPerNode)
-        if self.isAdmitted[refusal.controller] == nil { self.isAdmitted[refusal.controller] = false }
+        if self.admittedSeconds[PodKind(refusal)] == nil { self.admittedSeconds[PodKind(refusal)] = .min }
         self.nextReviewSeconds = now
     }
 
     /// A pod that a kubelet has admitted shows that its controller's pods can run, and that the node takes such pods.
     mutating func note(_ pod: PodState, atSeconds now: Int64) {
         guard !self.records.isEmpty, let node = pod.node, let start = pod.runTime.startSeconds else { return }
-        if self.isAdmitted[pod.controller] == false {
-            (self.isAdmitted[pod.controller], self.nextReviewSeconds) = (true, now)
+        if let last = self.admittedSeconds[PodKind(pod)], last < start {
+            (self.admittedSeconds[PodKind(pod)], self.nextReviewSeconds) = (start, now)
         }
         guard let record = self.records[node], !pod.deviceRequests.isEmpty else { return }
         if start > record.admittedSeconds {
@@ -120,12 +130,17 @@ struct RefusalMemory: Sendable {
             record.outdated.formIntersection(record.refusals.map(\.uid))
             self.records[name] = record.refusals.isEmpty ? nil : record
         }
-        let controllers = Set(self.records.values.flatMap(\.refusals).map(\.controller))
-        self.isAdmitted = self.isAdmitted.filter { controllers.contains($0.key) }
+        let kinds = Set(self.records.values.flatMap(\.refusals).map(PodKind.init))
+        self.admittedSeconds = self.admittedSeconds.filter { kinds.contains($0.key) }
     }
 
-    /// A test of whether the pod, and not the node, is the likely cause of a refusal: no node has admitted a pod of its
-    /// controller, and other nodes have refused such pods too.
+    /// Whether a kubelet has admitted an equal pod since. An earlier one may have had another template.
+    private func runsElsewhere(_ refusal: KubeletRefusal) -> Bool {
+        self.admittedSeconds[PodKind(refusal)] ?? .min >= refusal.atSeconds
+    }
+
+    /// A test of whether the pod, and not the node, is the likely cause of a refusal: no node has admitted such a pod
+    /// since, and other nodes have refused such pods too.
     private func commonCauseTest(commonNodeCount: Int) -> (KubeletRefusal) -> Bool {
         var byController: [ControllerKey: Set<NodeName>] = [:]
         var byRequests: [ResourceAmounts: Set<NodeName>] = [:]
@@ -133,8 +148,8 @@ struct RefusalMemory: Sendable {
             byController[refusal.controller, default: []].insert(refusal.node)
             byRequests[refusal.requests, default: []].insert(refusal.node)
         }
-        return { [isAdmitted] refusal in
-            isAdmitted[refusal.controller] != true
+        return { [self] refusal in
+            !self.runsElsewhere(refusal)
                 && (byController[refusal.controller, default: []].count > 1
                     || byRequests[refusal.requests, default: []].count >= commonNodeCount)
         }
@@ -175,7 +190,7 @@ struct RefusalMemory: Sendable {
         let pause = Self.pause(after: failures)
         let faultEnd = self.showFault(failures) ? last.atSeconds + max(pause, Self.shortestFaultSeconds) : .min
         // A node that has refused pods repeatedly stays the last choice until it admits one.
-        let isRepeated = faultEnd > .min || pause > Self.pauseSeconds.lowerBound
+        let isRepeated = pause > Self.pauseSeconds.lowerBound
         let warningEnd = last.atSeconds + (isRepeated ? Self.keptSeconds : pause + Self.cautionSeconds)
         guard now < warningEnd else { return verdict }
         times += [faultEnd, warningEnd]
@@ -188,13 +203,13 @@ struct RefusalMemory: Sendable {
         return verdict
     }
 
-    /// Whether these refusals in a row show that the node refuses every pod with devices: they are explained neither by
-    /// one workload nor by one size.
+    /// Whether these refusals in a row show that the node refuses every pod with devices: they are not explained by
+    /// one workload, one size, or one short outage.
     private func showFault(_ failures: [KubeletRefusal]) -> Bool {
         let controllers = Set(failures.map(\.controller))
         let sizes = Set(failures.map(\.devices))
-        return failures.count >= Self.faultyCount
-            && (controllers.count > 1 || controllers.contains { self.isAdmitted[$0] == true })
+        return failures.count >= Self.faultyCount && Self.pause(after: failures) > Self.pauseSeconds.lowerBound
+            && (controllers.count > 1 || failures.contains(where: self.runsElsewhere))
             && (sizes.count > 1 || sizes.contains { $0.entries.map(\.amount) == [1] })
     }
 

@@ -9,7 +9,7 @@ struct AllowedNodes {
     private(set) var meetSoftTaints = false
     /// Whether the kubelet of any allowed node may have to align the pod's devices.
     private(set) var meetNUMAPolicies = false
-    /// Whether any node has recently refused such a pod because of its NUMA policy.
+    /// Whether a node that the pod could use has recently refused such a pod because of its NUMA policy.
     let wasMisaligned: Bool
 
     /// - Complexity: One check per kind of nodes. Selectors, volumes and node features are checked for each node.
@@ -20,7 +20,9 @@ struct AllowedNodes {
             !constraints.selectsEveryNode || constraints.volumes != .none || !constraints.nodeFeatures.isEmpty
         self.wasMisaligned =
             judgements.contains(where: \.wasMisaligned)
-            && kinds.kindByNode.contains { judgements[Int($0)].wasMisaligned }
+            && nodes.indices.contains {
+                judgements[Int(kinds.kindByNode[$0])].wasMisaligned && constraints.selects(nodes[$0])
+            }
         self.allowed = NodeBitset(capacity: nodes.count)
         self.shared = NodeBitset(capacity: nodes.count)
         for (node, kind) in kinds.kindByNode.enumerated() where judgements[Int(kind)].isAllowed {
@@ -62,7 +64,8 @@ struct AllowedNodes {
                 node.pool(for: request.resource).map { $0.kind != .exclusive || $0.migProfile != nil } ?? false
             }
             self.isAligned = node.numa != nil && !key.requests.extended.isEmpty
-            self.wasMisaligned = key.example.wasMisaligned(on: node)
+            self.wasMisaligned =
+                key.example.wasMisaligned(on: node) && key.constraints.untoleratedTaint(of: node) == nil
             self.hasSoftTaint = node.taints.contains { taint in
                 !taint.isHard && !key.constraints.tolerations.contains { $0.tolerates(taint) }
             }

@@ -102,6 +102,12 @@ extension PodState {
         ControllerKey(namespace: self.key.namespace, name: self.controllerName ?? self.key.name)
     }
 
+    /// Makes a waiting pod subject to the pauses of its controller, if that is one of these.
+    package mutating func markRefused(ifAmong controllers: Set<ControllerKey>) {
+        guard !controllers.isEmpty, self.node == nil, controllers.contains(self.controller) else { return }
+        self.constraints.refusedController = self.controller
+    }
+
     /// The pause that keeps this pod off the node for the longest time; nil if none does. Pods that tolerate faults or
     /// can only run on one named node are not affected.
     package func excludingPause(of node: NodeState) -> RefusalPause? {
@@ -115,8 +121,12 @@ extension PodState {
     }
 
     /// Whether the node has recently refused such a pod because of its NUMA policy. Other nodes probably have the same
-    /// policy, so the pod is safest on the emptiest one.
+    /// policy, so the pod is safest on the emptiest one. A single device is always aligned, so its pod was refused for its
+    /// CPUs or memory, of which the free devices say little.
     package func wasMisaligned(on node: NodeState) -> Bool {
-        node.healthFacts.pauses.contains { $0.last.cause == .alignment && $0.last.isOfNoMoreDevices(than: self) }
+        node.healthFacts.pauses.contains { pause in
+            pause.last.cause == .alignment && pause.last.isOfNoMoreDevices(than: self)
+                && pause.last.devices.entries.map(\.amount) != [1]
+        }
     }
 }
