@@ -185,6 +185,19 @@ struct KubeletRefusalTests {
         #expect(cluster.node(of: pod) == "n0")
     }
 
+    @Test(
+        "another machine is bought beside one with a broken plugin, but not for a pod that is itself the cause",
+        arguments: [("UnexpectedAdmissionError", true), ("SysctlForbidden", false)])
+    func purchase(reason: String, buys: Bool) {
+        var cluster = Cluster(used: [])
+        cluster.world = .bought(1, pods: [])
+        cluster.refuse("a", gpus: 8, on: "m1", reason)
+        _ = cluster.create("a", gpus: 8)
+        #expect(
+            cluster.world.briefs.contains { $0.contains("1 in a") && $0.hasSuffix("[]") } == buys,
+            "\(cluster.world.briefs)")
+    }
+
     @Test("the pause ends when the device plugin has restarted")
     func restartedPlugin() {
         var cluster = Cluster(used: [0])

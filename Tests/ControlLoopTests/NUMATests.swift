@@ -88,6 +88,24 @@ struct NUMATests {
         #expect(startCount >= 8)
     }
 
+    @Test("no machine is bought whose policy would refuse the pod")
+    func noPurchase() {
+        var world = CapacityWorld.bought(1, pods: [], pool: Self.spotPool)
+        var node = CapacityWorld.node("m1")
+        node.numa = Self.node(.singleNUMANode, free: [4, 4]).numa
+        let busy = ObservedPod(state: .gpu("busy", count: 1, on: "m1"), uid: "busy", version: 1, mechanism: .binding)
+        world.apply([.podChanged(busy), .nodeChanged(node)])
+        world.apply(.podChanged(ObservedPod(state: .gpu("big", count: 8), uid: "big", version: 1, mechanism: .binding)))
+        #expect(world.loop.published?.purchases?.unserved.map(\.pod.name) == ["big"])
+        #expect(world.loop.published?.purchases?.purchases.isEmpty == true)
+    }
+
+    private static var spotPool: NodePool {
+        var pool = CapacityWorld.pool()
+        pool.offerings.removeLast()
+        return pool
+    }
+
     @Test("a preemptor evicts only the pod that frees a NUMA node, and starts before the report shows that")
     func preemption() {
         func running(_ name: String, _ count: Int) -> ObservedPod {

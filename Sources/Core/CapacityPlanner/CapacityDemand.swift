@@ -39,7 +39,13 @@ struct CapacityDemand {
         self.isPending = Array(repeating: false, count: snapshot.pods.count)
         let rollouts = RolloutPurchases(pending, in: snapshot, pools: pools)
         func lacksNodes(_ pod: PendingPod) -> Bool {
-            Self.isForLackOfNodes(pod.reason) && rollouts.allowsNode(for: pod)
+            // A new node would refuse the pod too, if the pod itself is the cause.
+            if pod.reason == .kubeletRefused,
+                snapshot.podIndex(of: pod.pod).flatMap({ snapshot.pods[$0].constraints.refusedController }) != nil
+            {
+                return false
+            }
+            return Self.isForLackOfNodes(pod.reason) && rollouts.allowsNode(for: pod)
         }
         var byGang: [PodGroupKey: [PendingPod]] = [:]
         for pod in pending {

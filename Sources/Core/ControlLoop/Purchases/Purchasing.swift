@@ -295,7 +295,11 @@ struct Purchasing: Sendable {
                 guard let node = view.cluster.node(of: machine.id), view.scaleDowns[node.name] == nil,
                     view.interrupted.notices[node.name] == nil,
                     let state = future.snapshot.nodeIndex(of: node.name).map({ future.snapshot.nodes[$0] }),
-                    !state.taints.contains(where: \.isCondition), state.closingReport == nil
+                    !state.taints.contains(where: \.isCondition), state.closingReport == nil,
+                    // A broken device plugin says nothing about the next machine.
+                    !state.healthFacts.pauses.contains(where: {
+                        $0.isActive && $0.scope == .devices && $0.last.cause == .allocation
+                    })
                 else { continue }
                 unused[node.name] = token
             }

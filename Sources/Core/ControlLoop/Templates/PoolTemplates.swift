@@ -239,6 +239,7 @@ extension NodeState {
         guard isWhole, isCurrent || devices.allSatisfy({ pool.declaredAllocatable[$0] == 0 }) else { return }
         for resource in devices { self.allocatable[resource] = real.allocatable[resource] }
         self.devicePools = real.devicePools
+        self.numa = real.numa?.empty
     }
 
     /// Adds labels that nodes of this offering have, and corrects expected values that no node of the pool has.
