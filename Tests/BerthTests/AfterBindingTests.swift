@@ -148,6 +148,8 @@ struct AfterBindingTests {
             (crashed(9, "terminated: {exitCode: 1, finishedAt: '2026-01-02T23:59:59Z'}"), "crash loop"),
             (crashed(3, "running: {}"), nil), (crashed(9, "running: {}", at: "2026-01-02T23:30"), nil),
             (crashed(1, "waiting: {reason: CrashLoopBackOff}"), nil),
+            (crashed(1, "waiting: {reason: ErrImagePull}"), nil),
+            (crashed(1, "waiting: {reason: ErrImagePull}", at: "2026-01-02T23:50"), "(ImagePullBackOff)"),
             (
                 "phase: Running, containerStatuses: [{name: c0, state: {terminated: {exitCode: 0}}}, {name: c1, state: {running: {}}}]",
                 "its container c0 has ended"

@@ -99,7 +99,7 @@ struct IdleHolderTests {
 
     @Test(
         "a start timeout spares a gang that would not queue again, that Kueue manages, or that has started",
-        arguments: ["bare pod", "last retry", "Kueue", "crash loop", "other scheduler"])
+        arguments: ["bare pod", "last retry", "Kueue", "crash loop", "restart", "other scheduler"])
     func spared(why: String) {
         var world = Self.world(timeout: 30) { pod in
             switch why {
@@ -107,6 +107,7 @@ struct IdleHolderTests {
             case "last retry": pod.state.jobRetries = JobRetries(job: "g", evictionsLeft: 0)
             case "Kueue": pod.state.stall?.isManagedByKueue = true
             case "crash loop": pod.state.stall?.cause = .crashLoop(container: "c")
+            case "restart": pod.state.stall?.hasRun = true
             default: pod.mechanism = .scheduler
             }
         }

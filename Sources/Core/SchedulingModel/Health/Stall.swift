@@ -26,6 +26,8 @@ package struct Stall: Hashable, Sendable {
     package var sinceSeconds: Int64
     /// When the stall no longer counts, in seconds since 1970. A crashing container runs for a moment between crashes.
     package var untilSeconds = Int64.max
+    /// Whether one of the pod's containers has run before.
+    package var hasRun = false
     /// Whether Kueue has admitted the pod's workload.
     package var isManagedByKueue = false
 
@@ -47,7 +49,7 @@ package struct Stall: Hashable, Sendable {
     /// Whether the kubelet has admitted the pod, but its work has yet to begin.
     package var isBeforeStart: Bool {
         switch self.cause {
-        case .starting, .initializing, .initCrashLoop, .cannotStart: true
+        case .starting, .initializing, .initCrashLoop, .cannotStart: !self.hasRun
         case .notAdmitted, .awaitsOwnPods, .finished, .crashLoop, .jobEnded, .jobFailed: false
         }
     }
