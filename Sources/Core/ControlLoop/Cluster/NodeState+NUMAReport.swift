@@ -6,10 +6,10 @@ extension NodeState {
     ///
     /// - Parameters:
     ///   - known: The node as it was seen last.
-    ///   - pods: The pods that are bound or pinned to the node.
+    ///   - pods: The pods that are or will be on the node. The report may be ahead of the watch of pods.
     mutating func countNUMAPods(known: NodeState?, _ pods: @autoclosure () -> [ObservedPod]) {
         guard let report = self.numa else { return }
         if let earlier = known?.numa, earlier.isSameReport(as: report) { return self.numa = earlier }
-        self.numa?.count(pods().map(\.state).filter { $0.node != nil })
+        self.numa?.count(pods().map(\.state))
     }
 }

@@ -18,7 +18,7 @@ extension ControlLoop {
     /// - Returns: Whether the node has changed.
     mutating func see(_ observed: NodeState, _ now: Instant) -> Bool {
         var node = self.health.judge(observed, known: self.nodes[observed.name], now)
-        node.countNUMAPods(known: self.nodes[observed.name], self.cluster.pods(on: observed.name))
+        node.countNUMAPods(known: self.nodes[observed.name], self.pods(on: observed.name))
         let isNews = self.cluster.take(node)
         self.noteNode(node, now)
         if isNews { self.kept.noteChange(of: node.name) }
@@ -40,7 +40,7 @@ extension ControlLoop {
         let listed = Set(cluster.nodes.map(\.name))
         for node in self.nodes.values where !listed.contains(node.name) { self.health.remove(node, now) }
         let hasNUMA = cluster.nodes.contains { $0.numa != nil }
-        let podsByNode = hasNUMA ? Dictionary(grouping: cluster.pods, by: \.state.node) : [:]
+        let podsByNode = hasNUMA ? Dictionary(grouping: cluster.pods, by: { $0.state.node ?? $0.pinnedNode }) : [:]
         cluster.nodes = cluster.nodes.map { listed in
             var node = self.health.judge(listed, known: self.nodes[listed.name], isFirstList: !self.hasSynced, now)
             node.countNUMAPods(known: self.nodes[listed.name], podsByNode[listed.name] ?? [])
@@ -65,6 +65,12 @@ extension ControlLoop {
 
     /// Call it after the pod has been removed.
     mutating func noteDeparture(of pod: PodState) {
+        if var node = pod.node.flatMap({ self.nodes[$0] }), node.numa?.hasLostPods == false,
+            !pod.requests.extended.isEmpty
+        {
+            node.numa?.hasLostPods = true
+            if self.cluster.take(node) { self.kept.noteChange(of: node.name) }
+        }
         guard let node = pod.node, self.health.refusals.verdicts[node] != nil, !pod.deviceRequests.isEmpty,
             // A refused pod is removed too, but it never held a device.
             pod.runTime.startSeconds != nil,

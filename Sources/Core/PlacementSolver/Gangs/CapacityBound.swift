@@ -7,7 +7,7 @@ import SchedulingModel
 struct CapacityBound {
     private struct Run {
         var count = 0
-        /// How many such members fit on each node. Nil if only trial placements could tell.
+        /// The most such members that fit on each node. Nil if only trial placements could tell.
         var capacity: [Int32]?
         /// If two such members cannot share a domain of some label, each node's domain; -1 for a node without one.
         var exclusiveDomains: [Int32]?
@@ -33,9 +33,11 @@ struct CapacityBound {
 
     private static func run(like pod: Int, in allowed: NodeBitset, _ state: inout SolverState) -> Run {
         let shape = state.shape(of: pod)
-        guard state.classes.shapes[shape].isCountable else { return Run() }
+        guard state.classes.shapes[shape].isBoundedByCount else { return Run() }
+        var nodes = state.classes.shapes[shape].allowedNodes
+        nodes.formIntersection(allowed)
         return Run(
-            capacity: CountableLeaf(pods: [pod], shape: shape).capacity(in: allowed, &state),
+            capacity: CountableLeaf(pods: [pod], shape: shape).countedCapacity(in: nodes, state),
             exclusiveDomains: state.counters.domainsOfOne(state.snapshot.pods[pod], state.classes.shapes[shape]))
     }
 

@@ -31,6 +31,7 @@ extension CountableLeaf {
         var nodes = state.classes.shapes[self.shape].allowedNodes
         nodes.formIntersection(allowed)
         if state.classes.shapes[self.shape].isCountable { return self.countedCapacity(in: nodes, state) }
+        if state.classes.shapes[self.shape].isBoundedByCount { return self.alignedCapacity(in: nodes, &state) }
         if state.classes.rules[self.shape].claimsDevices { return self.claimCapacity(in: nodes, &state) }
         var capacity = [Int32](repeating: 0, count: state.nodeCount)
         var list: [Int] = []
@@ -41,7 +42,7 @@ extension CountableLeaf {
 
     /// How many such pods fit on each node, computed from its free amounts and devices. For pods with devices, only
     /// nodes with enough free devices are examined; a full cluster has few such nodes.
-    private func countedCapacity(in nodes: NodeBitset, _ state: SolverState) -> [Int32] {
+    func countedCapacity(in nodes: NodeBitset, _ state: SolverState) -> [Int32] {
         var capacity = [Int32](repeating: 0, count: state.nodeCount)
         let rule = state.classes.rules[self.shape]
         let row = Int(rule.poolRow)
@@ -60,6 +61,24 @@ extension CountableLeaf {
             }
             capacity[node] = Int32(count)
             return false
+        }
+        return capacity
+    }
+
+    /// The counted capacity, corrected by trials on the nodes with a NUMA policy.
+    private func alignedCapacity(in nodes: NodeBitset, _ state: inout SolverState) -> [Int32] {
+        var capacity = self.countedCapacity(in: nodes, state)
+        // Empty machines of one kind give one answer.
+        var countsWhenEmpty: [[NUMALayout: Int32]: Int32] = [:]
+        for node in capacity.indices where capacity[node] > 0 {
+            guard let layout = state.snapshot.nodes[node].numa else { continue }
+            let empty = layout.empty
+            let isEmpty =
+                layout.devices == empty.devices
+                && state.pods(on: node).allSatisfy { state.snapshot.pods[$0].requests.extended.isEmpty }
+            let key = [empty: capacity[node]]
+            capacity[node] = (isEmpty ? countsWhenEmpty[key] : nil) ?? Int32(self.countByTrial(on: node, &state))
+            if isEmpty { countsWhenEmpty[key] = capacity[node] }
         }
         return capacity
     }

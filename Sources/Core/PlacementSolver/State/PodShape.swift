@@ -33,10 +33,13 @@ struct PodShape {
     var spreadCounters: [Int] = []
 
     /// Whether counting alone tells how many such pods fit on a node.
-    var isCountable: Bool {
+    var isCountable: Bool { self.isBoundedByCount && !self.meetsNUMAPolicies }
+
+    /// Whether counting tells that, except where a NUMA policy admits fewer.
+    var isBoundedByCount: Bool {
         !self.constraints.holdsPortsOrVolumes && self.deviceRequests.count <= 1
             && self.deviceRequests.allSatisfy { $0.kind == .whole || $0.kind.isMIG } && self.claims.isEmpty
-            && self.constraints.deviceChoices.isEmpty && !self.meetsNUMAPolicies
+            && self.constraints.deviceChoices.isEmpty
     }
 }
 

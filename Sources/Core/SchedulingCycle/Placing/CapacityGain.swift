@@ -30,14 +30,14 @@ struct CapacityGain: Sendable {
         if old.keepsOthersAway { self.noteEverywhere() }
     }
 
-    /// Notes a pod's start on cards that a device plugin picks. Later pods can no longer start before it, so more of
-    /// them may fit. See `SlotBudget`.
+    /// Notes a pod's start on a node whose device plugin or NUMA policy picks the devices. Later pods can no longer
+    /// start before it, so more of them may fit. See `SlotBudget` and `NUMALayout`.
     mutating func noteStart(from old: PodState, to new: PodState, in state: SolverState) {
         guard old.runTime.startSeconds == nil, new.runTime.startSeconds != nil, let name = new.node,
-            new.deviceRequests.contains(where: { $0.kind != .whole }),
-            state.snapshot.nodeIndex(of: name).map(state.hasPluginChoice(on:)) ?? false
+            let node = state.snapshot.nodeIndex(of: name)
         else { return }
-        self.note(name)
+        let isShared = new.deviceRequests.contains { $0.kind != .whole } && state.hasPluginChoice(on: node)
+        if isShared || state.snapshot.nodes[node].numa != nil { self.note(name) }
     }
 
     /// The forms that may fit because of these changes.

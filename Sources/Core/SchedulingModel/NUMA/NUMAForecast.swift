@@ -33,8 +33,13 @@ struct NUMAForecast {
         let waiting = expected.map(self.layout.requests).filter { !$0.isEmpty } + [own]
         // Any free device serves a request for one.
         if waiting.joined().allSatisfy(Self.isSingle) { return nil }
-        var states = self.statesOfReport(counted, staying: Set(others.map(NUMALayout.PodIdentity.init)))
-        for request in started.flatMap(self.layout.requests) { states = self.states(states, having: request) }
+        let staying = Set(others.map(NUMALayout.PodIdentity.init))
+        // A pod that is gone may have been in the way when another one started.
+        let isAnywhere = self.layout.hasLostPods || !staying.isSuperset(of: counted.keys)
+        var states = self.statesOfReport(counted, staying: staying)
+        for request in started.flatMap(self.layout.requests) {
+            states = self.states(states, having: request, isAnywhere: isAnywhere)
+        }
         guard let refusing = self.refusingState(among: states, waiting) else { return nil }
         return NUMAConflict(
             policy: self.layout.policy.rawValue, resource: self.layout.devices[row].resource,
@@ -78,10 +83,12 @@ struct NUMAForecast {
     }
 
     /// The states after a request that the kubelet is known to have admitted.
-    private func states(_ states: [Counts], having request: Request) -> [Counts] {
-        let next = Self.distinct(states.flatMap { self.outcomes(of: request, in: $0) })
-        guard next.isEmpty else { return next }
-        // The report contradicts the pod. Assume that it took the devices that others need most.
+    ///
+    /// - Parameter isAnywhere: Whether the kubelet may have taken another set of NUMA nodes than the first.
+    private func states(_ states: [Counts], having request: Request, isAnywhere: Bool) -> [Counts] {
+        let next = Self.distinct(states.flatMap { self.outcomes(of: request, in: $0, setLimit: isAnywhere ? .max : 1) })
+        if (1...Self.stateLimit).contains(next.count) { return next }
+        // The report contradicts the pod, or too much is possible. Assume that it took the devices that others need most.
         return states.map { state in
             var state = state
             for (row, count) in request.enumerated() {
@@ -122,9 +129,9 @@ struct NUMAForecast {
     // MARK: The kubelet's rule
 
     /// What may be free after the kubelet has served the request. Empty if it refuses the request.
-    private func outcomes(of request: Request, in free: Counts) -> [Counts] {
-        guard let zones = self.sets(for: request, in: free).first else { return [] }
-        return self.allocations(of: request, on: zones, in: free).map { zip(free, $0).map(-) }
+    private func outcomes(of request: Request, in free: Counts, setLimit: Int = 1) -> [Counts] {
+        self.sets(for: request, in: free).prefix(setLimit).flatMap { self.allocations(of: request, on: $0, in: free) }
+            .map { zip(free, $0).map(-) }
     }
 
     /// The sets of NUMA nodes that the policy accepts and that have enough of `counts`, in the kubelet's order.

@@ -47,6 +47,9 @@ package struct NUMALayout: Hashable, Sendable {
     /// The pods whose devices the report includes, even if they have ended since. Nil until `count` is called.
     private(set) var countedPods: [PodIdentity: [Request]]?
 
+    /// Whether a pod with devices has left the node since the report.
+    package var hasLostPods = false
+
     /// - Precondition: `devices` is not empty, and all its lists have the same length.
     package init(_ policy: Policy, alignsWholePods: Bool, devices: [Devices], fingerprint: String = "") {
         precondition(!devices.isEmpty, "a NUMA layout needs a resource")
@@ -72,7 +75,7 @@ package struct NUMALayout: Hashable, Sendable {
 
     /// Decides which pods a new report includes: the earliest ones, as far as its devices in use suffice.
     ///
-    /// - Parameter pods: The pods that are bound to the node now.
+    /// - Parameter pods: The pods on the node now.
     package mutating func count(_ pods: [PodState]) {
         var left = self.devices.map { $0.used.reduce(0, +) }
         var counted: [PodIdentity: [Request]] = [:]
