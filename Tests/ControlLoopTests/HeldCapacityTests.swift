@@ -22,7 +22,7 @@ struct HeldCapacityTests {
     )
     func pinnedPods() {
         var pods = PinnedPods(lookMillis: 100)
-        pods.note(Self.pinned(to: "a"), known: nil, hasCapacity: false, 0)
+        pods.note(Self.pinned(to: "a"), 0)
         let due = [99, 100].map { pods.takeDue($0) }
         #expect(due == [[], [Self.pod]])
         #expect(pods.deadlines == [200])
@@ -32,7 +32,7 @@ struct HeldCapacityTests {
         #expect(pods.deadlines == [.max])
         pods.lookAtStuck(300)
         #expect(pods.deadlines == [400])
-        pods.note(Self.pinned(to: "a", on: "a"), known: nil, hasCapacity: false, 400)
+        pods.note(Self.pinned(to: "a", on: "a"), 400)
         #expect(pods.holds.isEmpty)
     }
 

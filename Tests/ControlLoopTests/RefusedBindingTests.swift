@@ -60,6 +60,20 @@ struct RefusedBindingTests {
         #expect(!Self.startsGood(world))
     }
 
+    @Test("after a restart, a released member is not taken for a copy")
+    func restart() {
+        let rival = ObservedPod(state: .gpu("rival", count: 4, on: "n"), uid: "r", version: 1, mechanism: .scheduler)
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("n")],
+            pods: [rival, Self.released(.unschedulable(message: "full"), group: "g")],
+            groups: [PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 1)],
+            pool: CapacityWorld.pool(maxNodes: 0))
+        world.apply(
+            .podChanged(ObservedPod(state: .gpu("good", count: 4), uid: "good", version: 1, mechanism: .binding)))
+        world.pass(30_000)
+        #expect(!Self.startsGood(world))
+    }
+
     @Test("a member waits for a rival to end, unless it was copied with its pin", arguments: [false, true])
     func copy(isCopy: Bool) {
         var world = Self.world(.unschedulable(message: "full"), group: "g", isCopy: isCopy, rivalGPUs: 4)

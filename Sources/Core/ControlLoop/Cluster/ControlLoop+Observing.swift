@@ -18,7 +18,9 @@ extension ControlLoop {
         for (key, pod) in self.pods where listed[key] == nil {
             if self.forget(key, uid: pod.uid) { isNews = true }
         }
-        for pod in listed.values { if self.see(pod, now) { isNews = true } }
+        // A scheduler's verdict is compared with the pods on the node, so these come first.
+        for pod in listed.values where pod.schedulerVerdict == nil { if self.see(pod, now) { isNews = true } }
+        for pod in listed.values where pod.schedulerVerdict != nil { if self.see(pod, now) { isNews = true } }
         // The first list delivers all existing pods at once, so it does not show which groups got a member recently.
         if !before.hasSynced { self.gathering.forgetAll() }
         for node in cluster.nodes { self.noteNode(node, now) }
@@ -57,7 +59,10 @@ extension ControlLoop {
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
         self.preemptions.noteShown(pod.state.nominatedNode, of: key)
         let hasCapacity = pod.schedulerVerdict != nil && self.hasFreeCapacity(forPinned: pod)
-        self.recovery.podChanged(pod, known: known?.uid == pod.uid ? known : nil, hasCapacity: hasCapacity, now)
+        let earlier = known?.uid == pod.uid ? known : nil
+        // The first list does not show which of its pinned pods had a gate before.
+        let isCopy = earlier == nil && self.cycleCount > 0
+        self.recovery.podChanged(pod, known: earlier, isCopy: isCopy, hasCapacity: hasCapacity, now)
         let isNews = known.map { !$0.saysTheSame(as: pod) } ?? true
         if isNews { self.kept.noteChange(of: key) }
         if pod.state.nominatedNode != known?.state.nominatedNode {

@@ -14,8 +14,8 @@ struct GangRecovery: Sendable {
     // MARK: Events
 
     /// See `PinnedPods.note`.
-    mutating func podChanged(_ pod: ObservedPod, known: ObservedPod?, hasCapacity: Bool, _ now: Instant) {
-        self.pinned.note(pod, known: known, hasCapacity: hasCapacity, now)
+    mutating func podChanged(_ pod: ObservedPod, known: ObservedPod?, isCopy: Bool, hasCapacity: Bool, _ now: Instant) {
+        self.pinned.note(pod, known: known, isCopy: isCopy, hasCapacity: hasCapacity, now)
     }
 
     mutating func podRemoved(_ pod: PodKey) { self.pinned.forget(pod) }

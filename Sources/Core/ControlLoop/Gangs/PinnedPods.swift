@@ -10,12 +10,15 @@ struct PinnedPods: Sendable {
 
     /// - Parameters:
     ///   - known: The pod as it was seen last; nil if it is new.
+    ///   - isCopy: Whether the pod was created with its pin.
     ///   - hasCapacity: Whether the pod's node has its requests free now.
-    mutating func note(_ pod: ObservedPod, known: ObservedPod?, hasCapacity: Bool, _ now: Instant) {
+    mutating func note(
+        _ pod: ObservedPod, known: ObservedPod? = nil, isCopy: Bool = false, hasCapacity: Bool = false, _ now: Instant
+    ) {
         let key = pod.state.key
         guard pod.pinnedNode != nil, pod.state.node == nil, !pod.state.isTerminating else { return self.forget(key) }
         var hold = self.holds[key] ?? Hold(sinceMillis: now, lookMillis: now + self.lookMillis)
-        if known == nil { hold.isCopy = true }
+        if isCopy { hold.isCopy = true }
         if pod.schedulerVerdict != known?.schedulerVerdict {
             hold.isRefused = pod.schedulerVerdict.map { $0.isError || hold.isCopy || hasCapacity } ?? false
         }
@@ -75,7 +78,7 @@ struct Hold: Hashable {
     /// The result of the last check. For a gang, true means that evicting its members would not help. For a pinned pod,
     /// true means that the pod could not be bound.
     var isFutile = false
-    /// For a pinned pod: whether it was first seen with its pin, like a copy of a released pod.
+    /// For a pinned pod: whether it was created with its pin, like a copy of a released pod.
     var isCopy = false
     /// For a pinned pod: whether its scheduler does not bind it, and keeping capacity for it would not change that.
     var isRefused = false
