@@ -15,7 +15,8 @@ import tarfile
 import time
 import urllib.parse
 
-CREATED = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(int(os.environ["SOURCE_DATE_EPOCH"])))
+EPOCH = int(os.environ.get("SOURCE_DATE_EPOCH", 0))
+CREATED = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(EPOCH))
 
 
 def swift_packages():
@@ -64,8 +65,11 @@ def bill_of_materials(version, parts):
         "packages": packages, "relationships": relations}
 
 
-def write_image(path, version, architecture, layer):
-    """An OCI image layout as one archive: `skopeo copy oci-archive:FILE docker://…`, or `podman load`, `ctr images import`."""
+def write_image(path, version, architecture, layer, settings=None, compression=6):
+    """An OCI image layout as one archive: `skopeo copy oci-archive:FILE docker://…`, or `podman load`, `ctr images import`.
+
+    The image starts Berth's controller, unless `settings` has another user, entry point and environment.
+    """
     blobs = {}
 
     def add(data, kind):
@@ -75,11 +79,11 @@ def write_image(path, version, architecture, layer):
 
     plain = layer.read_bytes()
     packed = io.BytesIO()
-    with gzip.GzipFile(fileobj=packed, mode="wb", mtime=0, compresslevel=6) as file:
+    with gzip.GzipFile(fileobj=packed, mode="wb", mtime=0, compresslevel=compression) as file:
         file.write(plain)
     config = {
         "architecture": architecture, "os": "linux", "created": CREATED,
-        "config": {
+        "config": settings or {
             "User": "65532:65532", "Entrypoint": ["/usr/bin/berth"], "Cmd": ["controller", "--http-listen", ":8080"],
             "Env": ["PATH=/usr/bin:/bin"], "WorkingDir": "/",
             "Labels": {"org.opencontainers.image.title": "berth", "org.opencontainers.image.version": version,
@@ -97,7 +101,7 @@ def write_image(path, version, architecture, layer):
     with tarfile.open(path, "w") as archive:
         for name, data in sorted(files.items()):
             member = tarfile.TarInfo(name)
-            member.size, member.mtime, member.mode = len(data), int(os.environ["SOURCE_DATE_EPOCH"]), 0o644
+            member.size, member.mtime, member.mode = len(data), EPOCH, 0o644
             archive.addfile(member, io.BytesIO(data))
 
 
@@ -114,4 +118,5 @@ def main():
     (folder / f"berth-{version}-{architecture}.spdx.json").write_text(json.dumps(bill, indent=1) + "\n")
 
 
-main()
+if __name__ == "__main__":
+    main()
