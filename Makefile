@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -16,7 +16,7 @@ CORE_TESTS := PrimitivesTests SchedulingModelTests PlacementSolverTests Placemen
 SAMPLED_TESTS := CapacityRequestsTests SchedulingCycleTests SimulationTests
 
 help: ## list the targets
-	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-18s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-18s %s\n", $$1, $$2 }'
 
 setup: ## install the Debian packages that are missing (libsimdjson-dev, ...)
 	@Scripts/setup.sh
@@ -108,6 +108,9 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 	SWIFT=$(SWIFT) e2e/aws.sh
 	@Scripts/package.sh
 	@e2e/package.sh dist .build/debug/fake-apiserver
+
+e2e-nodes: debug ## the chart on real kubelets with containerd, as root (PLAYS: see e2e/nodes/run.sh --help)
+	@e2e/nodes/run.sh $(PLAYS)
 
 check: ## all that a change must pass: lint, tests, all seeds, and a fuzz run if a reader changed
 	$(MAKE) --no-print-directory lint

@@ -36,7 +36,7 @@ forbid 'fatalError in product code' '\bfatalError\(' Sources
 forbid 'FoundationNetworking pulls in a second HTTP client' 'import FoundationNetworking' Sources Tests
 forbid 'a note of unfinished work' '\b(TODO|FIXME|XXX)\b' Sources Tests
 
-for script in Scripts/*.sh e2e/*.sh .ci/run; do
+for script in Scripts/*.sh e2e/*.sh e2e/nodes/*.sh .ci/run; do
     bash -n "$script" || fail "$script does not parse"
     [ -x "$script" ] || fail "$script is not executable"
 done

@@ -1,0 +1,43 @@
+"""The images of a run, as archives. Their names begin with `localhost/`, so no kubelet asks a registry for them."""
+
+import pathlib
+import shutil
+import subprocess
+import tarfile
+
+from package import write_image
+from paths import TOOLS
+
+TAG = "e2e"
+BUSYBOX, BERTH, TORCH = (f"localhost/{name}:{TAG}" for name in ("busybox", "berth", "torch"))
+# Without a command, a container of busybox sleeps. So the image also serves for the pods' sandboxes.
+SETTINGS = {
+    BUSYBOX: {"Env": ["PATH=/bin"], "Cmd": ["sleep", "inf"]},
+    TORCH: {"Env": ["PATH=/usr/bin:/bin"]},
+}
+
+
+def short_name(image: str) -> str:
+    return image.removeprefix("localhost/").removesuffix(f":{TAG}")
+
+
+def archive(folder: pathlib.Path, image: str) -> pathlib.Path:
+    return folder / f"{short_name(image)}.tar"
+
+
+def write(folder: pathlib.Path, image: str, root: pathlib.Path | None = None) -> None:
+    root = root or TOOLS / "roots" / f"{short_name(image)}.tar"
+    write_image(archive(folder, image), TAG, "amd64", root, SETTINGS.get(image), compression=0)
+
+
+def write_berth(folder: pathlib.Path, executable: pathlib.Path) -> None:
+    """The image of `make package`, but with `executable` and the Swift libraries that it needs."""
+    root = pathlib.Path(shutil.copy(TOOLS / "roots/berth.tar", folder / "berth-root.tar"))
+    linked = subprocess.run(["ldd", executable], check=True, capture_output=True, text=True).stdout
+    libraries = [words[2] for words in map(str.split, linked.splitlines()) if words[2:] and "/swift" in words[2]]
+    with tarfile.open(root, "a", dereference=True) as files:
+        files.add(executable, "./usr/bin/berth")
+        for library in libraries:
+            files.add(library, f"./usr/lib/{pathlib.Path(library).name}")
+    write(folder, BERTH, root)
+    root.unlink()

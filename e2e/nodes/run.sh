@@ -1,0 +1,5 @@
+#!/usr/bin/env bash
+# Berth's chart on real kubelets. `run.sh --help` lists the plays.
+set -euo pipefail
+e2e=$(cd "$(dirname "$0")/.." && pwd)
+PYTHONPATH=$e2e:$e2e/../Scripts exec python3 -B "$e2e/nodes/isolation.py" "$@"
