@@ -54,7 +54,8 @@ def copied_pin(scene: Scene) -> None:
     original = copy.deepcopy(scene.seen["original"])
     scene.end_pods("original")
     del original["spec"]["nodeName"]
-    original["spec"]["nodeSelector"] = original["spec"].get("nodeSelector", {}) | {"example.com/pool": "none"}
+    # Without its toleration, the copy fits on no GPU node.
+    del original["spec"]["tolerations"]
     annotations = original["metadata"]["annotations"]
     expect(names.PINNED_NODE in annotations, "the play tests nothing: the original has no pin")
     scene.pod("copy", {"metadata": {"annotations": annotations}, "spec": original["spec"]})

@@ -13,7 +13,9 @@ BUSYBOX, BERTH, TORCH = (f"localhost/{name}:{TAG}" for name in ("busybox", "bert
 # Without a command, a container of busybox sleeps. So the image also serves for the pods' sandboxes.
 SETTINGS = {
     BUSYBOX: {"Env": ["PATH=/bin"], "Cmd": ["sleep", "inf"]},
-    TORCH: {"Env": ["PATH=/usr/bin:/bin"]},
+    # With Python 3.11, torchrun 1.13 cannot read its own default for these two options. A rank that does not exist
+    # has the same effect: no output is redirected.
+    TORCH: {"Env": ["PATH=/usr/bin:/bin", "PET_REDIRECTS=9:1", "PET_TEE=9:1"]},
 }
 
 
