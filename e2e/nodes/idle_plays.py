@@ -51,12 +51,12 @@ def report(scene: Scene) -> None:
     await_words("the condition", lambda: objection(scene.seen[member], names.WORKING).get("message", ""),
                 member, BACK_OFF)
     scene.await_warning(member, names.IDLE_GPUS)
-    await_words("the waiting pod's reason", lambda: objection(scene.pods("next")[0]).get("message", ""),
-                HOLDER, BACK_OFF)
     await_words("berth explain", lambda: scene.cluster.explain("next"), HOLDER, BACK_OFF)
     count = until(f"{names.IDLE_GPUS_METRIC} is above 0", lambda: scene.cluster.metric(names.IDLE_GPUS_METRIC), 60)
     scene.figures.append(f"{names.IDLE_GPUS_METRIC} {count:.0f}")
     expect(len(scene.running(HOLDER)) == 2 and member not in scene.deleted, "Berth evicted without a start timeout")
+    await_words("the waiting pod's reason", lambda: objection(scene.pods("next")[0]).get("message", ""),
+                HOLDER, BACK_OFF)
 
 
 def timeout(scene: Scene) -> None:

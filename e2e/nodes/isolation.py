@@ -56,6 +56,18 @@ def check_machine() -> None:
         sys.exit(f"e2e: real nodes need {', '.join(missing)}")
 
 
+def prepare(needs_torch: bool) -> int:
+    command = [HERE / "prepare.sh", TOOLS, *(["torch"] if needs_torch else [])]
+    with subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True) as process:
+        try:
+            return process.wait()
+        except SystemExit:
+            # The script removes its unfinished work before it exits.
+            ignore_signals()
+            os.killpg(process.pid, signal.SIGTERM)
+            raise
+
+
 def copy_logs(state: pathlib.Path, folder: pathlib.Path) -> None:
     folder.mkdir(parents=True, exist_ok=True)
     for log in [*state.glob("*.log"), *state.glob("*/*.log")]:
@@ -88,8 +100,7 @@ def main() -> int:
     check_machine()
     for number in SIGNALS:
         signal.signal(number, lambda number, _: sys.exit(128 + number))
-    needs_torch = "training" in arguments.plays
-    if code := subprocess.call([HERE / "prepare.sh", TOOLS, *(["torch"] if needs_torch else [])]):
+    if code := prepare(needs_torch="training" in arguments.plays):
         return code
     with contextlib.ExitStack() as cleanup:
         state = pathlib.Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="run-", dir=TOOLS)))

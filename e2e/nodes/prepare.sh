@@ -7,6 +7,8 @@ mkdir -p "$1"/{bin,roots}
 cd "$1"
 tools=$PWD
 trap 'rm -rf --one-file-system "$tools/work.$$"' EXIT
+# With this trap, the shell waits for the running command before it cleans up.
+trap 'exit 143' TERM
 export TMPDIR=$tools/work.$$
 mkdir -m 755 "$TMPDIR"
 

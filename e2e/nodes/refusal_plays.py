@@ -10,7 +10,7 @@ BROKEN_PLUGIN = "the driver does not answer"
 NO_ALIGNMENT = "Topology locality"
 # Berth may lose one pod. After this many, a play stops waiting.
 HOPELESS_COUNT = 3
-COMPARISON_COUNT = 3
+COMPARISON_COUNT = 5
 
 
 def count_lost(scene: Scene, prefix: str, count: int = 1) -> int:
