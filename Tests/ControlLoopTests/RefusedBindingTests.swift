@@ -48,6 +48,9 @@ struct RefusedBindingTests {
         world.pass(1000)
         #expect(Self.startsGood(world))
         #expect(world.actions.contains { $0.kind == .nominate($0.target, nil) && $0.target.uid == "doomed" })
+        world.apply(
+            .podChanged(
+                ObservedPod(state: .gpu("good", count: 4, on: "n"), uid: "good", version: 2, mechanism: .binding)))
         let pending = world.loop.published?.plan.pending.first { $0.pod.name == "doomed" }
         #expect(pending?.reason == .placementRefused)
         #expect(pending?.evidence.detail?.hasSuffix(": denied") == true)

@@ -74,12 +74,13 @@ extension GangRecovery {
         let key = pod.state.key
         let group = surroundings.hierarchy.gang(of: pod.state)
         if self.pinned.holds[key]?.isRefused == true, let verdict = pod.schedulerVerdict, let node = pod.pinnedNode,
-            view.nodes[node] != nil, verdict.isError || view.hasFreeCapacity(forPinned: pod)
+            view.nodes[node] != nil
         {
             let detail = "its scheduler does not bind it to node \(node), so it no longer holds capacity there"
             return PendingPod(
                 pod: key, group: group, reason: .placementRefused,
-                evidence: Evidence(detail: "\(detail): \(verdict.message)"))
+                evidence: Evidence(detail: "\(detail): \(verdict.message)"),
+                fix: verdict.isError || pod.isRecreated ? nil : .createAgain(pods: [key]))
         }
         let relation = pod.isPinnedByUs ? "was released to" : "is pinned by its node affinity to"
         var detail =
