@@ -53,11 +53,12 @@ struct KubeletOutcomeTests {
         func status(_ state: JSONTree) -> JSONTree {
             ["startTime": "2020-01-01T00:00:00Z", "containerStatuses": [["name": "main", "state": state]]]
         }
-        try await self.setStatus(of: "g-1", status(["waiting": ["reason": "ImagePullBackOff"]]))
         func condition() async throws -> JSONTree? { try await self.cluster.condition("berth.dev/Working", of: "g-0") }
         let message = "gang default/g holds 16 idle GPUs: pod g-1 on b cannot start (ImagePullBackOff)"
         let controller = self.cluster.controller()
         try await self.cluster.withController(controller) {
+            try await eventually("the first reason") { try await !self.events("InsufficientGPUs").isEmpty }
+            try await self.setStatus(of: "g-1", status(["waiting": ["reason": "ImagePullBackOff"]]))
             try await eventually("the condition") { try await condition()?["reason"] == "IdleGPUs" }
             try await eventually("the event") { try await self.events("IdleGPUs").contains { $0.hasPrefix(message) } }
             try await eventually("the reason") {

@@ -35,30 +35,35 @@ extension PlanReport {
         }
     }
 
-    /// Names the idle holders on the nodes that a pending pod could use; nil if there are none, or if more GPUs would
-    /// not help the pod.
-    func idleHolders(inTheWayOf pending: PendingPod) -> String? {
+    /// The first idle holders on the nodes that a pending pod could use: those that a reason names, and one more. Empty
+    /// if more GPUs would not help the pod.
+    package func idleHolders(inTheWayOf pending: PendingPod) -> [IdleHolder] {
         guard !self.idleHolders.isEmpty, Self.isHelpedByFreeGPUs(pending.reason), let pod = self.pod(pending.pod),
             pod.usesDevices
-        else { return nil }
+        else { return [] }
         let constraints = pod.constraints
         func suits(_ node: NodeState) -> Bool {
             constraints.selects(node) && constraints.untoleratedTaint(of: node) == nil && !pod.avoids(node)
                 && (pod.claimsDevices || pod.deviceRequests.allSatisfy { node.pool(for: $0.resource) != nil })
         }
-        var named: [String] = []
-        for holder in self.idleHolders where holder.nodes.contains(where: { self.node($0).map(suits) ?? false }) {
-            guard named.count < Self.namedHolderLimit else {
-                named.append("more GPUs are idle")
-                break
-            }
-            named.append(
-                self.isConfined && holder.pod.namespace != pending.pod.namespace
-                    ? "a workload in namespace \(holder.pod.namespace) holds \(Self.idleCount(holder)): "
-                        + "a pod \(holder.stall.cause.anonymousPredicate)"
-                    : Self.message(for: holder))
+        var found: [IdleHolder] = []
+        for holder in self.idleHolders where found.count <= Self.namedHolderLimit {
+            if holder.nodes.contains(where: { self.node($0).map(suits) ?? false }) { found.append(holder) }
         }
-        return named.isEmpty ? nil : named.joined(separator: "; ")
+        return found
+    }
+
+    /// Names the idle holders in the pod's way; nil if there are none.
+    func idleText(for pending: PendingPod) -> String? {
+        let holders = self.idleHolders(inTheWayOf: pending)
+        guard !holders.isEmpty else { return nil }
+        let named = holders.prefix(Self.namedHolderLimit).map { holder in
+            self.isConfined && holder.pod.namespace != pending.pod.namespace
+                ? "a workload in namespace \(holder.pod.namespace) holds \(Self.idleCount(holder)): "
+                    + "a pod \(holder.stall.cause.anonymousPredicate)"
+                : Self.message(for: holder)
+        }
+        return (named + (holders.count > named.count ? ["more GPUs are idle"] : [])).joined(separator: "; ")
     }
 
     private static func isHelpedByFreeGPUs(_ reason: ReasonCode) -> Bool {

@@ -115,7 +115,7 @@ extension PlanReport {
                 last.flatMap { $0.evidence == pending.evidence ? $0.value : nil } ?? self.value(of: pending.evidence)
             last = (pending.evidence, evidence)
             let newNode = self.startingNodes[pending.pod]?.rawValue ?? self.newNodes[pending.pod]?.description
-            let notes = [("newNode", newNode), ("idleHolders", self.idleHolders(inTheWayOf: pending))]
+            let notes = [("newNode", newNode), ("idleHolders", self.idleText(for: pending))]
                 .compactMap { key, text in text.map { ReportValue.Member(key, .string($0)) } }
             return .object(
                 [

@@ -67,7 +67,7 @@ extension PlanReport {
     private func answer(to pending: PendingPod) -> Answer {
         var answer = Answer(
             reason: pending.reason, message: self.message(for: pending),
-            idleHolders: self.idleHolders(inTheWayOf: pending),
+            idleHolders: self.idleText(for: pending),
             purchase: self.whyNotBought(pending),
             fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false)
         if case .changeRollout? = pending.fix, self.newNodes[pending.pod] != nil {

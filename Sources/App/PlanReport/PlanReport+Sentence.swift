@@ -7,7 +7,7 @@ extension PlanReport {
         let gang = pending.group.flatMap { self.placement(of: $0) }
         let reason =
             "\(pending.reason.rawValue): \(self.reasons.message(for: self.readable(pending), in: gang))"
-            + (self.idleHolders(inTheWayOf: pending).map { ". In its way: \($0)" } ?? "")
+            + (self.idleText(for: pending).map { ". In its way: \($0)" } ?? "")
         if let node = self.startingNodes[pending.pod] { return "\(reason). Planned on node \(node), which is starting" }
         if let node = self.newNodes[pending.pod] { return "\(reason). Planned on a new node: \(node)" }
         if let shortfall = self.shortfall(of: pending.pod) {

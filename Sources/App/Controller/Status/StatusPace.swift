@@ -18,6 +18,7 @@ struct StatusPace {
         var position: Int?
         var reservedNode: NodeName?
         var start: ExpectedStart?
+        var idleHolder: PodKey?
 
         var promisesStart: Bool { if case .waitForTermination? = self.fix { true } else { false } }
     }
@@ -65,15 +66,16 @@ struct StatusPace {
     ///   - startingNode: The node that was bought for the pod and has joined, but is not ready yet.
     ///   - unserved: Why no node is bought for the pod.
     ///   - position: The pod's position in the queue.
+    ///   - idleHolder: The first pod that holds idle GPUs in the pod's way.
     ///   - start: The pod's expected start, and the time of the plan that says so.
     mutating func isDue(
         _ uid: String, _ pending: PendingPod, newNode: OfferingKey? = nil, startingNode: NodeName? = nil,
-        unserved: UnservedPod? = nil, position: Int? = nil, reservedNode: NodeName? = nil,
+        unserved: UnservedPod? = nil, position: Int? = nil, reservedNode: NodeName? = nil, idleHolder: PodKey? = nil,
         start: (expected: ExpectedStart, atSeconds: Int64)? = nil, at now: Int64
     ) -> Bool {
         var reported = Reported(
             reason: pending.reason, fix: pending.fix, newNode: newNode, startingNode: startingNode, unserved: unserved,
-            position: position, reservedNode: reservedNode)
+            position: position, reservedNode: reservedNode, idleHolder: idleHolder)
         var wait = self.waits[uid] ?? Wait(sinceMillis: now, dueMillis: now + Self.firstMillis)
         wait.pass = self.pass
         if wait.reported?.promisesStart == true, !reported.promisesStart {

@@ -107,6 +107,7 @@ struct StatusUpdates {
             subject.object.uid, pending, newNode: report.newNodes[pending.pod],
             startingNode: report.startingNodes[pending.pod], unserved: report.purchases?.unserved(pending.pod),
             position: report.queueEntry(of: pending.pod)?.position, reservedNode: report.reservedNode(of: pending.pod),
+            idleHolder: report.idleHolders(inTheWayOf: pending).first?.pod,
             start: report.queueEntry(of: pending.pod).map { (expected: $0.start, atSeconds: report.atSeconds) },
             at: now)
         guard isDue else { return }
