@@ -18,8 +18,7 @@ KUBELET_REFUSED_POD = "KubeletRefusedPod"
 PLACEMENT_REFUSED = "PlacementRefused"
 IDLE_GPUS = "IdleGPUs"
 
-# States in `berth explain node/NAME`.
-HEALTHY = "Healthy"
+# The state in `berth explain node/NAME`.
 FAULTY = "Faulty"
 
 IDLE_GPUS_METRIC = "berth_idle_held_gpus"

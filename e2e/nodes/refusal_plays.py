@@ -1,5 +1,7 @@
 """A kubelet refuses pods. The first of three nodes is the bad one, because Berth takes equal nodes by name."""
 
+import time
+
 import names
 from cluster import until
 from machine import GPUs
@@ -11,6 +13,7 @@ NO_ALIGNMENT = "Topology locality"
 # Berth may lose one pod. After this many, a play stops waiting.
 HOPELESS_COUNT = 3
 COMPARISON_COUNT = 5
+FIRST_PAUSE_SECONDS = 60
 
 
 def count_lost(scene: Scene, prefix: str, count: int = 1) -> int:
@@ -70,13 +73,16 @@ def faulty_node(scene: Scene) -> None:
     broken, _ = scene.cluster.add_nodes(GPUs(is_broken=True), GPUs())
     # kube-scheduler sends these, because Berth would stop after the first.
     for count, size in enumerate((4, 2, 1), 1):
+        if count == 3:
+            # Refusals within the first pause may be one short outage.
+            time.sleep(FIRST_PAUSE_SECONDS + 2)
         scene.pod(f"sent-{size}", template(size, is_gated=False, nodeSelector={"kubernetes.io/hostname": broken}))
         until("the kubelet refuses the pod", lambda count=count: len(scene.refused()) == count)
         if count == 1:
             text = scene.cluster.explain(f"node/{broken}")
             expect(names.FAULTY not in text, f"one refusal made the node faulty:\n{text}")
     text = scene.cluster.explain(f"node/{broken}")
-    expect(names.HEALTHY not in text, f"the node is healthy after three refusals:\n{text}")
+    expect(names.FAULTY in text, f"the node is not faulty after three refusals:\n{text}")
     expect_quotes(scene, broken, BROKEN_PLUGIN)
     scene.deployment("next", 1, template(3))
     expect(count_lost(scene, "next") == 0, "Berth sent a pod to the faulty node")
