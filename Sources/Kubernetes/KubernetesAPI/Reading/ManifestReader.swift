@@ -58,7 +58,8 @@ public enum ManifestReader {
                 found: "text that is not UTF-8",
                 expected: "UTF-8; it is read as \(western.guess), which may corrupt non-ASCII characters")
         }
-        let text = if let western { western.bytes.withUnsafeBytes { PastedText($0) } } else { PastedText(bytes) }
+        let clean = { (bytes: UnsafeRawBufferPointer) in PastedText(bytes, needsKind: inherited == nil) }
+        let text = if let western { western.bytes.withUnsafeBytes(clean) } else { clean(bytes) }
         text?.notes.forEach { reading.note($0) }
         guard let changed = text.map(\.bytes) ?? western?.bytes else {
             reading.run()
@@ -394,9 +395,9 @@ private struct ManifestReading {
 }
 
 extension UnsafeRawBufferPointer {
-    fileprivate func slice(_ range: Range<Int>) -> UnsafeRawBufferPointer {
+    func slice(_ range: Range<Int>) -> UnsafeRawBufferPointer {
         UnsafeRawBufferPointer(rebasing: self[range])
     }
 
-    fileprivate func slice(from start: Int) -> UnsafeRawBufferPointer { self.slice(start..<self.count) }
+    func slice(from start: Int) -> UnsafeRawBufferPointer { self.slice(start..<self.count) }
 }

@@ -5,7 +5,7 @@ extension PastedText {
     /// Removes escape sequences such as `ESC [ 36 m`. In copied text, the escape character may be missing or written as
     /// `^[`.
     mutating func removeColours() {
-        let hasRemains = self.lines.contains { $0.contains("[0m") || $0.contains("[m") }
+        let hasRemains = self.lines.contains(where: Self.showsColours)
         for index in self.lines.indices {
             let line = self.lines[index]
             guard hasRemains || line.utf8.contains(0x1b) else { continue }
@@ -13,14 +13,32 @@ extension PastedText {
         }
     }
 
+    /// Whether the line has a colour where a manifest has no free text: at its start, or beside an object's kind.
+    private static func showsColours(_ line: String) -> Bool {
+        let bytes = Array(line.utf8)
+        let starts = line.contains("apiVersion") || line.hasPrefix("kind:") ? bytes.count : min(3, bytes.count)
+        return (0..<starts).contains { start in
+            guard bytes[start] == UInt8(ascii: "["), start == 0 || bytes[start - 1] != 0x1b,
+                let rest = self.behindColour(bytes[start...])
+            else { return false }
+            // `[m` and `[100m,` begin lists.
+            return rest.startIndex > start + 2 && !",]".utf8.contains(rest.first ?? 0)
+        }
+    }
+
     /// - Parameter takingRemains: Whether to remove colours that have lost their escape character.
     private static func withoutEscapes(_ line: String, takingRemains: Bool) -> String {
         var text: [UInt8] = []
         var rest = Array(line.utf8)[...]
+        // `[m` ends a colour. Without one before it in the line, it begins a list.
+        var isColoured = false
         while let byte = rest.first {
             if byte == 0x1b || rest.starts(with: "^[[".utf8) {
                 rest = self.behindEscape(rest.dropFirst(byte == 0x1b ? 1 : 2))
-            } else if takingRemains, byte == UInt8(ascii: "["), let end = self.behindColour(rest) {
+            } else if takingRemains, byte == UInt8(ascii: "["), let end = self.behindColour(rest),
+                isColoured || !rest.starts(with: "[m".utf8)
+            {
+                isColoured = rest[..<end.startIndex].contains { (0x31...0x39).contains($0) }
                 rest = end
             } else {
                 text.append(byte)

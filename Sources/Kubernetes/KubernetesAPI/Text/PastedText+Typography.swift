@@ -25,6 +25,9 @@ extension PastedText {
 }
 
 extension String {
+    /// Whether the text has a special space, quote or dash, or an invisible character.
+    var hasTypography: Bool { self.unicodeScalars.contains(where: TypographicLine.isSpecial) }
+
     /// Whether the line ends with the indicator of a literal or folded block scalar.
     fileprivate var beginsTextBlock: Bool {
         let last = self.utf8.split(whereSeparator: \.isJSONSpace).last.map { String(Substring($0)) }
@@ -56,6 +59,18 @@ private struct TypographicLine {
 
     private static let invisible: Set<Unicode.Scalar> = ["\u{200b}", "\u{2060}", "\u{feff}", "\u{200e}", "\u{200f}"]
 
+    private static let dashes: Set<Unicode.Scalar> = [
+        "\u{2010}", "\u{2011}", "\u{2012}", "\u{2013}", "\u{2014}", "\u{2212}", "\u{2022}",
+    ]
+    private static let quotes: Set<Unicode.Scalar> = [
+        "\u{201c}", "\u{201d}", "\u{201e}", "\u{201f}", "\u{2018}", "\u{2019}", "\u{201a}", "\u{2032}", "\u{2033}",
+    ]
+
+    static func isSpecial(_ scalar: Unicode.Scalar) -> Bool {
+        guard !scalar.isASCII else { return false }
+        return self.isSpace(scalar) || [self.invisible, self.dashes, self.quotes].contains { $0.contains(scalar) }
+    }
+
     private mutating func removeInvisible() {
         guard let first = self.scalars.first(where: Self.invisible.contains) else { return }
         self.scalars.removeAll(where: Self.invisible.contains)
@@ -84,12 +99,9 @@ private struct TypographicLine {
     /// Replaces the dash of a list item and those of `---`, which word processors make longer.
     private mutating func replaceDash() {
         guard let start = self.scalars.firstIndex(where: { !Self.isSpace($0) }) else { return }
-        let dashes: Set<Unicode.Scalar> = [
-            "\u{2010}", "\u{2011}", "\u{2012}", "\u{2013}", "\u{2014}", "\u{2212}", "\u{2022}",
-        ]
-        guard dashes.contains(self.scalars[start]) else { return }
+        guard Self.dashes.contains(self.scalars[start]) else { return }
         let what = "a special dash (\(Self.code(self.scalars[start])))"
-        let isMarker = self.scalars[start...].allSatisfy { dashes.contains($0) || $0 == "-" || Self.isSpace($0) }
+        let isMarker = self.scalars[start...].allSatisfy { Self.dashes.contains($0) || $0 == "-" || Self.isSpace($0) }
         if isMarker, start == 0 {
             self.scalars = ["-", "-", "-"]
         } else if start + 1 < self.scalars.count, Self.isSpace(self.scalars[start + 1]) {
@@ -102,13 +114,10 @@ private struct TypographicLine {
 
     /// Replaces curly quotes around a whole key or value. Quotes inside a value are kept.
     private mutating func replaceQuotes() {
-        let quotes: Set<Unicode.Scalar> = [
-            "\u{201c}", "\u{201d}", "\u{201e}", "\u{201f}", "\u{2018}", "\u{2019}", "\u{201a}", "\u{2032}", "\u{2033}",
-        ]
         var opening: Int?
         // A comma ends a value only in a flow-style list or map (`[…]`, `{…}`). Elsewhere it is part of the text.
         let flow = self.scalars.firstIndex { $0 == "[" || $0 == "{" } ?? self.scalars.count
-        for index in self.scalars.indices where quotes.contains(self.scalars[index]) {
+        for index in self.scalars.indices where Self.quotes.contains(self.scalars[index]) {
             if let start = opening {
                 let next = self.scalars[(index + 1)...].first { !Self.isSpace($0) }
                 guard next.map({ ":,}]#".unicodeScalars.contains($0) }) ?? true else { continue }

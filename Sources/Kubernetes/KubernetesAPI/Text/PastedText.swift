@@ -17,8 +17,9 @@ struct PastedText {
     /// Whether any line was changed.
     private(set) var isChanged = false
 
-    /// - Returns: Nil if the text needs no changes, which is the usual case.
-    init?(_ bytes: UnsafeRawBufferPointer) {
+    /// - Parameter needsKind: False if objects may omit `apiVersion` and `kind`.
+    /// - Returns: Nil if the text needs no changes, which is the usual case, and always for a valid file.
+    init?(_ bytes: UnsafeRawBufferPointer, needsKind: Bool = true) {
         guard Self.mayNeedWork(bytes) else { return nil }
         let text = String(decoding: bytes, as: UTF8.self)
         // Split as bytes, because Swift treats a carriage return followed by a line feed as one character.
@@ -32,6 +33,8 @@ struct PastedText {
         self.removeTalk()
         self.readTypography()
         guard self.isChanged || !self.notes.isEmpty else { return nil }
+        // This check parses the text, so it comes last.
+        if ValidText(needsKind: needsKind).accepts(bytes) { return nil }
     }
 
     var bytes: [UInt8] { Array(self.lines.joined(separator: "\n").utf8) }
