@@ -10,8 +10,8 @@ struct Diagnosis {
     var search: FixSearch
     let configuration: PlannerConfiguration
 
-    init(state: SolverState, configuration: PlannerConfiguration) {
-        self.search = FixSearch(state: state)
+    init(state: SolverState, configuration: PlannerConfiguration, rules: QueueRules) {
+        self.search = FixSearch(state: state, rules: rules)
         self.configuration = configuration
     }
 

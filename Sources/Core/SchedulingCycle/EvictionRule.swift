@@ -1,9 +1,9 @@
 import SchedulingModel
 
-/// Which pods may be evicted or moved for a pending pod or gang. The search for victims and the search for fixes both
-/// ask this rule; the verifier has its own.
+/// Which pods may be evicted or moved for a pending pod or gang. Preemption, reservations and fixes all ask this rule;
+/// the verifier has its own.
 ///
-/// Whether a pod can leave its node at all is `PodState.isEvictable`. Disruption budgets are in `BudgetLedger`.
+/// Disruption budgets are counted in `BudgetLedger`.
 struct EvictionRule {
     /// Whether Berth may evict by itself. If not, a fix can still name the pods to evict by hand.
     let mayPreempt: Bool
@@ -12,15 +12,18 @@ struct EvictionRule {
     private let lowestPriority: Int32
     /// The highest priority of a pod that may be asked to move.
     private let movablePriority: Int32
+    private let rules: QueueRules
 
-    init(for pod: PodState) {
+    init(for pod: PodState, _ rules: QueueRules) {
+        self.rules = rules
         self.mayPreempt = pod.mayPreempt
         self.lowestPriority = pod.priority
         self.movablePriority = .max
     }
 
     /// - Parameter members: The gang's pending members.
-    init(forGang members: [PodState]) {
+    init(forGang members: [PodState], _ rules: QueueRules) {
+        self.rules = rules
         self.mayPreempt = members.allSatisfy(\.mayPreempt)
         self.lowestPriority = members.map(\.priority).min() ?? 0
         self.movablePriority = members.map(\.priority).max() ?? 0
@@ -29,9 +32,29 @@ struct EvictionRule {
     /// Whether a victim may have this priority. It must be lower than that of every pending pod.
     func outranks(_ priority: Int32) -> Bool { priority < self.lowestPriority }
 
+    /// Whether the pod may be evicted now, for any workload of a higher priority.
+    static func isPossibleVictim(_ pod: PodState, _ rules: QueueRules) -> Bool {
+        pod.isEvictable && !rules.isYoung(pod)
+    }
+
+    /// Whether a fix may propose to evict the pod. A terminating pod needs no protection.
+    func mayEvict(_ pod: PodState) -> Bool {
+        self.outranks(pod.priority) && (pod.isTerminating || Self.isPossibleVictim(pod, self.rules))
+    }
+
+    /// Whether Berth can evict the pod at any time from now on or, if it is pending, after it has got a node.
+    func mayEvictAtAnyTime(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
+        guard self.mayPreempt, self.outranks(pod.priority) else { return false }
+        let isPossible =
+            pod.node == nil
+            ? self.rules.policy.minRunSeconds == 0 && !pod.isDaemonOrStaticPod && !pod.isProtected && !pod.isTerminating
+            : Self.isPossibleVictim(pod, self.rules)
+        return isPossible && !budgets.contains { $0.covers(pod) }
+    }
+
     /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
     func mayMove(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
-        pod.isEvictable && !pod.refusesDisruption && pod.priority <= self.movablePriority
+        Self.isPossibleVictim(pod, self.rules) && !pod.refusesDisruption && pod.priority <= self.movablePriority
             && (self.movesPodsWithoutController || pod.succession != .notRecreated)
             && Self.mayMoveTogether([pod], under: budgets)
     }

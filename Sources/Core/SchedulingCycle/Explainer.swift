@@ -28,8 +28,8 @@ struct Explainer {
         let answers: [Int]
     }
 
-    init(facts: SolverState, configuration: PlannerConfiguration) {
-        self.onFacts = Diagnosis(state: facts, configuration: configuration)
+    init(facts: SolverState, configuration: PlannerConfiguration, rules: QueueRules) {
+        self.onFacts = Diagnosis(state: facts, configuration: configuration, rules: rules)
         self.onFacts.search.stepsLeft = configuration.fixStepLimit
         self.configuration = configuration
     }
@@ -39,7 +39,7 @@ struct Explainer {
 
     /// Runs a diagnosis on another state than the facts. All diagnoses share one budget for fixes.
     private mutating func diagnosing<Result>(_ state: SolverState, _ body: (inout Diagnosis) -> Result) -> Result {
-        var diagnosis = Diagnosis(state: state, configuration: self.configuration)
+        var diagnosis = Diagnosis(state: state, configuration: self.configuration, rules: self.onFacts.search.rules)
         diagnosis.search.stepsLeft = self.onFacts.search.stepsLeft
         defer { self.onFacts.search.stepsLeft = diagnosis.search.stepsLeft }
         return body(&diagnosis)
@@ -274,7 +274,7 @@ struct Explainer {
             if case .lowerDeviceCount? = self.answers[$0].fix { true } else { false }
         }
         guard !lowered.isEmpty else { return }
-        var search = FixSearch(state: state)
+        var search = FixSearch(state: state, rules: self.onFacts.search.rules)
         let podByAnswer = Dictionary(self.answerByPod.map { ($0.value, $0.key) }, uniquingKeysWith: min)
         for answer in lowered {
             guard let pod = podByAnswer[answer], let fix = self.answers[answer].fix else { continue }

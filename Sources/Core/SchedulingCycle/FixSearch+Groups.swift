@@ -122,12 +122,12 @@ extension FixSearch {
     // MARK: Capacity freed by other pods
 
     private func rule(forGroup top: Int) -> EvictionRule {
-        EvictionRule(forGang: self.pending(top).map { self.snapshot.pods[$0] })
+        EvictionRule(forGang: self.pending(top).map { self.snapshot.pods[$0] }, self.rules)
     }
 
     private mutating func groupPreemption(_ top: Int) -> Fix? {
         let rule = self.rule(forGroup: top)
-        guard let needed = self.releaseOnNearNodes(top, where: { rule.outranks($0.priority) }) else { return nil }
+        guard let needed = self.releaseOnNearNodes(top, where: rule.mayEvict) else { return nil }
         return rule.fix(evicting: self.keys(needed), from: self.nodes(of: needed))
     }
 

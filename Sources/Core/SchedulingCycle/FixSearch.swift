@@ -7,6 +7,7 @@ import SchedulingModel
 /// so it can miss a fix that exists.
 struct FixSearch {
     var state: SolverState
+    let rules: QueueRules
     /// What is left of `PlannerConfiguration.fixStepLimit`. The search only counts; its caller decides when to stop.
     var stepsLeft = 0
     /// Why the most recently examined pod may not run on each node, in the state before any trial.
@@ -26,7 +27,10 @@ struct FixSearch {
     /// The steps for removing the pods of one node in a trial.
     private static let emptyingSteps = 32
 
-    init(state: SolverState) { self.state = state }
+    init(state: SolverState, rules: QueueRules) {
+        self.state = state
+        self.rules = rules
+    }
 
     var snapshot: ClusterSnapshot { self.state.snapshot }
 
@@ -185,10 +189,10 @@ struct FixSearch {
     }
 
     private mutating func preemption(_ pod: Int, _ candidates: [Int]) -> Fix? {
-        let rule = EvictionRule(for: self.snapshot.pods[pod])
+        let rule = EvictionRule(for: self.snapshot.pods[pod], self.rules)
         var best: (victims: [Int], node: Int)?
         for node in candidates {
-            let lower = self.victims(on: node) { rule.outranks(self.snapshot.pods[$0].priority) }
+            let lower = self.victims(on: node) { rule.mayEvict(self.snapshot.pods[$0]) }
             guard let needed = self.smallestRelease(lower, lettingIn: pod, on: node) else { continue }
             if best.map({ needed.count < $0.victims.count }) ?? true { best = (needed, node) }
         }
@@ -247,7 +251,9 @@ struct FixSearch {
 
     /// Moves up to `moveLimit` pods off one node to others where they fit.
     private mutating func move(_ pod: Int, _ nodes: [Int]) -> Fix? {
-        EvictionRule(for: self.snapshot.pods[pod]).bestMove(in: self.snapshot) { self.move(pod, nodes, under: $0) }
+        EvictionRule(for: self.snapshot.pods[pod], self.rules).bestMove(in: self.snapshot) {
+            self.move(pod, nodes, under: $0)
+        }
     }
 
     private mutating func move(_ pod: Int, _ nodes: [Int], under rule: EvictionRule) -> Fix? {

@@ -54,8 +54,8 @@ extension PlanningCycle {
         let isNominated = pods.contains { self.snapshot.pods[$0].nominatedNode != nil }
         let rule =
             switch unit.subject {
-            case .pod(let pod): EvictionRule(for: self.snapshot.pods[pod])
-            case .group: EvictionRule(forGang: pods.map { self.snapshot.pods[$0] })
+            case .pod(let pod): EvictionRule(for: self.snapshot.pods[pod], self.rules)
+            case .group: EvictionRule(forGang: pods.map { self.snapshot.pods[$0] }, self.rules)
             }
         let mayEvict = rule.mayPreempt && self.preemption.lowestPriority.map(rule.outranks) ?? false
         guard isNominated && self.reservations.hasLeavingPods || mayEvict || self.reservations.hasTerminatingPods else {

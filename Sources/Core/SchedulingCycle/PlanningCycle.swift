@@ -39,7 +39,7 @@ struct PlanningCycle {
         self.state.compileShapesOfDemand()
         self.facts = self.state
         self.configuration = configuration
-        self.explainer = Explainer(facts: self.facts, configuration: configuration)
+        self.explainer = Explainer(facts: self.facts, configuration: configuration, rules: self.rules)
         self.preemption = PreemptionRecord(snapshot, configuration)
         self.reservations = Reservations(facts, awaitsTermination: configuration.preempts)
     }

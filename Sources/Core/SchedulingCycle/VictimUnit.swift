@@ -70,7 +70,7 @@ struct VictimUnits {
     }
 
     private func isEvictable(_ pod: Int) -> Bool {
-        self.snapshot.pods[pod].isEvictable && !self.rules.isYoung(self.snapshot.pods[pod])
+        EvictionRule.isPossibleVictim(self.snapshot.pods[pod], self.rules)
     }
 
     private mutating func addGang(_ top: Int, _ state: SolverState) {

@@ -57,13 +57,13 @@ struct MovesForGangs: Sendable {
         let rules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
         let pods = snapshot.pods.map { state in
             var state = state
-            if state.node != nil, rules.isYoung(state) || !self.mayMove(state, view) { state.refusesDisruption = true }
+            if state.node != nil, !self.mayMove(state, view) { state.refusesDisruption = true }
             return state
         }
         var search = MoveSearch(
             ClusterSnapshot(
                 nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
-                budgets: snapshot.budgets))
+                budgets: snapshot.budgets), rules)
         for entry in gangs {
             guard let gang = entry.group, let move = search.moves(for: gang) else { continue }
             guard view.budgetsAllow(move.pods), view.areReplaced(move.pods).allSatisfy(\.self)

@@ -6,7 +6,9 @@ package struct MoveSearch {
     private var search: FixSearch
 
     /// - Parameter snapshot: Pods that must stay have `refusesDisruption`.
-    package init(_ snapshot: ClusterSnapshot) { self.search = FixSearch(state: SolverState(snapshot)) }
+    package init(_ snapshot: ClusterSnapshot, _ rules: QueueRules) {
+        self.search = FixSearch(state: SolverState(snapshot), rules: rules)
+    }
 
     /// The pods to move, and the nodes on which they fit beside the gang. Nil if no such pods were found.
     package mutating func moves(for gang: PodGroupKey) -> (pods: [PodKey], to: [NodeName])? {

@@ -136,15 +136,9 @@ extension PlanningCycle {
 
     /// Whether the unit can evict a pod at any time after that pod has got a node.
     func evictionTest(for unit: DemandUnit) -> (PodState) -> Bool {
-        let rule = EvictionRule(forGang: unit.pods.map { self.snapshot.pods[$0] })
-        guard self.configuration.preempts, rule.mayPreempt else { return { _ in false } }
-        return { [rules = self.rules, budgets = self.snapshot.budgets] pod in
-            guard rule.outranks(pod.priority), !pod.isDaemonOrStaticPod, !pod.isProtected, !pod.isTerminating else {
-                return false
-            }
-            let isYoung = pod.node == nil ? rules.policy.minRunSeconds > 0 : rules.isYoung(pod)
-            return !isYoung && !budgets.contains { $0.covers(pod) }
-        }
+        guard self.configuration.preempts else { return { _ in false } }
+        let rule = EvictionRule(forGang: unit.pods.map { self.snapshot.pods[$0] }, self.rules)
+        return { [budgets = self.snapshot.budgets] in rule.mayEvictAtAnyTime($0, under: budgets) }
     }
 
     /// The reservations for the plan. Call it while their pods are booked.
