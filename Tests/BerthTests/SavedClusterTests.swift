@@ -133,6 +133,7 @@ struct SavedClusterTests {
         #expect(slices.table.contains("no single rack fits subgroup default/train/slice-0"))
         let leader = try SavedPlan("lws-leader-in-subgroup", "nodes.yaml", "lws.yaml")
         #expect(leader.table.contains("fits subgroup default/serve-0/0"))
+        #expect(leader.table.contains("requires a node with node.kubernetes.io/instance-type=n2-standard-8"))
     }
 
     @Test("an excluded leader is outside the subgroups of its LeaderWorkerSet")

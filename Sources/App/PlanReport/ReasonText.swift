@@ -286,6 +286,10 @@ struct ReasonText: Sendable {
         if let member = evidence.excludedMember {
             let cause = self.sentence(
                 for: member.reason, against: PendingPod(pod: member.pod, reason: member.reason.code))
+            if evidence.subgroup != nil {
+                return "no single \(level) fits \(holder): member \(member.pod.name) cannot run in "
+                    + "\(Self.text(of: best.domain)): \(cause)"
+            }
             return "member \(member.pod.name) cannot run in \(level) \(Self.text(of: best.domain)): \(cause); "
                 + "no other \(level) fits the gang"
         }

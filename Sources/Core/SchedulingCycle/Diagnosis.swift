@@ -212,7 +212,19 @@ struct Diagnosis {
         query.stepLimit = self.configuration.gangStepLimit
         let start = self.search.state.checkpoint
         defer { self.search.state.rollback(to: start) }
-        guard case .satisfied = self.search.state.placeGroup(top, query) else { return explanation }
+        guard case .satisfied = self.search.state.placeGroup(top, query) else {
+            // The trial keeps exclusive topologies, so one member's constraints may still be the cause.
+            if explanation.reason == .topologyDomainTooSmall, let best = explanation.evidence.domains.first {
+                self.search.state.rollback(to: start)
+                let (groups, subgroup) = (self.search.state.groups, explanation.evidence.subgroup)
+                let members = pods.filter { pod in
+                    subgroup == nil
+                        ? self.ownRequiredAxis(top) != nil : groups.groups[groups.leafByPod[pod]].key == subgroup
+                }
+                explanation.evidence.excludedMember = self.excludedMember(of: members, from: best.domain)
+            }
+            return explanation
+        }
         explanation.reason = .topologyDomainTooSmall
         self.search.state.rollback(to: start)
         if let best = explanation.evidence.domains.first {
@@ -259,7 +271,9 @@ struct Diagnosis {
             var obstacles: [RejectionReason?] = []
             nodes.forEach { node in
                 let reasons = rejections.answers[Int(rejections.answerByNode[node])]
-                obstacles.append(reasons.first { Self.constraintCodes.contains($0.code) })
+                // A toleration does not help a member that selects other nodes.
+                let selector = reasons.first { $0.code == .nodeAffinityMismatch }
+                obstacles.append(selector ?? reasons.first { Self.constraintCodes.contains($0.code) })
             }
             if !obstacles.contains(nil), let reason = obstacles.first ?? nil {
                 return Evidence.ExcludedMember(pod: self.snapshot.pods[pod].key, reason: reason)
