@@ -61,22 +61,35 @@ package struct HealthSignal: Hashable, Sendable {
     /// The condition's statuses or the label's values that count. Empty for any.
     package var values: [String]
     package var effect: Effect
+    /// The condition's reasons that count, each with at most one `*`. Empty for any.
+    package var reasons: [String] = []
 
-    package func matches(name: String, value: String) -> Bool {
-        guard self.values.isEmpty || self.values.contains(value) else { return false }
-        guard let star = self.name.utf8.firstIndex(of: UInt8(ascii: "*")) else { return name == self.name }
-        return name.utf8.count >= self.name.utf8.count - 1 && name.hasPrefix(self.name[..<star])
-            && name.hasSuffix(self.name[star...].dropFirst())
+    package func matches(name: String, value: String, reason: String? = nil) -> Bool {
+        (self.values.isEmpty || self.values.contains(value)) && Self.matches(name, pattern: self.name)
+            && (self.reasons.isEmpty || self.reasons.contains { Self.matches(reason ?? "", pattern: $0) })
+    }
+
+    private static func matches(_ text: String, pattern: String) -> Bool {
+        guard let star = pattern.utf8.firstIndex(of: UInt8(ascii: "*")) else { return text == pattern }
+        return text.utf8.count >= pattern.utf8.count - 1 && text.hasPrefix(pattern[..<star])
+            && text.hasSuffix(pattern[star...].dropFirst())
     }
 }
 
 extension HealthSignal {
     fileprivate init?(reading fields: ObjectReader) {
         let isLabel = fields.has("label")
-        fields.refuseFields(besides: isLabel ? ["label", "values", "effect"] : ["condition", "status", "effect"])
+        fields.refuseFields(
+            besides: isLabel ? ["label", "values", "effect"] : ["condition", "status", "reasons", "effect"])
         guard let name = fields.requiredString(isLabel ? "label" : "condition"),
             let effect = fields.has("effect") ? fields.choice("effect", as: Effect.self) : .fault
         else { return nil }
+        let reasons = isLabel ? [] : fields.strings("reasons")
+        // Without its unreadable reasons, the signal would match every reason.
+        guard isLabel || !reasons.isEmpty || !fields.has("reasons") else {
+            fields.report("reasons", expected: "at least one reason, or no field for any reason")
+            return nil
+        }
         if isLabel {
             let values = fields.strings("values")
             // Without its unreadable values, the signal would match every value.
@@ -93,9 +106,11 @@ extension HealthSignal {
                 fields.report("status", expected: "one of True, False, Unknown")
                 return nil
             }
-            self.init(source: .condition, name: name, values: [status], effect: effect)
+            self.init(source: .condition, name: name, values: [status], effect: effect, reasons: reasons)
         } else {
-            self.init(source: .condition, name: name, values: effect == .ignore ? [] : ["True"], effect: effect)
+            let isAnyStatus = effect == .ignore || !reasons.isEmpty
+            self.init(
+                source: .condition, name: name, values: isAnyStatus ? [] : ["True"], effect: effect, reasons: reasons)
         }
     }
 }

@@ -1,13 +1,21 @@
 extension HealthSignal {
     /// The signals of the known agents. Berth trusts their verdicts, because vendors disagree about the error codes.
     static let builtIn: [HealthSignal] = [
+        // The agents of EKS and NVSentinel have lost their connection to DCGM. The GPUs may be healthy.
+        [
+            HealthSignal(
+                source: .condition, name: "AcceleratedHardwareReady", values: ["False"], effect: .avoid,
+                reasons: ["DCGMError"])
+        ],
+        Self.conditions(.avoid, "GpuDcgmConnectivityFailure"),
         // The node monitoring agent of EKS, and AKS.
         Self.conditions(
             .fault, status: "False", "AcceleratedHardwareReady", "NetworkingReady", "KernelReady", "StorageReady",
             "ContainerRuntimeReady", "kubernetes.azure.com/NodeHealthy"),
         Self.conditions(
             .fault, "GPUMissing", "XIDErrors", "GPUXIDErrors", "NVLinkStatusInactive", "IBLinkFlapping",
-            "GPUClockThrottling", "UnhealthyNvidiaDevicePlugin"),
+            "UnhealthyNvidiaDevicePlugin", "FilesystemCorruptionProblem", "ContainerRuntimeProblem", "KubeletProblem"),
+        Self.conditions(.avoid, "GPUClockThrottling"),
         // SageMaker HyperPod.
         Self.label(
             .repairing, "sagemaker.amazonaws.com/node-health-status", "UnschedulablePendingReboot",
@@ -18,8 +26,12 @@ extension HealthSignal {
         Self.label(.maintenance, "cloud.google.com/active-node-maintenance"),
         Self.label(.avoid, "cloud.google.com/scheduled-maintenance-time"),
         // NVSentinel. It removes its label when the node is healthy again.
-        Self.conditions(.fault, "Gpu*Watch", "SysLogsXIDError", "SysLogsSXIDError", "SysLogsGPUFallenOff"),
+        Self.conditions(
+            .fault, "Gpu*Watch", "SysLogsXIDError", "SysLogsSXIDError", "SysLogsGPUFallenOff", "InfiniBandStateCheck",
+            "EthernetStateCheck", "SysLogsNICDriverError"),
         Self.label(.repairing, "dgxc.nvidia.com/nvsentinel-state"),
+        // AMD's GPU operator.
+        Self.conditions(.fault, "AMDGPU*"),
         // node-problem-detector.
         Self.conditions(
             .fault, "KernelDeadlock", "ReadonlyFilesystem", "XfsShutdown", "CperHardwareErrorFatal",

@@ -17,7 +17,9 @@ struct HealthImport {
     func reports(of node: Node, unreported: ResourceName?) -> [HealthReport] {
         var reports: [HealthReport] = []
         for condition in node.conditions {
-            guard let kind = self.conditions.kind(of: condition.type, condition.status) else { continue }
+            guard let kind = self.conditions.kind(of: condition.type, condition.status, reason: condition.reason) else {
+                continue
+            }
             let reason = condition.reason.flatMap { $0.isEmpty || $0 == condition.type ? nil : " (\($0))" } ?? ""
             reports.append(Self.report(kind, condition.type, "\(condition.type)=\(condition.status)\(reason)"))
         }
@@ -57,9 +59,9 @@ struct HealthImport {
             self.patterns = signals.filter { $0.name.utf8.contains(UInt8(ascii: "*")) }
         }
 
-        func kind(of name: String, _ value: String) -> HealthReport.Kind? {
+        func kind(of name: String, _ value: String, reason: String? = nil) -> HealthReport.Kind? {
             let candidates = self.names.contains(name) ? self.signals : self.patterns
-            return candidates.first { $0.matches(name: name, value: value) }?.effect.kind
+            return candidates.first { $0.matches(name: name, value: value, reason: reason) }?.effect.kind
         }
     }
 }
