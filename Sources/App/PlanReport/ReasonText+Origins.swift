@@ -14,6 +14,7 @@ extension ReasonText {
         switch pending.reason {
         case .insufficientGPUs:
             self.containers(of: pending, \.isAccelerator) + self.silentMachine(pending) + self.claimableOnly(pending)
+                + self.coresOfChip(pending)
         case .insufficientCPU: self.containers(of: pending) { $0 == .cpu } + self.deferredResize(pending)
         case .insufficientMemory: self.containers(of: pending) { $0 == .memory } + self.deferredResize(pending)
         case .volumeInUse: self.claimsWithoutVolumes(pending)
@@ -72,6 +73,18 @@ extension ReasonText {
         let others = silent.count > 1 ? " and \(AmountText.count(silent.count - 1, "more node")) have" : " has"
         return "; \(first.name)\(others) accelerators, but no allocatable \(resource): "
             + "check the driver and the device plugin there"
+    }
+
+    /// A hint for a pod that requests one whole chip, if the best node also offers the cores of its chips.
+    private func coresOfChip(_ pending: PendingPod) -> String {
+        guard let request = self.pod(pending)?.deviceRequests.first, request.count == 1,
+            let cores = AcceleratorVendor.of(request.resource)?.cores,
+            let index = pending.evidence.bestNode.flatMap(self.snapshot.nodeIndex(of:))
+        else { return "" }
+        let offered = self.snapshot.nodes[index].allocatable
+        let count = offered[cores] / max(1, offered[request.resource])
+        guard offered[request.resource] > 0, count > 1 else { return "" }
+        return "; each chip is also offered as \(count) \(cores): pods that request fewer cores can share a chip"
     }
 
     /// A hint for a pod that requests an extended resource which no node has, if a DRA driver publishes the GPUs

@@ -160,16 +160,9 @@ extension ResourceName {
         guard let slash = self.rawValue.utf8.firstIndex(of: UInt8(ascii: "/")) else { return false }
         let domain = self.rawValue[..<slash]
         let suffix = self.rawValue[self.rawValue.utf8.index(after: slash)...]
-        switch domain {
-        case "kubernetes.io": return false
-        case "nvidia.com": return suffix == "gpu" || suffix == "gpu.shared" || suffix.hasPrefix("mig-")
-        case "gpu.intel.com": return !suffix.hasSuffix("_monitoring")
-        case "huawei.com": return suffix.hasPrefix("Ascend") && !suffix.hasSuffix("-memory")
-        case "furiosa.ai", "rebellions.ai", "tenstorrent.com": return true
-        case "npu.intel.com": return suffix == "accel"
-        case "amd.com": return suffix == "gpu" || suffix.hasPrefix("cpx_") || suffix.hasPrefix("spx_")
-        default: return Self.acceleratorSuffixes.contains(String(suffix)) || suffix.hasPrefix("mlu")
-        }
+        for rule in AcceleratorVendor.namingRules where rule.domain == domain { return rule.namesDevices(suffix) }
+        return domain != "kubernetes.io"
+            && (Self.acceleratorSuffixes.contains(String(suffix)) || suffix.hasPrefix("mlu"))
     }
 
     /// The resource that GPU-sharing agents use for a compute share of this device, in hundredths of a card. Nil if
@@ -178,7 +171,7 @@ extension ResourceName {
         switch self.rawValue {
         case "nvidia.com/gpu", "amd.com/gpu": ResourceName("\(self.rawValue)cores")
         case "volcano.sh/vgpu-number": ResourceName("volcano.sh/vgpu-cores")
-        default: nil
+        default: self.isAscend ? ResourceName("\(self.rawValue)-core") : nil
         }
     }
 

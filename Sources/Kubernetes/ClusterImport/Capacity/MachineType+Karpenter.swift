@@ -8,7 +8,7 @@ extension MachineType {
             "kubernetes.io/os": "linux",
         ]
         var facts = ["cpu": String(self.cpuCount), "memory": String(self.memoryMiB)]
-        if let vendor = self.deviceResource.flatMap({ Self.gpuVendors[$0.rawValue] }) {
+        if let vendor = self.deviceResource.flatMap({ AcceleratorVendor.of($0)?.manufacturer }) {
             facts["gpu-count"] = String(self.deviceCount)
             facts["gpu-manufacturer"] = vendor
             facts["gpu-memory"] = self.memoryMiBPerDevice.map(String.init)
@@ -28,8 +28,6 @@ extension MachineType {
         }
         return labels
     }
-
-    private static let gpuVendors = ["nvidia.com/gpu": "nvidia", "amd.com/gpu": "amd"]
 
     private var awsFacts: [String: String] {
         let parts = self.name.split(separator: ".", maxSplits: 1).map(String.init)

@@ -153,7 +153,7 @@ final class DeviceCatalog {
 
     /// The accelerator vendors' DRA drivers that publish devices in this cluster.
     private var publishingDrivers: Set<String> {
-        Set(MachineType.drivers.values).filter { driver in
+        Set(AcceleratorVendor.all.compactMap(\.driver)).filter { driver in
             self.pools.contains { $0.key.driver == driver && !$0.value.devices.isEmpty }
         }
     }

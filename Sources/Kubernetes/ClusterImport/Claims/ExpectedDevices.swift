@@ -6,13 +6,9 @@ extension MachineType {
     static let nvidiaDriver = "gpu.nvidia.com"
     static let channelDriver = "compute-domain.nvidia.com"
 
-    /// The vendor's DRA driver for each accelerator resource. The driver's DeviceClass has the same name as the driver.
-    static let drivers: [ResourceName: String] = [
-        .nvidiaGPU: Self.nvidiaDriver, ResourceName("amd.com/gpu"): "gpu.amd.com",
-        ResourceName("google.com/tpu"): "tpu.google.com", ResourceName("aws.amazon.com/neuron"): "neuron.aws.com",
-    ]
-
-    var expectedDriver: String? { self.deviceDriver ?? self.deviceResource.flatMap { Self.drivers[$0] } }
+    var expectedDriver: String? {
+        self.deviceDriver ?? self.deviceResource.flatMap { AcceleratorVendor.of($0)?.driver }
+    }
 
     /// - Parameter known: Attributes of NVIDIA's GPUs with the same value on all nodes, such as the driver's version.
     /// - Returns: Nil if the machine's driver is unknown, or if the model or memory of its NVIDIA GPUs is unknown and

@@ -40,6 +40,8 @@ public struct DeviceOffers: Sendable {
         /// Resources whose GPUs are shared on every node, by the amount that each pod declares. A pod that requests
         /// only a count of such a resource gets whole GPUs.
         var onlyInParts: Set<ResourceName> = []
+        /// Models of Ascend that nodes offer, but that no node's agent shares.
+        var unsharedAscend: Set<ResourceName> = []
         /// Resources for which, on some node, one unit is a slot on a shared GPU or a MIG slice instead of a whole GPU.
         var slotResources: Set<ResourceName> = []
         /// CSI drivers that on some node can attach a limited number of volumes.
@@ -50,6 +52,10 @@ public struct DeviceOffers: Sendable {
         Summary(
             onlyInParts: Set(
                 self.nodesWithParts.filter { $0.value > 0 && self.nodesWithWholeDevices[$0.key, default: 0] == 0 }.keys),
+            unsharedAscend: Set(
+                self.nodesWithWholeDevices.filter {
+                    $0.value > 0 && $0.key.isAscend && self.nodesWithParts[$0.key, default: 0] == 0
+                }.keys),
             slotResources: Set(self.nodesWithSlots.filter { $0.value > 0 }.keys),
             limitedDrivers: Set(self.nodesWithLimit.filter { $0.value > 0 }.keys))
     }

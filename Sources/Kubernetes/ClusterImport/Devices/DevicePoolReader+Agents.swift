@@ -54,6 +54,17 @@ extension DevicePoolReader {
         }
     }
 
+    /// Reads the Ascend cards that HAMi's agent lists, in one node annotation for each model. The node's allocatable
+    /// amount counts clients, not cards.
+    mutating func readAscend() {
+        for entry in self.facts.allocatable.entries where entry.name.isAscend {
+            let annotation = "hami.io/node-register-\(entry.name.rawValue.trimmingPrefix("huawei.com/"))"
+            guard let text = self.facts.annotations[annotation] else { continue }
+            let cards = self.registered(text, annotation: annotation, healthField: 6, productField: 4)
+            self.addRegistered(cards, resource: entry.name)
+        }
+    }
+
     /// Parses entries of `uuid,clients,MiB,…,healthy`, each ended by a colon, or the JSON array that newer agents
     /// write.
     private mutating func registered(

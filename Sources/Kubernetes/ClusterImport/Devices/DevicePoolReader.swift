@@ -13,6 +13,7 @@ struct DevicePoolReader {
     static func read(_ facts: DeviceFacts, rules: DeviceRules = DeviceRules()) -> NodeDevices {
         var reader = DevicePoolReader(facts: facts, rules: rules)
         reader.readHAMi()
+        reader.readAscend()
         reader.readVolcano()
         reader.readGPUShare()
         reader.readNVIDIA()
@@ -65,35 +66,26 @@ struct DevicePoolReader {
             && !name.rawValue.hasSuffix(".vmemory")
     }
 
-    /// Two resource names for the same AWS Neuron chips. The cores of these chips (`neuroncore`) get no device pool and
-    /// are only counted as a resource amount; see `HeldDevices`.
-    private static let neuronNames = ["aws.amazon.com/neuron", "aws.amazon.com/neurondevice"]
-
+    /// Devices that a node lists under two names get one pool. Their cores get none, and are only counted as a resource
+    /// amount; see `HeldDevices`.
     private mutating func readOtherVendors() {
-        let neuron = Self.neuronNames.first { self.facts.allocatable[ResourceName($0)] > 0 }
-        for entry in self.facts.allocatable.entries where Self.countsDevices(entry.name) {
-            let name = entry.name.rawValue
-            if name.hasPrefix("nvidia.com/") || Self.neuronNames.contains(name) && name != neuron { continue }
-            let product = self.productOfOtherVendor(name)
+        let allocatable = self.facts.allocatable
+        for entry in allocatable.entries where Self.countsDevices(entry.name) {
+            if entry.name.rawValue.hasPrefix("nvidia.com/") { continue }
+            let original = AcceleratorVendor.all.first { $0.alias == entry.name }?.resource
+            if let original, allocatable[original] > 0 { continue }
+            let vendor = AcceleratorVendor.of(entry.name)
+            let product = vendor?.productLabel.flatMap { self.label($0) }
             let pool = DevicePool(
                 resource: entry.name, kind: .exclusive, product: product, deviceCount: 0,
-                memoryMiBPerDevice: self.memoryOfOtherVendor(name, product: product), chooser: .pluginDistributed)
+                memoryMiBPerDevice: self.memoryMiB(of: vendor, product: product), chooser: .pluginDistributed)
             self.devices.add(pool, healthyDevices: entry.amount)
         }
     }
 
-    private func productOfOtherVendor(_ name: String) -> String? {
-        switch name {
-        case "amd.com/gpu": self.label("amd.com/gpu.product-name")
-        case "google.com/tpu": self.label("cloud.google.com/gke-tpu-accelerator")
-        default: nil
-        }
-    }
-
-    /// AMD's node labeller writes memory in whole gibibytes: `192G`.
-    private func memoryOfOtherVendor(_ name: String, product: String?) -> Int64? {
+    private func memoryMiB(of vendor: AcceleratorVendor?, product: String?) -> Int64? {
         if let product, let override = self.rules.memoryMiBByProduct[product] { return override }
-        guard name == "amd.com/gpu", let text = self.label("amd.com/gpu.vram"), text.hasSuffix("G"),
+        guard let key = vendor?.memoryLabel, let text = self.label(key), text.hasSuffix("G"),
             let gibibytes = Int64(text.dropLast()), gibibytes > 0
         else { return nil }
         return min(gibibytes.multipliedSaturated(by: 1024), BerthConfiguration.deviceMemoryMiBLimit)

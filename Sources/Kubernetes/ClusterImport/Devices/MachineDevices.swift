@@ -10,8 +10,9 @@ struct MachineDevices: Hashable, Sendable {
     /// accelerators or is unknown.
     init?(labels: [String: String]) {
         let number = { (key: String) in labels[key].flatMap { Int64($0) }.flatMap { $0 > 0 ? $0 : nil } }
+        let manufacturer = labels["karpenter.k8s.aws/instance-gpu-manufacturer"] ?? "nvidia"
         if let count = number("karpenter.k8s.aws/instance-gpu-count"),
-            let resource = Self.resources[labels["karpenter.k8s.aws/instance-gpu-manufacturer"] ?? "nvidia"]
+            let resource = AcceleratorVendor.all.first(where: { $0.manufacturer == manufacturer })?.resource
         {
             self.init(resource, count)
         } else if labels["cloud.google.com/gke-accelerator"] != nil {
@@ -20,8 +21,8 @@ struct MachineDevices: Hashable, Sendable {
             let found = Self.devices(ofMachineType: type)
         {
             self = found
-        } else if Self.marks.contains(where: { labels[$0.key] == $0.value }) {
-            self.init(.nvidiaGPU, number("nvidia.com/gpu.count"))
+        } else if let resource = Self.markedResource(labels) {
+            self.init(resource, number("\(resource.rawValue).count"))
         } else {
             return nil
         }
@@ -32,18 +33,15 @@ struct MachineDevices: Hashable, Sendable {
         self.count = count
     }
 
-    private static let resources: [String: ResourceName] = [
-        "nvidia": .nvidiaGPU, "amd": ResourceName("amd.com/gpu"), "habana": ResourceName("habana.ai/gaudi"),
-    ]
-
-    /// Labels that only nodes with NVIDIA GPUs have.
-    private static let marks = [
-        (key: "nvidia.com/gpu.present", value: "true"),
-        (key: "feature.node.kubernetes.io/pci-10de.present", value: "true"),
-        (key: "feature.node.kubernetes.io/pci-0300_10de.present", value: "true"),
-        (key: "feature.node.kubernetes.io/pci-0302_10de.present", value: "true"),
-        (key: "kubernetes.azure.com/accelerator", value: "nvidia"), (key: "accelerator", value: "nvidia"),
-    ]
+    private static func markedResource(_ labels: [String: String]) -> ResourceName? {
+        for vendor in AcceleratorVendor.all {
+            for mark in vendor.marks {
+                guard let value = labels[mark.key], value == mark.value ?? value else { continue }
+                return mark.resource ?? vendor.resource
+            }
+        }
+        return nil
+    }
 
     private static func devices(ofMachineType type: String) -> MachineDevices? {
         if let machine = InstanceCatalog.machines[type] {

@@ -62,7 +62,7 @@ struct NodeImport {
         if let inventory = state.claimableDevices {
             state.heldClaims = self.devices.heldClaims(on: state.name, inventory, pod: self.pod)
         } else if !allocatable.entries.contains(where: \.name.isAccelerator) {
-            state.unreportedDevices = MachineDevices(labels: labels)?.resource ?? Self.silentResource(of: node)
+            state.unreportedDevices = Self.silentResource(of: node, labels: labels)
         }
         state.healthFacts.reports = self.health.reports(of: node, unreported: state.unreportedDevices)
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
@@ -71,9 +71,20 @@ struct NodeImport {
         return ImportedNode(state: state, devices: devices, problems: problems + devices.problems)
     }
 
-    /// An accelerator resource that the node lists with the amount 0: its device plugin ran before and stopped.
-    private static func silentResource(of node: Node) -> ResourceName? {
-        node.lostResources.map { ResourceName($0) }.first(where: \.isAccelerator)
+    /// The resource of the accelerators of a node that offers none; nil if nothing shows that the machine has any.
+    ///
+    /// A node lists a resource with the amount 0 if its device plugin ran before and stopped. That counts if the node
+    /// still has the capacity, or a label of the same vendor.
+    private static func silentResource(of node: Node, labels: [String: String]) -> ResourceName? {
+        func domain(_ name: String) -> Substring { name.prefix { $0 != "/" } }
+        let listed = node.allocatable.keys.map { ResourceName($0) }.filter(DevicePoolReader.countsDevices).sorted()
+        if let usual = MachineDevices(labels: labels)?.resource {
+            guard usual != .nvidiaGPU, !listed.contains(usual) else { return usual }
+            // Labels do not tell the model or the partition that the resource is named after.
+            return listed.first { domain($0.rawValue) == domain(usual.rawValue) } ?? usual
+        }
+        return node.lostResources.map { ResourceName($0) }.first(where: \.isAccelerator)
+            ?? listed.first { resource in labels.keys.contains { domain($0).hasSuffix(domain(resource.rawValue)) } }
     }
 
     /// When Kubernetes marked the node not ready or unreachable, according to its taints.

@@ -15,9 +15,7 @@ struct FoundNode {
     let machine: PoolSettings.MachineSetting?
     private let amounts: JSONValue?
 
-    private static let accelerators = [
-        "nvidia.com/gpu", "google.com/tpu", "amd.com/gpu", "aws.amazon.com/neuron", "habana.ai/gaudi",
-    ]
+    private static let accelerators = AcceleratorVendor.all.compactMap { $0.resource?.rawValue }
 
     init(_ object: ManifestObject) {
         self.name = object.key.name
