@@ -345,9 +345,14 @@ extension PlanWarning {
 }
 
 extension InputDoubt {
-    /// Whether the warning matters: missing pods are irrelevant if there is nothing to place.
+    /// Whether the warning matters: missing pods are irrelevant if there is nothing to place, and so is a launch
+    /// of which all pods or none get a node.
     fileprivate func concerns(_ plan: Plan) -> Bool {
-        self.code != .missingPods || !plan.assignments.isEmpty || !plan.pending.isEmpty
+        if self.code == .partialLaunch {
+            let members = Set(self.objects)
+            return (1..<max(1, members.count)).contains(plan.pending.count { members.contains("Pod \($0.pod)") })
+        }
+        return self.code != .missingPods || !plan.assignments.isEmpty || !plan.pending.isEmpty
     }
 }
 

@@ -22,6 +22,7 @@ struct AdmissionText {
         case .waits(let wait):
             (verdict, message) = (.waitsForQuota, self.text(of: wait))
             details = self.details(of: wait)
+            if let obstacle = wait.reclaimObstacle { details.append(("not reclaimed", Self.text(of: obstacle))) }
         }
         let own = [self.answer.kueueReason, self.answer.kueueMessage].compactMap(\.self)
         if !own.isEmpty { details.append(("Kueue says", own.joined(separator: ": "))) }
@@ -109,6 +110,16 @@ struct AdmissionText {
         }
         return (wait.holderCount == 0 ? [] : [("held by", list(holders, of: wait.holderCount))])
             + (wait.aheadCount == 0 ? [] : [("ahead", list(wait.ahead.map(\.description), of: wait.aheadCount))])
+    }
+
+    private static func text(of obstacle: AdmissionAnswer.ReclaimObstacle) -> String {
+        switch obstacle {
+        case .disabled: "the queue has lent its quota, and its reclaimWithinCohort is Never"
+        case .mustBorrow(let resources):
+            "Kueue takes back no lent quota for a workload that must borrow; give the queue enough nominalQuota for "
+                + "\(AmountText.list(resources.map(\.rawValue))), or set borrowWithinCohort"
+        case .priority: "the queue has lent its quota, and takes it back only from workloads of a lower priority"
+        }
     }
 
     private func text(of obstacle: AdmissionObstacle) -> String {

@@ -61,6 +61,18 @@ package struct AdmissionAnswer: Hashable, Sendable {
         package var blocker: WorkloadName?
         /// Whether the blocker is the first of this `StrictFIFO` queue. Otherwise Kueue keeps quota for it.
         package var isBehindBlocker = false
+        /// Nil unless the workload lacks quota that its queue has lent, and a rule limits taking it back.
+        package var reclaimObstacle: ReclaimObstacle?
+    }
+
+    /// Why Kueue does not preempt the workloads that have borrowed a queue's nominal quota.
+    package enum ReclaimObstacle: Hashable, Sendable {
+        /// `reclaimWithinCohort` is `Never`.
+        case disabled
+        /// The workload must itself borrow these resources, and its queue does not preempt while it borrows.
+        case mustBorrow([ResourceName])
+        /// Only workloads of a lower priority can be preempted.
+        case priority
     }
 
     package struct Holder: Hashable, Sendable {

@@ -184,7 +184,29 @@ package struct AdmissionForecast {
             wait.holders += holders.prefix(Self.nameLimit - wait.holders.count)
             wait.holderCount += holders.count
         }
+        wait.reclaimObstacle = self.reclaimObstacle(wait.rejections, in: queue, ledger.tree)
         return .waits(wait)
+    }
+
+    private func reclaimObstacle(
+        _ rejections: [FlavorRejection], in queue: Int, _ tree: QuotaTree
+    ) -> AdmissionAnswer.ReclaimObstacle? {
+        var (lent, borrowed) = ([FlavorResource](), [FlavorResource]())
+        for case .shortage(let key, let needed, _) in rejections {
+            if tree.used(queue, key) + needed <= tree.total(queue, key) {
+                lent.append(key)
+            } else {
+                borrowed.append(key)
+            }
+        }
+        guard let flavor = lent.first?.flavor else { return nil }
+        let rules = self.rules(queue)
+        if rules.reclaimWithinCohort == .never { return .disabled }
+        let resources = borrowed.filter { $0.flavor == flavor }.map(\.resource)
+        if !resources.isEmpty, self.system.settings.sharesFairly != true {
+            return rules.borrowWithinCohortThreshold == nil ? .mustBorrow(resources) : .priority
+        }
+        return rules.reclaimWithinCohort == .lowerPriority ? .priority : nil
     }
 
     /// The holders whose end would free quota for the queue: its own, and those of queues that use lent quota. The

@@ -15,8 +15,18 @@ struct PodUsage {
         for index in limited.spec.containers.indices { limited.spec.containers[index].resources.requests = [:] }
         for index in limited.spec.initContainers.indices { limited.spec.initContainers[index].resources.requests = [:] }
         for entry in ReadDemand(limited).effective.entries { amounts["limits.\(entry.name.rawValue)"] = entry.amount }
+        for resource in Self.limitedByHAMi {
+            amounts["limits.\(resource)"] = pod.spec.containers.reduce(Int64(0)) { sum, container in
+                let limits = container.resources.limits
+                let cards = max(1, limits["nvidia.com/gpu"]?.units(rounding: .up) ?? 1)
+                return sum.addingSaturated((limits[resource]?.units(rounding: .up) ?? 0).multipliedSaturated(by: cards))
+            }
+        }
         self.amounts = amounts
     }
+
+    /// HAMi enforces a `limits.` quota for these resources, and counts the amount once for each card.
+    static let limitedByHAMi = ["nvidia.com/gpumem", "nvidia.com/gpucores"]
 
     /// - Parameter resource: The name that the quota uses.
     subscript(resource: String) -> Int64 { self.amounts[Self.canonical(resource)] ?? 0 }

@@ -53,7 +53,11 @@ struct QuotaReview {
                     expected: "an amount, because \(title) limits it")
             }
             // The API server accepts a `limits.` quota for an extended resource, but never enforces it.
-            if name.hasPrefix("limits."), name.contains("/") { continue }
+            if name.hasPrefix("limits."), name.contains("/"),
+                !PodUsage.limitedByHAMi.contains(String(name.trimmingPrefix("limits.")))
+            {
+                continue
+            }
             let (asked, used) = (usage[name], account.used[name] ?? 0)
             guard asked > 0, used.addingSaturated(asked) > Self.amount(most, of: name) else { continue }
             return .error(

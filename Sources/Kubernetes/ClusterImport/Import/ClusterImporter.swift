@@ -94,7 +94,7 @@ public struct ClusterImporter: Sendable {
                 known: jobs.explained(inventory.objects), others: jobs.explained(inventory.others),
                 hooks: inventory.laterHooks, running: running
             ).doubts
-        return doubts + importer.unplannedPods()
+        return doubts + importer.unplannedPods() + importer.unmetExpectations(besides: inventory.others)
     }
 }
 

@@ -35,6 +35,12 @@ public struct InputDoubt: Hashable, Sendable {
         case unplannedChanges = "UnplannedChanges"
         /// Pods that are held by another scheduler or another scheduling gate.
         case unplannedPods = "UnplannedPods"
+        /// Pods are planned without the limits of their queue of Volcano or KAI.
+        case unappliedQueues = "UnappliedQueues"
+        /// Pods declare a part of a GPU, but nothing will give them the card.
+        case unservedShares = "UnservedShares"
+        /// Only some pods of a launch of SkyPilot get a node.
+        case partialLaunch = "PartialLaunch"
         /// Nodes are bought from pools that Berth derived from the cluster's objects.
         case foundPools = "FoundPools"
         /// Nodes would be bought without any limit in dollars.

@@ -39,3 +39,25 @@ enum KAIKeys {
     static let topologyRequired = "kai.scheduler/topology-required-placement"
     static let topologyPreferred = "kai.scheduler/topology-preferred-placement"
 }
+
+extension KAIKeys {
+    /// Whether the pod's PodGroup, or else its own label, says `non-preemptible`.
+    static func forbidPreemption(of pod: Pod, _ objects: ObjectDirectory) -> Bool {
+        let declared = self.groupSpec("preemptibility", of: pod, objects)
+        return (declared ?? pod.metadata.labels["kai.scheduler/preemptibility"]) == "non-preemptible"
+    }
+
+    static func queue(of pod: Pod, _ objects: ObjectDirectory) -> String? {
+        let labels = pod.metadata.labels
+        return self.groupSpec("queue", of: pod, objects) ?? labels["kai.scheduler/queue"] ?? labels["runai/queue"]
+    }
+
+    /// Whether the scheduler is KAI or its commercial edition, whose binder gives a card to a pod without a request.
+    static func isOwnScheduler(_ name: String) -> Bool { name.contains("kai") || name.contains("runai") }
+
+    private static func groupSpec(_ field: String, of pod: Pod, _ objects: ObjectDirectory) -> String? {
+        guard let name = pod.metadata.annotations[self.podGroup] else { return nil }
+        return objects.entry(.kaiPodGroup, pod.metadata.planNamespace, name)?.object.value["spec"]?[field]?.string?
+            .nonEmpty
+    }
+}

@@ -51,3 +51,26 @@ enum VolcanoKeys {
     static let task = "volcano.sh/task-spec"
     static let taskIndex = "volcano.sh/task-index"
 }
+
+extension VolcanoKeys {
+    /// Whether the pod, or else its PodGroup, has `volcano.sh/preemptable: "false"` as an annotation or a label.
+    static func forbidPreemption(of pod: Pod, _ objects: ObjectDirectory) -> Bool {
+        let key = "volcano.sh/preemptable"
+        var text = pod.metadata.annotations[key] ?? pod.metadata.labels[key]
+        if text == nil, let metadata = self.group(of: pod, objects)?["metadata"] {
+            text = metadata["annotations"]?[key]?.string ?? metadata["labels"]?[key]?.string
+        }
+        return text.map { ["false", "f", "0"].contains($0.lowercased()) } ?? false
+    }
+
+    static func queue(of pod: Pod, _ objects: ObjectDirectory) -> String? {
+        if let name = self.group(of: pod, objects)?["spec"]?["queue"]?.string { return name }
+        let (labels, annotations) = (pod.metadata.labels, pod.metadata.annotations)
+        return labels["volcano.sh/queue-name"] ?? annotations["volcano.sh/queue-name"]
+            ?? annotations["scheduling.volcano.sh/queue-name"]
+    }
+
+    private static func group(of pod: Pod, _ objects: ObjectDirectory) -> JSONValue? {
+        pod.volcanoGroupName.flatMap { objects.entry(.volcanoPodGroup, pod.metadata.planNamespace, $0)?.object.value }
+    }
+}

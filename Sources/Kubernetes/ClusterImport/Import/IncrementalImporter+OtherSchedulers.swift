@@ -1,0 +1,75 @@
+import KubernetesAPI
+import SchedulingModel
+
+/// Reports what planned pods expect of other schedulers, and Berth does not do.
+extension IncrementalImporter {
+    /// - Parameter others: The objects of kinds that Berth does not read.
+    func unmetExpectations(besides others: [ManifestObject]) -> [InputDoubt] {
+        let all = self.pods.values.flatMap(\.values)
+        let pending = all.filter { $0.state?.schedulingPhase == .pending }
+        return self.unappliedQueues(pending, others) + Self.unservedShares(pending) + Self.launches(all)
+    }
+
+    private static func titles(_ pods: [TrackedPod]) -> [String] { pods.map { "Pod \($0.key)" }.sorted() }
+
+    /// Volcano puts every job without a queue into `default`, so that queue is named only if it has a limit.
+    private func unappliedQueues(_ pending: [TrackedPod], _ others: [ManifestObject]) -> [InputDoubt] {
+        let limitsDefault = others.contains { object in
+            object.kind == "Queue" && object.key.name == "default" && object.value["spec"]?["capability"] != nil
+        }
+        var queues: Set<String> = []
+        var queued: [TrackedPod] = []
+        for pod in pending {
+            guard let wire = pod.wire else { continue }
+            if let name = KAIKeys.queue(of: wire, self.objects)?.nonEmpty {
+                queues.insert("\(name) of KAI")
+            } else if let name = VolcanoKeys.queue(of: wire, self.objects)?.nonEmpty, name != "default" || limitsDefault
+            {
+                queues.insert("\(name) of Volcano")
+            } else {
+                continue
+            }
+            queued.append(pod)
+        }
+        guard !queued.isEmpty else { return [] }
+        let message =
+            "the plan ignores the limits and the order of the queue\(queues.count == 1 ? "" : "s") "
+            + "\(InputDoubt.list(queues.sorted())), so \(InputDoubt.count(queued.count, "pod")) may wait longer than it "
+            + "says; Berth applies only ResourceQuotas and Kueue's quotas"
+        return [InputDoubt(.unappliedQueues, message, objects: Self.titles(queued))]
+    }
+
+    private static func unservedShares(_ pending: [TrackedPod]) -> [InputDoubt] {
+        let pods = self.titles(
+            pending.filter { pod in
+                guard let spec = pod.wire?.spec, pod.state?.deviceRequests.isEmpty == false else { return false }
+                return !spec.requestsAccelerator && !KAIKeys.isOwnScheduler(spec.schedulerName ?? "")
+            })
+        guard !pods.isEmpty else { return [] }
+        let message =
+            "\(InputDoubt.count(pods.count, "pod")) (\(InputDoubt.list(pods))) would start without a GPU, because only "
+            + "KAI's scheduler gives a card to a pod that declares its part by an annotation alone; request "
+            + "nvidia.com/gpu: 1 on nodes that share their cards, and declare the part with berth.dev/gpu-fraction"
+        return [InputDoubt(.unservedShares, message, objects: pods)]
+    }
+
+    /// One warning for each launch of SkyPilot with several pods that are no gang. It applies only if the plan leaves a
+    /// part of them pending.
+    private static func launches(_ pods: [TrackedPod]) -> [InputDoubt] {
+        var launches: [String: [TrackedPod]] = [:]
+        for pod in pods {
+            guard let state = pod.state, state.group == nil, !state.isTerminating,
+                state.node != nil || state.schedulingPhase == .pending,
+                let name = state.labels["skypilot-cluster-name"] ?? state.labels["skypilot-cluster"]
+            else { continue }
+            launches["\(pod.key.namespace)/\(name)", default: []].append(pod)
+        }
+        return launches.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }.map { name, members in
+            let message =
+                "only a part of SkyPilot's launch \(name) gets nodes, and holds them idle until all \(members.count) "
+                + "pods run; to start them together, give them the annotations berth.dev/pod-group and "
+                + "berth.dev/min-member: \"\(members.count)\""
+            return InputDoubt(.partialLaunch, message, objects: self.titles(members))
+        }
+    }
+}
