@@ -31,6 +31,10 @@ typedef int (*ccurl_request_function)(void *context, char *remote, char *local, 
 static inline CURLcode ccurl_set_request_function(CURL *handle, ccurl_request_function function) {
     return curl_easy_setopt(handle, CURLOPT_PREREQFUNCTION, function);
 }
+typedef int (*ccurl_log_function)(CURL *handle, curl_infotype kind, char *bytes, size_t count, void *context);
+static inline CURLcode ccurl_set_log_function(CURL *handle, ccurl_log_function function) {
+    return curl_easy_setopt(handle, CURLOPT_DEBUGFUNCTION, function);
+}
 static inline long ccurl_response_status(CURL *handle) {
     long status = 0;
     curl_easy_getinfo(handle, CURLINFO_RESPONSE_CODE, &status);

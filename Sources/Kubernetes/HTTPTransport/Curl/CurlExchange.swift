@@ -10,6 +10,13 @@ final class CurlExchange {
     private(set) var lastByte: ContinuousClock.Instant?
     /// Nil until the request is sent.
     private(set) var connection: Connection?
+    /// Called with the connection and its last processed stream when the server announces the connection's end.
+    var onGoAway: (Connection, Int) -> Void = { _, _ in }
+    /// The request's HTTP/2 stream on `connection`; nil once libcurl has left that connection.
+    private var stream: Int?
+    /// Whether the server has said that it did not process the request.
+    private var isUnprocessed = false
+    private var restartsLeft = 3
     private var headers = HTTPHeaders()
     private var hasHead = false
     private var headerLines: UnsafeMutablePointer<curl_slist>?
@@ -28,6 +35,8 @@ final class CurlExchange {
     }
 
     deinit {
+        // Otherwise libcurl could still log to this object.
+        ccurl_set_long(self.handle, CURLOPT_VERBOSE, 0)
         curl_easy_cleanup(self.handle)
         curl_slist_free_all(self.headerLines)
         curl_slist_free_all(self.connectTo)
@@ -126,13 +135,50 @@ final class CurlExchange {
             let connection = Connection(remote: remote.map { String(cString: $0) } ?? "", localPort: localPort)
             return exchange.maySend(over: connection) ? CURL_PREREQFUNC_OK : CURL_PREREQFUNC_ABORT
         }
+        ccurl_set_pointer(self.handle, CURLOPT_DEBUGDATA, context)
+        ccurl_set_log_function(self.handle) { _, kind, bytes, count, context in
+            guard kind == CURLINFO_TEXT, let bytes, let context else { return 0 }
+            let line = String(decoding: UnsafeRawBufferPointer(start: bytes, count: count), as: UTF8.self)
+            if let event = CurlLogEvent(line) {
+                Unmanaged<CurlExchange>.fromOpaque(context).takeUnretainedValue().note(event)
+            }
+            return 0
+        }
+        ccurl_set_long(self.handle, CURLOPT_VERBOSE, 1)
     }
 
+    // MARK: Repeated requests
+
     /// Whether libcurl may send the request now. If a reused connection ends before the response, libcurl sends the
-    /// request again. A write could then take effect twice, so only reads may be repeated.
+    /// request again. A write could then take effect twice, so it is repeated only if the server has not processed it.
     private func maySend(over connection: Connection) -> Bool {
-        defer { self.connection = connection }
-        return self.connection == nil || ["GET", "HEAD"].contains(self.transfer.request.method)
+        defer { (self.connection, self.stream, self.isUnprocessed) = (connection, nil, false) }
+        return self.connection == nil || self.isUnprocessed || self.isRead
+    }
+
+    private var isRead: Bool { ["GET", "HEAD"].contains(self.transfer.request.method) }
+
+    /// Whether to start a failed request again. libcurl does not if it was the last request on its connection.
+    func takeRestart() -> Bool {
+        guard self.isUnprocessed, !self.hasHead, self.restartsLeft > 0 else { return false }
+        self.restartsLeft -= 1
+        self.stream = nil
+        return true
+    }
+
+    private func note(_ event: CurlLogEvent) {
+        switch event {
+        case .opened(let stream): self.stream = stream
+        case .leftConnection: self.stream = nil
+        case .goAway(let lastStream):
+            // A request without a stream may be inspecting any connection of the pool.
+            if self.stream != nil, let connection = self.connection { self.onGoAway(connection, lastStream) }
+        }
+    }
+
+    /// Notes a GOAWAY frame. It guarantees that later streams of its connection are not processed (RFC 9113, 8.7).
+    func noteGoAway(on connection: Connection, lastStream: Int) {
+        if self.connection == connection, let stream = self.stream, stream > lastStream { self.isUnprocessed = true }
     }
 
     // MARK: Time limits
@@ -200,7 +246,6 @@ final class CurlExchange {
 
     func result(_ code: CURLcode) -> Result<Void, HTTPTransportError> {
         guard code != CURLE_OK else { return .success(()) }
-        let detail = String(cString: curl_easy_strerror(code))
         let hasBegun = self.connection != nil
         let kind: HTTPTransportError.Code =
             switch code {
@@ -217,6 +262,11 @@ final class CurlExchange {
                 .protocolViolation
             default: .connectionLost
             }
+        let isInDoubt = kind == .connectionLost && hasBegun && !self.hasHead && !self.isRead && !self.isUnprocessed
+        let detail =
+            isInDoubt
+            ? "the connection ended before the response; the write may have taken effect, so it was not repeated"
+            : String(cString: curl_easy_strerror(code))
         return .failure(HTTPTransportError(kind, detail))
     }
 

@@ -133,6 +133,10 @@ final class CurlLoop: @unchecked Sendable {
         guard !transfer.isEnded else { return }
         do throws(HTTPTransportError) {
             let exchange = try CurlExchange(transfer)
+            exchange.onGoAway = { [weak self] connection, lastStream in
+                guard let self else { return }
+                for other in self.exchanges.values { other.noteGoAway(on: connection, lastStream: lastStream) }
+            }
             self.exchanges[exchange.handle] = exchange
             self.handles[ObjectIdentifier(transfer)] = exchange.handle
             guard curl_multi_add_handle(self.multi, exchange.handle) == CURLM_OK else {
@@ -149,6 +153,10 @@ final class CurlLoop: @unchecked Sendable {
         while let message = curl_multi_info_read(self.multi, &left) {
             var code = CURLE_OK
             guard let handle = ccurl_finished(message, &code) else { continue }
+            if code != CURLE_OK, self.exchanges[handle]?.takeRestart() ?? false {
+                curl_multi_remove_handle(self.multi, handle)
+                if curl_multi_add_handle(self.multi, handle) == CURLM_OK { continue }
+            }
             self.end(handle, self.exchanges[handle]?.result(code) ?? .success(()))
         }
     }
