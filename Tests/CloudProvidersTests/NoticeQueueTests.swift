@@ -63,6 +63,18 @@ struct NoticeQueueTests {
     }
 
     @Test(
+        "the warning of an interruptible reservation gives two minutes, or names the time",
+        arguments: ["EC2", "EC2 Interruptible"])
+    func interruptibleReservation(prefix: String) async throws {
+        let type = "\(prefix) Capacity Reservation Instance Interruption Warning"
+        let batch = try await self.receive([
+            self.event(type, #"{"instance-id":"i-1"}"#),
+            self.event(type, #"{"instance-id":"i-2","instance-termination-time":"2033-05-18T03:33:20Z"}"#),
+        ])
+        #expect(batch.notices.map(\.takenAtSeconds) == [Self.said + 120, 2_000_000_000])
+    }
+
+    @Test(
         "the event code tells what a scheduled change does to the machine",
         arguments: [
             ("AWS_EC2_INSTANCE_REBOOT_MAINTENANCE_SCHEDULED", true),

@@ -6,7 +6,7 @@ public import SchedulingModel
 /// gone.
 public struct CloudNotice: Hashable, Sendable {
     public enum Kind: String, Hashable, Sendable, CaseIterable {
-        /// The cloud needs the spot capacity back.
+        /// The cloud needs the capacity back: that of a spot machine or of an interruptible reservation.
         case spotInterruption
         /// The machine has a higher risk of interruption.
         case rebalanceRecommendation

@@ -42,6 +42,15 @@ enum EventBridgeEvent {
                     machine: try self.machine(detail, type), kind: .spotInterruption, saidAtSeconds: time,
                     takenAtSeconds: time + lead)
             ]
+        // The EC2 User Guide has both names.
+        case "EC2 Capacity Reservation Instance Interruption Warning",
+            "EC2 Interruptible Capacity Reservation Instance Interruption Warning":
+            let end = detail["instance-termination-time"]?.string.flatMap(RFC3339.seconds)
+            return [
+                CloudNotice(
+                    machine: try self.machine(detail, type), kind: .spotInterruption, saidAtSeconds: time,
+                    takenAtSeconds: end ?? time + self.warningSeconds)
+            ]
         case "EC2 Instance Rebalance Recommendation":
             return [
                 CloudNotice(
