@@ -57,8 +57,8 @@ public struct NodeState: Hashable, Sendable {
         get { self.storage.fields.notReadySinceSeconds }
         set { self.ownStorage().fields.notReadySinceSeconds = newValue }
     }
-    /// When the node's machine is known to end, in seconds since 1970. Only the control loop knows this, and only for
-    /// the machines that it bought.
+    /// When the node's machine is known to end, in seconds since 1970. Either the node publishes it, or the
+    /// control loop knows it because it bought the machine.
     package var endSeconds: Int64? {
         get { self.storage.fields.endSeconds }
         set { self.ownStorage().fields.endSeconds = newValue }

@@ -123,7 +123,7 @@ extension ControlLoop {
 
     private static func state(_ node: NodeState, _ decided: DecidedFacts) -> NodeState {
         var node = decided.spares.marked(node)
-        if !decided.endSecondsByMachine.isEmpty, let machine = node.machine {
+        if !decided.endSecondsByMachine.isEmpty, node.endSeconds == nil, let machine = node.machine {
             node.endSeconds = decided.endSecondsByMachine[machine]
         }
         guard decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }

@@ -7,6 +7,7 @@ import SchedulingModel
 /// Only the leader has this state. It reads its own state from `nodes`, never from the view, which may be older.
 struct Interruptions: Sendable {
     private(set) var nodes = InterruptedNodes()
+    private var ends = PublishedEnds()
     /// The commands of the call in progress.
     private var commands: [Command] = []
 
@@ -23,6 +24,7 @@ struct Interruptions: Sendable {
 
     mutating func nodeChanged(_ node: NodeState, _ view: ClusterView) -> [Command] {
         self.nodes.forgetRecommendation(of: node.name)
+        self.ends.note(node, view.configuration)
         if let notice = node.machine.flatMap({ self.nodes.joined($0) }) { self.handle(notice, view) }
         if !node.taints.isEmpty || node.healthFacts.isDueForRepair || self.nodes.concerns(node.name) {
             self.takeSignals(of: node, view)
@@ -31,6 +33,7 @@ struct Interruptions: Sendable {
     }
 
     mutating func nodeRemoved(_ name: NodeName, _ view: ClusterView) -> [Command] {
+        self.ends.forget(name)
         if let notice = self.nodes.nodeRemoved(name) { self.record(name, notice, .gone, view) }
         return self.takeCommands() + [.forgetMarks(name)]
     }
@@ -52,6 +55,10 @@ struct Interruptions: Sendable {
 
     /// Evicts the pods of interrupted nodes at their eviction time, and deletes interrupted nodes that are empty.
     mutating func step(_ view: ClusterView) -> [Command] {
+        // A node that still exists long after its end was not reclaimed.
+        for (name, end) in self.ends.takeDue(view.now) where end > view.now - Self.liftMillis {
+            self.takeNotice(name, atMillis: end, from: Self.cloud, view)
+        }
         self.stepAnnouncements(view)
         var evicted: Set<PodKey> = []
         for (name, notice) in self.nodes.notices.sorted(by: { $0.key < $1.key }) {
@@ -74,7 +81,8 @@ struct Interruptions: Sendable {
         let announcements = self.nodes.announced.byNode.values.flatMap { announcement in
             [announcement.atMillis - view.noticeLeadMillis, announcement.atMillis + Self.liftMillis]
         }
-        return (notices + announcements).earliest(after: view.now)
+        let ends = self.ends.nextNotice == .max ? [] : [self.ends.nextNotice]
+        return (notices + announcements + ends).earliest(after: view.now)
     }
 
     /// Evicts the node's pods. Of a gang that moves as a whole, the members on other nodes are evicted, too.

@@ -24,7 +24,11 @@ extension ControlLoop {
 
     mutating func stepLaunches(_ now: Instant) {
         self.launches.searchSuccessors(now)
-        for notice in self.launches.takeEndNotices(self.poolView) { self.take(notice, now) }
+        // An end that the node publishes replaces the estimate.
+        for notice in self.launches.takeEndNotices(self.poolView)
+        where self.cluster.node(of: notice.machine)?.endSeconds == nil {
+            self.take(notice, now)
+        }
         let view = self.poolView
         for token in self.launches.table.busyTokens.sorted() {
             guard let launch = self.launches[token], launch.call.isFree(now) else { continue }

@@ -67,9 +67,13 @@ struct NodeImport {
         state.healthFacts.reports = self.health.reports(of: node, unreported: state.unreportedDevices)
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
         state.creationSeconds = node.metadata.creationSeconds ?? 0
+        state.endSeconds = node.metadata.annotations[Self.endAnnotation].flatMap(RFC3339.seconds)
         state.notReadySinceSeconds = Self.notReadySeconds(of: node) ?? 0
         return ImportedNode(state: state, devices: devices, problems: problems + devices.problems)
     }
+
+    /// When GKE ends a machine with a limited run time.
+    private static let endAnnotation = "node.gke.io/machine-termination-datetime"
 
     /// The resource of the accelerators of a node that offers none; nil if nothing shows that the machine has any.
     ///
