@@ -58,6 +58,21 @@ struct ComputeDomainTests {
             """
     }
 
+    private static func deployment(replicas: Int) -> String {
+        """
+        {apiVersion: apps/v1, kind: Deployment, metadata: {name: j, namespace: ml}, spec: {replicas: \(replicas),
+         selector: {matchLabels: {app: j}}, template: {metadata: {labels: {app: j}}, spec: {
+          containers: [{name: c, resources: {limits: {nvidia.com/gpu: 4}}}],
+          resourceClaims: [{name: channel, resourceClaimTemplateName: d-channel}]}}}}
+        """
+    }
+
+    /// A pod that fills node `c`.
+    private static let tenant = """
+        {apiVersion: v1, kind: Pod, metadata: {name: t, namespace: ml}, status: {phase: Running},
+         spec: {nodeName: c, containers: [{name: c, resources: {limits: {nvidia.com/gpu: 4}}}]}}
+        """
+
     private static let oneNodePerClique = [node("a", clique: "x.1"), node("b", clique: "x.2")]
     private static let cliqueOfTwo = [node("a", clique: "x.1"), node("b", clique: "x.2"), node("c", clique: "x.2")]
 
@@ -80,13 +95,23 @@ struct ComputeDomainTests {
             name: "the same with the driver's template alone",
             objects: cliqueOfTwo + [deviceClass, template, job("j", pods: 2)], expected: ["j-0 on b", "j-1 on c"]),
         Row(
-            name: "a gang that no clique holds waits",
-            objects: oneNodePerClique + [deviceClass, domain(), job("j", pods: 2)],
+            name: "a gang that is larger than every clique spans cliques",
+            objects: oneNodePerClique + [deviceClass, domain(), job("j", pods: 2)], expected: ["j-0 on a", "j-1 on b"]),
+        Row(
+            name: "the replicas of a Deployment share a clique",
+            objects: cliqueOfTwo + [deviceClass, domain(), deployment(replicas: 2)], expected: ["j-0 on b", "j-1 on c"]),
+        Row(
+            name: "replicas wait neither for a clique nor for each other",
+            objects: cliqueOfTwo + [deviceClass, domain(), tenant, deployment(replicas: 2)],
+            expected: ["j-0 on a", "j-1 on b"]),
+        Row(
+            name: "a gang waits for a clique that is large enough",
+            objects: cliqueOfTwo + [deviceClass, domain(), tenant, job("j", pods: 2)],
             expected: ["j-0: TopologyDomainTooSmall", "j-1: TopologyDomainTooSmall"]),
         Row(
             name: "a gang that says itself how near it wants to be",
-            objects: oneNodePerClique + [
-                deviceClass, domain(), job("j", pods: 2, annotations: "berth.dev/topology-preferred: nvlink"),
+            objects: cliqueOfTwo + [
+                deviceClass, domain(), tenant, job("j", pods: 2, annotations: "berth.dev/topology-preferred: nvlink"),
             ], expected: ["j-0 on a", "j-1 on b"]),
         Row(
             name: "without any clique in the cluster the driver runs as well",
@@ -111,6 +136,17 @@ struct ComputeDomainTests {
         let plan = try JSONDecoder().decode(Plan.self, from: Data(response.standardOutput.utf8))
         let found = plan.placements.map { "\($0.pod) on \($0.node)" } + plan.pending.map { "\($0.pod): \($0.reason)" }
         #expect(found.sorted() == row.expected, "\(response.standardError)")
+    }
+
+    @Test("the fix for a gang that waits for a clique names no constraint that its manifest lacks")
+    func fix() {
+        func text(_ annotations: String) -> String {
+            let job = Self.job("j", pods: 2, annotations: annotations)
+            return Self.plan(Self.cliqueOfTwo + [Self.deviceClass, Self.domain(), Self.tenant, job]).standardOutput
+        }
+        #expect(text("").contains("annotate its pods with berth.dev/topology-preferred: nvlink"))
+        #expect(!text("").contains("required topology"))
+        #expect(text("berth.dev/topology-required: nvlink").contains("remove the required topology"))
     }
 
     @Test("nodes are bought from an empty pool for a gang that claims channels")

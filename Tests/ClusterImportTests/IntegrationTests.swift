@@ -66,7 +66,8 @@ struct IntegrationTests {
     func gangRules() {
         let rules = GangRule.all
         #expect(Set(rules.map(\.source)).count == rules.count)
-        #expect(rules.filter(\.markers.isEmpty).map(\.source) == [])
+        // The pods of this rule start one by one, so no gate holds them.
+        #expect(rules.filter(\.markers.isEmpty).map(\.source) == [.computeDomain])
         #expect(rules.drop { !$0.isInferred }.map(\.source) == GangRule.inferred.map(\.source))
     }
 

@@ -29,6 +29,8 @@ struct ComputeDomainControllerTests {
             try await cluster.addNode(name, clique: clique)
             try await Self.addChannel(on: name, to: cluster)
         }
+        // The driver has not started on this node yet.
+        try await cluster.addNode("n3", clique: "x.2")
         try await cluster.client.create(
             ["metadata": ["name": .string(ComputeDomain.channelClass)], "spec": [:]],
             in: ResourcePath(apiVersion: "resource.k8s.io/v1", plural: "deviceclasses"))
@@ -60,7 +62,6 @@ struct ComputeDomainControllerTests {
                 return condition?["reason"] == "TopologyDomainTooSmall"
             }
             try await Self.addChannel(on: "n3", to: cluster)
-            try await cluster.addNode("n3", clique: "x.2")
             try await eventually("the gang is released to the clique of two nodes") {
                 let pins = [try await cluster.pin(of: "g-0"), try await cluster.pin(of: "g-1")]
                 return Set(pins) == ["n2", "n3"]

@@ -10,6 +10,7 @@ extension ReasonText {
         }
         return pending.fix.map { fix in
             (self.shareAdvice(fix, pending) ?? self.correction(fix, pending)
+                ?? self.computeDomainAdvice(fix, pending)
                 ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
@@ -24,6 +25,26 @@ extension ReasonText {
             return nil
         }
         return "give each pod a claim of its own"
+    }
+
+    /// The fix for a gang that Berth keeps in one NVLink domain although its manifest does not require that.
+    private func computeDomainAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
+        guard case .widenTopology = fix, let index = self.snapshot.podIndex(of: pending.pod) else { return nil }
+        var path: [PodGroup] = []
+        var next = self.snapshot.pods[index].group
+        while let group = next.flatMap(self.snapshot.group), !path.contains(group) {
+            path.append(group)
+            next = group.parent
+        }
+        guard let top = path.last else { return nil }
+        // The pod may be a member without a channel, whose own subgroup has no constraint.
+        let groups = path + self.snapshot.groups.filter { $0.parent == top.key }
+        guard groups.contains(where: { $0.isNVLinkInferred }) else { return nil }
+        let advice =
+            "annotate its pods with berth.dev/topology-preferred: nvlink, so that their ComputeDomain may span "
+            + "NVLink domains"
+        let statesOthers = groups.contains { $0.topology.contains { $0.isRequired && $0.axis != .nvlink } }
+        return statesOthers ? "\(advice), and \(self.message(for: fix))" : advice
     }
 
     func objection(to fix: Fix) -> String {

@@ -11,8 +11,17 @@ extension ReasonText {
         if case .waitForTermination = fix { return "" }
         guard fix.makesRoom, let index = self.snapshot.podIndex(of: pending.pod),
             let group = self.snapshot.pods[index].group.flatMap(self.snapshot.group), group.parent == nil,
-            group.minMember > 1, Self.inferredSources.contains(group.source)
+            group.minMember > 1, Self.inferredSources.contains(group.source), !group.requiresTPUSlice
         else { return "" }
         return "; or, if its pods can run one by one, annotate them with berth.dev/min-member: \"1\""
+    }
+}
+
+extension PodGroup {
+    /// The pods of a TPU slice never run one by one.
+    fileprivate var requiresTPUSlice: Bool {
+        self.topology.contains {
+            if case .label(let key) = $0.axis { key.hasPrefix(NodeState.sliceLabel) } else { false }
+        }
     }
 }

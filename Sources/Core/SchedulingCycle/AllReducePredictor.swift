@@ -64,10 +64,10 @@ struct AllReducePredictor {
             }
     }
 
-    /// The time of the ring, limited by its slowest link. Nil for fewer than two GPUs.
+    /// The time of the ring, limited by its slowest link. Nil for fewer than two GPUs, and for TPUs.
     func prediction(for ring: [Place]) -> AllReducePrediction? {
         let gpus = ring.reduce(0) { $0 + $1.gpuCount }
-        guard gpus > 1 else { return nil }
+        guard gpus > 1, !self.usesTPUs(ring) else { return nil }
         let links = ring.map { self.model.nvlink(product: Self.product(of: self.nodes[$0.node])) }
         let slowestLink = links.min() ?? self.model.pcieBytesPerSecond
         let rate = self.isOneNVLinkDomain(ring) ? slowestLink : min(slowestLink, self.networkRate(ring))
@@ -75,6 +75,11 @@ struct AllReducePredictor {
         return AllReducePrediction(
             payloadBytes: self.model.payloadBytes, seconds: seconds,
             boundSeconds: min(seconds, self.boundSeconds(ring, gpus: gpus)))
+    }
+
+    /// The chips of a TPU slice have their own links, which the model does not describe and which no pod requests.
+    private func usesTPUs(_ ring: [Place]) -> Bool {
+        ring.contains { self.nodes[$0.node].slice != nil || self.nodes[$0.node].allocatable[.googleTPU] > 0 }
     }
 
     private func isOneNVLinkDomain(_ ring: [Place]) -> Bool {
@@ -109,7 +114,9 @@ struct AllReducePredictor {
     /// Warns if members on several nodes request no RDMA network, because the all-reduce then falls back to TCP.
     func notes(on ring: [Place]) -> [String] {
         let members = ring.filter { $0.gpuCount > 0 }
-        guard Set(members.map(\.node)).count > 1, !self.isOneNVLinkDomain(members) else { return [] }
+        guard Set(members.map(\.node)).count > 1, !self.isOneNVLinkDomain(members), !self.usesTPUs(members) else {
+            return []
+        }
         let lacksNetwork = members.contains { self.model.network(requests: $0.networkRequests) == nil }
         return lacksNetwork
             ? ["members do not request an RDMA network; all-reduce between nodes falls back to TCP"] : []

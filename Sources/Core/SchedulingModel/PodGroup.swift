@@ -7,7 +7,7 @@ public struct PodGroup: Hashable, Sendable {
     /// How the membership was declared. Only for messages; decisions never depend on it.
     public enum Source: String, Hashable, Sendable {
         case berth, schedulerPlugins, volcano, kubernetes, kueue, koordinator, kai, leaderWorkerSet, jobSet, kubeflow
-        case ray, job, yunikorn, workload, grove, disaggregatedSet, inferenceService
+        case ray, job, yunikorn, workload, grove, disaggregatedSet, inferenceService, computeDomain
     }
 
     public var key: PodGroupKey
@@ -27,6 +27,8 @@ public struct PodGroup: Hashable, Sendable {
     package var hasFixedSize = false
     /// Whether preemption must evict all members or none, even those above the minimum.
     package var isEvictedWhole = false
+    /// Whether the group requires an NVLink domain only because its members claim channels of a ComputeDomain.
+    package var isNVLinkInferred = false
     /// For a top-level group: how many further nodes of its domain are kept for the successors of lost members.
     package var spareNodes = 0
     /// The number of members that the owner wants; nil if not declared.

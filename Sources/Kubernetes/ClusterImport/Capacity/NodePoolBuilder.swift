@@ -39,8 +39,8 @@ public struct NodePoolBuilder: Sendable {
                     findings.append(
                         Self.finding(settings, "prices", "\(name) without a price", "a price for it in prices"))
                 }
-                // A GKE node pool with a multi-host TPU topology is one TPU slice and cannot grow beyond that slice.
-                if let slice = TPUSlice(labels: settings.labels, chipsPerHost: machine.deviceCount) {
+                // A GKE node pool with a multi-host TPU topology cannot grow beyond that topology.
+                if let slice = TPUSlice(poolLabels: settings.labels, chipsPerHost: machine.deviceCount) {
                     maxNodes = min(maxNodes, slice.hostCount)
                 }
                 offerings += found

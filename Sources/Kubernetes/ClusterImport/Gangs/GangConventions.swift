@@ -9,8 +9,8 @@ import SchedulingModel
 struct GangConventions {
     let catalog: GangCatalog
     let topology: Topology
-    /// Whether some node has a label that names its NVLink domain.
-    var knowsNVLinkDomains = false
+    /// Whether the machines of one launch share an NVLink domain in some pool.
+    var buysNVLinkDomains = false
 
     /// Subgroups nested deeper than this are merged into one.
     static let maximumDepth = 8
@@ -19,7 +19,7 @@ struct GangConventions {
     func claim(of pod: Pod) -> GangClaim? { self.firstClaim(of: pod, by: GangRule.all) }
 
     /// A gang that follows from the pod's workload.
-    func workloadClaim(of pod: Pod) -> GangClaim? { self.firstClaim(of: pod, by: GangRule.inferred) }
+    func workloadClaim(of pod: Pod) -> GangClaim? { self.firstClaim(of: pod, by: GangRule.ofWorkloads) }
 
     private func firstClaim(of pod: Pod, by rules: [GangRule]) -> GangClaim? {
         for rule in rules {

@@ -9,21 +9,30 @@ extension GangNode {
     ///
     /// An NVLink requirement that the pods state themselves takes precedence.
     ///
-    /// - Parameter isRequired: Whether any node's NVLink domain is known. If not, the domain is only preferred, because
-    ///   the driver also works without NVLink.
-    mutating func bindComputeDomains(isRequired: Bool) {
+    /// The NVLink domain is required if the cluster has or can buy one that is large enough, because the gang is much
+    /// faster there. Otherwise it is only preferred: the driver connects the nodes of each domain separately, and also
+    /// works without NVLink.
+    ///
+    /// - Parameter areIndependent: Whether the members start one by one. None of them then waits for a domain.
+    mutating func bindComputeDomains(_ conventions: GangConventions, areIndependent: Bool) {
         guard !self.namesNVLink else { return }
         let domains = Set(self.allMembers.map(\.computeDomain?.id))
         if domains == [nil] { return }
         guard domains.count > 1 else {
-            return self.topology.add([TopologyConstraint(axis: .nvlink, isRequired: isRequired)])
+            // A node has one channel, so each pod needs its own node.
+            let largest = conventions.catalog.objects.largestNVLinkNodeCount
+            let fits = largest > 0 && (self.podMinimum <= largest || conventions.buysNVLinkDomains)
+            self.isNVLinkInferred = fits && !areIndependent
+            return self.topology.add([TopologyConstraint(axis: .nvlink, isRequired: self.isNVLinkInferred)])
         }
         if self.children.isEmpty {
             let parts = Dictionary(grouping: self.members, by: \.computeDomain?.id).values
             let subgroups = parts.map { self.subgroup(named: $0[0].computeDomain?.name ?? "others", $0) }
             self.divide(into: subgroups.sorted { ($0.name, $0.members[0].rank) < ($1.name, $1.members[0].rank) })
         }
-        for index in self.children.indices { self.children[index].bindComputeDomains(isRequired: isRequired) }
+        for index in self.children.indices {
+            self.children[index].bindComputeDomains(conventions, areIndependent: areIndependent)
+        }
     }
 
     private var namesNVLink: Bool {

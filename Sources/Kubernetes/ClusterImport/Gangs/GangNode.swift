@@ -18,6 +18,7 @@ struct GangNode {
     var serves = false
     var hasFixedSize = false
     var isEvictedWhole = false
+    var isNVLinkInferred = false
     var spareNodes = 0
     var children: [GangNode] = []
     /// Sorted by key.
@@ -78,6 +79,7 @@ struct GangNode {
         self.exclusiveAxis = self.exclusiveAxis ?? child.exclusiveAxis
         self.problem = self.problem ?? child.problem
         self.isEvictedWhole = self.isEvictedWhole || child.isEvictedWhole
+        self.isNVLinkInferred = self.isNVLinkInferred || child.isNVLinkInferred
         self.members = child.members
         self.children = child.children
     }

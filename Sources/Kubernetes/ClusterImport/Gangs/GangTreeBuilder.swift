@@ -29,7 +29,7 @@ struct GangTreeBuilder {
         guard !entries.isEmpty, var root = self.node(named: self.identity.name, path: [], entries) else { return nil }
         root.addWishes(self.conventions.topology)
         root.requireWiderLevels(self.conventions.catalog.declared, self.conventions.topology)
-        root.bindComputeDomains(isRequired: self.conventions.knowsNVLinkDomains)
+        root.bindComputeDomains(self.conventions, areIndependent: self.identity.source == .computeDomain)
         self.nodeCountsByDomain = root.nodeCountsByDomain
         root.leaveOutFinished()
         if root.isFinished { return nil }
@@ -108,11 +108,7 @@ struct GangTreeBuilder {
         node.desiredMembers = ownSize ?? declaration.desiredMembers
         if let chunks = declaration.chunks {
             node.divide([chunks])
-        } else if let slice = pods.first.flatMap(TPUSlice.init(selectedBy:)),
-            pods.allSatisfy({ TPUSlice(selectedBy: $0) == slice })
-        {
-            slice.bind(&node, self.conventions.topology)
-        } else {
+        } else if !node.bindTPUSlices(self.conventions) {
             for rule in TopologyRule.all { rule.divide(&node, self.conventions) }
         }
     }

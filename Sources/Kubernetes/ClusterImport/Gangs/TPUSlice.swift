@@ -3,11 +3,17 @@ import SchedulingModel
 
 /// TPU hosts on GKE that are connected to each other. A job needs all hosts of a slice.
 ///
-/// GKE creates one node pool for each slice with several hosts.
+/// A slice with several hosts is usually one node pool. With dynamic slicing a node pool is one partition of 4x4x4
+/// chips, and GKE labels the hosts that it has joined into a slice.
 struct TPUSlice: Equatable {
     static let topologyLabel = "cloud.google.com/gke-tpu-topology"
     static let nodePoolLabel = "cloud.google.com/gke-nodepool"
-    private static let resource = "google.com/tpu"
+    /// The name of a dynamic slice, on its hosts.
+    static let dynamicLabel = "cloud.google.com/gke-tpu-slice"
+    /// The topology of a node pool for dynamic slicing.
+    static let partitionTopology = "4x4x4"
+    /// A label that exists only in Berth's model. It has the same value on all hosts that are a slice by themselves.
+    static let singleHostLabel = "set of single-host TPUs"
     /// The numbers of chips that a host can have if its slice has several hosts.
     private static let hostSizes = [4, 8]
 
@@ -30,60 +36,32 @@ struct TPUSlice: Equatable {
         self.chipsPerHost = chipsPerHost
     }
 
-    /// The slice that nodes with these labels are hosts of.
-    init?(labels: [String: String], chipsPerHost: Int) {
-        guard let topology = labels[Self.topologyLabel] else { return nil }
+    /// The hosts of the node pool whose nodes have these labels.
+    init?(poolLabels labels: [String: String], chipsPerHost: Int) {
+        guard let topology = labels[Self.dynamicLabel] == nil ? labels[Self.topologyLabel] : Self.partitionTopology
+        else { return nil }
         self.init(topology: topology, chipsPerHost: chipsPerHost)
     }
 
-    /// The slice that the pod selects by node labels. The pod needs a whole host of it.
-    init?(selectedBy pod: Pod) {
-        guard let topology = Self.topology(selectedBy: pod) else { return nil }
-        let chips = pod.spec.containers.reduce(Int64(0)) { sum, container in
-            sum.addingSaturated(container.resources.limits[Self.resource]?.units(rounding: .up) ?? 0)
-        }
-        self.init(topology: topology, chipsPerHost: Int(clamping: chips))
-    }
+    /// A label like `NodeState.sliceLabel` that only the hosts of slices with this topology have.
+    static func label(ofSlicesOf topology: String) -> String { "\(NodeState.sliceLabel) of \(topology)" }
 
-    /// The value in the node selector, else the one value that every term of the required node affinity allows.
-    private static func topology(selectedBy pod: Pod) -> String? {
-        if let topology = pod.spec.nodeSelector[Self.topologyLabel] { return topology }
-        let allowed = (pod.spec.affinity?.requiredNodes?.terms ?? []).map { term in
-            term.matchExpressions.first { $0.key == Self.topologyLabel && $0.operator == .in }?.values ?? []
-        }
-        guard let first = allowed.first, first.count == 1, allowed.allSatisfy({ $0 == first }) else { return nil }
-        return first[0]
-    }
-
-    /// Returns the node's labels, with `NodeState.sliceLabel` added if the node is a host of a multi-host TPU slice.
+    /// Returns the node's labels. For a TPU host, adds those that name its slice in Berth's model.
     static func naming(_ labels: [String: String], _ amounts: ResourceAmounts) -> [String: String] {
-        guard let topology = labels[Self.topologyLabel], let pool = labels[Self.nodePoolLabel] else { return labels }
+        guard let topology = labels[Self.topologyLabel] else { return labels }
         // A host that is still starting has no chips yet.
-        let chips = Int(clamping: amounts[ResourceName(Self.resource)])
-        if chips > 0, TPUSlice(topology: topology, chipsPerHost: chips) == nil { return labels }
-        return labels.merging([NodeState.sliceLabel: pool]) { $1 }
+        let chips = Int(clamping: amounts[.googleTPU])
+        if chips > 0, TPUSlice(topology: topology, chipsPerHost: chips) == nil {
+            return labels.merging([Self.singleHostLabel: "all"]) { $1 }
+        }
+        guard let name = labels[Self.dynamicLabel]?.nonEmpty ?? labels[Self.nodePoolLabel] else { return labels }
+        return labels.merging([NodeState.sliceLabel: name, Self.label(ofSlicesOf: topology): name]) { $1 }
     }
 
-    /// Keeps the group's pods in one slice. If there are more pods than hosts in a slice, divides them among several
-    /// slices.
-    func bind(_ group: inout GangNode, _ topology: Topology) {
-        let total = max(group.desiredMembers ?? group.members.count, group.minMember)
-        if let problem = self.problem(podCount: total) {
-            group.problem = group.problem ?? problem
-            return
-        }
-        let constraint = TopologyConstraint(axis: topology.axis(ofLabel: NodeState.sliceLabel), isRequired: true)
-        group.minMember = total
-        if total > self.hostCount {
-            group.divide([GangChunks(size: self.hostCount, name: "slice", topology: [constraint])])
-        } else {
-            group.topology.add([constraint])
-        }
-    }
-
-    private func problem(podCount: Int) -> String? {
+    /// Why this many pods cannot fill whole slices; nil if they can.
+    func problem(podCount: Int) -> String? {
         guard Self.hostSizes.contains(self.chipsPerHost) else {
-            return "found \(self.chipsPerHost) \(Self.resource) for each pod of TPU slice \(self.topology), "
+            return "found \(self.chipsPerHost) \(ResourceName.googleTPU) for each pod of TPU slice \(self.topology), "
                 + "expected all chips of a host, 4 or 8"
         }
         guard podCount % self.hostCount != 0 else { return nil }

@@ -10,7 +10,8 @@ extension IncrementalImporter {
     var conventions: GangConventions {
         GangConventions(
             catalog: GangCatalog(objects: self.objects, declared: self.declaredTopology),
-            topology: self.topology, knowsNVLinkDomains: self.knowsNVLinkDomains)
+            topology: self.topology,
+            buysNVLinkDomains: self.configuration.pools.contains { $0.launchShares == "nvlink" })
     }
 
     func join(_ pod: TrackedPod, _ claim: GangClaim?) {
@@ -178,6 +179,7 @@ private struct GangResolution {
         group.hasFixedSize = node.hasFixedSize
         group.spareNodes = node.spareNodes
         group.isEvictedWhole = node.isEvictedWhole
+        group.isNVLinkInferred = node.isNVLinkInferred
         self.groups.append(group)
         for member in node.members { self.memberships[member.pod.key] = (key, member.rank) }
         var names = UniqueNames()

@@ -17,7 +17,6 @@ public final class IncrementalImporter {
     let objects = ObjectDirectory()
     let devices: DeviceCatalog
     private(set) var topology = Topology()
-    private(set) var knowsNVLinkDomains = false
     var resolver: TopologyResolver
     private let health: HealthImport
     private(set) var declaredTopology = DeclaredTopology()
@@ -223,10 +222,8 @@ public final class IncrementalImporter {
             }
         }
         let topology = self.resolver.topology
-        let knowsNVLinkDomains = topology.nvlinkLabelKeys.contains(where: self.resolver.isOnSomeNode)
         if mustCountAllNodes { for gang in self.gangs.values { self.markStale(gang) } }
-        if topology != self.topology || knowsNVLinkDomains != self.knowsNVLinkDomains {
-            self.knowsNVLinkDomains = knowsNVLinkDomains
+        if topology != self.topology {
             self.topology = topology
             changes.topology = topology
             names = names.union(self.objects.nodeNames)
@@ -241,7 +238,7 @@ public final class IncrementalImporter {
             guard node != known else { continue }
             if let known { self.offers.count(known.state, by: -1) }
             if let node { self.offers.count(node.state, by: 1) }
-            if let dependency = self.objects.put(node, named: name) { self.markDependentsStale(of: dependency) }
+            self.objects.put(node, named: name).forEach(self.markDependentsStale)
             let key = ObjectKey(.node, "", name)
             self.markDependentsStale(of: Dependency(key))
             if let node { changes.nodes.append(node.state) } else { changes.removedNodes.append(NodeName(name)) }

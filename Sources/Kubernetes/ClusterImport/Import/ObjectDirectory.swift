@@ -47,6 +47,7 @@ final class ObjectDirectory {
     private var jobs = JobEvictionIndex()
     private var runTimes = RunTimeIndex()
     private var computeDomains = ComputeDomainIndex()
+    private var interconnects = InterconnectIndex()
 
     // MARK: Look-ups
 
@@ -101,6 +102,21 @@ final class ObjectDirectory {
         let template = ObjectKey(.resourceClaimTemplate, namespace, name)
         self.note(ComputeDomainIndex.dependency(template))
         return self.computeDomains.domain(of: template).flatMap { self.read(.computeDomain, namespace, $0) }
+    }
+
+    /// The TPU hosts that the pod selects and that are large enough for it, in no particular order.
+    func tpuHosts(for pod: Pod, chipCount: Int) -> [TPUHost] {
+        self.note(InterconnectIndex.tpuDependency)
+        let affinity = pod.spec.affinity?.requiredNodes.map(NodeSelector.init)
+        return self.interconnects.tpuHosts.values.filter {
+            ($0.chipCount == 0 || $0.chipCount >= chipCount) && $0.isSelected(by: pod, affinity: affinity)
+        }
+    }
+
+    /// The number of nodes in the largest NVLink domain; 0 if no node names its domain.
+    var largestNVLinkNodeCount: Int {
+        self.note(InterconnectIndex.nvlinkDependency)
+        return self.interconnects.largestNVLinkNodeCount
     }
 
     /// The syntax error in a CEL device selector; nil if the selector can be parsed. The result is cached.
@@ -253,13 +269,14 @@ final class ObjectDirectory {
         return true
     }
 
-    /// - Returns: The dependency on registered GPUs if the node's registered GPUs changed; otherwise nil.
-    func put(_ node: ImportedNode?, named name: String) -> Dependency? {
+    /// - Returns: The dependencies on all nodes together that changed.
+    func put(_ node: ImportedNode?, named name: String) -> [Dependency] {
+        let changed = self.interconnects.replace(self.nodes[name]?.state, by: node?.state, named: name)
         let cards = self.cardsByNode[name]
         self.nodes[name] = node
         self.cardsByNode[name] = node.flatMap { $0.cards.isEmpty ? nil : $0.cards }
         self.cordonedCardsByNode[name] = self.cardsByNode[name].flatMap { $0.contains(where: \.isCordoned) ? $0 : nil }
-        return cards == self.cardsByNode[name] ? nil : Self.cardsDependency
+        return cards == self.cardsByNode[name] ? changed : changed + [Self.cardsDependency]
     }
 
     /// - Returns: The dependency that changed; nil if none did.

@@ -45,6 +45,8 @@ struct GangRule: Sendable {
     /// In order of precedence.
     static let all = Integration.all.flatMap(\.gangs)
     static let inferred = Self.all.filter(\.isInferred)
+    /// The rules by which a workload gives the size of its gang.
+    static let ofWorkloads = Self.inferred.filter { $0.source != .computeDomain }
 }
 
 extension PodGroup.Source {

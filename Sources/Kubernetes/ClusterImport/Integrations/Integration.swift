@@ -27,6 +27,7 @@ struct Integration: Sendable {
         .ray,
         .apps,
         .job,
+        .computeDomain,
     ]
 
     var kinds: [ObjectKind] = []

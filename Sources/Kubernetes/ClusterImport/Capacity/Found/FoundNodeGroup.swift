@@ -37,6 +37,7 @@ struct FoundNodeGroup {
         "cloud.google.com/gke-preemptible", "kubernetes.azure.com/scalesetpriority", "kubernetes.azure.com/accelerator",
         "cloud.google.com/reservation-name", "cloud.google.com/reservation-project",
         "cloud.google.com/reservation-affinity", "cloud.google.com/placement-policy-name",
+        "cloud.google.com/compute-class",
     ]
 
     /// - Parameters:
@@ -96,8 +97,10 @@ struct FoundNodeGroup {
         }
         settings.provider = Self.provider(name, nodes, platform)
         var mostNodes = settings.maxNodes
-        if let slice = TPUSlice(labels: first.labels, chipsPerHost: first.machine?.deviceCount ?? 0) {
-            // The group is a single TPU slice and cannot grow. Nodes that Berth bought are subtracted later.
+        if let slice = TPUSlice(poolLabels: first.labels, chipsPerHost: first.machine?.deviceCount ?? 0) {
+            // The hosts of a dynamic slice have its topology, which new hosts of the group would not have.
+            settings.labels[TPUSlice.topologyLabel] = slice.topology
+            // The group is one TPU slice or partition and cannot grow. Nodes that Berth bought are subtracted later.
             mostNodes = slice.hostCount
             settings.maxNodes = max(0, mostNodes - nodes.count { $0.labels[NodePool.label] == nil })
         }
