@@ -117,4 +117,48 @@ struct NodePoolTests {
             "{name: a, instanceTypes: [p9.huge, p5e.48xlarge], zones: [x], launchShares: rack}")
         #expect(findings == ["machine type p9.huge", "p5e.48xlarge without a price", "launchShares rack"])
     }
+
+    @Test("the machines of a block of UltraServers end 30 minutes earlier than others")
+    func blockEnd() {
+        let ends = ["p5.48xlarge", "p6e-gb200.36xlarge"].map { type in
+            self.pools(
+                "{name: a, instanceTypes: [\(type)], zones: [x], capacityTypes: [reserved], "
+                    + "reservations: [{instanceType: \(type), zone: x, blockEnd: '1970-01-01T02:00:00Z'}]}"
+            ).pools.first?.offerings.first?.endSeconds
+        }
+        #expect(ends == [4800, 3000])
+    }
+
+    @Test("a GB200 machine at AWS has EFA interfaces")
+    func gb200Interfaces() {
+        let pools = self.pools(
+            "{name: a, instanceTypes: [p6e-gb200.36xlarge], zones: [x], capacityTypes: [reserved], "
+                + "reservations: [{instanceType: p6e-gb200.36xlarge, zone: x}]}"
+        ).pools
+        #expect(pools.first?.offerings.first?.template.allocatable[ResourceName("vpc.amazonaws.com/efa")] == 4)
+    }
+
+    @Test("a request waits for days only in GKE's queue")
+    func queueWait() {
+        let waits = ["queued-provisioning.gke.io", "best-effort-atomic-scale-up.autoscaling.x-k8s.io"].map { name in
+            self.pools(
+                "{name: a, instanceTypes: [a3-highgpu-8g], zones: [x], capacityTypes: [on-demand], "
+                    + "provider: {provisioningRequests: {class: \(name), namespace: ml}}}"
+            ).pools.first?.launchWaitSeconds
+        }
+        #expect(waits == [604_800, 900])
+    }
+
+    @Test("a node pool of a dynamic slice is one partition")
+    func partition() {
+        let node = """
+            {apiVersion: v1, kind: Node, status: {capacity: {cpu: 8, memory: 32Gi, google.com/tpu: 4}},
+             metadata: {name: n, labels: {node.kubernetes.io/instance-type: tpu7x-standard-4t,
+              topology.kubernetes.io/zone: x, cloud.google.com/gke-nodepool: a,
+              cloud.google.com/gke-tpu-topology: 4x4x8, cloud.google.com/gke-tpu-slice: big}}}
+            """
+        let pool = FoundPool.all(in: ManifestReader.read(node, file: "f").objects).first?.settings
+        #expect(pool?.maxNodes == 15)
+        #expect(pool?.labels["cloud.google.com/gke-tpu-topology"] == "4x4x4")
+    }
 }

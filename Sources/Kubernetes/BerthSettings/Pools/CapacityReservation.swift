@@ -13,8 +13,14 @@ package struct CapacityReservation: Hashable, Sendable {
     /// For EC2 fleets: the launch template that targets this reservation.
     package var launchTemplateID: String?
 
-    /// EC2 terminates a block's machines 30 minutes before its end, and Karpenter drains them 10 minutes before that.
-    package static let blockLeadSeconds: Int64 = 2400
+    /// How long before the end of a block its machines are lost. EC2 terminates them 30 minutes before the end, or 60
+    /// minutes if they form UltraServers. Karpenter drains them 10 minutes before that.
+    package var blockLeadSeconds: Int64 {
+        let family = self.instanceType.prefix { $0 != "." }
+        // p6e-gb200 and p6e-gb300; trn2u and its successors.
+        let isUltraServer = family.hasPrefix("p6e-") || family.hasPrefix("trn") && family.hasSuffix("u")
+        return isUltraServer ? 4200 : 2400
+    }
 
     /// The value of Karpenter's label `capacity-reservation-type`.
     package var type: String { self.blockEndSeconds == nil ? "default" : "capacity-block" }

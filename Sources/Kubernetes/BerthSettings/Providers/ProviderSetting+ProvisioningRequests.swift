@@ -16,15 +16,19 @@ extension ProviderSetting {
         /// Labels that distinguish the node group from other groups with the same machines. Berth adds the instance
         /// type and zone labels to this selector.
         public var nodeSelector: [String: String] = [:]
-        /// How long a launch may take, including the wait for capacity and the start of its nodes.
-        public var waitSeconds: Int64 = 900
+        /// How long a launch may take, including the wait for capacity and the start of its nodes. The default is
+        /// 15 minutes, or seven days for GKE's queue, which exists to wait until scarce machines are free.
+        public var waitSeconds: Int64
         /// How long the nodes may run before GKE removes them; nil for GKE's default of seven days.
         public var maxRunSeconds: Int64?
 
         public init(provisioningClass: Class, namespace: String) {
             self.provisioningClass = provisioningClass
             self.namespace = namespace
+            self.waitSeconds = provisioningClass == .queued ? Self.weekSeconds : 900
         }
+
+        private static let weekSeconds: Int64 = 604_800
     }
 }
 
@@ -36,9 +40,8 @@ extension ProviderSetting.ProvisioningRequests: ObjectReadable {
         else { return nil }
         self.init(provisioningClass: provisioningClass, namespace: namespace)
         self.nodeSelector = fields.stringMap("nodeSelector")
-        let week: Int64 = 604_800
-        self.waitSeconds = fields.integer("waitSeconds", in: 60...week) ?? self.waitSeconds
-        self.maxRunSeconds = fields.integer("maxRunSeconds", in: 600...week)
+        self.waitSeconds = fields.integer("waitSeconds", in: 60...Self.weekSeconds) ?? self.waitSeconds
+        self.maxRunSeconds = fields.integer("maxRunSeconds", in: 600...Self.weekSeconds)
         if self.maxRunSeconds != nil, provisioningClass != .queued {
             fields.report("maxRunSeconds", expected: "no value, because only \(Class.queued.rawValue) supports it")
         }

@@ -153,7 +153,7 @@ public struct NodePoolBuilder: Sendable {
                 if !counts.isEmpty, counts.count == reservations.count { offering.reservedCount = counts.reduce(0, +) }
                 // Karpenter chooses among the reservations, so a machine's end is known only if all end together.
                 if Set(reservations.map(\.blockEndSeconds)).count == 1, let end = reservations[0].blockEndSeconds {
-                    offering.endSeconds = end.subtractingSaturated(CapacityReservation.blockLeadSeconds)
+                    offering.endSeconds = end.subtractingSaturated(reservations[0].blockLeadSeconds)
                 }
                 return offering
             }
