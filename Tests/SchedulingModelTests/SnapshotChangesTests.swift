@@ -21,6 +21,9 @@ struct SnapshotChangesTests {
         "nominatedNode": { $0.nominatedNode = NodeName("n") },
         "mayPreempt": { $0.mayPreempt.toggle() },
         "isDaemonOrStaticPod": { $0.isDaemonOrStaticPod.toggle() },
+        "controllerName": { $0.controllerName = "c" },
+        "isControlledByPod": { $0.isControlledByPod.toggle() },
+        "boxedStall": { $0.stall = Stall(.starting, sinceSeconds: 1) },
         "isProtected": { $0.isProtected.toggle() },
         "refusesDisruption": { $0.refusesDisruption.toggle() },
         "deadline": { $0.deadline = WorkDeadline(finishBySeconds: 2, runSeconds: 1) },
@@ -45,6 +48,10 @@ struct SnapshotChangesTests {
         "nvlinkDomain": { $0.nvlinkDomain = "d" },
         "providerID": { $0.providerID = "aws:///i-1" },
         "endSeconds": { $0.endSeconds = 1 },
+        "numa": {
+            let devices = NUMALayout.Devices(.nvidiaGPU, capacity: [4], allocatable: [4], available: [4])
+            $0.numa = NUMALayout(.restricted, alignsWholePods: true, devices: [devices])
+        },
         "refusesDisruption": { $0.refusesDisruption.toggle() },
         "creationSeconds": { $0.creationSeconds += 1 },
         "notReadySinceSeconds": { $0.notReadySinceSeconds += 1 },
