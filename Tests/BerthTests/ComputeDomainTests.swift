@@ -76,6 +76,18 @@ struct ComputeDomainTests {
     private static let oneNodePerClique = [node("a", clique: "x.1"), node("b", clique: "x.2")]
     private static let cliqueOfTwo = [node("a", clique: "x.1"), node("b", clique: "x.2"), node("c", clique: "x.2")]
 
+    @Test("each replica preempts for itself")
+    func replicasPreempt() {
+        let tenants = ["a", "b"].map {
+            Self.tenant.replacing("name: t,", with: "name: on-\($0),").replacing("nodeName: c", with: "nodeName: \($0)")
+        }
+        let replicas = Self.deployment(replicas: 3).replacing("resourceClaims:", with: "priority: 9, resourceClaims:")
+        let objects = Self.cliqueOfTwo + tenants + [Self.deviceClass, Self.domain(), replicas]
+        let file = Manifest.file(objects.joined(separator: "\n---\n"), name: "cluster.yaml")
+        let text = PlanRun(request: PlanRun.Request()).respond(to: [file]).standardOutput
+        #expect(text.contains("evicts ml/on-a") && text.contains("evicts ml/on-b"), "\(text)")
+    }
+
     // MARK: Where gangs go
 
     struct Row: Sendable, CustomTestStringConvertible {

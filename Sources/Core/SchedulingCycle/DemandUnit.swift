@@ -8,9 +8,9 @@ struct DemandUnit {
         case group(Int)
     }
 
-    let subject: Subject
+    private(set) var subject: Subject
     /// Pending pods, at least one. In ring order for a group.
-    let pods: [Int]
+    private(set) var pods: [Int]
     let ticket: QueueTicket
     /// Whether the allowed nodes depend on the nodes of other pods.
     let dependsOnOthers: Bool
@@ -89,6 +89,17 @@ struct DemandUnit {
     }
 
     func precedes(_ other: DemandUnit) -> Bool { self.order.precedes(other.order) }
+
+    /// One unit for each pod, the highest priority first, if the pods do not need each other. Otherwise only this unit.
+    func independentParts(in state: SolverState) -> [DemandUnit] {
+        guard case .group(let top) = self.subject, state.groups.groups[top].hasIndependentMembers else { return [self] }
+        let pods = state.snapshot.pods
+        return self.pods.sorted { (pods[$1].priority, $0) < (pods[$0].priority, $1) }.map { pod in
+            var part = self
+            (part.subject, part.pods) = (.pod(pod), [pod])
+            return part
+        }
+    }
 
     /// The top-level group; nil for a single pod.
     func group(in state: SolverState) -> PodGroupKey? {

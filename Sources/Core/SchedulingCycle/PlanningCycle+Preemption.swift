@@ -45,7 +45,10 @@ extension PlanningCycle {
     /// - Returns: The units for which no capacity is reserved.
     mutating func preempting(_ units: [DemandUnit]) -> [DemandUnit] {
         guard self.configuration.preempts else { return units }
-        return units.filter { !self.reserveRoom(for: $0) }
+        return units.filter { unit in
+            guard case .group = unit.subject else { return !self.reserveRoom(for: unit) }
+            return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0) } == 0
+        }
     }
 
     private mutating func reserveRoom(for unit: DemandUnit) -> Bool {

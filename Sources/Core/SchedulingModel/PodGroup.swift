@@ -29,6 +29,8 @@ public struct PodGroup: Hashable, Sendable {
     package var isEvictedWhole = false
     /// Whether the group requires an NVLink domain only because its members claim channels of a ComputeDomain.
     package var isNVLinkInferred = false
+    /// Whether the members are a group only to be placed near each other. Each one preempts for itself.
+    package var hasIndependentMembers = false
     /// For a top-level group: how many further nodes of its domain are kept for the successors of lost members.
     package var spareNodes = 0
     /// The number of members that the owner wants; nil if not declared.

@@ -180,6 +180,7 @@ private struct GangResolution {
         group.spareNodes = node.spareNodes
         group.isEvictedWhole = node.isEvictedWhole
         group.isNVLinkInferred = node.isNVLinkInferred
+        group.hasIndependentMembers = source == .computeDomain
         self.groups.append(group)
         for member in node.members { self.memberships[member.pod.key] = (key, member.rank) }
         var names = UniqueNames()
