@@ -95,6 +95,21 @@ struct TPUPlanTests {
         #expect(try self.nodes(large, Self.hosts("s", 2, "2x2"), [Self.job(2)]) == ["s-0", "s-1"])
     }
 
+    @Test("pods that need not run together use single-host slices, although they would fill a larger one")
+    func elastic() throws {
+        let hosts = Self.hosts("a", 2, "2x4") + Self.hosts("s", 2, "2x2") + [Self.tenant(on: "a-0")]
+        #expect(try self.nodes(hosts, [Self.job(2, annotations: "berth.dev/min-member: '1'")]) == ["s-0", "s-1"])
+        #expect(try self.nodes(hosts, [Self.job(2).replacing("completions: 2", with: "completions: 9")]).count == 2)
+    }
+
+    @Test("an invalid annotation does not free a gang from the slice that it selects")
+    func invalidAnnotation() throws {
+        let hosts = Self.hosts("a", 2, "2x4") + Self.hosts("b", 2, "2x4")
+        let job = Self.job(
+            2, selects: "\(Self.gke)-tpu-topology: 2x4", annotations: "\(Self.gke)-tpu-slice-topology: same")
+        #expect(try self.nodes(hosts, [Self.tenant(on: "a-0"), Self.tenant(on: "b-0"), job]) == [])
+    }
+
     @Test("a member without TPUs does not free the others from their slice")
     func leader() throws {
         let hosts = Self.hosts("a", 2, "2x4") + Self.hosts("b", 2, "2x4")

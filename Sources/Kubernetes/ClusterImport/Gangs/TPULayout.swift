@@ -16,9 +16,11 @@ struct TPULayout {
     ///
     /// Nil if the pods differ in what they request, or need no slice with several hosts and cannot get onto one.
     ///
-    /// - Parameter podCount: The number of pods, including those that do not exist yet.
+    /// - Parameters:
+    ///   - podCount: The number of pods, including those that do not exist yet.
+    ///   - isElastic: Whether fewer pods may run. They then get a slice with several hosts only if there is no other.
     /// - Complexity: O(*h*) for *h* TPU hosts, unless the pods only select a topology.
-    init?(of pods: [Pod], podCount: Int, _ objects: ObjectDirectory) {
+    init?(of pods: [Pod], podCount: Int, isElastic: Bool, _ objects: ObjectDirectory) {
         guard let first = pods.first, let request = TPURequest(first), pods.allSatisfy({ TPURequest($0) == request })
         else { return nil }
         if let topology = request.ownTopology ?? request.selectedTopology {
@@ -39,7 +41,7 @@ struct TPULayout {
         guard let smallest = slices.first else { return nil }
         // The largest slice that the pods fill gives them the most links.
         let filled = slices.last { $0.problem(podCount: podCount) == nil }
-        if filled == nil, candidates.contains(where: { $0.labels[TPUSlice.singleHostLabel] != nil }) {
+        if filled == nil || isElastic, candidates.contains(where: { $0.labels[TPUSlice.singleHostLabel] != nil }) {
             self.labels = [TPUSlice.singleHostLabel]
             return
         }
@@ -108,7 +110,9 @@ extension GangNode {
         let podCount = max(max(self.desiredMembers ?? self.members.count, self.minMember) - others.count, 1)
         // Kueue's annotations divide a group with several pod sets in their own way.
         guard others.isEmpty || !self.members.contains(where: { $0.wish.isForEachPodSet }),
-            let layout = TPULayout(of: workers.map(\.pod), podCount: podCount, conventions.catalog.objects)
+            let layout = TPULayout(
+                of: workers.map(\.pod), podCount: podCount, isElastic: self.minMember - others.count < podCount,
+                conventions.catalog.objects)
         else { return false }
         guard !others.isEmpty else {
             layout.bind(&self, podCount: podCount, from: 0, conventions.topology)

@@ -21,8 +21,8 @@ struct TPURequest: Equatable {
         self.selectedTopology = Self.topology(selectedBy: pod)
         let annotations = pod.metadata.annotations
         let levels = TopologyWish(annotations).levels.required + pod.spec.nodeSelector.keys.sorted()
-        self.ownTopology =
-            annotations[Self.topologyAnnotation]?.nonEmpty ?? levels.compactMap(Self.topology(ofPartLabel:)).first
+        let stated = [annotations[Self.topologyAnnotation]?.lowercased()] + levels.map(Self.topology(ofPartLabel:))
+        self.ownTopology = stated.compactMap(\.self).first { TPUSlice.chipCount(of: $0) != nil }
     }
 
     /// The keys of the node labels by which GKE names the parts of a node pool that have this topology.

@@ -25,11 +25,7 @@ struct TPUSlice: Equatable {
     /// Nil if the slice has only one host, if `topology` is invalid, or if its chip count is not a multiple of
     /// `chipsPerHost`.
     init?(topology: String, chipsPerHost: Int) {
-        let sides = topology.split(separator: "x", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
-        guard (2...3).contains(sides.count), sides.allSatisfy({ (1...1024).contains($0) }), chipsPerHost > 0 else {
-            return nil
-        }
-        let chips = sides.reduce(1, *)
+        guard let chips = Self.chipCount(of: topology), chipsPerHost > 0 else { return nil }
         guard chips > chipsPerHost, chips % chipsPerHost == 0 else { return nil }
         self.topology = topology
         self.hostCount = chips / chipsPerHost
@@ -41,6 +37,13 @@ struct TPUSlice: Equatable {
         guard let topology = labels[Self.dynamicLabel] == nil ? labels[Self.topologyLabel] : Self.partitionTopology
         else { return nil }
         self.init(topology: topology, chipsPerHost: chipsPerHost)
+    }
+
+    /// Nil if the topology is invalid.
+    static func chipCount(of topology: String) -> Int? {
+        let sides = topology.split(separator: "x", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
+        guard (2...3).contains(sides.count), sides.allSatisfy({ (1...1024).contains($0) }) else { return nil }
+        return sides.reduce(1, *)
     }
 
     /// A label like `NodeState.sliceLabel` that only the hosts of slices with this topology have.

@@ -31,11 +31,13 @@ extension GangConventions {
     /// after others have ended, so they cannot need each other, unless they say so.
     func areIndependent(_ pods: [Pod], of job: JobSpec?) -> Bool {
         guard let job, let completions = job.completions, completions > job.parallelism else { return false }
-        guard TPULayout(of: pods, podCount: job.parallelism, self.catalog.objects)?.slice == nil else { return false }
-        return pods.allSatisfy { pod in
-            pod.metadata.annotations[BerthKeys.minMember] == nil && pod.metadata.annotations[BerthKeys.groupSize] == nil
-                && self.wish(of: pod).isEmpty && self.catalog.objects.computeDomain(claimedBy: pod) == nil
-        }
+        let layout = TPULayout(of: pods, podCount: job.parallelism, isElastic: true, self.catalog.objects)
+        return layout?.slice == nil
+            && pods.allSatisfy { pod in
+                pod.metadata.annotations[BerthKeys.minMember] == nil
+                    && pod.metadata.annotations[BerthKeys.groupSize] == nil
+                    && self.wish(of: pod).isEmpty && self.catalog.objects.computeDomain(claimedBy: pod) == nil
+            }
     }
 }
 
