@@ -72,7 +72,9 @@ extension ControlLoop {
     /// The times at which `stepCapacity` has work to do. That work needs no scheduling cycle.
     var capacityDeadlines: [Instant] {
         var deadlines = [self.cleanups.nextStep]
-        if self.managesNodes || !self.checkpointMarks.isEmpty || !self.interrupted.lifted.isEmpty {
+        if self.managesNodes || !self.checkpointMarks.isEmpty || !self.interrupted.lifted.isEmpty
+            || self.interruptions.hasPublishedEnds
+        {
             let view = self.view
             let calls = self.launches.deadlines + self.taintWrites.deadlines + self.checkpointMarks.deadlines
             // Deadlines up to the time of the last event were already handled with that event.

@@ -8,6 +8,8 @@ import SchedulingModel
 struct Interruptions: Sendable {
     private(set) var nodes = InterruptedNodes()
     private var ends = PublishedEnds()
+    /// Whether a node has published an end that is still to be announced.
+    var hasPublishedEnds: Bool { self.ends.nextNotice != .max }
     /// The commands of the call in progress.
     private var commands: [Command] = []
 
@@ -81,7 +83,7 @@ struct Interruptions: Sendable {
         let announcements = self.nodes.announced.byNode.values.flatMap { announcement in
             [announcement.atMillis - view.noticeLeadMillis, announcement.atMillis + Self.liftMillis]
         }
-        let ends = self.ends.nextNotice == .max ? [] : [self.ends.nextNotice]
+        let ends = self.hasPublishedEnds ? [self.ends.nextNotice] : []
         return (notices + announcements + ends).earliest(after: view.now)
     }
 
