@@ -62,4 +62,16 @@ struct ValidTextTests {
         let contents = ManifestReader.read("\(start)\nkind: Node\nmetadata: {name: m}\ndays: [mon, tue]\n", file: "f")
         #expect(contents.objects.first?.value["days"]?.elements.compactMap(\.string) == ["mon", "tue"])
     }
+
+    @Test("curly quotes are text in a ConfigMap, and a mistake in a port or in Berth's annotations")
+    func freeText() {
+        func read(_ text: String) -> JSONValue? {
+            ManifestReader.read("apiVersion: v1\n\(text)\n", file: "f").objects.first?.value
+        }
+        let map = read("kind: ConfigMap\nmetadata: {name: m}\ndata:\n  image: “a”")
+        #expect(map?["data"]?["image"]?.string == "“a”")
+        let pod = read("kind: Pod\nmetadata:\n  name: m\n  annotations:\n    berth.dev/min-member: “2”")
+        #expect(pod?["metadata"]?["annotations"]?["berth.dev/min-member"]?.string == "2")
+        #expect(read("kind: Pod\nmetadata: {name: m}\nhostPort: “80”")?["hostPort"]?.string == "80")
+    }
 }

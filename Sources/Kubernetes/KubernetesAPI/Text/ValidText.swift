@@ -57,7 +57,7 @@ struct ValidText {
         "apiVersion", "kind", "metadata", "spec", "containers", "resources", "image", "replicas", "parallelism",
         "completions", "restartPolicy", "nodeName", "schedulerName", "priorityClassName", "claimName",
         "storageClassName", "topologyKey", "nodeSelector", "matchLabels", "matchExpressions", "tolerations",
-        "allocatable",
+        "allocatable", "matchFields", "hostPort", "containerPort", "priority",
     ]
 
     /// Fields that take no free text below one parent, as `parent.field`.
@@ -69,8 +69,11 @@ struct ValidText {
     /// Fields whose members take no free text either.
     private static let strictParents: Set<String> = [
         "labels", "limits", "requests", "capacity", "allocatable", "nodeSelector", "matchLabels", "matchExpressions",
-        "tolerations",
+        "matchFields", "tolerations",
     ]
+
+    /// Fields whose members have names that the user chose.
+    private static let freeParents: Set<String> = ["data", "stringData", "annotations"]
 
     /// Whether a key or a strict field has a character that `PastedText.readTypography` corrects.
     private static func hasMisplacedTypography(_ root: JSONValue) -> Bool {
@@ -81,8 +84,10 @@ struct ValidText {
             for member in value.members {
                 if member.key.hasTypography { return true }
                 let isMemberStrict =
-                    isStrict && self.strictParents.contains(key) || self.strictFields.contains(member.key)
-                    || self.strictPaths.contains("\(key).\(member.key)")
+                    self.freeParents.contains(key)
+                    ? member.key.hasPrefix("berth.dev/") && member.value.string?.first?.isASCII == false
+                    : isStrict && self.strictParents.contains(key) || self.strictFields.contains(member.key)
+                        || self.strictPaths.contains("\(key).\(member.key)")
                 open.append((member.value, member.key, isMemberStrict))
             }
         }
