@@ -44,6 +44,10 @@ struct ReasonText: Sendable {
         for entry in snapshot.nodes.lazy.flatMap(\.allocatable.entries) {
             largest[entry.name] = max(largest[entry.name] ?? 0, entry.amount)
         }
+        // Nodes do not list the cores of Ascend cards.
+        for pool in snapshot.nodes.lazy.flatMap(\.devicePools) where pool.kind != .exclusive && pool.resource.isAscend {
+            if let cores = pool.resource.compute { largest[cores] = max(largest[cores] ?? 0, 100) }
+        }
         self.largestAllocatable = largest
         self.hasMixedSlotSizes = Self.hasMixedSlotSizes(snapshot, pending: pending)
         self.stuckPodByNode = Self.stuckPods(among: pending, in: snapshot)
