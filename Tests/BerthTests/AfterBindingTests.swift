@@ -181,6 +181,32 @@ struct AfterBindingTests {
                 == (type + status == "FailedTrue"))
     }
 
+    @Test("the cluster of a RayJob that has failed is named")
+    func rayJob() {
+        let job = "{apiVersion: ray.io/v1, kind: RayJob, metadata: {name: r}, status: {jobDeploymentStatus: Failed}}"
+        let left = Self.pod("left", metadata: Self.owner("ray.io/v1", "RayJob", "r"), "phase: Running")
+        let text = Self.plan([SmallPlan.node("a"), job, left])
+        #expect(text.contains("although RayJob r has failed"), "\(text)")
+    }
+
+    @Test("workers are idle while their MPI launcher cannot start", arguments: [8, 16])
+    func launcher(waitingGPUs: Int) {
+        func labels(_ role: String) -> String {
+            "labels: {training.kubeflow.org/job-name: m, training.kubeflow.org/job-role: \(role)}"
+        }
+        let status = "phase: Pending, containerStatuses: [{name: c0, state: {waiting: {reason: ErrImagePull}}}]"
+        let text = Self.plan([
+            SmallPlan.node("a"),
+            Self.pod("launcher", gpus: [0], metadata: labels("launcher"), status).replacing(
+                "nvidia.com/gpu: 0", with: "cpu: 1"),
+            Self.pod("one", gpus: [4], metadata: labels("worker"), "phase: Running"),
+            Self.pod("two", gpus: [4], metadata: labels("worker"), "phase: Running"),
+            Self.pod("next", on: nil, gpus: [waitingGPUs]),
+        ])
+        #expect(text.contains("gang default/m holds 8 idle GPUs: pod launcher on a cannot start"), "\(text)")
+        #expect(text.contains("in its way") == (waitingGPUs == 8), "\(text)")
+    }
+
     @Test("a driver is named if none of its executors gets a node", arguments: [(8, true), (4, false)])
     func driver(gpus: Int, isIdle: Bool) {
         let executor = Self.pod("exec", on: nil, gpus: [4], metadata: Self.owner("v1", "Pod", "main"))

@@ -44,7 +44,10 @@ extension PlanReport {
         let constraints = pod.constraints
         func suits(_ node: NodeState) -> Bool {
             constraints.selects(node) && constraints.untoleratedTaint(of: node) == nil && !pod.avoids(node)
-                && (pod.claimsDevices || pod.deviceRequests.allSatisfy { node.pool(for: $0.resource) != nil })
+                && (pod.claimsDevices
+                    || pod.deviceRequests.allSatisfy {
+                        node.pool(for: $0.resource) != nil && pod.requests[$0.resource] <= node.allocatable[$0.resource]
+                    })
         }
         var found: [IdleHolder] = []
         for holder in self.idleHolders where found.count <= Self.namedHolderLimit {

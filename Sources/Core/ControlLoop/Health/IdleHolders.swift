@@ -19,7 +19,7 @@ struct IdleHolders: Sendable {
         self.nextChange = stalls.flatMap { [$0.stall.idleFromSeconds, $0.stall.untilSeconds] }
             .filter { $0 > now && $0 < .max }.min().map { view.configuration.instant(at: WallTime(seconds: $0)) }
         let due = stalls.filter { $0.stall.idleFromSeconds <= now && now < $0.stall.untilSeconds }
-        for (gang, stalled) in Dictionary(grouping: due, by: { view.gangs.gang(of: $0.pod) }) {
+        for (gang, stalled) in Dictionary(grouping: due, by: { view.gangs.gang(of: $0.pod) ?? $0.stall.launchedGang }) {
             self.all += (gang == nil ? stalled.map { [$0] } : [stalled]).compactMap { Self.holder(gang, $0, view) }
         }
         self.all.sort { ($1.deviceCount, $0.pod) < ($0.deviceCount, $1.pod) }
@@ -71,7 +71,8 @@ struct IdleHolders: Sendable {
         if let gang, !missing.isEmpty {
             let members = view.holders(of: gang).map(\.state)
             let others = GangStatus(view.gangs.groups(of: gang), members: members) { !missing.contains($0.key) }
-            if !others.incompleteTopGroups.isEmpty { idle = members }
+            let lacksLauncher = stalled.contains { $0.stall.launchedGang != nil && missing.contains($0.pod.key) }
+            if lacksLauncher || !others.incompleteTopGroups.isEmpty { idle = members }
         }
         let holder = IdleHolder(gang: gang, pod: worst.pod.key, node: node, stall: worst.stall, idle: idle)
         return holder.deviceCount > 0 ? holder : nil

@@ -30,6 +30,8 @@ package struct Stall: Hashable, Sendable {
     package var hasRun = false
     /// Whether Kueue has admitted the pod's workload.
     package var isManagedByKueue = false
+    /// The gang that can do nothing until this pod runs, although the pod is not a member: that of an MPI launcher.
+    package var launchedGang: PodGroupKey?
 
     package init(_ cause: Cause, sinceSeconds: Int64) {
         self.cause = cause

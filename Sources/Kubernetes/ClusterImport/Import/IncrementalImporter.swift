@@ -342,9 +342,11 @@ public final class IncrementalImporter {
                 pod.state = imported.state
                 let claim = conventions.claim(of: wire)
                 // The start of any other pod should not cost a scheduling cycle.
-                if let object = pod.object, imported.state.node != nil, imported.state.usesDevices || claim != nil,
-                    let stall = Stall(of: wire, status: object.value["status"], self.objects)
+                if let object = pod.object, imported.state.node != nil,
+                    imported.state.usesDevices || claim != nil || wire.launchedGang != nil,
+                    var stall = Stall(of: wire, status: object.value["status"], self.objects)
                 {
+                    if claim == nil { stall.launchedGang = wire.launchedGang }
                     pod.state?.stall = stall
                 }
                 return claim

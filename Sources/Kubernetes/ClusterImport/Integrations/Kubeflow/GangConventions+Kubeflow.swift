@@ -41,6 +41,14 @@ extension TrainingJob {
 }
 
 extension Pod {
+    /// For an MPI launcher without accelerators, the gang of its workers. Nil for other pods.
+    var launchedGang: PodGroupKey? {
+        guard let name = self.metadata.labels[TrainingJobKeys.jobName]?.nonEmpty, self.isIdleLauncher else {
+            return nil
+        }
+        return PodGroupKey(namespace: self.metadata.planNamespace, name: name)
+    }
+
     fileprivate var isIdleLauncher: Bool {
         let labels = self.metadata.labels
         let isLauncher =
