@@ -84,6 +84,7 @@ struct AfterBindingTests {
             (policy("single-numa-node"), [4, 4], [4, 4], false),
             (policy("single-numa-node", scope: "container"), [4, 4], [4, 4], true),
             (policy("best-effort"), [3, 3], [4], true), (policy("none"), [3, 3], [4], true),
+            (policy("SingleNUMANode"), [3, 3], [4], false),
             ("topologyPolicies: [SingleNUMANodePodLevel]", [3, 3], [2, 2], false),
             ("topologyPolicies: [SingleNUMANodeContainerLevel]", [3, 3], [2, 2], true),
         ] as [(String, [Int], [Int], Bool)])
@@ -116,6 +117,13 @@ struct AfterBindingTests {
                 Self.pod("p", on: nil, gpus: [2]),
             ] + running)
         #expect(text.contains("would refuse 2 nvidia.com/gpu: its NUMA nodes have 1 + 1 free"), "\(text)")
+    }
+
+    @Test("devices that the object shows as used by no pod are named")
+    func staleObject() {
+        let zones = Self.zones(Self.policy("restricted"), free: [1, 1])
+        let text = Self.plan([SmallPlan.node("a"), zones, Self.pod("p", on: nil, gpus: [2])])
+        #expect(text.contains("shows 6 as used by no known pod"), "\(text)")
     }
 
     // MARK: Idle holders

@@ -25,8 +25,11 @@ extension ReasonText {
             return Self.insufficientMemory(of: resource, requested: requested, bestFree: bestFree, device: device)
         case .numaMisaligned(let conflict):
             let free = conflict.free.map(String.init).joined(separator: " + ")
+            let doubt =
+                conflict.unexplainedCount > 0
+                ? "; its NodeResourceTopology shows \(conflict.unexplainedCount) as used by no known pod" : ""
             return "the kubelet's policy \(conflict.policy) would refuse \(conflict.requested) \(conflict.resource)"
-                + (conflict.fitsEmptyNode ? ": its NUMA nodes have \(free) free" : ", even on the empty node")
+                + (conflict.fitsEmptyNode ? ": its NUMA nodes have \(free) free\(doubt)" : ", even on the empty node")
         case .volumeUnavailable(let claim, let why): return "volume claim \(claim) cannot be used: \(why)"
         case .volumeNodeAffinityMismatch: return "a volume of the pod is not reachable from the node"
         case .volumeInUse(let volume): return "\(volume) is used by another pod and cannot be shared"

@@ -44,7 +44,10 @@ struct NUMAForecast {
         return NUMAConflict(
             policy: self.layout.policy.rawValue, resource: self.layout.devices[row].resource,
             requested: own.reduce(0) { $0 + $1[row] }, free: Array(refusing[self.places(of: row)]),
-            fitsEmptyNode: self.refusingState(among: [self.layout.devices.flatMap(\.allocatable)], [own]) == nil)
+            fitsEmptyNode: self.refusingState(among: [self.layout.devices.flatMap(\.allocatable)], [own]) == nil,
+            unexplainedCount: counted.values.joined().reduce(self.layout.devices[row].used.reduce(0, +)) {
+                $0 - $1[row]
+            })
     }
 
     // MARK: What has happened since the report

@@ -120,6 +120,8 @@ public struct NUMAConflict: Hashable, Sendable {
     public var free: [Int]
     /// Whether the kubelet would admit the pod on the empty machine.
     public var fitsEmptyNode: Bool
+    /// The devices that the report shows as used and that no pod explains.
+    package var unexplainedCount = 0
 }
 
 extension NodeState {

@@ -10,10 +10,10 @@ extension NUMALayout {
     /// CPUs and memory are left out, because the object does not say whether the kubelet aligns them.
     init?(_ object: NodeResourceTopology, problems: inout [Problem]) {
         let former = object.topologyPolicies.first?.lowercased() ?? ""
-        let formerPolicy: Policy? =
-            former.hasPrefix("singlenumanode") ? .singleNUMANode : former.hasPrefix("restricted") ? .restricted : nil
-        let named = object.attributes["topologyManagerPolicy"]?.lowercased()
-        guard !object.hasErrors, let policy = named.map(Policy.init) ?? formerPolicy else { return nil }
+        let name = (object.attributes["topologyManagerPolicy"]?.lowercased() ?? former).filter { $0 != "-" }
+        let policy: Policy? =
+            name.hasPrefix("singlenumanode") ? .singleNUMANode : name.hasPrefix("restricted") ? .restricted : nil
+        guard !object.hasErrors, let policy else { return nil }
         func devices(_ zone: NodeResourceTopology.Zone) -> [NodeResourceTopology.Resource] {
             zone.resources.filter { ResourceName($0.name).isExtended && Self.count($0.capacity) > 0 }
         }
