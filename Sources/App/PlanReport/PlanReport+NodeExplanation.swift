@@ -52,7 +52,7 @@ extension PlanReport {
     private static func use(of node: NodeState) -> String {
         if node.isClosed { return node.health.state == .healthy ? "no new ones: the node is cordoned" : "no new ones" }
         if node.healthFacts.pauses.contains(where: { $0.isActive && $0.scope == .devices }) {
-            return "none like the refused ones"
+            return "paused for pods like those that the kubelet refused"
         }
         if let end = node.healthFacts.probationEndSeconds, node.faultRisk != .unhealthy {
             return

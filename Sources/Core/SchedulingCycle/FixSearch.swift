@@ -61,6 +61,7 @@ struct FixSearch {
     mutating func fix(for pod: Int, _ explanation: Diagnosis.Explanation) -> Fix? {
         self.stepsLeft -= self.state.nodeCount
         switch explanation.reason {
+        case .insufficientGPUMemory where explanation.evidence.awaitsStarts: return nil
         case .untoleratedTaint:
             return self.toleration(pod) ?? self.relaxed(pod, .nodeUnschedulable) ?? self.relaxed(pod, .nodeNotReady)
         case .topologySpreadViolated where explanation.evidence.unreachableDomain != nil:
@@ -397,4 +398,14 @@ struct FixSearch {
     }
 
     func keys(_ pods: [Int]) -> [PodKey] { pods.map { self.snapshot.pods[$0].key }.sorted() }
+}
+
+extension Evidence {
+    /// Whether the best node has enough GPU memory once its larger pods have started. That needs no fix.
+    fileprivate var awaitsStarts: Bool {
+        guard self.bestNodeReasons.count == 1,
+            case .insufficientDeviceMemory(_, let requested, let free?, _) = self.bestNodeReasons[0]
+        else { return false }
+        return free >= requested
+    }
 }
