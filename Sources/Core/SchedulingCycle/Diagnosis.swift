@@ -217,10 +217,13 @@ struct Diagnosis {
             if explanation.reason == .topologyDomainTooSmall, let best = explanation.evidence.domains.first {
                 self.search.state.rollback(to: start)
                 let (groups, subgroup) = (self.search.state.groups, explanation.evidence.subgroup)
-                let members = pods.filter { pod in
-                    subgroup == nil
-                        ? self.ownRequiredAxis(top) != nil : groups.groups[groups.leafByPod[pod]].key == subgroup
+                func isInSubgroup(_ pod: Int) -> Bool {
+                    sequence(first: groups.leafByPod[pod]) {
+                        groups.parentByGroup[$0] < 0 ? nil : groups.parentByGroup[$0]
+                    }
+                    .contains { groups.groups[$0].key == subgroup }
                 }
+                let members = pods.filter { subgroup == nil ? self.ownRequiredAxis(top) != nil : isInSubgroup($0) }
                 explanation.evidence.excludedMember = self.excludedMember(of: members, from: best.domain)
             }
             return explanation
