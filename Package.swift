@@ -80,7 +80,10 @@ let package = Package(
         module("CapacityPlanner", on: .core, imports: ["SchedulingCycle", "SchedulingModel"]),
         module(
             "ControlLoop", on: .core,
-            imports: ["CapacityPlanner", "PlacementSolver", "PlacementVerifier", "SchedulingCycle", "SchedulingModel"]),
+            imports: [
+                "CapacityPlanner", "PlacementSolver", "PlacementVerifier", "Primitives", "SchedulingCycle",
+                "SchedulingModel",
+            ]),
         module("ExtenderDecisions", on: .core, imports: ["ControlLoop", "PlacementSolver", "SchedulingModel"]),
         module("NodeOrders", on: .core),
         module("CapacityRequests", on: .core, imports: ["ControlLoop", "SchedulingModel"]),
