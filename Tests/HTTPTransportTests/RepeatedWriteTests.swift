@@ -4,8 +4,8 @@ import Testing
 
 @Suite("A write on a connection that ends")
 struct RepeatedWriteTests {
-    /// A minimal HTTP/2 server. It answers with 200, but the second request of the first connection gets a GOAWAY frame
-    /// and the end of the connection. The second argument is the last stream that the frame reports as processed.
+    /// A minimal HTTP/2 server. It answers with 200, but the first request with a body gets a GOAWAY frame and the end of
+    /// the connection. The second argument says whether the frame reports that request as processed.
     /// If the third is `true`, the first response stays open like a watch, and so does its connection.
     private static let script = """
         import signal, socket, ssl, sys, threading
@@ -15,6 +15,7 @@ struct RepeatedWriteTests {
         context.set_alpn_protocols(['h2'])
         def frame(kind, flags, stream, body=b''):
             return len(body).to_bytes(3, 'big') + bytes([kind, flags]) + stream.to_bytes(4, 'big') + body
+        writes = []
         def serve(connection, number):
             connection = context.wrap_socket(connection, server_side=True)
             stream = connection.makefile('rb')
@@ -25,8 +26,10 @@ struct RepeatedWriteTests {
                 kind, flags, identifier = head[3], head[4], int.from_bytes(head[5:], 'big')
                 if kind == 4 and not flags & 1: connection.sendall(frame(4, 1, 0))
                 if kind > 1 or not flags & 1: continue
-                if number == 1 and identifier == 3:
-                    connection.sendall(frame(7, 0, 0, int(sys.argv[2]).to_bytes(4, 'big') + bytes(4)))
+                if kind == 0 and not writes:
+                    writes.append(identifier)
+                    last = identifier if sys.argv[2] == 'true' else max(0, identifier - 2)
+                    connection.sendall(frame(7, 0, 0, last.to_bytes(4, 'big') + bytes(4)))
                     if sys.argv[3] == 'true': continue
                     connection.shutdown(socket.SHUT_WR)
                     return stream.read()
@@ -40,12 +43,12 @@ struct RepeatedWriteTests {
             threading.Thread(target=serve, args=(connection, number), daemon=True).start()
         """
 
-    /// Sends a read on stream 1, then a write on stream 3.
-    private func write(lastProcessedStream: Int, besideWatch: Bool = false) async throws -> Int {
+    /// Sends a read, then a write. On a busy machine the write may get a new connection.
+    private func write(isProcessed: Bool, besideWatch: Bool = false) async throws -> Int {
         let folder = try TestCertificates.make()
         defer { try? FileManager.default.removeItem(at: folder) }
         let server = try LoopbackServer(
-            script: Self.script, arguments: [folder.path, "\(lastProcessedStream)", "\(besideWatch)"])
+            script: Self.script, arguments: [folder.path, "\(isProcessed)", "\(besideWatch)"])
         defer { withExtendedLifetime(server) {} }
         let transport = try CurlTransport(
             configuration: CurlConfiguration(
@@ -58,12 +61,12 @@ struct RepeatedWriteTests {
 
     @Test("is repeated if the server says that it did not process it", arguments: [false, true])
     func unprocessed(besideWatch: Bool) async throws {
-        #expect(try await self.write(lastProcessedStream: 1, besideWatch: besideWatch) == 200)
+        #expect(try await self.write(isProcessed: false, besideWatch: besideWatch) == 200)
     }
 
     @Test("is not repeated if it may have taken effect, and the error says so")
     func processed() async {
-        let error = await #expect(throws: HTTPTransportError.self) { try await self.write(lastProcessedStream: 3) }
+        let error = await #expect(throws: HTTPTransportError.self) { try await self.write(isProcessed: true) }
         #expect(error?.code == .connectionLost)
         #expect(error?.detail.contains("may have taken effect") == true, "\(String(describing: error))")
     }
