@@ -12,6 +12,9 @@ extension ReasonText {
                 ?? "correct the fields of the pod that the errors on standard error name"
         case .groupInvalid:
             let gang = pending.group.map { "gang \($0)" } ?? "its gang"
+            if pending.evidence.detail?.firstRange(of: "TPU slice") != nil {
+                return "make \(gang) fill whole slices: change its number of pods, or their chips"
+            }
             return field.map { "correct \($0) on the members of \(gang)" }
                 ?? "correct the object that declares \(gang), such as its PodGroup"
         case .pinnedNodeUnavailable: return "delete the pod, and create it without the node affinity to this node"
