@@ -39,9 +39,10 @@ struct HealthEvents {
         }
     }
 
-    /// The newest pause of each node comes first, so only that one is reported.
+    /// One for each node: its newest pause that is active, or else its newest. A pause may be over when Berth learns of it.
     private static func refusalEvents(_ report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
-        report.refusalPauses.filter(\.isActive).reversed().compactMap {
+        let pauses = report.refusalPauses.reversed()
+        return (pauses.filter(\.isActive) + pauses.filter { !$0.isActive }).compactMap {
             Self.event(on: $0.last.node, "KubeletRefusedPod", PlanReport.message(for: $0), cache)
         }
     }
