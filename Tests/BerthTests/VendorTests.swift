@@ -9,6 +9,7 @@ struct VendorTests {
             ("amd.com/cpx_nps4", "amd.com/gpu.device-id: 74a1"),
             ("gpu.intel.com/xe", "intel.feature.node.kubernetes.io/gpu: 'true'"),
             ("habana.ai/gaudi", "feature.node.kubernetes.io/pci-1da3.present: 'true'"),
+            ("habana.ai/gaudi", "node.kubernetes.io/instance-type: dl1.24xlarge"),
             ("huawei.com/Ascend910", "accelerator: huawei-Ascend910"), ("furiosa.ai/rngd", "furiosa.ai/npu.count: '8'"),
         ])
     func silentNode(resource: String, label: String) {
