@@ -345,8 +345,8 @@ extension PlanWarning {
 }
 
 extension InputDoubt {
-    /// Whether the warning matters: missing pods are irrelevant if there is nothing to place, and so is a launch
-    /// of which all pods or none get a node.
+    /// Whether the warning matters. Missing pods matter only if there is something to place. A launch matters only
+    /// if it would start in part.
     fileprivate func concerns(_ plan: Plan) -> Bool {
         if self.code == .partialLaunch {
             let members = Set(self.objects)

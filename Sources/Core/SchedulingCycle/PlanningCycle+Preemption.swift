@@ -47,6 +47,7 @@ extension PlanningCycle {
         guard self.configuration.preempts else { return units }
         return units.filter { unit in
             guard case .group = unit.subject else { return !self.reserveRoom(for: unit) }
+            // Every part is tried, also after one has got its capacity.
             return unit.independentParts(in: self.state).count { self.reserveRoom(for: $0) } == 0
         }
     }

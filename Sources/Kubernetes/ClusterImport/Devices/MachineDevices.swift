@@ -47,7 +47,7 @@ struct MachineDevices: Hashable, Sendable {
         if let machine = InstanceCatalog.machines[type] {
             return machine.deviceResource.map { MachineDevices($0, Int64(machine.deviceCount)) }
         }
-        // The catalogue lacks this type, because Berth does not buy it.
+        // The catalogue does not list this type.
         if type == "dl1.24xlarge" { return MachineDevices(ResourceName("habana.ai/gaudi"), 8) }
         if let devices = Self.devices(ofOracleShape: type) { return devices }
         return DeviceMemoryTable.product(instanceType: type) == nil ? nil : MachineDevices(.nvidiaGPU, nil)
