@@ -127,4 +127,17 @@ struct TPUPlanTests {
         #expect(text.contains("2 of 2 placed"))
         #expect(!text.contains("all-reduce"))
     }
+
+    @Test("hosts without a topology are used beside those of a slice")
+    func noTopology() throws {
+        let plain = Self.hosts("p", 2, "none").map { $0.replacing("\(Self.gke)-tpu-topology: none,", with: "") }
+        #expect(try self.nodes(Self.hosts("a", 4, "4x4"), plain, [Self.job(2)]) == ["p-0", "p-1"])
+    }
+
+    @Test("the reason for a part of a slice that no node has names no label of Berth's model")
+    func unknownPart() {
+        let job = Self.job(2, annotations: "\(Self.gke)-tpu-slice-topology: 2x4")
+        let text = self.plan([Self.hosts("a", 4, "4x4"), [job]], PlanRun.Request())
+        #expect(text.contains("need a TPU slice of 2x4, and the labels of the nodes show none"), "\(text)")
+    }
 }

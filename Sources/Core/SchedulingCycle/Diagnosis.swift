@@ -331,11 +331,18 @@ struct Diagnosis {
             if case .level(let index) = axis { self.snapshot.topology.levels[index].labelKey } else {
                 self.snapshot.topology.name(of: axis)
             }
+        // The labels for TPU slices exist only in Berth's model. They have spaces, which no real label has.
+        let isReal = !key.contains(" ")
         if !self.snapshot.nodes.contains(where: { $0.isLabeled(for: axis) }) {
-            evidence.detail = "no node has the label \(key), whose value the members must share"
+            evidence.detail =
+                isReal
+                ? "no node has the label \(key), whose value the members must share"
+                : "the members need a \(key), and the labels of the nodes show none"
         } else if evidence.domains.isEmpty {
             evidence.detail =
-                "no domain of the label \(key) has capacity for a member; a node without the label is in no domain"
+                isReal
+                ? "no domain of the label \(key) has capacity for a member; a node without the label is in no domain"
+                : "no \(key) has capacity for a member"
         }
     }
 

@@ -49,15 +49,18 @@ struct TPUSlice: Equatable {
     /// A label like `NodeState.sliceLabel` that only the hosts of slices with this topology have.
     static func label(ofSlicesOf topology: String) -> String { "\(NodeState.sliceLabel) of \(topology)" }
 
-    /// Returns the node's labels. For a TPU host, adds those that name its slice in Berth's model.
+    /// Returns the node's labels. For a TPU host, adds those that name its slice in Berth's model. A host without a
+    /// topology is a slice by itself.
     static func naming(_ labels: [String: String], _ amounts: ResourceAmounts) -> [String: String] {
-        guard let topology = labels[Self.topologyLabel] else { return labels }
+        let topology = labels[Self.topologyLabel]
         // A host that is still starting has no chips yet.
         let chips = Int(clamping: amounts[.googleTPU])
-        if chips > 0, TPUSlice(topology: topology, chipsPerHost: chips) == nil {
+        if chips > 0, topology.flatMap({ TPUSlice(topology: $0, chipsPerHost: chips) }) == nil {
             return labels.merging([Self.singleHostLabel: "all"]) { $1 }
         }
-        guard let name = labels[Self.dynamicLabel]?.nonEmpty ?? labels[Self.nodePoolLabel] else { return labels }
+        guard let topology, let name = labels[Self.dynamicLabel]?.nonEmpty ?? labels[Self.nodePoolLabel] else {
+            return labels
+        }
         return labels.merging([NodeState.sliceLabel: name, Self.label(ofSlicesOf: topology): name]) { $1 }
     }
 
