@@ -17,7 +17,9 @@ struct HealthReasonTests {
             ("type: GPUClockThrottling, status: 'True'", false),
             ("type: FilesystemCorruptionProblem, status: 'True'", true),
             ("type: InfiniBandStateCheck, status: 'True'", true), ("type: AMDGPUXgmi, status: 'True'", true),
-            ("type: AMDGPUXgmi, status: 'False'", false),
+            ("type: AMDGPUXgmi, status: 'False'", false), ("type: AMDGPUHealthy, status: 'True'", false),
+            ("type: AMDGPUDriverReady, status: 'True'", false), ("type: AMDGPUUnhealthy, status: 'True'", true),
+            ("type: AMDGPUNotReady, status: 'True'", true),
         ])
     func builtIn(condition: String, closes: Bool) {
         #expect(Self.isClosed(by: condition) == closes)

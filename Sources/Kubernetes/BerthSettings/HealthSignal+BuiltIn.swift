@@ -30,7 +30,9 @@ extension HealthSignal {
             .fault, "Gpu*Watch", "SysLogsXIDError", "SysLogsSXIDError", "SysLogsGPUFallenOff", "InfiniBandStateCheck",
             "EthernetStateCheck", "SysLogsNICDriverError"),
         Self.label(.repairing, "dgxc.nvidia.com/nvsentinel-state"),
-        // AMD's GPU operator.
+        // AMD's GPU operator. Administrators name its conditions, so some may report good health.
+        Self.conditions(.fault, "AMDGPU*NotHealthy", "AMDGPU*NotReady"),
+        Self.conditions(.ignore, "AMDGPU*Healthy", "AMDGPU*Ready"),
         Self.conditions(.fault, "AMDGPU*"),
         // node-problem-detector.
         Self.conditions(
