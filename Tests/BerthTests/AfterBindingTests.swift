@@ -189,6 +189,17 @@ struct AfterBindingTests {
                 == (type + status == "FailedTrue"))
     }
 
+    @Test("the pods of a JobSet that has failed are named, although the input lacks its Jobs")
+    func jobSetWithoutJobs() {
+        let set = """
+            {apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: s, uid: s}, spec: {replicatedJobs: []},
+              status: {conditions: [{type: Failed, status: 'True'}]}}
+            """
+        let marks = "labels: {jobset.sigs.k8s.io/jobset-name: s}, \(Self.owner("batch/v1", "Job", "s-w-0"))"
+        let text = Self.plan([SmallPlan.node("a"), set, Self.pod("left", metadata: marks, "phase: Running")])
+        #expect(text.contains("although JobSet s has failed"), "\(text)")
+    }
+
     @Test("the cluster of a RayJob that has failed is named")
     func rayJob() {
         let job = "{apiVersion: ray.io/v1, kind: RayJob, metadata: {name: r}, status: {jobDeploymentStatus: Failed}}"
