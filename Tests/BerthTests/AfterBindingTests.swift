@@ -226,6 +226,27 @@ struct AfterBindingTests {
         #expect(text.contains("in its way") == (waitingGPUs == 8), "\(text)")
     }
 
+    @Test(
+        "any number of workers is idle while their launcher is stuck, with or without a node", arguments: [1, 2],
+        [
+            ("nodeName: a,", "pod launcher on a cannot start"),
+            ("nodeSelector: {pool: cpu},", "pod launcher is the launcher and has no node"), ("", nil),
+        ] as [(String, String?)])
+    func stuckLauncher(workerCount: Int, launcher: (spec: String, cause: String?)) {
+        func marks(_ role: String) -> String {
+            "labels: {training.kubeflow.org/job-name: m, training.kubeflow.org/job-role: \(role)}, "
+                + Self.owner("kubeflow.org/v2beta1", "MPIJob", "m")
+        }
+        let status = "phase: Pending, containerStatuses: [{name: c0, state: {waiting: {reason: ErrImagePull}}}]"
+        let head = Self.pod("launcher", on: nil, gpus: [0], metadata: marks("launcher"), spec: launcher.spec, status)
+        let workers = (0..<workerCount).map {
+            Self.pod("w\($0)", gpus: [4], metadata: marks("worker"), "phase: Running")
+        }
+        let text = Self.plan([SmallPlan.node("a"), head.replacing("nvidia.com/gpu: 0", with: "cpu: 1")] + workers)
+        let expected = launcher.cause.map { "gang default/m holds \(4 * workerCount) idle GPUs: \($0)" }
+        #expect(expected.map { text.contains($0) } ?? !text.contains("idle GPU"), "\(text)")
+    }
+
     @Test("a driver is named if none of its executors gets a node", arguments: [(8, true), (4, false)])
     func driver(gpus: Int, isIdle: Bool) {
         let executor = Self.pod("exec", on: nil, gpus: [4], metadata: Self.owner("v1", "Pod", "main"))

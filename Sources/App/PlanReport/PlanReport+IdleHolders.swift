@@ -11,9 +11,9 @@ extension PlanReport {
 
     /// Who holds how many GPUs, and why they are idle.
     package static func message(for holder: IdleHolder) -> String {
+        let place = holder.stall.cause == .launcherPending ? "" : " on \(holder.node)"
         let (who, culprit) =
-            holder.gang.map { ("gang \($0)", "pod \(holder.pod.name) on \(holder.node)") }
-            ?? ("pod \(holder.pod) on \(holder.node)", "it")
+            holder.gang.map { ("gang \($0)", "pod \(holder.pod.name)\(place)") } ?? ("pod \(holder.pod)\(place)", "it")
         return "\(who) holds \(Self.idleCount(holder)): \(culprit) \(holder.stall.cause.predicate)"
     }
 
@@ -24,7 +24,8 @@ extension PlanReport {
         let describe = "kubectl describe pod -n \(holder.pod.namespace) \(holder.pod.name)"
         let workload = holder.gang == nil ? "its workload" : "the gang"
         return switch holder.stall.cause {
-        case .notAdmitted, .starting, .cannotStart: "see \(describe), and correct or delete \(workload)"
+        case .notAdmitted, .starting, .cannotStart, .launcherPending:
+            "see \(describe), and correct or delete \(workload)"
         case .initializing(let container), .initCrashLoop(let container), .crashLoop(let container):
             "see kubectl logs -n \(holder.pod.namespace) \(holder.pod.name) -c \(container), and correct or delete "
                 + workload
@@ -114,6 +115,7 @@ extension Stall.Cause {
         case .finished: "ContainerFinished"
         case .jobEnded, .jobFailed: "JobEnded"
         case .awaitsOwnPods: "AwaitsOwnPods"
+        case .launcherPending: "LauncherPending"
         }
     }
 
@@ -126,7 +128,7 @@ extension Stall.Cause {
         case .finished(let container): "keeps running although its container \(container) has ended"
         case .jobEnded(let job): "keeps running although \(job) has ended"
         case .jobFailed(let job): "keeps running although \(job) has failed"
-        case .notAdmitted, .starting, .cannotStart, .awaitsOwnPods: self.anonymousPredicate
+        case .notAdmitted, .starting, .cannotStart, .awaitsOwnPods, .launcherPending: self.anonymousPredicate
         }
     }
 
@@ -140,6 +142,7 @@ extension Stall.Cause {
         case .finished: "keeps running although its work has ended"
         case .jobEnded, .jobFailed: "keeps running although its job has ended"
         case .awaitsOwnPods: "is a driver that waits for its own pods"
+        case .launcherPending: "is the launcher and has no node"
         }
     }
 }

@@ -15,32 +15,38 @@ struct IdleHolders: Sendable {
     /// - Complexity: O(pods).
     init(_ view: ClusterView) {
         let now = view.wallSeconds
-        let stalls = Self.stalls(view)
+        let (stalls, workers) = Self.stalls(view)
         self.nextChange = stalls.flatMap { [$0.stall.idleFromSeconds, $0.stall.untilSeconds] }
             .filter { $0 > now && $0 < .max }.min().map { view.configuration.instant(at: WallTime(seconds: $0)) }
         let due = stalls.filter { $0.stall.idleFromSeconds <= now && now < $0.stall.untilSeconds }
         for (gang, stalled) in Dictionary(grouping: due, by: { view.gangs.gang(of: $0.pod) ?? $0.stall.launchedGang }) {
-            self.all += (gang == nil ? stalled.map { [$0] } : [stalled]).compactMap { Self.holder(gang, $0, view) }
+            self.all += (gang == nil ? stalled.map { [$0] } : [stalled]).compactMap {
+                Self.holder(gang, $0, workers, view)
+            }
         }
         self.all.sort { ($1.deviceCount, $0.pod) < ($0.deviceCount, $1.pod) }
         self.pods = Set(self.all.flatMap(\.pods))
     }
 
-    /// `all` without the drivers for whose pods the plan has found a node.
+    /// `all` without the drivers for whose pods the plan has found a node, and without the launchers that it places.
     func remaining(after plan: Plan, _ view: ClusterView) -> [IdleHolder] {
-        guard self.all.contains(where: { $0.stall.cause == .awaitsOwnPods }) else { return self.all }
-        let served = Set(plan.assignments.compactMap { view.pods[$0.pod]?.state.controller })
+        guard self.all.contains(where: { [.awaitsOwnPods, .launcherPending].contains($0.stall.cause) }) else {
+            return self.all
+        }
+        let placed = Set(plan.assignments.map(\.pod))
+        let served = Set(placed.compactMap { view.pods[$0]?.state.controller })
         return self.all.filter { holder in
-            holder.stall.cause != .awaitsOwnPods
+            if holder.stall.cause == .launcherPending { return !placed.contains(holder.pod) }
+            return holder.stall.cause != .awaitsOwnPods
                 || !served.contains(ControllerKey(namespace: holder.pod.namespace, name: holder.pod.name))
         }
     }
 
     private typealias StalledPod = (pod: PodState, stall: Stall)
 
-    /// The bound pods that do no work now, for however short a time. Broken nodes are reported elsewhere, and their
-    /// pods' statuses are out of date.
-    private static func stalls(_ view: ClusterView) -> [StalledPod] {
+    /// The pods that do no work now, for however short a time, and the workers of the launchers among them. Broken nodes
+    /// are reported elsewhere, and their pods' statuses are out of date.
+    private static func stalls(_ view: ClusterView) -> (pods: [StalledPod], workers: [PodGroupKey: [PodState]]) {
         var stalls: [PodKey: Stall] = [:]
         var children: [ControllerKey: [ObservedPod]] = [:]
         for pod in view.pods.values {
@@ -52,28 +58,54 @@ struct IdleHolders: Sendable {
             guard stalls[key] == nil, let since = pods.map(\.state.creationSeconds).min() else { continue }
             stalls[key] = Stall(.awaitsOwnPods, sinceSeconds: since)
         }
-        return stalls.compactMap { key, stall in
-            guard let pod = view.pods[key], !view.isLeaving(pod), !pod.state.isDaemonOrStaticPod,
-                pod.state.node.flatMap({ view.nodes[$0] })?.isDown == false
-            else { return nil }
+        let workers = Self.workers(of: Set(stalls.values.compactMap(\.launchedGang)), view)
+        let pods = stalls.compactMap { key, stall -> StalledPod? in
+            guard let pod = view.pods[key], !view.isLeaving(pod), !pod.state.isDaemonOrStaticPod else { return nil }
+            guard stall.cause == .launcherPending else {
+                return pod.state.node.flatMap { view.nodes[$0] }?.isDown == false ? (pod.state, stall) : nil
+            }
+            guard view.place(of: pod) == nil, let waiting = stall.launchedGang.flatMap({ workers[$0] }) else {
+                return nil
+            }
+            // The launcher may have waited in a queue together with its workers.
+            var stall = stall
+            stall.sinceSeconds = waiting.compactMap(\.runTime.startSeconds).reduce(stall.sinceSeconds, max)
             return (pod.state, stall)
         }
+        return (pods, workers)
+    }
+
+    /// The bound workers of these MPI jobs, sorted. A single worker is no gang, so it is found by its controller.
+    private static func workers(of jobs: Set<PodGroupKey>, _ view: ClusterView) -> [PodGroupKey: [PodState]] {
+        guard !jobs.isEmpty else { return [:] }
+        var workers: [PodGroupKey: [PodState]] = [:]
+        for pod in view.pods.values where pod.state.node != nil && !view.isLeaving(pod) {
+            let controller = pod.state.usesDevices ? pod.state.controllerName : nil
+            let job =
+                view.gangs.gang(of: pod.state)
+                ?? controller.map { PodGroupKey(namespace: pod.state.key.namespace, name: $0) }
+            if let job, jobs.contains(job) { workers[job, default: []].append(pod.state) }
+        }
+        return workers.mapValues { $0.sorted { $0.key < $1.key } }
     }
 
     /// Nil if the pods that do no work hold no devices.
-    private static func holder(_ gang: PodGroupKey?, _ stalled: [StalledPod], _ view: ClusterView) -> IdleHolder? {
-        guard let worst = stalled.max(by: { ($0.stall.cause, $1.pod.key) < ($1.stall.cause, $0.pod.key) }),
-            let node = worst.pod.node
+    private static func holder(
+        _ gang: PodGroupKey?, _ stalled: [StalledPod], _ workers: [PodGroupKey: [PodState]], _ view: ClusterView
+    ) -> IdleHolder? {
+        guard let worst = stalled.max(by: { ($0.stall.cause, $1.pod.key) < ($1.stall.cause, $0.pod.key) })
         else { return nil }
         var idle = stalled.map(\.pod)
         // A member that has finished its part holds up no other member.
         let missing = Set(stalled.filter { if case .finished = $0.stall.cause { false } else { true } }.map(\.pod.key))
-        if let gang, !missing.isEmpty {
+        if let gang, stalled.contains(where: { $0.stall.launchedGang != nil && missing.contains($0.pod.key) }) {
+            idle = workers[gang] ?? idle
+        } else if let gang, !missing.isEmpty {
             let members = view.holders(of: gang).map(\.state)
             let others = GangStatus(view.gangs.groups(of: gang), members: members) { !missing.contains($0.key) }
-            let lacksLauncher = stalled.contains { $0.stall.launchedGang != nil && missing.contains($0.pod.key) }
-            if lacksLauncher || !others.incompleteTopGroups.isEmpty { idle = members }
+            if !others.incompleteTopGroups.isEmpty { idle = members }
         }
+        guard let node = worst.pod.node ?? idle.first?.node else { return nil }
         let holder = IdleHolder(gang: gang, pod: worst.pod.key, node: node, stall: worst.stall, idle: idle)
         return holder.deviceCount > 0 ? holder : nil
     }

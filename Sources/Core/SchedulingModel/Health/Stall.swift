@@ -1,4 +1,4 @@
-/// Why a pod that has a node does no work. It holds its devices all the same.
+/// Why a pod does no work. It holds its devices all the same or, if it is an MPI launcher, its workers do.
 package struct Stall: Hashable, Sendable {
     /// From the vaguest to the most specific.
     package enum Cause: Hashable, Comparable, Sendable {
@@ -10,6 +10,8 @@ package struct Stall: Hashable, Sendable {
         case initializing(container: String)
         /// The pod has created other pods, such as Spark's executors, and none of them has a node.
         case awaitsOwnPods
+        /// The pod is an MPI launcher without a node. Its workers hold the devices.
+        case launcherPending
         /// The container with the devices has ended, and another container keeps the pod running.
         case finished(container: String)
         case initCrashLoop(container: String)
@@ -43,7 +45,8 @@ package struct Stall: Hashable, Sendable {
         switch self.cause {
         case .notAdmitted: .max
         case .starting, .initializing: self.sinceSeconds.addingSaturated(1800)
-        case .awaitsOwnPods, .finished, .initCrashLoop, .crashLoop, .cannotStart, .jobEnded, .jobFailed:
+        case .awaitsOwnPods, .launcherPending, .finished, .initCrashLoop, .crashLoop, .cannotStart, .jobEnded,
+            .jobFailed:
             self.sinceSeconds.addingSaturated(120)
         }
     }
@@ -52,7 +55,7 @@ package struct Stall: Hashable, Sendable {
     package var isBeforeStart: Bool {
         switch self.cause {
         case .starting, .initializing, .initCrashLoop, .cannotStart: !self.hasRun
-        case .notAdmitted, .awaitsOwnPods, .finished, .crashLoop, .jobEnded, .jobFailed: false
+        case .notAdmitted, .awaitsOwnPods, .launcherPending, .finished, .crashLoop, .jobEnded, .jobFailed: false
         }
     }
 }
@@ -63,6 +66,7 @@ package struct IdleHolder: Hashable, Sendable {
     package var gang: PodGroupKey?
     /// The pod with the most specific stall, then the lowest key. Messages are about this pod.
     package var pod: PodKey
+    /// The node of that pod or, if it has none, of the first idle pod.
     package var node: NodeName
     package var stall: Stall
     /// The pods that do no work, sorted: the stalled ones, or all members if the others are too few to run.
@@ -83,7 +87,8 @@ package struct IdleHolder: Hashable, Sendable {
 }
 
 extension PodState {
-    /// What the pod's status says. Recorded only for bound pods that have devices or may be in a gang.
+    /// What the pod's status says. Recorded only for MPI launchers, and for bound pods that have devices or may be in a
+    /// gang.
     package var stall: Stall? {
         get { self.storage.fields.boxedStall?.fields }
         set { self.ownStorage().fields.boxedStall = newValue.map(SharedStorage.init) }

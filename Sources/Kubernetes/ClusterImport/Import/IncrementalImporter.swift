@@ -348,6 +348,12 @@ public final class IncrementalImporter {
                 {
                     if claim == nil { stall.launchedGang = wire.launchedGang }
                     pod.state?.stall = stall
+                } else if pod.object != nil, imported.state.node == nil, claim == nil, let gang = wire.launchedGang,
+                    let created = wire.metadata.creationSeconds
+                {
+                    var stall = Stall(.launcherPending, sinceSeconds: created)
+                    stall.launchedGang = gang
+                    pod.state?.stall = stall
                 }
                 return claim
             }
