@@ -6,7 +6,7 @@ struct OtherSchedulerTests {
     private static let whole = "nvidia.com/gpu: 8"
 
     @Test(
-        "a pod that is marked as not preemptible is not evicted, and no fix evicts it",
+        "a pod that is marked as not preemptible is not evicted, and the reason says so",
         arguments: [
             ("labels: {kai.scheduler/preemptibility: non-preemptible}", true),
             ("annotations: {pod-group-name: kai}", true), ("annotations: {volcano.sh/preemptable: 'false'}", true),
@@ -27,7 +27,8 @@ struct OtherSchedulerTests {
               metadata: {name: volcano, annotations: {volcano.sh/preemptable: 'false'}}}
             """,
         ])
-        #expect(plan.table.contains("default/old") != holds)
+        #expect(plan.table.contains("evict default/old") != holds)
+        #expect(plan.table.contains("default/old on a has a lower priority, but is marked as not preemptible") == holds)
     }
 
     @Test("only KAI serves a fraction without a request", arguments: [("berth", true), ("kai-scheduler", false)])

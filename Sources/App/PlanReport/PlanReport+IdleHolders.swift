@@ -42,17 +42,11 @@ extension PlanReport {
         guard !self.idleHolders.isEmpty, Self.isHelpedByFreeGPUs(pending.reason), let pod = self.pod(pending.pod),
             pod.usesDevices
         else { return [] }
-        let constraints = pod.constraints
-        func suits(_ node: NodeState) -> Bool {
-            constraints.selects(node) && constraints.untoleratedTaint(of: node) == nil && !pod.avoids(node)
-                && (pod.claimsDevices
-                    || pod.deviceRequests.allSatisfy {
-                        node.pool(for: $0.resource) != nil && pod.requests[$0.resource] <= node.allocatable[$0.resource]
-                    })
-        }
         var found: [IdleHolder] = []
         for holder in self.idleHolders where found.count <= Self.namedHolderLimit {
-            if holder.nodes.contains(where: { self.node($0).map(suits) ?? false }) { found.append(holder) }
+            if holder.nodes.contains(where: { self.node($0).map(pod.couldUseDevices) ?? false }) {
+                found.append(holder)
+            }
         }
         return found
     }
@@ -70,7 +64,7 @@ extension PlanReport {
         return (named + (holders.count > named.count ? ["more GPUs are idle"] : [])).joined(separator: "; ")
     }
 
-    private static func isHelpedByFreeGPUs(_ reason: ReasonCode) -> Bool {
+    static func isHelpedByFreeGPUs(_ reason: ReasonCode) -> Bool {
         ReasonText.shortages.contains(reason)
             || [.insufficientGPUMemory, .insufficientDeviceCapacity, .insufficientDeviceCounters].contains(reason)
     }

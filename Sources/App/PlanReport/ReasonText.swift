@@ -17,6 +17,7 @@ struct ReasonText: Sendable {
     /// Nodes whose kubelet has recently refused pods.
     let refusingNodes: [NodeState]
     let spareNodes: [NodeState]
+    let markedPods: [PodState]
     let hasMixedSlotSizes: Bool
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
@@ -50,6 +51,7 @@ struct ReasonText: Sendable {
         }
         self.largestAllocatable = largest
         self.hasMixedSlotSizes = Self.hasMixedSlotSizes(snapshot, pending: pending)
+        self.markedPods = pending.isEmpty ? [] : Self.markedPods(in: snapshot)
         self.stuckPodByNode = Self.stuckPods(among: pending, in: snapshot)
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
@@ -112,7 +114,7 @@ struct ReasonText: Sendable {
             (cause, details) = (String(hardware.trimmingPrefix("; ")), "; on the other nodes: \(cause)")
         }
         return Self.rolloutCause(pending) + cause + details + self.probation(pending) + self.spare(pending)
-            + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending)
+            + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending) + self.protection(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
