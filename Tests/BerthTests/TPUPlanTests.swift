@@ -140,4 +140,13 @@ struct TPUPlanTests {
         let text = self.plan([Self.hosts("a", 4, "4x4"), [job]], PlanRun.Request())
         #expect(text.contains("need a TPU slice of 2x4, and the labels of the nodes show none"), "\(text)")
     }
+
+    @Test(
+        "a gang that lacks members is invalid only if its hosts cannot fill slices",
+        arguments: [(4, 5, "TooFewMembers"), (3, 5, "TooFewMembers"), (5, 6, "GroupInvalid"), (2, 3, "GroupInvalid")])
+    func missingLeader(pods: Int, minimum: Int, reason: String) {
+        let job = Self.job(pods, annotations: "berth.dev/pod-group: g, berth.dev/min-member: '\(minimum)'")
+        let text = self.plan([Self.hosts("a", 4, "4x4"), [job]], PlanRun.Request())
+        #expect(text.contains("\(reason): "), "\(text)")
+    }
 }

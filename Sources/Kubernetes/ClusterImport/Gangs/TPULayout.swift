@@ -102,7 +102,8 @@ extension GangNode {
     /// Makes the members that request TPUs fill whole slices. If the group has other members too, such as a leader,
     /// each of the two kinds becomes a subgroup.
     ///
-    /// - Returns: False if the group is unchanged, because its members need no slice.
+    /// - Returns: False if the group is unchanged, because its members need no slice, or because it is not yet
+    ///   known how many of them do.
     mutating func bindTPUSlices(_ conventions: GangConventions) -> Bool {
         let workers = self.members.filter { TPURequest($0.pod) != nil }
         guard let firstRank = workers.map(\.rank).min() else { return false }
@@ -114,6 +115,13 @@ extension GangNode {
                 of: workers.map(\.pod), podCount: podCount, isElastic: self.minMember - others.count < podCount,
                 conventions.catalog.objects)
         else { return false }
+        // The missing members may need no TPUs, like a leader. The gang cannot start before they exist and show that.
+        if self.members.count < self.minMember, let slice = layout.slice, slice.problem(podCount: podCount) != nil,
+            case let filling = podCount - podCount % slice.hostCount, filling >= workers.count,
+            slice.problem(podCount: filling) == nil
+        {
+            return false
+        }
         guard !others.isEmpty else {
             layout.bind(&self, podCount: podCount, from: 0, conventions.topology)
             return true
