@@ -149,4 +149,21 @@ struct TPUPlanTests {
         let text = self.plan([Self.hosts("a", 4, "4x4"), [job]], PlanRun.Request())
         #expect(text.contains("\(reason): "), "\(text)")
     }
+
+    @Test("the reason says if a slice lacks a host", arguments: [3, 4])
+    func missingHost(hostCount: Int) {
+        let objects = [
+            Self.hosts("a", hostCount, "4x4"), Self.hosts("b", 2, "4x4"), [Self.tenant(on: "a-0"), Self.job(4)],
+        ]
+        let text = self.plan(objects, PlanRun.Request())
+        #expect(text.contains("the slice lacks") == (hostCount == 3), "\(text)")
+    }
+
+    @Test("a fix says if its move breaks up a free slice", arguments: [false, true])
+    func brokenSlice(isUsed: Bool) {
+        let tenants = [Self.tenant(on: "a-0")] + (isUsed ? [Self.tenant(on: "s-0")] : [])
+        let objects = [Self.hosts("a", 4, "4x4"), Self.hosts("s", 2, "2x4"), tenants, [Self.job(4)]]
+        let text = self.plan(objects, PlanRun.Request())
+        #expect(text.contains("fix: move") && text.contains("breaks up the free TPU slice s") != isUsed, "\(text)")
+    }
 }

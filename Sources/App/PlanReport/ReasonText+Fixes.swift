@@ -14,7 +14,8 @@ extension ReasonText {
                 ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
-                + self.objection(to: fix) + self.moveAdvice(fix) + self.inferredGangAdvice(fix, pending)
+                + self.objection(to: fix) + self.brokenSlices(fix) + self.moveAdvice(fix)
+                + self.inferredGangAdvice(fix, pending)
         }
     }
 

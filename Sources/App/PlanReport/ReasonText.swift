@@ -18,6 +18,8 @@ struct ReasonText: Sendable {
     let refusingNodes: [NodeState]
     let spareNodes: [NodeState]
     let markedPods: [PodState]
+    /// By name.
+    let slices: [String: Slice]
     let hasMixedSlotSizes: Bool
     /// For each driver that publishes accelerators, the first node that has one.
     private(set) var nodeByDriver: [String: NodeName] = [:]
@@ -52,6 +54,7 @@ struct ReasonText: Sendable {
         self.largestAllocatable = largest
         self.hasMixedSlotSizes = Self.hasMixedSlotSizes(snapshot, pending: pending)
         self.markedPods = pending.isEmpty ? [] : Self.markedPods(in: snapshot)
+        self.slices = pending.isEmpty ? [:] : Self.slices(in: snapshot)
         self.stuckPodByNode = Self.stuckPods(among: pending, in: snapshot)
         self.silentNodes = snapshot.nodes.filter { $0.unreportedDevices != nil }
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
@@ -314,6 +317,7 @@ struct ReasonText: Sendable {
                 "no single \(level) fits \(holder): the best, \(Self.text(of: best.domain)), fits \(fit)\(other)"
         }
         return "no single \(level) fits \(holder): the best, \(Self.text(of: best.domain)), fits \(fit)\(cards)"
+            + self.missingHosts(of: best)
     }
 
     private func tooFewMembers(_ evidence: Evidence, _ gang: GroupPlacement?) -> String {
