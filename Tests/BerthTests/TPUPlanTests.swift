@@ -166,4 +166,11 @@ struct TPUPlanTests {
         let text = self.plan(objects, PlanRun.Request())
         #expect(text.contains("fix: move") && text.contains("breaks up the free TPU slice s") != isUsed, "\(text)")
     }
+
+    @Test("an invalid annotation gets one warning", arguments: [("4by4", 1), ("4X4", 0)])
+    func annotationWarning(topology: String, count: Int) {
+        let job = Self.job(4, annotations: "\(Self.gke)-tpu-slice-topology: \(topology)")
+        let text = SmallPlan(Self.hosts("a", 4, "4x4") + [job]).standardError
+        #expect(text.ranges(of: "expected a topology such as 4x4").count == count, "\(text)")
+    }
 }

@@ -136,6 +136,7 @@ struct GangTreeBuilder {
     private mutating func note(_ declaration: GangDeclaration, path: [String], members: [Pod]) {
         guard let first = members.first else { return }
         let name = path.last ?? self.identity.name
+        if let note = members.lazy.compactMap(TPURequest.note).first { self.notes.append(note) }
         if let tier = declaration.unknownTier {
             self.notes.append(
                 GangNote(

@@ -25,6 +25,18 @@ struct TPURequest: Equatable {
         self.ownTopology = stated.compactMap(\.self).first { TPUSlice.chipCount(of: $0) != nil }
     }
 
+    /// A warning if the pod states a topology that is not valid.
+    static func note(onAnnotationOf pod: Pod) -> GangNote? {
+        guard let text = pod.metadata.annotations[Self.topologyAnnotation],
+            TPUSlice.chipCount(of: text.lowercased()) == nil
+        else {
+            return nil
+        }
+        return GangNote(
+            pod: pod, found: "\(Self.topologyAnnotation) \"\(text.prefix(80))\", which is ignored",
+            expected: "a topology such as 4x4 or 4x4x8")
+    }
+
     /// The keys of the node labels by which GKE names the parts of a node pool that have this topology.
     static func partLabels(of topology: String) -> [String] {
         ["slice", "partition"].map { "cloud.google.com/gke-tpu-\($0)-\(topology)-id" }
