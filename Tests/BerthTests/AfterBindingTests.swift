@@ -291,4 +291,19 @@ struct AfterBindingTests {
         }
         #expect(Self.plan([SmallPlan.node("a")] + pods).contains("the deferred resize of pod default/grows"))
     }
+
+    @Test(
+        "a plan warns if it places a pod on a node that ends too soon",
+        arguments: [
+            ("00:30", "", true), ("02:00", "", false), ("02:00", "activeDeadlineSeconds: 9000,", true),
+            ("00:30", "activeDeadlineSeconds: 60,", false),
+        ])
+    func nodeEnd(time: String, spec: String, warns: Bool) {
+        let end = "2026-01-03T\(time):00Z"
+        let node = SmallPlan.machine(
+            "nvidia.com/gpu: 8", metadata: "annotations: {node.gke.io/machine-termination-datetime: '\(end)'}")
+        let text = Self.plan([node, Self.pod("p", on: nil, spec: spec)])
+        #expect(text.contains("EndingNodes: the plan places pods on a, which ends at \(end)") == warns, "\(text)")
+        #expect(Self.plan([node], explain: "node/a").contains(end))
+    }
 }

@@ -39,6 +39,7 @@ extension PlanReport {
         }
         for pause in node.healthFacts.pauses { columns.add("refusals", Self.message(for: pause)) }
         if node.hasAccelerators { columns.add("GPU pods", Self.use(of: node)) }
+        if let end = node.endSeconds { columns.add("ends", WaitText.time(end)) }
         for devices in node.numa?.devices ?? [] {
             let free = devices.available.map(String.init).joined(separator: " + ")
             columns.add("NUMA", "\(node.numa?.policy.rawValue ?? ""); \(free) \(devices.resource) reported as free")

@@ -33,9 +33,9 @@ extension PlanReport {
         }
         self.impairedGangs = published.impairedGangs
         self.idleHolders = published.idleHolders
-        self.warnings = self.healthWarnings
         self.newNodes = published.newNodes
         self.atSeconds = published.wallSeconds
+        self.warnings = self.healthWarnings + self.nodeEndWarnings
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes
         self.unbound = published.unbound
