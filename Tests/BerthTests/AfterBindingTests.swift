@@ -51,12 +51,16 @@ struct AfterBindingTests {
         #expect(text.contains("refused 1 pod") == (quote != nil) && text.contains(quote ?? "Healthy"), "\(text)")
     }
 
-    @Test("the reason of a pod that waits for a pause quotes the kubelet")
-    func pausedPod() {
-        let status = "phase: Failed, startTime: '2026-01-02T23:59:50Z', reason: TopologyAffinityError, message: no way"
+    @Test("the reason of a pod that waits for a pause has its end, however long the quote is", arguments: [1, 40])
+    func pausedPod(repeats: Int) {
+        let status =
+            "phase: Failed, startTime: '2026-01-02T23:59:50Z', reason: TopologyAffinityError, message: "
+            + String(repeating: "no way ", count: repeats)
         let text = Self.plan([SmallPlan.node("a"), Self.pod("failed", status), Self.pod("next", on: nil)])
-        let reason = "KubeletRefused: the kubelet refused such a pod (TopologyAffinityError: no way)"
-        #expect(text.contains(reason) && text.contains("2026-01-03T00:00:50Z"), "\(text)")
+        let reason =
+            "KubeletRefused: the kubelet refused such a pod, and Berth tries again at 2026-01-03T00:00:50Z "
+            + "(TopologyAffinityError: no way"
+        #expect(text.contains(reason), "\(text)")
     }
 
     // MARK: NUMA

@@ -46,11 +46,15 @@ extension ReasonText {
             guard let pause = pod.excludingPause(of: node), constraints.untoleratedTaint(of: node) == nil else {
                 continue
             }
-            return
-                "; the kubelet of \(node.name) refused such a pod (\(pause.last.quote)), and Berth tries again at "
-                + WaitText.time(pause.endSeconds)
+            return "; " + Self.refusal(by: node.name, quote: pause.last.quote, untilSeconds: pause.endSeconds)
         }
         return ""
+    }
+
+    /// The quote comes last, because a long reason loses its end.
+    static func refusal(by node: NodeName?, quote: String, untilSeconds: Int64) -> String {
+        "the kubelet\(node.map { " of \($0)" } ?? "") refused such a pod, and Berth tries again at "
+            + "\(WaitText.time(untilSeconds)) (\(quote))"
     }
 
     /// A suffix for the reason of a pod that lacks devices. It names a spare that the pod may not use, which looks free.

@@ -12,7 +12,7 @@ extension ReasonText {
             }
         case .nodeUnhealthy(let report): return "the node reports \(report)"
         case .kubeletRefused(let quote, let until):
-            return "the kubelet refused such a pod (\(quote)); Berth tries again at \(WaitText.time(until))"
+            return Self.refusal(by: nil, quote: quote, untilSeconds: until)
         case .nodeAffinityMismatch: return "the node does not match the pod's nodeSelector or node affinity"
         case .hostPortConflict(let port):
             return "host port \(port.port)/\(port.transport) is taken"
