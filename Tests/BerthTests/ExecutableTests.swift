@@ -101,6 +101,17 @@ struct ExecutableTests {
         #expect(ending.output.contains("calling init") && !ending.output.contains("calling fini"))
     }
 
+    @Test("berth explain plans for the time of --at")
+    func explainAt() throws {
+        let refused = """
+            {apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {nodeName: a, \(SmallPlan.containers(gpus: 1))},
+              status: {phase: Failed, reason: OutOfcpu, startTime: "2020-01-01T00:00:00Z"}}
+            """
+        let input = "\(SmallPlan.node("a"))\n---\n\(refused)"
+        let ending = try BuiltProgram.shell("echo '\(input)' | $berth explain node/a -f - --at 2020-01-01T00:00:10Z")
+        #expect(ending.output.contains("until 2020-01-01T00:01:00Z"), "\(ending.output)\(ending.errors)")
+    }
+
     @Test("a table in a pipe has no colours")
     func noColour() throws {
         #expect(try !BuiltProgram.shell("$berth plan -f $dump").output.contains("\u{1B}"))

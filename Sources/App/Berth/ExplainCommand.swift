@@ -36,10 +36,22 @@ struct ExplainCommand: AsyncParsableCommand {
 
     @OptionGroup var source: PlanSource
 
+    @Option(
+        name: .customLong("at"),
+        help: ArgumentHelp("The time to plan for, as 2026-12-01T08:00:00Z. Default: now.", valueName: "time"),
+        transform: PlanCommand.seconds)
+    var atSeconds: Int64?
+
+    func validate() throws {
+        if self.source.controller != nil, self.atSeconds != nil {
+            throw ValidationError("--controller cannot be combined with --at")
+        }
+    }
+
     func run() async throws {
         let request = PlanRun.Request(
             explain: self.subject, explainNamespace: self.namespace, style: Terminal.tableStyle(),
-            atSeconds: Int64(Date().timeIntervalSince1970))
+            atSeconds: self.atSeconds ?? Int64(Date().timeIntervalSince1970))
         let response = await self.source.respond(to: request) { transport, address, authorization in
             await RemoteExplanation.ask(
                 transport, self.subject, in: self.namespace, at: address, authorization: authorization)
