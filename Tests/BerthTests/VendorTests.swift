@@ -49,4 +49,13 @@ struct VendorTests {
         #expect(plan.pending.isEmpty == isValid)
         #expect(plan.table.contains("a multiple of 2Mi") != isValid)
     }
+
+    @Test("a reason speaks of NVLink domains")
+    func nvlinkDomain() {
+        let marks = "annotations: {berth.dev/pod-group: g, berth.dev/topology-required: nvlink}"
+        let plan = SmallPlan(
+            ["a", "b"].map { SmallPlan.node($0, labels: "nvidia.com/gpu.clique: \($0)") }
+                + ["p", "q"].map { SmallPlan.consumer($0, "nvidia.com/gpu: 8", metadata: marks) })
+        #expect(plan.table.contains("no single NVLink domain fits the gang"), "\(plan.table)")
+    }
 }

@@ -164,11 +164,11 @@ extension PlanReport {
         columns.add(hasSubgroups ? "min subgroups" : "min members", String(group.minMember))
         if let desired = group.desiredMembers { columns.add("desired", String(desired)) }
         for wish in group.topology {
-            let level = self.snapshot.topology.name(of: wish.axis)
+            let level = self.snapshot.topology.noun(for: wish.axis)
             columns.add("topology", "\(wish.isRequired ? "required" : "preferred"): one \(level)")
         }
         if let axis = group.exclusiveAxis {
-            columns.add("exclusive", "one gang per \(self.snapshot.topology.name(of: axis))")
+            columns.add("exclusive", "one gang per \(self.snapshot.topology.noun(for: axis))")
         }
         if group.spareNodes > 0 {
             let nodes = self.snapshot.nodes.filter { $0.taints.contains(.spare(of: group.key)) }.map(\.name)

@@ -136,7 +136,7 @@ struct ReasonText: Sendable {
             let best = pending.evidence.domains.first,
             best.fittingMembers < best.neededMembers
         else { return "" }
-        let level = self.levelName(of: best.domain)
+        let level = self.noun(for: best.domain)
         let place = level == Self.wholeCluster ? "the cluster" : "\(level) \(Self.text(of: best.domain))"
         let members = pending.evidence.subgroup.map { "waiting members of subgroup \($0)" }
         return "; \(place) fits \(best.fittingMembers) of "
@@ -290,7 +290,7 @@ struct ReasonText: Sendable {
         guard evidence.detail == nil, let best = evidence.domains.first else {
             return evidence.detail ?? "no single domain of the required level fits \(holder)"
         }
-        let level = self.levelName(of: best.domain)
+        let level = self.noun(for: best.domain)
         let fit = "\(best.fittingMembers) of \(AmountText.count(best.neededMembers, "member"))"
         if let member = evidence.excludedMember {
             let cause = self.sentence(
@@ -346,6 +346,12 @@ struct ReasonText: Sendable {
     /// The name of the domain's topology level.
     func levelName(of domain: TopologyDomain) -> String {
         domain.path == ["(cluster)"] ? Self.wholeCluster : self.snapshot.topology.name(of: domain.axis)
+    }
+
+    /// `levelName` for sentences.
+    private func noun(for domain: TopologyDomain) -> String {
+        self.levelName(of: domain) == Self.wholeCluster
+            ? Self.wholeCluster : self.snapshot.topology.noun(for: domain.axis)
     }
 
     /// The domain's name at its own level, such as the rack without its zone. JSON output has all levels.

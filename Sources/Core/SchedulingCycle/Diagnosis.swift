@@ -239,7 +239,7 @@ struct Diagnosis {
                 let all = self.search.state.domainFits(of: top, on: nil).first
             {
                 explanation.evidence.detail =
-                    "each subgroup needs a single \(self.snapshot.topology.name(of: axis)); with this constraint, only "
+                    "each subgroup needs a single \(self.snapshot.topology.noun(for: axis)); with this constraint, only "
                     + "\(all.fittingMembers) of \(all.neededMembers) members fit"
             }
         }
@@ -260,7 +260,7 @@ struct Diagnosis {
         let needed = requests.reduce(0) { $0 + $1.count }
         guard most < needed else { return nil }
         return
-            "its members request \(needed) \(first.resource) in one \(self.snapshot.topology.name(of: axis)), and none has more "
+            "its members request \(needed) \(first.resource) in one \(self.snapshot.topology.noun(for: axis)), and none has more "
             + "than \(most)"
     }
 

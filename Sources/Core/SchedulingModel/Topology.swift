@@ -54,6 +54,9 @@ public struct Topology: Hashable, Sendable {
         case .host: "host"
         }
     }
+
+    /// The word for one domain of the axis in a sentence.
+    package func noun(for axis: TopologyAxis) -> String { axis == .nvlink ? "NVLink domain" : self.name(of: axis) }
 }
 
 /// A way to divide the nodes into domains.
