@@ -63,6 +63,16 @@ struct AfterBindingTests {
         #expect(text.contains(reason), "\(text)")
     }
 
+    @Test("a node is faulty since the refusal that showed the fault")
+    func faultySince() {
+        let failed = [53, 55, 57, 59].map { minute in
+            let status = "phase: Failed, startTime: '2026-01-02T23:\(minute):00Z', reason: UnexpectedAdmissionError"
+            return Self.pod("p\(minute)", gpus: [1], status)
+        }
+        let text = Self.plan([SmallPlan.node("a")] + failed, explain: "node/a")
+        #expect(text.contains("Faulty since 2026-01-02T23:57:00Z"), "\(text)")
+    }
+
     // MARK: NUMA
 
     private static func zones(_ policy: String, free: [Int], nics: [Int] = [1, 1]) -> String {

@@ -197,7 +197,8 @@ struct HealthTracker: Sendable {
         if signals.isEmpty, !node.isDown {
             self.endFault(on: machine, now)
         } else if !self.memory.isBroken(machine), let signal = signals.first(where: { !self.doubted.contains($0) }) {
-            self.memory.begin(signal, on: machine, atSeconds: self.seconds(now))
+            let shown = signal == RefusalMemory.signal ? self.refusals.verdicts[node.name]?.faultStartSeconds : nil
+            self.memory.begin(signal, on: machine, atSeconds: shown ?? self.seconds(now))
             self.store.noteChange()
         }
         let (risk, until) = self.memory.risk(of: machine, atSeconds: self.seconds(now))

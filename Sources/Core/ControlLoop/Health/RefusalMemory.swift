@@ -11,6 +11,8 @@ struct RefusalMemory: Sendable {
         var pauses: [RefusalPause] = []
         /// A fault if the node refuses every pod with devices, and a warning if it may do so.
         var report: HealthReport?
+        /// For a fault, the time of the refusal that showed it, in seconds since 1970.
+        var faultStartSeconds: Int64?
     }
 
     private struct Record {
@@ -188,7 +190,7 @@ struct RefusalMemory: Sendable {
         }
         guard let last = failures.last else { return verdict }
         let pause = Self.pause(after: failures)
-        let faultEnd = self.showFault(failures) ? last.atSeconds + max(pause, Self.shortestFaultSeconds) : .min
+        let faultEnd = self.faultEnd(after: failures)
         // A node that has refused pods repeatedly stays the last choice until it admits one.
         let isRepeated = pause > Self.pauseSeconds.lowerBound
         let warningEnd = last.atSeconds + (isRepeated ? Self.keptSeconds : pause + Self.cautionSeconds)
@@ -200,7 +202,18 @@ struct RefusalMemory: Sendable {
         }
         verdict.report = HealthReport(
             now < faultEnd ? .fault : .warning, signal: Self.signal, text: "refused pods (\(last.quote))")
+        if now < faultEnd {
+            verdict.faultStartSeconds =
+                failures.indices.last { self.faultEnd(after: Array(failures[..<$0])) <= failures[$0].atSeconds }
+                .map { failures[$0].atSeconds }
+        }
         return verdict
+    }
+
+    /// Until when these refusals in a row make the node faulty, in seconds since 1970; `Int64.min` if they do not.
+    private func faultEnd(after failures: [KubeletRefusal]) -> Int64 {
+        guard let last = failures.last, self.showFault(failures) else { return .min }
+        return last.atSeconds + max(Self.pause(after: failures), Self.shortestFaultSeconds)
     }
 
     /// Whether these refusals in a row show that the node refuses every pod with devices: they are not explained by
