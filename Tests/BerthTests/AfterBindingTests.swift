@@ -48,7 +48,7 @@ struct AfterBindingTests {
     func refusal(status: String, quote: String?) {
         let failed = Self.pod("failed", "phase: Failed, startTime: '2026-01-02T23:59:50Z', \(status)")
         let text = Self.plan([SmallPlan.node("a"), failed], explain: "node/a")
-        #expect(text.contains("refused 1 pod") == (quote != nil) && text.contains(quote ?? "Healthy"), "\(text)")
+        #expect(text.contains("kubelet of a refused") == (quote != nil) && text.contains(quote ?? "Healthy"), "\(text)")
     }
 
     @Test("the reason of a pod that waits for a pause has its end, however long the quote is", arguments: [1, 40])
@@ -61,6 +61,19 @@ struct AfterBindingTests {
             "KubeletRefused: the kubelet refused such a pod, and Berth tries again at 2026-01-03T00:00:50Z "
             + "(TopologyAffinityError: no way"
         #expect(text.contains(reason), "\(text)")
+    }
+
+    @Test(
+        "a refusal names the pod's controller, or else the pod",
+        arguments: [
+            (owner("batch/v1", "Job", "j"), "refused 1 pod of default/j (OutOfcpu); its pods avoid"),
+            ("", "refused pod default/p (OutOfcpu); new pods with that name avoid"),
+        ])
+    func refusedPod(owner: String, expected: String) {
+        let failed = Self.pod(
+            "p", metadata: owner, "phase: Failed, startTime: '2026-01-02T23:59:50Z', reason: OutOfcpu")
+        let text = Self.plan([SmallPlan.node("a"), failed], explain: "node/a")
+        #expect(text.contains(expected), "\(text)")
     }
 
     @Test("a node is faulty since the refusal that showed the fault")

@@ -8,17 +8,22 @@ extension PlanReport {
     /// What the kubelet said, and what follows.
     package static func message(for pause: RefusalPause) -> String {
         let devices = pause.last.devices.entries.map { "\($0.amount) \($0.name)" }.joined(separator: " and ")
+        let pods = AmountText.count(pause.count, "pod")
         let (refused, affected) =
             switch pause.scope {
-            case .devices: ("with \(devices)", "pods with at least as many")
-            case .controller: ("of \(pause.last.controller)", "its pods")
+            case .devices: ("\(pods) with \(devices)", "pods with at least as many")
+            case .controller where pause.last.hasController: ("\(pods) of \(pause.last.controller)", "its pods")
+            case .controller:
+                (
+                    "pod \(pause.last.controller)\(pause.count > 1 ? " \(pause.count) times" : "")",
+                    "new pods with that name"
+                )
             }
         let effect =
             pause.isActive
             ? "\(affected) avoid the node until \(WaitText.time(pause.endSeconds))"
             : "the pause ended at \(WaitText.time(pause.endSeconds))"
-        return "the kubelet of \(pause.last.node) refused \(AmountText.count(pause.count, "pod")) \(refused) "
-            + "(\(pause.last.quote)); \(effect)"
+        return "the kubelet of \(pause.last.node) refused \(refused) (\(pause.last.quote)); \(effect)"
     }
 
     /// Lines for the section on health.

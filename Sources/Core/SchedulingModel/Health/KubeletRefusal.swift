@@ -11,6 +11,8 @@ public struct KubeletRefusal: Hashable, Sendable {
 
     package var uid: String
     package var controller: ControllerKey
+    /// If false, `controller` is the pod itself.
+    package var hasController = true
     package var requests: ResourceAmounts
     package var node: NodeName
     /// The pod's `status.reason`.
