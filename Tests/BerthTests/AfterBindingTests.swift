@@ -122,6 +122,13 @@ struct AfterBindingTests {
         #expect(text.contains(fits ? "The pod fits" : "NUMAMisaligned: the kubelet's policy"), "\(text)")
     }
 
+    @Test("pods that fit on no NUMA node are told what does", arguments: [["p"], ["p", "q"]])
+    func tooLargeForNUMA(names: [String]) {
+        let pods = names.map { Self.pod($0, on: nil, gpus: [6], metadata: "annotations: {berth.dev/pod-group: g}") }
+        let text = Self.plan([SmallPlan.node("a"), Self.zones(Self.policy("single-numa-node"), free: [4, 4])] + pods)
+        #expect(text.contains("fix: lower the request for nvidia.com/gpu to 4"), "\(text)")
+    }
+
     @Test("a GPU and a network card must be on one NUMA node", arguments: [([0, 1], false), ([1, 0], true)])
     func twoResources(nics: [Int], fits: Bool) {
         let (node, pod) = (SmallPlan.node("a"), Self.pod("p", on: nil, gpus: [1]))

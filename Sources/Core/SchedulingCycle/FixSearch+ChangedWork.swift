@@ -52,6 +52,12 @@ extension FixSearch {
         return self.lowerDeviceCount(of: member) { $0.fitsWithGang(member, after: $1) }
     }
 
+    /// The most devices on one NUMA node with which all members fit.
+    mutating func groupAlignedRequest(_ top: Int) -> Fix? {
+        guard let member = self.pending(top).first(where: { self.deviceCount($0) > 0 }) else { return nil }
+        return self.alignedRequests(of: member).first { self.fitsWithGang(member, after: $0) }
+    }
+
     /// Whether a fix found for one member lets it join the running members. The gang may have to stay within their
     /// domain.
     mutating func letsJoin(_ fix: Fix, _ pod: Int, _ top: Int) -> Bool {
@@ -131,6 +137,25 @@ extension FixSearch {
     /// The most claimed devices with which the pod fits.
     mutating func fewerDevices(_ pod: Int) -> Fix? {
         self.lowerDeviceCount(of: pod) { search, fix in search.fits(pod) { $0.change(as: fix) } }
+    }
+
+    /// The most devices on one NUMA node with which the pod fits.
+    mutating func alignedRequest(_ pod: Int) -> Fix? {
+        self.alignedRequests(of: pod).first { fix in self.fits(pod) { $0.change(as: fix) } }
+    }
+
+    /// Fixes that lower the request to what one NUMA node has free, largest first, among nodes with no other obstacle.
+    private mutating func alignedRequests(of pod: Int) -> [Fix] {
+        var amounts: [ResourceName: Set<Int>] = [:]
+        for reasons in self.rejections(pod).answers where reasons.count == 1 {
+            guard case .numaMisaligned(let conflict) = reasons[0] else { continue }
+            amounts[conflict.resource, default: []].formUnion(
+                conflict.free.filter { 0 < $0 && $0 < conflict.requested })
+        }
+        let choices = amounts.flatMap { resource, counts in counts.map { (count: $0, resource: resource) } }
+        return choices.sorted(by: >).prefix(Self.changeLimit).map {
+            .lowerRequest(resource: $0.resource, to: Int64($0.count))
+        }
     }
 
     /// Whether the pod, or its gang if it has one, fits after a fix that changes its own request.

@@ -29,7 +29,7 @@ extension FixSearch {
             ? self.moreUsableNodes(forGroup: top) ?? self.moreNodes(top, explanation.evidence)
             : self.moreNodes(top, explanation.evidence) ?? self.moreUsableNodes(forGroup: top)
         return nodes ?? self.fewerMembers(top) ?? self.groupSmallerRequest(top, explanation)
-            ?? self.groupFewerDevices(top)
+            ?? self.groupFewerDevices(top) ?? self.groupAlignedRequest(top)
     }
 
     /// Fixes that leave the gang unchanged, except that its topology constraint may be widened.

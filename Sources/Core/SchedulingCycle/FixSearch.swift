@@ -109,6 +109,7 @@ struct FixSearch {
 
     private mutating func lowerDemand(_ pod: Int, _ explanation: Diagnosis.Explanation) -> Fix? {
         self.smallerRequest(pod, explanation) ?? self.lessMemory(pod) ?? self.fewerDevices(pod)
+            ?? self.alignedRequest(pod)
     }
 
     /// Toleration fixes that are sufficient alone: fewest taints first, then the fixes that make the most nodes usable.
