@@ -34,6 +34,18 @@ struct VendorTests {
         #expect(SmallPlan([SmallPlan.machine("\(card): 2")] + pods).placed.count == 2)
     }
 
+    @Test("the reason for more memory than a card has states no free amount that differs from the fix")
+    func ascendTooLarge() {
+        let card = "huawei.com/Ascend910B"
+        let cards = #"[{"id": "n0", "count": 4, "devmem": 65536, "devcore": 100, "health": true}]"#
+        let plan = SmallPlan([
+            SmallPlan.machine("\(card): 4", metadata: "annotations: {hami.io/node-register-Ascend910B: '\(cards)'}"),
+            SmallPlan.consumer("p", "\(card): 1, \(card)-memory: 1000"),
+            SmallPlan.consumer("q", "\(card): 1, \(card)-memory: 70000"),
+        ])
+        #expect(plan.table.contains("requested 70000 MiB on one \(card), each has only 65536"), "\(plan.table)")
+    }
+
     @Test("a pod that waits for a Neuron chip learns of its cores")
     func neuronCores() {
         let node = SmallPlan.machine("aws.amazon.com/neuron: 1, aws.amazon.com/neuroncore: 4")

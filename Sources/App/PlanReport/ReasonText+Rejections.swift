@@ -79,6 +79,10 @@ extension ReasonText {
         guard let device else {
             return "insufficient GPU memory: requested \(requested) MiB on a \(resource) whose memory is unknown"
         }
+        // Free memory does not matter if even an idle device has too little.
+        guard requested <= device else {
+            return "insufficient GPU memory: requested \(requested) MiB on one \(resource), each has only \(device)"
+        }
         let free = bestFree.map { "free \($0)" } ?? "free unknown"
         return "insufficient GPU memory: requested \(requested) MiB on one \(resource), \(free), each has \(device)"
             + Self.startsAwaited(requested: requested, free: bestFree)
