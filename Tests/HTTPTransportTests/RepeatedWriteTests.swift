@@ -1,30 +1,15 @@
-import Foundation
 import HTTPTransport
 import Testing
 
 @Suite("A write on a connection that ends")
 struct RepeatedWriteTests {
-    /// A minimal HTTP/2 server. It answers with 200, but the first request with a body gets a GOAWAY frame and the end of
+    /// The server answers with 200, but the first request with a body gets a GOAWAY frame and the end of
     /// the connection. The second argument says whether the frame reports that request as processed.
     /// If the third is `true`, the first response stays open like a watch, and so does its connection.
-    private static let script = """
-        import signal, socket, ssl, sys, threading
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGTERM})
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(sys.argv[1] + '/server.pem', sys.argv[1] + '/server.key')
-        context.set_alpn_protocols(['h2'])
-        def frame(kind, flags, stream, body=b''):
-            return len(body).to_bytes(3, 'big') + bytes([kind, flags]) + stream.to_bytes(4, 'big') + body
+    private static let handler = """
         writes = []
-        def serve(connection, number):
-            connection = context.wrap_socket(connection, server_side=True)
-            stream = connection.makefile('rb')
-            stream.read(24)
-            connection.sendall(frame(4, 0, 0))
-            while len(head := stream.read(9)) == 9:
-                stream.read(int.from_bytes(head[:3], 'big'))
-                kind, flags, identifier = head[3], head[4], int.from_bytes(head[5:], 'big')
-                if kind == 4 and not flags & 1: connection.sendall(frame(4, 1, 0))
+        def serve(connection, number, frames):
+            for kind, flags, identifier in frames:
                 if kind > 1 or not flags & 1: continue
                 if kind == 0 and not writes:
                     writes.append(identifier)
@@ -32,31 +17,19 @@ struct RepeatedWriteTests {
                     connection.sendall(frame(7, 0, 0, last.to_bytes(4, 'big') + bytes(4)))
                     if sys.argv[3] == 'true': continue
                     connection.shutdown(socket.SHUT_WR)
-                    return stream.read()
+                    while connection.recv(4096): pass
+                    return
                 connection.sendall(frame(1, 4 if number == 1 and sys.argv[3] == 'true' else 5, identifier, b'\\x88'))
-        server = socket.create_server(('127.0.0.1', 0))
-        print(server.getsockname()[1], flush=True)
-        number = 0
-        while True:
-            connection, _ = server.accept()
-            number += 1
-            threading.Thread(target=serve, args=(connection, number), daemon=True).start()
         """
 
     /// Sends a read, then a write. On a busy machine the write may get a new connection.
     private func write(isProcessed: Bool, besideWatch: Bool = false) async throws -> Int {
-        let folder = try TestCertificates.make()
-        defer { try? FileManager.default.removeItem(at: folder) }
-        let server = try LoopbackServer(
-            script: Self.script, arguments: [folder.path, "\(isProcessed)", "\(besideWatch)"])
-        defer { withExtendedLifetime(server) {} }
-        let transport = try CurlTransport(
-            configuration: CurlConfiguration(
-                server: "https://localhost:\(server.port)", tls: CurlTLS(skipsVerification: true), proxy: .none))
-        let read = try await transport.send(HTTPRequest(target: "/"))
-        defer { withExtendedLifetime(read) {} }
-        if !besideWatch { _ = try await read.body.collect(upTo: 10) }
-        return try await transport.send(HTTPRequest(method: "PATCH", target: "/", body: [1])).status
+        try await HTTP2Server.run(Self.handler, arguments: ["\(isProcessed)", "\(besideWatch)"]) { transport in
+            let read = try await transport.send(HTTPRequest(target: "/"))
+            defer { withExtendedLifetime(read) {} }
+            if !besideWatch { _ = try await read.body.collect(upTo: 10) }
+            return try await transport.send(HTTPRequest(method: "PATCH", target: "/", body: [1])).status
+        }
     }
 
     @Test("is repeated if the server says that it did not process it", arguments: [false, true])

@@ -4,31 +4,17 @@ import Testing
 
 @Suite("A connection without data")
 struct SilentConnectionTests {
-    /// A minimal HTTP/2 server for libcurl. Each answer is the number of its connection, counted from 1. On the first
+    /// Each answer of the server is the number of its connection, counted from 1. On the first
     /// connection, the first response stays open like a watch, and the third request gets no answer. With the argument
     /// `events`, the open response sends an event every 50 ms.
-    private static let script = """
-        import signal, socket, ssl, sys, threading, time
-        signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGTERM})
-        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(sys.argv[1] + '/server.pem', sys.argv[1] + '/server.key')
-        context.set_alpn_protocols(['h2'])
-        def frame(kind, flags, stream, body=b''):
-            return len(body).to_bytes(3, 'big') + bytes([kind, flags]) + stream.to_bytes(4, 'big') + body
+    private static let handler = """
         def watch(connection, identifier):
             while True:
                 time.sleep(0.05)
                 connection.sendall(frame(0, 0, identifier, b'.'))
-        def serve(connection, number):
-            connection = context.wrap_socket(connection, server_side=True)
-            stream = connection.makefile('rb')
-            stream.read(24)
-            connection.sendall(frame(4, 0, 0))
+        def serve(connection, number, frames):
             requests = 0
-            while len(head := stream.read(9)) == 9:
-                stream.read(int.from_bytes(head[:3], 'big'))
-                kind, flags, identifier = head[3], head[4], int.from_bytes(head[5:], 'big')
-                if kind == 4 and not flags & 1: connection.sendall(frame(4, 1, 0))
+            for kind, flags, identifier in frames:
                 if kind != 1: continue
                 requests += 1
                 if number == 1 and requests == 3: continue
@@ -37,13 +23,6 @@ struct SilentConnectionTests {
                     frame(1, 4, identifier, b'\\x88') + frame(0, 0 if isWatch else 1, identifier, str(number).encode()))
                 if isWatch and 'events' in sys.argv:
                     threading.Thread(target=watch, args=(connection, identifier), daemon=True).start()
-        server = socket.create_server(('127.0.0.1', 0))
-        print(server.getsockname()[1], flush=True)
-        number = 0
-        while True:
-            connection, _ = server.accept()
-            number += 1
-            threading.Thread(target=serve, args=(connection, number), daemon=True).start()
         """
 
     @Test(
@@ -79,13 +58,7 @@ struct SilentConnectionTests {
     }
 
     private func withServer(_ arguments: String..., body: (CurlTransport) async throws -> Void) async throws {
-        let folder = try TestCertificates.make()
-        defer { try? FileManager.default.removeItem(at: folder) }
-        let server = try LoopbackServer(script: Self.script, arguments: [folder.path] + arguments)
-        let transport = try CurlTransport(
-            configuration: CurlConfiguration(
-                server: "https://localhost:\(server.port)", tls: CurlTLS(skipsVerification: true), proxy: .none))
-        try await body(transport)
+        try await HTTP2Server.run(Self.handler, arguments: arguments, body: body)
     }
 
     @Test("a server that accepts connections and never responds: no connection, and nothing was sent")
