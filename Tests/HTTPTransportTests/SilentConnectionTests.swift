@@ -64,7 +64,8 @@ struct SilentConnectionTests {
     @Test("a server that accepts connections and never responds: no connection, and nothing was sent")
     func neverSpeaks() async throws {
         let script = """
-            import socket
+            import signal, socket
+            signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGTERM})
             server = socket.create_server(('127.0.0.1', 0))
             print(server.getsockname()[1], flush=True)
             while True: connections = [server.accept()]
