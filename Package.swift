@@ -86,7 +86,6 @@ let package = Package(
             ]),
         module("ExtenderDecisions", on: .core, imports: ["ControlLoop", "PlacementSolver", "SchedulingModel"]),
         module("NodeOrders", on: .core),
-        module("CapacityRequests", on: .core, imports: ["ControlLoop", "SchedulingModel"]),
         module("KueueAdmission", on: .core, imports: ["SchedulingModel"]),
         module(
             "ServingAdvisor", on: .core,
@@ -105,7 +104,7 @@ let package = Package(
         module(
             "ClusterImport", on: .kubernetes,
             imports: [
-                "BerthSettings", "CEL", "CapacityPlanner", "CapacityRequests", "ControlLoop", "KubernetesAPI",
+                "BerthSettings", "CEL", "CapacityPlanner", "ControlLoop", "KubernetesAPI",
                 "KueueAdmission", "Primitives", "SchedulingCycle", "SchedulingModel",
             ]),
         module("ClusterReading", on: .kubernetes, imports: ["ClusterImport", "KubernetesAPI", "KubernetesClient"]),
@@ -139,7 +138,7 @@ let package = Package(
         module(
             "Controller", on: .app,
             imports: [
-                "AuditLog", "CMalloc", "CapacityPlanner", "CapacityRequests", "CloudProviders", "ClusterImport",
+                "AuditLog", "CMalloc", "CapacityPlanner", "CloudProviders", "ClusterImport",
                 "ClusterReading", "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "KueueAdmission",
                 "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel",
             ]),
@@ -192,7 +191,7 @@ let package = Package(
         module(
             "Simulation", on: .testing,
             imports: [
-                "CapacityPlanner", "CapacityRequests", "ControlLoop", "ExtenderDecisions", "NodeOrders",
+                "CapacityPlanner", "ControlLoop", "ExtenderDecisions", "NodeOrders",
                 "SchedulingCycle", "SchedulingModel",
             ]),
         module(
@@ -237,7 +236,7 @@ let package = Package(
         tests(
             "CapacityRequestsTests",
             imports: [
-                "CapacityPlanner", "CapacityRequests", "ControlLoop", "SchedulingCycle", "SchedulingModel",
+                "CapacityPlanner", "ControlLoop", "SchedulingCycle", "SchedulingModel",
                 "TestSupport",
             ]),
         tests(
@@ -281,7 +280,7 @@ let package = Package(
         tests(
             "KueueTests",
             imports: [
-                "CapacityRequests", "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
+                "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
                 "FakeKubernetesAPI", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "PlanReport",
                 "SchedulingModel",
             ]),

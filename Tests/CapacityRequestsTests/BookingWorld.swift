@@ -1,17 +1,15 @@
-import CapacityRequests
 import ControlLoop
 import SchedulingCycle
 import SchedulingModel
 import TestSupport
 import Testing
 
-/// `Bookings` in front of a control loop, with an API server that stores requests and binds pods. The loop has the
+/// A control loop with an API server that stores requests and binds pods. The loop has the
 /// controller's settings, and its background work takes no time.
 struct BookingWorld {
     static let epochSeconds: Int64 = 1_000_000
 
     private(set) var loop = ControlLoop()
-    private var bookings = Bookings()
     private(set) var requests: [String: CapacityRequest] = [:]
     private(set) var pods: [String: ObservedPod] = [:]
     private(set) var nodes: [NodeName: NodeState] = [:]
@@ -47,10 +45,10 @@ struct BookingWorld {
         configuration.epochMillis = Self.epochSeconds * 1000
         self.version += 1
         configuration.tokenPrefix = "process-\(self.version)"
-        (self.loop, self.bookings) = (ControlLoop(configuration: configuration), Bookings())
+        self.loop = ControlLoop(configuration: configuration)
         var changes = RequestChanges()
         (changes.changed, changes.consumers) = (Array(self.requests.values), self.consumers)
-        self.bookings.take(changes, atMillis: self.now)
+        self.loop.receive(changes, atMillis: self.now)
         let cluster = ObservedCluster(
             nodes: Array(self.nodes.values), pods: Array(self.pods.values), groups: Array(self.groups.values),
             pools: self.cloud == nil ? [] : [Cloud.pool], claims: self.cloud.map { Array($0.claims.values) } ?? [])
@@ -81,7 +79,7 @@ struct BookingWorld {
     mutating func deleteRequest(_ name: String) {
         var changes = RequestChanges()
         changes.removed = self.requests.removeValue(forKey: name).map { [$0.key] } ?? []
-        self.bookings.take(changes, atMillis: self.now)
+        self.loop.receive(changes, atMillis: self.now)
         self.apply([])
     }
 
@@ -99,7 +97,7 @@ struct BookingWorld {
             .init(uid: pod.uid, request: .init(namespace: "ml", name: $0), podSet: "main")
         }
         self.consumers[state.key] = changes.consumers[state.key]
-        self.bookings.take(changes, atMillis: self.now)
+        self.loop.receive(changes, atMillis: self.now)
         self.pods[state.key.name] = pod
         self.apply([.podChanged(pod)])
     }
@@ -136,7 +134,7 @@ struct BookingWorld {
 
     mutating func pass(seconds: Int64 = 1) {
         let end = self.now + seconds * 1000
-        while let due = [self.loop.nextDeadlineMillis, self.bookings.nextMillis].compactMap(\.self).min(), due <= end {
+        while let due = self.loop.nextDeadlineMillis, due <= end {
             self.now = max(self.now + 1, due)
             self.apply([.tick])
         }
@@ -147,7 +145,7 @@ struct BookingWorld {
         self.requests[request.key.name] = request
         var changes = RequestChanges()
         changes.changed = [request]
-        self.bookings.take(changes, atMillis: self.now)
+        self.loop.receive(changes, atMillis: self.now)
     }
 
     private mutating func apply(_ events: [Event]) {
@@ -163,15 +161,14 @@ struct BookingWorld {
 
     private mutating func step(_ events: [Event]) {
         let cycle = self.loop.published?.cycle
-        let translated = self.bookings.translate(events, for: self.loop, atMillis: self.now)
-        self.heldActions += self.bookings.divert(self.loop.apply(translated, atMillis: self.now), of: self.loop)
+        let output = self.loop.step(events, atMillis: self.now)
+        self.heldActions += output.actions
         if let published = self.loop.published, published.cycle != cycle {
-            self.bookings.note(published, pools: self.cloud == nil ? [] : [Cloud.pool], atMillis: self.now) {
-                $0.reason.rawValue
-            }
+            let pools = self.cloud == nil ? [] : [Cloud.pool]
+            self.loop.explainRequests(in: published, pools: pools, atMillis: self.now, by: \.reason.rawValue)
         }
-        for write in self.bookings.takeWrites(atMillis: self.now) {
-            self.bookings.finish(write, atMillis: self.now)
+        for write in output.statusWrites {
+            self.loop.finish(write, atMillis: self.now)
             self.lostWriteCount = max(-1, self.lostWriteCount - 1)
             guard self.lostWriteCount < 0, var request = self.requests[write.key.name], request.uid == write.uid,
                 request.status == write.replaced
@@ -180,7 +177,7 @@ struct BookingWorld {
             self.store(request)
         }
         let actions = self.holdsActions ? [] : exchange(&self.heldActions, with: [])
-        let results = actions.flatMap { self.perform($0) } + self.loop.takePoolActions().flatMap { self.perform($0) }
+        let results = actions.flatMap { self.perform($0) } + output.poolActions.flatMap { self.perform($0) }
         if !results.isEmpty { self.step(results) }
     }
 

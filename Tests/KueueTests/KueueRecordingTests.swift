@@ -1,4 +1,3 @@
-import CapacityRequests
 import ClusterImport
 import ControlLoop
 import Foundation

@@ -1,6 +1,6 @@
-import CapacityRequests
 import CloudProviders
 import ClusterImport
+import ControlLoop
 import FakeKubernetesAPI
 import Foundation
 import HTTPTransport

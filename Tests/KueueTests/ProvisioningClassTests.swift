@@ -1,4 +1,3 @@
-import CapacityRequests
 import CloudProviders
 import ClusterImport
 import ControlLoop

@@ -1,4 +1,3 @@
-import CapacityRequests
 import ClusterImport
 import ClusterReading
 import ControlLoop
@@ -13,7 +12,7 @@ struct QueuedWork {
     fileprivate var known: (revision: UInt64, answers: [AdmissionAnswer]) = (0, [])
 }
 
-/// Watches and answers the ProvisioningRequests of Berth's class. `Bookings` decides what the answers are.
+/// Watches and answers the ProvisioningRequests of Berth's class. The loop decides what the answers are.
 extension Controller {
     private static let requestPlural = "provisioningrequests"
 
@@ -34,7 +33,7 @@ extension Controller {
 
     /// Passes on what the last import found about Kueue.
     func noteKueue(_ changes: ClusterCache.Changes) {
-        self.bookings.take(self.observer.takeRequestChanges(), atMillis: self.nowMillis)
+        self.loop.receive(self.observer.takeRequestChanges(), atMillis: self.nowMillis)
         guard self.paths.contains(where: { $0.apiVersion.hasPrefix(KueueCluster.group) }),
             [changes.objects, changes.removed].joined().contains(where: \.concernsQueues)
         else { return }
@@ -53,12 +52,11 @@ extension Controller {
         return answers
     }
 
-    func writeRequestStatuses() {
-        guard !self.isStopping, let requests = self.requestPath else { return }
-        for write in self.bookings.takeWrites(atMillis: self.nowMillis) {
+    func perform(_ writes: [StatusWrite]) {
+        for write in writes where !self.isStopping {
             Task {
-                await self.perform(write, in: requests)
-                self.bookings.finish(write, atMillis: self.nowMillis)
+                if let requests = self.requestPath { await self.perform(write, in: requests) }
+                self.loop.finish(write, atMillis: self.nowMillis)
                 self.sleepUntilDeadline()
             }
         }

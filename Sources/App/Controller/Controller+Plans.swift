@@ -1,4 +1,3 @@
-import CapacityRequests
 import ClusterImport
 import ControlLoop
 import KubernetesClient
@@ -31,10 +30,10 @@ extension Controller {
         }
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
         self.noteShortfalls(published, report)
-        self.bookings.note(
-            published, pools: self.buysNodes ? self.observer.declaredPools : [], atMillis: self.nowMillis,
-            explanation: report.confined.sentence)
-        if self.bookings.nextMillis != nil { self.sleepUntilDeadline() }
+        self.loop.explainRequests(
+            in: published, pools: self.buysNodes ? self.observer.declaredPools : [], atMillis: self.nowMillis,
+            by: report.confined.sentence)
+        if self.requestPath != nil { self.sleepUntilDeadline() }
         self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))
         self.reportHealth(report)
     }

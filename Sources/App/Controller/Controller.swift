@@ -1,6 +1,5 @@
 import AuditLog
 import CapacityPlanner
-import CapacityRequests
 public import ClusterImport
 public import ControlLoop
 import KubernetesAPI
@@ -23,7 +22,6 @@ public actor Controller {
     let onPlan: (@Sendable (PublishedPlan, [PodKey: String]) -> Void)?
 
     var loop: ControlLoop
-    var bookings: Bookings
     var queuedWork = QueuedWork()
     private(set) var cache = ClusterCache(paths: [])
     let observer: ClusterObserver
@@ -93,8 +91,8 @@ public actor Controller {
         CapacityOptions.apply(options.capacity, to: &loop)
         loop.worksInBackground = onPlan == nil
         loop.isDryRun = options.isDryRun
+        loop.bookingTimes = options.bookingTimes
         self.loop = ControlLoop(configuration: loop)
-        self.bookings = Bookings(times: options.bookingTimes)
     }
 
     // MARK: Status
@@ -357,11 +355,10 @@ public actor Controller {
 
     func apply(_ event: Event) { self.apply([event]) }
 
-    func apply(_ observed: [Event]) {
+    func apply(_ events: [Event]) {
         let cycle = self.loop.placementCycle
-        if self.loop.isLeader { for record in PodRecord.all(in: observed, self.loop) { self.journal.audit(record) } }
+        if self.loop.isLeader { for record in PodRecord.all(in: events, self.loop) { self.journal.audit(record) } }
         let watch = Stopwatch()
-        let events = self.bookings.translate(observed, for: self.loop, atMillis: self.nowMillis)
         let output = self.loop.step(events, atMillis: self.nowMillis)
         if self.loop.placementCycle != cycle, let placements = self.loop.placements {
             if self.loop.configuration.worksInBackground {
@@ -375,10 +372,10 @@ public actor Controller {
         for record in output.decisionRecords { self.journal.audit(record) }
         if self.loop.configuration.worksInBackground { self.unpublishedDecisions += output.decisionRecords }
         self.auditNotices(output)
-        self.enqueue(self.bookings.divert(output.actions, of: self.loop))
+        self.enqueue(output.actions)
         self.performQueued()
         self.reportStatus()
-        self.writeRequestStatuses()
+        self.perform(output.statusWrites)
         self.perform(output.poolActions)
         self.perform(output.cleanups)
         self.perform(output.faultStoreCall)
@@ -392,8 +389,7 @@ public actor Controller {
 
     func sleepUntilDeadline() {
         self.wake?.cancel()
-        let deadlines = [self.loop.nextDeadlineMillis, self.reporting.nextMillis, self.bookings.nextMillis].compactMap(
-            \.self)
+        let deadlines = [self.loop.nextDeadlineMillis, self.reporting.nextMillis].compactMap(\.self)
         guard let deadline = deadlines.min(), !self.isStopping else { return }
         let wait = max(0, deadline - self.nowMillis)
         self.wake = Task {

@@ -1,4 +1,4 @@
-package import CapacityRequests
+package import ControlLoop
 
 /// The settings of a controller that are not in `berth.yaml`.
 public struct ControllerOptions: Sendable {

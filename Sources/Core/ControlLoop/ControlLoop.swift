@@ -34,6 +34,7 @@ public struct ControlLoop: Sendable {
     var decisions: PodDecisions
     var gathering: GatheringGroups
     var preemptions = Preemptions()
+    var bookings: Bookings
     /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
     var awaitingNewNodes: [PodKey: Instant] = [:]
     var launches: NodeLaunches
@@ -67,6 +68,7 @@ public struct ControlLoop: Sendable {
         self.health = HealthTracker(configuration)
         self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
+        self.bookings = Bookings(times: configuration.bookingTimes)
         self.launches = NodeLaunches(configuration)
         self.gathering = GatheringGroups(patienceMillis: configuration.gatheringMillis)
         self.recovery = GangRecovery(configuration)
@@ -93,6 +95,7 @@ public struct ControlLoop: Sendable {
         if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
             deadlines.append(max(due, self.now))
         }
+        if let due = self.bookings.nextMillis { deadlines.append(max(Instant(millis: due), self.now)) }
         return deadlines.min()?.millis
     }
 
@@ -109,19 +112,22 @@ public struct ControlLoop: Sendable {
         self.advance(events, atMillis: time)
         // Only `step` returns cleanups.
         _ = self.outbox.take(\.cleanups)
-        return self.outbox.take(\.actions)
+        return self.bookings.divert(self.outbox.take(\.actions), among: self.nodes)
     }
 
     /// Like `apply`, but returns the whole output, so that none of the `take…` methods has to be called.
     package mutating func step(_ events: [Event], atMillis time: Int64) -> Output {
         self.advance(events, atMillis: time)
-        return self.outbox.takeOutput()
+        var output = self.outbox.takeOutput()
+        output.actions = self.bookings.divert(output.actions, among: self.nodes)
+        output.statusWrites = self.bookings.takeWrites(atMillis: self.now.millis)
+        return output
     }
 
     private mutating func advance(_ events: [Event], atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         let now = self.lastMillis
-        for event in events { self.note(event, now) }
+        for event in self.bookings.translate(events, among: self.nodes, atMillis: now.millis) { self.note(event, now) }
         self.reviewHealth(now)
         self.passTime(now)
         self.publishReceivedAnalysis(now)

@@ -96,5 +96,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// The waiting pods that cannot reserve nodes. Nil if each pod's mechanism says so; `berth plan` passes none.
     package var foreignPods: Set<PodKey>?
 
+    package var bookingTimes = BookingTimes()
+
     public init() {}
 }

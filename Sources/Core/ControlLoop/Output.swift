@@ -5,6 +5,8 @@ package struct Output: Sendable {
     /// To be performed and answered with `Event.poolFinished`.
     package var poolActions: [PoolAction] = []
     package var cleanups: [Cleanup] = []
+    /// To be performed and answered with `ControlLoop.finish`.
+    package var statusWrites: [StatusWrite] = []
     /// To be performed and answered with `ControlLoop.receive`. Without an answer, faults are only kept in memory.
     package var faultStoreCall: FaultStoreCall?
     /// Audit records of the actions that `PublishedPlan.decisions` does not have: releases that waited for nominations,

@@ -1,4 +1,3 @@
-import CapacityRequests
 import ControlLoop
 import SchedulingModel
 

@@ -132,7 +132,7 @@ extension ChaosWorld {
     /// The replica's next deadline. A run does not wait for the day on which a repaired node's risk falls.
     func deadline(of index: Int) -> Int64? {
         let horizon = self.now + self.replicas[index].clockOffset + 12 * 3_600_000
-        return self.replicas[index].nextDeadlineMillis.flatMap {
+        return self.replicas[index].loop.nextDeadlineMillis.flatMap {
             (self.hasBrokenHardware || self.kubelets.occur) && $0 > horizon ? nil : $0
         }
     }

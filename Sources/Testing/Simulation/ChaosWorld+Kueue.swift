@@ -1,8 +1,7 @@
-import CapacityRequests
 import ControlLoop
 import SchedulingModel
 
-/// Kueue's jobs and requests, and `Bookings` in front of each replica's loop, as in the controller.
+/// Kueue's jobs and requests, and their way to and from each replica's loop.
 extension ChaosWorld {
     enum KueueStep {
         /// Kueue reconciles a job.
@@ -30,7 +29,7 @@ extension ChaosWorld {
             self.wakeKueue(for: job)
         case .reply(let index, let generation, let write):
             guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
-            self.replicas[index].requests.bookings.finish(write, atMillis: self.clock(of: index))
+            self.replicas[index].loop.finish(write, atMillis: self.clock(of: index))
             self.scheduleWake(index)
         }
     }
@@ -151,7 +150,7 @@ extension ChaosWorld {
         let before = exchange(&self.replicas[index].requests.watched[key], with: request)
         var changes = RequestChanges()
         if let request { changes.changed = [request.value] } else { changes.removed = [key] }
-        self.replicas[index].requests.bookings.take(changes, atMillis: self.clock(of: index))
+        self.replicas[index].loop.receive(changes, atMillis: self.clock(of: index))
         if let request { return before?.group == request.group ? [] : [.groupChanged(request.group)] }
         return before.map { [.groupRemoved($0.group.key)] } ?? []
     }
@@ -171,8 +170,9 @@ extension ChaosWorld {
 
     private func clock(of index: Int) -> Int64 { self.now + self.replicas[index].clockOffset }
 
-    mutating func addingStandIns(to events: [Event], of index: Int) -> [Event] {
-        guard let kueue = self.kueue else { return events }
+    /// Tells the loop which pods of these events name a request.
+    mutating func showConsumers(among events: [Event], to index: Int) {
+        guard let kueue = self.kueue else { return }
         var pods: [ObservedPod] = []
         for case .observed(let cluster) in events { pods += cluster.pods }
         for case .podChanged(let pod) in events { pods.append(pod) }
@@ -182,30 +182,21 @@ extension ChaosWorld {
                 .init(uid: pod.uid, request: $0.key, podSet: "main")
             }
         }
-        let (loop, time) = (self.replicas[index].loop, self.clock(of: index))
-        self.replicas[index].requests.bookings.take(changes, atMillis: time)
-        return self.replicas[index].requests.bookings.translate(events, for: loop, atMillis: time)
+        self.replicas[index].loop.receive(changes, atMillis: self.clock(of: index))
     }
 
-    /// - Returns: The actions on real pods.
-    mutating func answerRequests(_ actions: [Action], of index: Int) -> [Action] {
-        guard self.kueue != nil else { return actions }
-        let (loop, time) = (self.replicas[index].loop, self.clock(of: index))
-        if let published = loop.published, published.cycle != self.replicas[index].requests.notedCycle {
+    /// Explains the requests of a new plan, and sends the writes.
+    mutating func answerRequests(_ writes: [StatusWrite], of index: Int) {
+        guard self.kueue != nil else { return }
+        if let published = self.replicas[index].loop.published,
+            published.cycle != self.replicas[index].requests.notedCycle
+        {
             self.replicas[index].requests.notedCycle = published.cycle
-            self.replicas[index].requests.bookings.note(published, pools: self.store.pools, atMillis: time) {
-                $0.reason.rawValue
-            }
+            self.replicas[index].loop.explainRequests(
+                in: published, pools: self.store.pools, atMillis: self.clock(of: index), by: \.reason.rawValue)
         }
-        for action in actions where CapacityRequest.owner(of: action.target.key) != nil {
-            self.note("replica \(index) decides \(action.kind.brief)")
-        }
-        return self.replicas[index].requests.bookings.divert(actions, of: loop)
-    }
-
-    mutating func writeRequests(of index: Int) {
         let generation = self.replicas[index].generation
-        for write in self.replicas[index].requests.bookings.takeWrites(atMillis: self.clock(of: index)) {
+        for write in writes {
             let fate = self.fate()
             if fate != .done { self.count("status of a request \(fate)") }
             let isSlow = fate == .delayed || fate == .late

@@ -73,9 +73,9 @@ extension ChaosWorld {
         let time = self.now + self.replicas[index].clockOffset
         let placed = self.replicas[index].loop.placements?.cycle
         let events = self.options.brokenRule == .ignoresFaults ? events.map(\.withoutHealthReports) : events
-        let translated = self.addingStandIns(to: events, of: index)
-        let output = self.replicas[index].loop.step(translated, atMillis: time)
-        let (actions, poolActions) = (self.answerRequests(output.actions, of: index), output.poolActions)
+        self.showConsumers(among: events, to: index)
+        let output = self.replicas[index].loop.step(events, atMillis: time)
+        let (actions, poolActions) = (output.actions, output.poolActions)
         if self.replicas[index].loop.placements?.cycle != placed {
             self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
         }
@@ -106,7 +106,7 @@ extension ChaosWorld {
             self.sendPool(poolActions, from: index)
         }
         if self.replicas[index].isAlive {
-            self.writeRequests(of: index)
+            self.answerRequests(output.statusWrites, of: index)
             self.scheduleWake(index)
             self.startJobs(of: index)
         }

@@ -1,4 +1,3 @@
-import CapacityRequests
 import ControlLoop
 import SchedulingModel
 
@@ -81,16 +80,11 @@ struct SimulatedKueue {
 extension SimulatedReplica {
     /// What one process knows of Kueue's requests.
     struct RequestView {
-        var bookings = Bookings()
         var watched: [CapacityRequest.Key: SimulatedKueue.Request] = [:]
         /// Keeps the events of the watch in order.
         var lastDeliveryMillis: Int64 = 0
-        /// The last analysis that `bookings` has seen.
+        /// The last analysis whose requests have been explained.
         var notedCycle: UInt64?
-    }
-
-    var nextDeadlineMillis: Int64? {
-        [self.loop.nextDeadlineMillis, self.requests.bookings.nextMillis].compactMap(\.self).min()
     }
 
     func standIn(_ key: PodKey) -> ObservedPod? { CapacityRequest.owner(of: key) == nil ? nil : self.loop.pod(key) }

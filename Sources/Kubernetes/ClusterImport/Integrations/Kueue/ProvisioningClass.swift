@@ -1,4 +1,4 @@
-package import CapacityRequests
+package import ControlLoop
 package import KubernetesAPI
 import SchedulingModel
 

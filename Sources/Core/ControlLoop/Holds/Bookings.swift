@@ -1,19 +1,12 @@
-package import ControlLoop
-package import SchedulingModel
+import SchedulingModel
 
-/// Answers the ProvisioningRequests of Berth's class. It does no I/O and reads no clock.
+/// Answers the ProvisioningRequests of Berth's class.
 ///
-/// It stands in front of `ControlLoop` and shows it each request as a gang of *stand-ins*. The loop places them, buys
-/// nodes for them and keeps their nodes, as it does for pods. A binding of a stand-in is a reservation.
+/// It shows each request to the rest of the loop as a gang of *stand-ins*. The loop places them, buys nodes for them and
+/// keeps their nodes, as it does for pods. A binding of a stand-in is a reservation.
 ///
-/// How to use it, for each batch of events:
-/// 1. Call `take` with what the import found.
-/// 2. Give the loop what `translate` returns, instead of the events.
-/// 3. Perform only the actions that `divert` returns.
-/// 4. Perform the writes of `takeWrites`, and report each with `finish`.
-///
-/// Call `note` with each published plan, and apply a `.tick` when `nextMillis` has come.
-package struct Bookings: Sendable {
+/// The loop calls `translate` before it takes a batch of events, and `divert` with the actions that result.
+struct Bookings: Sendable {
     private struct Entry: Sendable {
         var booking: Booking
         var mustAdopt = true
@@ -46,10 +39,10 @@ package struct Bookings: Sendable {
     private var isLeader = false
     private var version: UInt64 = 0
 
-    package init(times: BookingTimes = BookingTimes()) { self.times = times }
+    init(times: BookingTimes) { self.times = times }
 
     /// When a `.tick` must be applied; 0 for at once.
-    package var nextMillis: Int64? {
+    var nextMillis: Int64? {
         guard self.queued.isEmpty, self.stale.isEmpty else { return 0 }
         return self.active.compactMap { self.entries[$0] }.flatMap { entry in
             [entry.booking.deadline(self.times, isLeader: self.isLeader), self.writeMillis(entry)]
@@ -58,7 +51,7 @@ package struct Bookings: Sendable {
 
     // MARK: Events
 
-    package mutating func take(_ changes: RequestChanges, atMillis now: Int64) {
+    mutating func take(_ changes: RequestChanges, atMillis now: Int64) {
         for key in changes.removed { self.remove(key) }
         for request in changes.changed {
             if self.entries[request.key]?.booking.request.uid != request.uid { self.remove(request.key) }
@@ -95,9 +88,9 @@ package struct Bookings: Sendable {
 
     /// The events, followed by those about stand-ins and about the pods that replace them.
     ///
-    /// - Parameter loop: Before it gets the events.
+    /// - Parameter known: The nodes before the events.
     /// - Complexity: Linear in the events, the open requests, and the pods of the requests that have changed.
-    package mutating func translate(_ events: [Event], for loop: ControlLoop, atMillis now: Int64) -> [Event] {
+    mutating func translate(_ events: [Event], among known: [NodeName: NodeState], atMillis now: Int64) -> [Event] {
         var nodes: [NodeName: NodeState?] = [:]
         let isIdle = self.entries.isEmpty && self.consumers.isEmpty
         for event in events {
@@ -105,7 +98,7 @@ package struct Bookings: Sendable {
             if case .leadershipLost = event { self.lead(false) }
             if !isIdle { self.note(event, &nodes) }
         }
-        func node(_ name: NodeName) -> NodeState? { nodes[name] ?? loop.node(name) }
+        func node(_ name: NodeName) -> NodeState? { nodes[name] ?? known[name] }
         for key in self.active {
             let deadline = self.entries[key]?.booking.deadline(self.times, isLeader: self.isLeader)
             if !nodes.isEmpty || deadline.map({ $0 <= now }) == true { self.stale.insert(key) }
@@ -215,10 +208,10 @@ package struct Bookings: Sendable {
     /// Carries out the actions on stand-ins. The loop gets their results with the next `translate`.
     ///
     /// - Returns: The actions on pods.
-    package mutating func divert(_ actions: [Action], of loop: ControlLoop) -> [Action] {
+    mutating func divert(_ actions: [Action], among nodes: [NodeName: NodeState]) -> [Action] {
         actions.filter { action in
             guard let key = CapacityRequest.owner(of: action.target.key) else { return true }
-            self.queued.append(.finished(action.id, self.entries[key]?.booking.perform(action, loop.node) ?? .notFound))
+            self.queued.append(.finished(action.id, self.entries[key]?.booking.perform(action) { nodes[$0] } ?? .notFound))
             self.stale.insert(key)
             return false
         }
@@ -229,7 +222,7 @@ package struct Bookings: Sendable {
     /// - Parameters:
     ///   - pools: Those from which nodes are bought.
     ///   - explanation: Says why a stand-in is pending.
-    package mutating func note(
+    mutating func note(
         _ published: PublishedPlan, pools: [NodePool], atMillis now: Int64, explanation: (PendingPod) -> String
     ) {
         guard self.isLeader, !self.active.isEmpty else { return }
@@ -275,7 +268,7 @@ package struct Bookings: Sendable {
     }
 
     /// The writes that are due, sorted by key.
-    package mutating func takeWrites(atMillis now: Int64) -> [StatusWrite] {
+    mutating func takeWrites(atMillis now: Int64) -> [StatusWrite] {
         self.active.sorted().compactMap { key in
             guard let entry = self.entries[key], self.writeMillis(entry).map({ $0 <= now }) == true else { return nil }
             let (request, status) = (entry.booking.request, entry.booking.status)
@@ -286,7 +279,7 @@ package struct Bookings: Sendable {
     }
 
     /// Reports that a write has ended. It is repeated unless the watch shows its result.
-    package mutating func finish(_ write: StatusWrite, atMillis now: Int64) {
+    mutating func finish(_ write: StatusWrite, atMillis now: Int64) {
         guard let entry = self.entries[write.key], entry.booking.request.uid == write.uid else { return }
         let repetitions = entry.written.map { $0.status == write.replaced ? 0 : $0.repetitions + 1 } ?? 0
         self.entries[write.key]?.isWriting = false

@@ -1,4 +1,3 @@
-import ControlLoop
 import SchedulingModel
 
 /// The life of one request: its stand-ins wait, get nodes, and make way for the real pods.
@@ -324,7 +323,7 @@ struct Booking: Sendable {
 }
 
 /// How long each step of a request may take.
-package struct BookingTimes: Sendable {
+package struct BookingTimes: Hashable, Sendable {
     /// Until a request fails for which there is no way. Kueue asks again at once, so this is also the pace of retries.
     package var patienceMillis: Int64 = 15_000
     /// Until a request fails about which no analysis decides, for example because a provider does not answer.

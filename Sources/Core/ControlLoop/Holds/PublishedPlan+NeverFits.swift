@@ -1,4 +1,3 @@
-import ControlLoop
 import SchedulingModel
 
 extension PublishedPlan {
