@@ -68,7 +68,7 @@ struct NodeExplanationTests {
                 "annotations: {", with: "annotations: {berth.dev/spare-nodes: '1', ")
         }
         let text = Self.explain("ml/x", ["a", "b", "c"].map(Self.node) + members + [Self.pod("x")])
-        #expect(text.contains("node c is a spare of gang ml/g"), "\(text)")
+        #expect(text.contains("node c has a spare of gang ml/g"), "\(text)")
     }
 
     @Test("a large gang's reason names the node on probation that it waits for")

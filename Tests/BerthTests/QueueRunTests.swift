@@ -44,8 +44,8 @@ struct QueueRunTests {
             response.standardOutput.hasSuffix(
                 """
                 POSITION  WORKLOAD  OWNER  PRIORITY  GPUS  WAITED  RESERVED  START
-                1         a/large   a      0         8     2d      n1        by 2026-01-03T01:00:00Z at the latest
-                2         b/small   b      0         1     30m     -         within 5h (estimate)
+                1         a/large   a      0         8     2d      n1        by 2026-01-03T01:00:00Z at the latest, after a/runs
+                2         b/small   b      0         1     30m     -         in about 60m, within 5h (estimate), after a/large
 
                 """), "\(response.standardOutput)")
         #expect(response.status == .success)
@@ -105,6 +105,6 @@ struct QueueRunTests {
     func beforeSubmission() {
         let text = self.respond([Self.pod("new", in: "a", gpus: 2, created: nil)]) { _ in }.standardOutput
         let row = text.split(separator: "\n").last { $0.contains("a/new") }
-        #expect(row?.hasPrefix("  3 ") == true && row?.hasSuffix("(estimate)") == true, "\(text)")
+        #expect(row?.hasPrefix("  3 ") == true && row?.contains("(estimate)") == true, "\(text)")
     }
 }

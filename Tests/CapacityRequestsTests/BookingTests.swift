@@ -21,6 +21,18 @@ struct BookingTests {
         #expect(Self.provisioned(racks: ["r1", "r2"]).status("train")?.details == [:])
     }
 
+    @Test("a request whose Workload has waited too long reserves a node, and does not fail meanwhile")
+    func reserving() {
+        var world = BookingWorld(racks: ["r1"])
+        world.add(.gpu("running", count: 4, on: "n0"))
+        world.request("train", pods: 1, created: BookingWorld.epochSeconds - 17 * 3600)
+        world.pass(seconds: 60)
+        world.add(.gpu("small", count: 1, created: BookingWorld.epochSeconds))
+        world.deletePod("running")
+        world.pass()
+        #expect(world.status("train")?.phase == .provisioned && world.node(of: "small") == nil)
+    }
+
     @Test("a waiting pod of higher priority never gets the nodes while the members arrive", arguments: [false, true])
     func handover(restarts: Bool) {
         var world = Self.provisioned()

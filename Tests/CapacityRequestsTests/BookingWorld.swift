@@ -68,9 +68,10 @@ struct BookingWorld {
         request.labelsByDetail = ["domain": "rack"]
         request.standIns = (0..<count).map { number in
             let key = CapacityRequest.standIn(number, of: request.key)
-            return .init(
-                .gpu(key.name, count: 8, priority: priority, created: created, group: name, rank: number),
-                podSet: "main")
+            var pod = PodState.gpu(key.name, count: 8, priority: priority, created: created, group: name, rank: number)
+            // As the import has it.
+            pod.queueStanding = .notCreated
+            return .init(pod, podSet: "main")
         }
         self.store(request)
         self.addGroup(name, minMember: count)

@@ -70,26 +70,15 @@ struct LoopReservationTests {
         #expect(world.loop.placements?.plan.reservations.flatMap(\.nodes) == [NodeName("b")])
     }
 
-    @Test("lifts the nomination until kube-scheduler has bound a pod that borrows the node")
+    @Test("keeps the nomination while a pod borrows the node")
     func lends() {
-        var world = Self.world(Self.pod("large", 8, waited: Self.patience))
-        _ = Self.settle(&world)
-        world.apply(.podChanged(Self.pod("short", 1, limit: 60)))
-        #expect(Self.settle(&world) == ["place short a", "nominate large nowhere"])
-        var bound = Self.pod("short", 1, on: "a", limit: 60)
-        bound.version = 2
-        world.apply(.podChanged(bound))
-        #expect(Self.settle(&world) == ["nominate large a"])
-    }
-
-    @Test("lends nothing while a pod of kube-scheduler waits for the same node")
-    func contested() {
         var world = Self.world(Self.pod("large", 8, waited: Self.patience))
         _ = Self.settle(&world)
         world.apply([
             .podChanged(Self.pod("ordinary", 1, by: .scheduler)), .podChanged(Self.pod("short", 1, limit: 60)),
         ])
-        #expect(Self.settle(&world).isEmpty)
+        #expect(Self.settle(&world) == ["place short a"])
+        #expect(world.loop.pod(PodKey(namespace: "ml", name: "large"))?.state.nominatedNode == NodeName("a"))
     }
 
     @Test("an older pod that kube-scheduler places does not keep a gated pod from reserving")

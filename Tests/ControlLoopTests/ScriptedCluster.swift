@@ -1,4 +1,5 @@
 import ControlLoop
+import SchedulingCycle
 import SchedulingModel
 
 @testable import TestSupport
@@ -38,7 +39,7 @@ struct ScriptedCluster {
 
     private mutating func read(_ line: inout ScenarioLine) throws(ScenarioError) {
         switch line.verb {
-        case "start": self.start(repairs: line.flag("repairs"))
+        case "start": try self.start(&line)
         case "delay", "finish": try self.readAnalysis(&line)
         case "pass":
             guard let seconds = Int64(try line.name()) else { throw line.error("expected seconds") }
@@ -50,7 +51,9 @@ struct ScriptedCluster {
             self.events.append(.poolsChanged(self.pools))
         case "node":
             let name = try line.name()
-            self.put(CapacityWorld.node(name))
+            var node = CapacityWorld.node(name)
+            node.labels["kubernetes.io/hostname"] = name
+            self.put(node)
             guard line.flag("bought") else { return }
             let machine = ListedMachine(id: MachineID(name), offering: CapacityWorld.spot, token: "old-\(name)")
             self.machines.append(machine)
@@ -66,10 +69,13 @@ struct ScriptedCluster {
         case "gang":
             let key = PodGroupKey(namespace: "ml", name: try line.name())
             let size = try line.integer("min") ?? 1
-            self.groups.append(PodGroup(key: key, minMember: size, desiredMembers: size))
+            var gang = PodGroup(key: key, minMember: size, desiredMembers: size)
+            gang.spareNodes = try line.integer("spares") ?? 0
+            self.groups.append(gang)
             self.events += self.groups.suffix(1).map(Event.groupChanged)
         case "pod": try self.readPod(&line)
         case "end": self.remove(PodKey(namespace: "ml", name: try line.name()))
+        case "queue": self.noteQueue()
         case "notice":
             let machine = MachineID(try line.name())
             let time = self.loop.configuration.epochMillis + self.now + Int64(try line.integer("in") ?? 120) * 1000
@@ -99,8 +105,17 @@ struct ScriptedCluster {
         var state = PodState.gpu(
             name, count: try line.integer("gpus") ?? 8, on: try line.value("on"), group: try line.value("gang"))
         state.labels = ["app": try line.value("app") ?? name]
-        if let waited = try line.integer("waited") {
-            state.creationSeconds = (self.loop.configuration.epochMillis + self.now) / 1000 - Int64(waited)
+        state.controllerName = try line.value("app")
+        state.priority = Int32(try line.integer("priority") ?? 0)
+        if let waited = try line.integer("waited") { state.creationSeconds = self.wallSeconds - Int64(waited) }
+        state.runTime.limitSeconds = try line.integer("limit").map(Int64.init)
+        state.runTime.estimateSeconds = try line.integer("run-time").map(Int64.init)
+        if state.node != nil, state.runTime.isStated { state.runTime.startSeconds = self.wallSeconds }
+        if let node = try line.value("selects") { state.constraints.nodeSelector["kubernetes.io/hostname"] = node }
+        if let scheduler = try line.value("scheduler") { state.schedulingPhase = .foreignScheduler(scheduler) }
+        if line.flag("not-created") {
+            self.pods[state.key] = ObservedPod(lateMember: state)
+            return self.events.append(.podChanged(ObservedPod(lateMember: state)))
         }
         var pod = ObservedPod(
             state: state, uid: "uid-\(self.version)", version: 0, mechanism: line.flag("gated") ? .gate : .binding)
@@ -111,11 +126,24 @@ struct ScriptedCluster {
         self.put(pod)
     }
 
+    private var wallSeconds: Int64 { (self.loop.configuration.epochMillis + self.now) / 1000 }
+
+    private mutating func noteQueue() {
+        self.settle()
+        for entry in self.loop.published?.plan.queue ?? [] {
+            let likely = entry.likelySeconds.map { "in \(($0 - self.wallSeconds) / 3600) h" } ?? "\(entry.start)"
+            self.note("\(entry.name) starts \(likely)" + (entry.awaitedPod.map { " after \($0.name)" } ?? ""))
+        }
+    }
+
     /// Starts a new process, which knows only what the API server has.
-    private mutating func start(repairs: Bool) {
+    private mutating func start(_ line: inout ScenarioLine) throws(ScenarioError) {
         self.startCount += 1
         var configuration = CapacityWorld.configuration(from: .controller)
-        configuration.health.repairs = repairs
+        configuration.health.repairs = line.flag("repairs")
+        configuration.health.maxSpares = try line.integer("max-spares")
+        configuration.planner.queue.movesPods = line.flag("moves")
+        configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)
         self.openLaunches = []
@@ -177,6 +205,10 @@ struct ScriptedCluster {
             let output = self.loop.step(exchange(&self.events, with: []), atMillis: self.now)
             for action in output.actions { self.perform(action) }
             for action in output.poolActions { self.perform(action) }
+            for hold in output.lapsedHolds {
+                self.note("tell \(hold.leader.key.name) that \(hold.missingCount) are missing")
+            }
+            for cleanup in output.cleanups { self.perform(cleanup) }
             if self.runBackgroundWork() { continue }
             if self.events.isEmpty, self.loop.nextDeadlineMillis ?? .max > self.now { return }
         }
@@ -198,9 +230,18 @@ struct ScriptedCluster {
         guard var pod = self.pods[action.target.key] else { return self.events.append(.finished(action.id, .notFound)) }
         self.events.append(.finished(action.id, .succeeded))
         switch action.kind {
+        case .release(_, let assignment) where self.isKeptOff(pod, assignment.node):
+            self.note("release \(pod.state.key.name) to \(assignment.node), which kube-scheduler refuses")
+            (pod.mechanism, pod.pinnedNode, pod.isPinnedByUs) = (.scheduler, assignment.node, true)
+            pod.state.runTime.borrowedUntilSeconds = assignment.borrowedUntilSeconds
+            self.put(pod)
         case .bind(_, let assignment), .release(_, let assignment):
             self.note("place \(pod.state.key.name) on \(assignment.node)")
-            pod.state.schedulingPhase = .bound(assignment.node)
+            (pod.state.schedulingPhase, pod.state.nominatedNode) = (.bound(assignment.node), nil)
+            pod.state.runTime.boundSeconds = self.wallSeconds
+            if pod.state.runTime.isStated { pod.state.runTime.startSeconds = self.wallSeconds }
+            if let until = assignment.borrowedUntilSeconds { pod.state.runTime.borrowedUntilSeconds = until }
+            if pod.mechanism == .gate { pod.isPinnedByUs = true }
             self.put(pod)
         case .evict(_, let reason):
             self.note("evict \(pod.state.key.name): \(String(describing: reason).prefix { $0 != "(" })")
@@ -211,6 +252,22 @@ struct ScriptedCluster {
             self.put(pod)
         case .read: self.note("unexpected \(action.kind)")
         }
+    }
+
+    /// Whether kube-scheduler keeps the node's GPUs for other pods that are nominated to it.
+    private func isKeptOff(_ pod: ObservedPod, _ node: NodeName) -> Bool {
+        let others = self.pods.values.map(\.state).filter {
+            ($0.node ?? $0.nominatedNode) == node && $0.key != pod.state.key
+        }
+        return others.reduce(pod.state.deviceCount) { $0 + $1.deviceCount } > 8
+    }
+
+    private mutating func perform(_ cleanup: Cleanup) {
+        self.loop.finish(cleanup, atMillis: self.now)
+        guard var pod = self.pods[cleanup.target.key] else { return }
+        self.note("\(cleanup.kind) \(pod.state.key.name)")
+        pod.mechanism = .scheduler
+        self.put(pod)
     }
 
     private mutating func perform(_ action: PoolAction) {

@@ -37,8 +37,7 @@ struct SpareTests {
     }
 
     private static func spares(_ world: CapacityWorld) -> [String] {
-        world.loop.published?.snapshot.nodes.filter { $0.taints.contains(.spare(of: self.gang().key)) }
-            .map(\.name.rawValue) ?? []
+        world.loop.published?.plan.reservations.filter { $0.cause == .spare }.flatMap(\.nodes).map(\.rawValue) ?? []
     }
 
     private static func actions(_ world: CapacityWorld) -> [String] {

@@ -46,7 +46,7 @@ struct QueueOrderTests {
         var cluster = QueuedCluster(nodes: 1)
         cluster.policy.order = order
         cluster.wait("oldest", 6, hours: 3)
-        cluster.wait("small", 5, hours: 2)
+        cluster.wait("small", 5, hours: 2) { $0.runTime.estimateSeconds = QueuedCluster.hour }
         cluster.wait("large", 8, hours: 1)
         #expect(try cluster.plan().placedNames == [expected])
         #expect(try cluster.placer().placed == [expected])

@@ -61,18 +61,18 @@ struct ReservationTests {
         #expect(try cluster.plan().reservedNodes == [["n1"]])
     }
 
-    @Test("one workload reserves on each kind of nodes")
+    @Test("two workloads reserve on each kind of nodes")
     func hardware() throws {
-        var cluster = QueuedCluster(nodes: 4)
-        for node in 0..<4 {
-            cluster.nodes[node].labels["kind"] = "k\(node / 2)"
+        var cluster = QueuedCluster(nodes: 6)
+        for node in 0..<6 {
+            cluster.nodes[node].labels["kind"] = "k\(node / 3)"
             cluster.run("runs\(node)", 1, on: "n\(node)")
             cluster.gang("g\(node)", nodes: 1, hours: 50 - Int64(node)) {
-                $0.constraints.nodeSelector = ["kind": "k\(node / 2)"]
+                $0.constraints.nodeSelector = ["kind": "k\(node / 3)"]
             }
         }
-        #expect(try cluster.plan().reservations.map(\.group?.name) == ["g0", "g2"])
-        #expect(try cluster.placer().cluster.reservations.map(\.group?.name) == ["g0", "g2"])
+        #expect(try cluster.plan().reservations.map(\.group?.name) == ["g0", "g1", "g3", "g4"])
+        #expect(try cluster.placer().cluster.reservations.map(\.group?.name) == ["g0", "g1", "g3", "g4"])
     }
 
     @Test("a reservation stays within the required rack")

@@ -11,8 +11,8 @@ struct SmallWorkloadTests {
     private static func overloaded(_ edit: (inout PodState) -> Void = { _ in }) -> QueuedCluster {
         var cluster = QueuedCluster(nodes: 4)
         for number in 0..<8 { cluster.run("runs\(number)", 4, on: "n\(number / 2)") }
-        cluster.wait("oldest", 8, hours: 50) { $0.nominatedNode = NodeName("n0") }
-        cluster.wait("overdue", 8, hours: 40)
+        cluster.wait("oldest", 8, hours: 30) { $0.nominatedNode = NodeName("n0") }
+        cluster.wait("overdue", 8, hours: 20)
         for number in 0..<8 { cluster.wait("small\(number)", 1, hours: 9 - Int64(number), edit) }
         return cluster
     }
@@ -23,9 +23,17 @@ struct SmallWorkloadTests {
         var placer = try cluster.placer().cluster
         let placed = try placer.change { $0.removedPods = [Self.key("runs6"), Self.key("runs7")] }
         #expect(placed.count >= 4 && placed.allSatisfy { $0.hasPrefix("small") })
-        #expect(placer.reservations.map(\.places.first?.pod.name) == ["oldest"])
+        #expect(placer.reservations.map(\.places.first?.pod.name) == ["oldest", "overdue"])
         cluster.pods.removeSubrange(6...7)
         #expect(try cluster.plan().placedNames.starts(with: ["small0", "small1", "small2", "small3"]))
+    }
+
+    @Test("they stop passing once the workloads with a reservation have waited twice too long")
+    func longOverdue() throws {
+        var cluster = Self.overloaded()
+        cluster.pods.removeSubrange(6...7)
+        cluster.policy.reserveAfterSeconds = 10 * QueuedCluster.hour
+        #expect(try cluster.plan().placedNames == ["oldest"])
     }
 
     @Test("they never take a reserved node")

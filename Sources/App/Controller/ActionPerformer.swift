@@ -152,7 +152,7 @@ struct ActionPerformer: Sendable {
             }
         }
         var annotations = DeviceAnnotation(assignment.devices).map { [(DeviceAnnotation.key, $0.text)] } ?? []
-        if assignment.followsMove { annotations.append((ObservedPodReader.moveAnnotation, "true")) }
+        annotations += assignment.marks.map { ($0.key, $0.text) }
         try await self.client.bind(
             target.key.namespace, target.key.name, uid: target.uid, to: assignment.node.rawValue,
             annotations: annotations)

@@ -45,7 +45,7 @@ final class ClusterObserver {
     /// Returns the whole cluster on the first call, and the changes after that.
     ///
     /// Pods that do not exist yet, which a dry run creates from their workloads, are left out because no action on them
-    /// is possible.
+    /// is possible. Late members are the exception, because their leader cannot start without them.
     func observe(_ changes: ClusterCache.Changes) -> [Event] {
         // A StatefulSet deletes a failed pod at once, so a refused pod may already be among the removed objects.
         let refusals = [changes.removed, changes.objects].joined().compactMap(KubeletRefusal.init)
@@ -63,7 +63,9 @@ final class ClusterObserver {
             self.reportedAsPending.remove(pod.key)
             self.noteConditions(nil, of: pod.key)
         }
-        let pods = imported.pods.compactMap { pod in pod.object.map { self.observed($0, pod.state) } }
+        let pods = imported.pods.compactMap { pod in
+            pod.isLateMember ? ObservedPod(lateMember: pod.state) : pod.object.map { self.observed($0, pod.state) }
+        }
         self.surroundings = imported.surroundings ?? self.surroundings
         let isFirst = self.topology == nil
         let topology = imported.topology ?? self.topology ?? Topology()

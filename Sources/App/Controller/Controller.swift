@@ -372,6 +372,7 @@ public actor Controller {
         for record in output.decisionRecords { self.journal.audit(record) }
         if self.loop.configuration.worksInBackground { self.unpublishedDecisions += output.decisionRecords }
         self.auditNotices(output)
+        if self.loop.isLeader { self.reporting.events += output.lapsedHolds.map(ClusterEvent.init) }
         self.enqueue(output.actions)
         self.performQueued()
         self.reportStatus()

@@ -66,6 +66,7 @@ public struct Journal: Sendable {
         case .evict(_, .gangBroken(let group)): line["brokenGang"] = .string(group.description)
         case .evict(_, .notStarted(let group)): line["unstartedGang"] = .string(group.description)
         case .evict(_, .preempted(let preemptor)): line["preemptor"] = .string("\(preemptor)")
+        case .evict(_, .overran(let holder)): line["lender"] = .string("\(holder)")
         case .evict(_, .interrupted(let node)): line["interruptedNode"] = .string(node.rawValue)
         case .evict(_, .consolidated(let node)): line["emptiedNode"] = .string(node.rawValue)
         case .evict(_, .moved(let gang)): line["waitingGang"] = .string(gang.description)

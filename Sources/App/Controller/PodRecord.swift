@@ -65,7 +65,7 @@ struct PodRecord {
     }
 
     private static func isRecorded(_ pod: ObservedPod) -> Bool {
-        !pod.state.isDaemonOrStaticPod && CapacityRequest.owner(of: pod.state.key) == nil
+        !pod.state.isDaemonOrStaticPod && pod.state.standIn == nil
             && (!pod.state.deviceRequests.isEmpty || pod.state.claimsDevices || pod.mechanism != .scheduler
                 || pod.isPinnedByUs)
     }

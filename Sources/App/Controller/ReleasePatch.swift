@@ -1,5 +1,6 @@
 import ClusterImport
 import KubernetesAPI
+import Primitives
 import SchedulingModel
 
 /// The JSON patch that releases a pod: it removes Berth's gate, pins the pod to its node, and records the pin and the
@@ -22,7 +23,7 @@ struct ReleasePatch {
             (ObservedPodReader.pinAnnotation, Optional(assignment.node.rawValue)),
             (DeviceAnnotation.key, DeviceAnnotation(assignment.devices)?.text),
         ]
-        if assignment.followsMove { annotations.append((ObservedPodReader.moveAnnotation, "true")) }
+        annotations += assignment.marks.map { ($0.key, $0.text) }
         // Kueue's annotations stay, unless cluster-autoscaler needs the name of its own request.
         let used = ProvisioningClass.request(usedBy: pod.value)
         if provisioned?.request != nil || used == nil {
@@ -111,5 +112,16 @@ struct ReleasePatch {
             value = .object([.init(path.removeLast(), value)])
         }
         return [Self.operation("add", "/spec/" + path.joined(separator: "/"), value)]
+    }
+}
+
+extension Assignment {
+    /// The annotations that let a restarted process treat the pod as this one would.
+    var marks: [(key: String, text: String)] {
+        var marks = self.followsMove ? [(key: ObservedPodReader.moveAnnotation, text: "true")] : []
+        if let until = self.borrowedUntilSeconds {
+            marks.append((ObservedPodReader.borrowedAnnotation, UTCCalendar.text(secondsSince1970: until)))
+        }
+        return marks
     }
 }

@@ -171,7 +171,7 @@ extension PlanReport {
             columns.add("exclusive", "one gang per \(self.snapshot.topology.noun(for: axis))")
         }
         if group.spareNodes > 0 {
-            let nodes = self.snapshot.nodes.filter { $0.taints.contains(.spare(of: group.key)) }.map(\.name)
+            let nodes = self.plan.reservations.filter { $0.group == group.key && $0.cause == .spare }.flatMap(\.nodes)
             columns.add(
                 "spare nodes", "\(group.spareNodes) wanted; kept: \(nodes.isEmpty ? "none" : Self.list(ofNodes: nodes))"
             )

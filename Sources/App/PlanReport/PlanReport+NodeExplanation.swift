@@ -44,7 +44,6 @@ extension PlanReport {
             let free = devices.available.map(String.init).joined(separator: " + ")
             columns.add("NUMA", "\(node.numa?.policy.rawValue ?? ""); \(free) \(devices.resource) reported as free")
         }
-        for taint in node.taints where taint.key == Taint.spareKey { columns.add("spare of", "gang \(taint.value)") }
         if node.healthFacts.isDueForRepair { columns.add("repair", "Berth moves the node's pods away") }
         return columns.lines(indentation: 2)
     }
@@ -84,17 +83,18 @@ extension PlanReport {
     private func reservations(of name: NodeName) -> [String] {
         var columns = AlignedColumns()
         var isEmpty = true
-        func add(_ places: [PodKey], awaiting pods: [PodKey], cause: String) {
+        func add(_ places: [PodKey], of workload: String? = nil, awaiting pods: [PodKey], cause: String) {
             guard let first = places.first else { return }
             let here = pods.filter { self.snapshot.podIndex(of: $0).map { self.snapshot.pods[$0].node } == name }
             if exchange(&isEmpty, with: false) { columns.add("FOR", "CAUSE", "WAITS HERE FOR") }
             columns.add(
-                self.topLevelGroup(of: first).map { "gang \($0)" } ?? "pod \(first)", cause,
+                workload ?? self.topLevelGroup(of: first).map { "gang \($0)" } ?? "pod \(first)", cause,
                 here.isEmpty ? "-" : AmountText.list(NameFolding.fold(here.map(\.description))))
         }
-        for held in self.plan.reservations {
+        for held in self.allReservations {
+            let workload = held.standIn.map { ($0.workload.gang == nil ? "a pod of " : "gang ") + held.name }
             add(
-                held.places.filter { $0.node == name }.map(\.pod), awaiting: held.awaitedPods,
+                held.places.filter { $0.node == name }.map(\.pod), of: workload, awaiting: held.awaitedPods,
                 cause: held.cause.rawValue)
         }
         for preemption in self.plan.preemptions {
@@ -105,7 +105,7 @@ extension PlanReport {
     }
 
     private func podTable(on name: NodeName) -> [String] {
-        let pods = self.snapshot.pods.filter { $0.node == name && !$0.isDaemonOrStaticPod }
+        let pods = self.snapshot.pods.filter { $0.node == name && !$0.isDaemonOrStaticPod && $0.standIn == nil }
         let title = ["", "\(AmountText.count(pods.count, "pod")) besides those of DaemonSets"]
         guard !pods.isEmpty else { return title }
         var columns = AlignedColumns()

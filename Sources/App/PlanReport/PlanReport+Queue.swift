@@ -11,6 +11,11 @@ extension PlanReport {
     /// The node that is reserved for the pod, or that it gets by preemption.
     package func reservedNode(of pod: PodKey) -> NodeName? { self.reservedNodeByPod[pod] }
 
+    /// The plan's reservations, and the capacity that was promised before it.
+    ///
+    /// - Complexity: O(pods).
+    var allReservations: [Reservation] { self.plan.reservations + self.snapshot.promisedCapacity }
+
     /// The report for readers of one namespace. Of the workloads of other namespaces that are ahead or have reserved
     /// nodes, it names only the owner.
     package var confined: PlanReport {
@@ -23,10 +28,10 @@ extension PlanReport {
     func readable(_ pending: PendingPod) -> PendingPod {
         guard self.isConfined, pending.reason == .nodesReserved else { return pending }
         var pending = pending
-        for pod in self.plan.reservations.compactMap(\.places.first?.pod) where pod.namespace != pending.pod.namespace {
-            let holder = self.queueEntry(of: pod)
+        for held in self.plan.reservations {
+            guard let pod = held.places.first?.pod, pod.namespace != pending.pod.namespace else { continue }
             pending.evidence.detail = pending.evidence.detail?.replacing(
-                " \(holder?.name ?? pod.description),", with: " a workload of \(holder?.owner ?? pod.namespace),")
+                " \(held.name),", with: " a workload of \(self.queueEntry(of: pod)?.owner ?? pod.namespace),")
         }
         return pending
     }
@@ -45,6 +50,24 @@ extension PlanReport {
             unserved.reason == .spendLimitReached || !unserved.fullPools.isEmpty
         else { return entry.start }
         return .unknown(.limitReached)
+    }
+
+    /// The workload whose end the entry waits for last.
+    private func awaitedText(of entry: QueueEntry) -> String? {
+        guard let key = entry.awaitedPod else { return nil }
+        guard !self.isConfined || key.namespace == entry.pods.first?.namespace else {
+            return "a workload of \(self.queueEntry(of: key)?.owner ?? key.namespace)"
+        }
+        let pod = self.snapshot.podIndex(of: key).map { self.snapshot.pods[$0] }
+        return self.topLevelGroup(of: key)?.description ?? pod?.controller.description ?? key.description
+    }
+
+    /// - Parameter now: Nil for a text that is read later.
+    private func startText(of entry: QueueEntry, atSeconds now: Int64?) -> String {
+        let start = self.start(of: entry)
+        let text = WaitText.start(start, likelySeconds: entry.likelySeconds, atSeconds: now)
+        if case .unknown = start { return text }
+        return text + (self.awaitedText(of: entry).map { ", after \($0)" } ?? "")
     }
 
     private func waitedSeconds(_ entry: QueueEntry) -> Int64? {
@@ -92,7 +115,7 @@ extension PlanReport {
             entry.waitingSinceSeconds.map { "Waiting since \(WaitText.time($0))" },
             "Position in the queue: \(position)",
             (self.reservedText(of: entry) ?? Self.refusalText(of: entry)).map { "Reserved: \($0)" },
-            "Expected start: \(WaitText.start(start, atSeconds: nil))",
+            "Expected start: \(self.startText(of: entry, atSeconds: nil))",
         ].compactMap(\.self).joined(separator: ". ")
     }
 
@@ -104,7 +127,7 @@ extension PlanReport {
         if let waited = self.waitedSeconds(entry) { columns.add("waited", WaitText.duration(waited)) }
         if let position = self.positionText(of: entry) { columns.add("position", position) }
         if let nodes = self.reservedText(of: entry) ?? Self.refusalText(of: entry) { columns.add("reserved", nodes) }
-        columns.add("start", WaitText.start(self.start(of: entry), atSeconds: self.atSeconds))
+        columns.add("start", self.startText(of: entry, atSeconds: self.atSeconds))
         return ["", "In the queue"] + columns.lines(indentation: 2)
     }
 
@@ -159,7 +182,7 @@ extension PlanReport {
                 entry.position.map(String.init) ?? "-", entry.name, entry.owner, String(entry.priority),
                 String(entry.deviceCount), self.waitedSeconds(entry).map { WaitText.duration($0) } ?? "-",
                 self.reservedText(of: entry) ?? (entry.cannotReserve ? "no gate" : "-"),
-                WaitText.start(self.start(of: entry), atSeconds: self.atSeconds))
+                self.startText(of: entry, atSeconds: self.atSeconds))
         }
         return columns
     }
@@ -179,8 +202,8 @@ extension PlanReport {
     var queueMembers: [ReportValue.Member] {
         var members: [ReportValue.Member] = []
         if !self.plan.queue.isEmpty { members.append(.init("queue", .array(self.plan.queue.map(self.value(of:))))) }
-        if !self.plan.reservations.isEmpty {
-            members.append(.init("reservations", .array(self.plan.reservations.map(Self.value(of:)))))
+        if case let reservations = self.allReservations, !reservations.isEmpty {
+            members.append(.init("reservations", .array(reservations.map(Self.value(of:)))))
         }
         return members
     }
@@ -195,12 +218,13 @@ extension PlanReport {
             .init("position", .optional(entry.position.map(Int64.init))),
             .init("ahead", .strings(self.ahead(of: entry).names)),
             .init("reservedNodes", .strings(self.reservedNodes(of: entry).map(\.rawValue))),
-            .init("start", self.value(of: self.start(of: entry))),
+            .init("start", self.startValue(of: entry)),
         ])
     }
 
-    private func value(of start: ExpectedStart) -> ReportValue {
-        let members: [ReportValue.Member] =
+    private func startValue(of entry: QueueEntry) -> ReportValue {
+        let start = self.start(of: entry)
+        var members: [ReportValue.Member] =
             switch start {
             case .latest(let seconds): [.init("kind", .string("Latest")), .init("by", .string(WaitText.time(seconds)))]
             case .estimate(let earliest, let latest):
@@ -212,12 +236,16 @@ extension PlanReport {
             case .unknown(let obstacle):
                 [.init("kind", .string("Unknown")), .init("reason", .string(obstacle.rawValue))]
             }
-        return .object(members + [.init("message", .string(WaitText.start(start, atSeconds: self.atSeconds)))])
+        if start == entry.start, let likely = entry.likelySeconds {
+            members.append(.init("likelySeconds", .integer(WaitText.nearest(likely - self.atSeconds))))
+            members.append(.init("after", .optional(self.awaitedText(of: entry))))
+        }
+        return .object(members + [.init("message", .string(self.startText(of: entry, atSeconds: self.atSeconds)))])
     }
 
     private static func value(of reservation: Reservation) -> ReportValue {
         .object([
-            .init("name", .optional(reservation.group?.description ?? reservation.places.first?.pod.description)),
+            .init("name", .string(reservation.name)),
             .init("cause", .string(reservation.cause.rawValue)),
             .init("nodes", .strings(reservation.nodes.map(\.rawValue))),
             .init("awaitedPods", .strings(reservation.awaitedPods.map(\.description))),

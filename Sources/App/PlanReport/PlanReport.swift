@@ -46,7 +46,7 @@ public struct PlanReport: Sendable {
         self.plan = plan
         self.snapshot = snapshot
         self.ignoredObjects = ignoredObjects
-        self.reasons = ReasonText(snapshot: snapshot, pending: plan.pending)
+        self.reasons = ReasonText(snapshot: snapshot, pending: plan.pending, reservations: plan.reservations)
         self.queuePositions = Dictionary(
             plan.queue.indices.flatMap { entry in plan.queue[entry].pods.map { ($0, entry) } }
         ) { $1 }

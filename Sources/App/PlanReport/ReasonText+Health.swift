@@ -57,14 +57,15 @@ extension ReasonText {
             + "\(WaitText.time(untilSeconds)) (\(quote))"
     }
 
-    /// A suffix for the reason of a pod that lacks devices. It names a spare that the pod may not use, which looks free.
+    /// A suffix for the reason of a pod that lacks devices. It names another gang's spare, which looks free.
     func spare(_ pending: PendingPod) -> String {
-        guard !self.spareNodes.isEmpty, Self.shortages.contains(pending.reason),
-            let constraints = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0].constraints })
+        guard !self.spares.isEmpty, Self.shortages.contains(pending.reason),
+            let pod = self.snapshot.podIndex(of: pending.pod).map({ self.snapshot.pods[$0] })
         else { return "" }
-        for node in self.spareNodes where constraints.selects(node) {
-            guard let taint = constraints.untoleratedTaint(of: node), taint.key == Taint.spareKey else { continue }
-            return "; node \(node.name) is a spare of gang \(taint.value)"
+        for spare in self.spares where spare.group != pending.group && spare.awaitedPods.isEmpty {
+            let nodes = spare.nodes.compactMap(self.snapshot.nodeIndex).map { self.snapshot.nodes[$0] }
+            guard let node = nodes.first(where: pod.couldUseDevices) else { continue }
+            return "; node \(node.name) has a spare of gang \(spare.name)"
         }
         return ""
     }

@@ -6,9 +6,8 @@ extension ReasonText {
     /// first, then by key.
     static func markedPods(in snapshot: ClusterSnapshot) -> [PodState] {
         let marked = snapshot.pods.filter { pod in
-            // Booked capacity is protected in the same way. Only the names of its stand-ins end in a bracket.
             pod.isProtected && pod.refusesDisruption && pod.node != nil && pod.usesDevices && !pod.isTerminating
-                && !pod.key.name.hasSuffix("]")
+                && pod.standIn == nil
         }
         var nodes: Set<NodeName?> = []
         return marked.sorted { ($0.priority, $0.key) < ($1.priority, $1.key) }.filter { nodes.insert($0.node).inserted }

@@ -16,8 +16,8 @@ struct ReasonText: Sendable {
     let nodesOnProbation: [NodeState]
     /// Nodes whose kubelet has recently refused pods.
     let refusingNodes: [NodeState]
-    let spareNodes: [NodeState]
     let markedPods: [PodState]
+    let spares: [Reservation]
     /// By name.
     let slices: [String: Slice]
     let hasMixedSlotSizes: Bool
@@ -38,8 +38,9 @@ struct ReasonText: Sendable {
     private(set) var evictionMessages: [PodKey: (fix: Fix, message: String)] = [:]
 
     /// - Parameter pending: The pods for which messages will be needed.
-    init(snapshot: ClusterSnapshot, pending: [PendingPod] = []) {
+    init(snapshot: ClusterSnapshot, pending: [PendingPod] = [], reservations: [Reservation] = []) {
         self.snapshot = snapshot
+        self.spares = reservations.filter { $0.cause == .spare }
         let looksAtOthers = snapshot.pods.contains { $0.looksAtOtherPods || $0.keepsOthersAway }
         let bound = looksAtOthers ? snapshot.pods.indices.filter { snapshot.pods[$0].node != nil } : []
         self.podsByNode = Dictionary(grouping: bound) { snapshot.pods[$0].node ?? NodeName("") }
@@ -60,7 +61,6 @@ struct ReasonText: Sendable {
         self.unhealthyNodes = snapshot.nodes.filter { $0.health.state != .healthy && $0.hasAccelerators }
         self.nodesOnProbation = snapshot.nodes.filter { $0.isOnProbation && !$0.isClosed }
         self.refusingNodes = snapshot.nodes.filter { !$0.healthFacts.pauses.isEmpty }
-        self.spareNodes = snapshot.nodes.filter { $0.taints.contains { $0.key == Taint.spareKey } }
         let terms = snapshot.pods.lazy.filter(\.keepsOthersAway).flatMap(\.constraints.requiredPodAntiAffinity)
         let topologyKeys = Set(terms.map(\.topologyKey))
         for node in snapshot.nodes {

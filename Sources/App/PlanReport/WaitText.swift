@@ -11,6 +11,12 @@ enum WaitText {
         return (seconds + (up ? unit - 1 : 0)) / unit * unit
     }
 
+    /// Rounds to the nearest of the units of `rounded`, and to at least a minute.
+    static func nearest(_ seconds: Int64) -> Int64 {
+        let (down, up) = (Self.rounded(seconds), Self.rounded(seconds, up: true))
+        return max(60, seconds - down < up - seconds ? down : up)
+    }
+
     /// As kubectl prints ages: `5m`, `3h`, `2d`.
     static func duration(_ seconds: Int64, up: Bool = false) -> String {
         let seconds = Self.rounded(seconds, up: up)
@@ -18,15 +24,17 @@ enum WaitText {
     }
 
     /// - Parameter now: Nil for a text that is read later. It then has times in place of durations.
-    static func start(_ start: ExpectedStart, atSeconds now: Int64?) -> String {
+    static func start(_ start: ExpectedStart, likelySeconds likely: Int64?, atSeconds now: Int64?) -> String {
+        let about = likely.map { likely in
+            now.map { "in about \(Self.duration(Self.nearest(likely - $0))), " } ?? "at about \(Self.time(likely)), "
+        }
         switch start {
-        case .latest(let seconds): return "by \(Self.time(seconds)) at the latest"
+        case .latest(let seconds):
+            return (likely == seconds ? "" : about ?? "") + "by \(Self.time(seconds)) at the latest"
         case .unknown(let obstacle): return "unknown: \(Self.words(for: obstacle))"
-        case .estimate(let earliest, let latest):
-            guard let now else { return "between \(Self.time(earliest)) and \(Self.time(latest)) (estimate)" }
-            let end = Self.duration(latest - now, up: true)
-            return (earliest - now < 60 ? "within \(end)" : "in \(Self.duration(earliest - now)) to \(end)")
-                + " (estimate)"
+        case .estimate(_, let latest):
+            let bound = now.map { "within \(Self.duration(latest - $0, up: true))" } ?? "by \(Self.time(latest))"
+            return (about ?? "") + bound + " (estimate)"
         }
     }
 

@@ -83,6 +83,9 @@ public enum EvictionReason: Hashable, Sendable {
     case moved(for: PodGroupKey)
     /// The pod's gang has not started within `health.startTimeoutSeconds`. The whole gang queues again.
     case notStarted(PodGroupKey)
+    /// The pod, or another member of its gang, borrowed reserved capacity and has exceeded its estimated run time. The
+    /// value is the first pod for which the capacity is reserved.
+    case overran(for: PodKey)
 }
 
 extension EvictionReason {
@@ -91,7 +94,7 @@ extension EvictionReason {
         switch self {
         case .interrupted, .gangMoves: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated, .moved,
-            .notStarted:
+            .notStarted, .overran:
             false
         }
     }

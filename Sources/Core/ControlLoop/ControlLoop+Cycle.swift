@@ -29,7 +29,7 @@ extension ControlLoop {
             let seconds = self.configuration.wallTime(at: now).seconds
             outcome = PlanOutcome(
                 try self.placer.place(
-                    atSeconds: seconds, contestedNodes: self.contestedNodes, foreignPods: self.foreignPods))
+                    atSeconds: seconds, foreignPods: self.foreignPods))
         } catch {
             outcome = PlanOutcome(error)
         }

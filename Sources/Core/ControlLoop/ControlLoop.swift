@@ -24,7 +24,6 @@ public struct ControlLoop: Sendable {
     var cluster = ObservedState()
     var templates = PoolTemplates()
     var health: HealthTracker
-    var spares = Spares()
     var probation = Probation()
     /// The nodes that the last analysis reserved for waiting work.
     var reservedNodes: Set<NodeName> = []
@@ -34,6 +33,8 @@ public struct ControlLoop: Sendable {
     var decisions: PodDecisions
     var gathering: GatheringGroups
     var preemptions = Preemptions()
+    var holds = Holds()
+    var lateMembers = LateMembers()
     var bookings: Bookings
     /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
     var awaitingNewNodes: [PodKey: Instant] = [:]
@@ -95,7 +96,9 @@ public struct ControlLoop: Sendable {
         if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
             deadlines.append(max(due, self.now))
         }
-        if let due = self.bookings.nextMillis { deadlines.append(max(Instant(millis: due), self.now)) }
+        for case let due? in [self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline] {
+            deadlines.append(max(due, self.now))
+        }
         return deadlines.min()?.millis
     }
 
@@ -110,24 +113,33 @@ public struct ControlLoop: Sendable {
     ///   write.
     public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
         self.advance(events, atMillis: time)
-        // Only `step` returns cleanups.
-        _ = self.outbox.take(\.cleanups)
-        return self.bookings.divert(self.outbox.take(\.actions), among: self.nodes)
+        // Only `step` returns these.
+        _ = (self.outbox.take(\.cleanups), self.outbox.take(\.lapsedHolds))
+        return self.divertingStandIns(self.outbox.take(\.actions))
     }
 
     /// Like `apply`, but returns the whole output, so that none of the `take…` methods has to be called.
     package mutating func step(_ events: [Event], atMillis time: Int64) -> Output {
         self.advance(events, atMillis: time)
         var output = self.outbox.takeOutput()
-        output.actions = self.bookings.divert(output.actions, among: self.nodes)
+        output.actions = self.divertingStandIns(output.actions)
         output.statusWrites = self.bookings.takeWrites(atMillis: self.now.millis)
         return output
+    }
+
+    /// Carries out the actions on pods that do not exist, and returns the others.
+    private mutating func divertingStandIns(_ actions: [Action]) -> [Action] {
+        self.divertingLateMembers(self.bookings.divert(actions, among: self.nodes))
     }
 
     private mutating func advance(_ events: [Event], atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         let now = self.lastMillis
-        for event in self.bookings.translate(events, among: self.nodes, atMillis: now.millis) { self.note(event, now) }
+        self.performOnLateMembers(now)
+        for event in self.bookings.translate(events, among: self.nodes, atMillis: now.millis) {
+            if let event = self.takingLateMembers(from: event) { self.note(event, now) }
+        }
+        self.showLateMembers(now)
         self.reviewHealth(now)
         self.passTime(now)
         self.publishReceivedAnalysis(now)
@@ -212,7 +224,7 @@ public struct ControlLoop: Sendable {
     /// Times at which a new cycle may decide differently, even if no event arrives.
     func cycleDeadlines(after time: Instant) -> [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
-        deadlines += self.queueDeadlines
+        deadlines += self.queueDeadlines + self.holds.deadlines
         deadlines += self.startTimeouts.deadlines + [self.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {
             deadlines += self.preemptionDeadlines + self.capacityCycleDeadlines(after: time)

@@ -16,4 +16,5 @@ package struct Output: Sendable {
     package var machineEvents: [MachineEvent] = []
     /// Nodes that registered although their order to the autoscaler had already failed.
     package var leftOverNodes: [LeftOverNode] = []
+    package var lapsedHolds: [LapsedHold] = []
 }

@@ -48,6 +48,7 @@ package struct ExtenderView: Sendable {
             pods[pod].schedulingPhase = .bound(reservation.node)
             pods[pod].holdDevices(of: reservation)
         }
+        pods.bindStandIns(of: published.plan.reservations, in: snapshot)
         self.isFactByPod = [false] + snapshot.pods.map { $0.node != nil }
         pods.append(Self.placeForGuests(on: snapshot.nodes))
         self.state = SolverState(

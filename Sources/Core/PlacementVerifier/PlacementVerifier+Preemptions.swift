@@ -126,6 +126,7 @@ extension PlacementVerifier {
                 pod.holdDevices(of: assignment)
                 return pod
             }
+            if pod.standIn != nil, pod.node == nil { pod.schedulingPhase = .pending }
             guard let node = pod.node else { return pod }
             if pod.isTerminating && !pod.isTerminationOverdue { return nil }
             guard nodes.contains(node) else { return pod }

@@ -29,7 +29,7 @@ extension PlanReplay {
         let (summary, pods) = (plan.summary, self.snapshot.pods)
         var gated = 0
         var foreign = 0
-        for pod in pods {
+        for pod in pods where pod.standIn == nil {
             switch pod.schedulingPhase {
             case .gatedElsewhere: gated += 1
             case .foreignScheduler: foreign += 1

@@ -75,7 +75,9 @@ struct DemandUnit {
     ) {
         self.subject = subject
         self.pods = pods
-        self.ticket = QueueTicket(pods.map { state.snapshot.pods[$0] }, rules.policy)
+        var hasLostMembers = isBegun
+        if case .group(let top) = subject, !state.groups.groups[top].isMinimumDeclared { hasLostMembers = false }
+        self.ticket = QueueTicket(pods.map { state.snapshot.pods[$0] }, hasLostMembers: hasLostMembers, rules.policy)
         var order = Order()
         order.isBegun = isBegun
         var dependsOnOthers = false
@@ -109,6 +111,15 @@ struct DemandUnit {
     /// Whether the pod is a member of the unit's gang.
     func isOwn(_ pod: Int, in state: SolverState) -> Bool { self.subject == .group(state.groups.topGroupByPod[pod]) }
 
+    /// The nominated stand-ins, one unit for each workload and cause. The highest priority is last.
+    static func standIns(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
+        let pods = state.snapshot.pods
+        var sizes = PodSizes()
+        return Dictionary(grouping: state.podsWithoutNode().filter { pods[$0].standIn != nil }) { pods[$0].standIn }
+            .values.map { DemandUnit(subject: .pod($0[0]), pods: $0, rules, &state, &sizes) }
+            .sorted { ($0.priority, $1.pods[0]) < ($1.priority, $0.pods[0]) }
+    }
+
     /// The units with a pending pod that has no node yet.
     static func all(_ state: inout SolverState, _ rules: QueueRules) -> [DemandUnit] {
         var sizes = PodSizes()
@@ -121,7 +132,7 @@ struct DemandUnit {
             let members = state.groups.pods(below: top)
             let pending = members.filter { state.snapshot.pods[$0].schedulingPhase == .pending }
             let running = members.count { state.snapshot.pods[$0].node != nil }
-            let isBegun = running > 0 && running < state.groups.groups[top].minMember
+            let isBegun = running > 0 && running < state.groups.podMinimum(of: top)
             units.append(
                 DemandUnit(subject: .group(top), pods: pending, isBegun: isBegun, rules, &state, &sizes))
         }

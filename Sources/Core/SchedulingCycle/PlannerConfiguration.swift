@@ -22,8 +22,6 @@ public struct PlannerConfiguration: Hashable, Sendable {
     public var preempts = false
     /// The order of waiting workloads, and when they reserve nodes.
     package var queue = QueuePolicy()
-    /// Reserved nodes that another scheduler would fill if their nominations were lifted. They are not lent.
-    package var contestedNodes: Set<NodeName> = []
     /// Pods whose nomination Berth may not write. They reserve no nodes, because that would not hold.
     package var foreignPods: Set<PodKey> = []
     /// The step limit of all searches for victims in one plan. A step is one trial placement; a gang counts as twenty.

@@ -17,6 +17,8 @@ struct PlanningCycle {
     var memory = QueueMemory()
     var reservations: Reservations
     var holds = NodeHolds()
+    /// The stand-ins whose priority has not had its turn yet. The highest priority is last.
+    var unreservedStandIns: [DemandUnit] = []
     /// Pending pods whose turn has not come. The fill plan keeps no places for them.
     var passedPods: Set<Int> = []
     private(set) var lowestPendingPriority = Int.max
@@ -56,6 +58,7 @@ struct PlanningCycle {
             return false
         }
         self.lowestPendingPriority = queue.lowestPriority ?? .max
+        self.unreservedStandIns = DemandUnit.standIns(&self.state, self.rules)
         var before: Int
         repeat {
             before = self.placedPods.count
@@ -63,6 +66,7 @@ struct PlanningCycle {
             self.reservations.endRound()
             queue.requeue(self.worthAnotherTry(waiting))
         } while self.placedPods.count > before && !queue.isEmpty
+        self.reserveForStandIns(downTo: .min)
     }
 
     private mutating func worthAnotherTry(_ units: [DemandUnit]) -> [DemandUnit] {
@@ -82,8 +86,12 @@ struct PlanningCycle {
     private mutating func placed(_ units: ArraySlice<DemandUnit>, priority: Int) -> [DemandUnit] {
         if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
         self.extraMembers.gangs = []
-        let hasRules = self.rules.reserves || self.rules.policy.order != .size
-        return hasRules ? self.placedInOrder(units) : self.preempting(self.packed(units))
+        self.reserveForStandIns(downTo: priority)
+        let units = self.replacingStandIns(by: units)
+        if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(units) }
+        let waiting = self.preempting(self.borrowing(self.packed(units)))
+        self.explainReservedCapacity(to: waiting)
+        return waiting
     }
 
     /// Packs units of one priority, in their order. Returns those that found no node.
@@ -144,7 +152,7 @@ struct PlanningCycle {
         return true
     }
 
-    private mutating func place(_ pod: Int, _ candidate: Candidate) {
+    mutating func place(_ pod: Int, _ candidate: Candidate) {
         self.state.assume(pod, candidate)
         self.placedPods.append(pod)
         self.explainer.forget([pod])
@@ -204,6 +212,7 @@ struct PlanningCycle {
             pod: self.snapshot.pods[pod].key, node: self.snapshot.nodes[self.state.node(of: pod) ?? 0].name,
             devices: self.state.devices(of: pod), rank: rank)
         assignment.claimedDevices = self.state.claimedDevices(of: pod)
+        assignment.borrowedUntilSeconds = self.holds.borrowedUntilSeconds[pod]
         return assignment
     }
 
@@ -218,7 +227,7 @@ struct PlanningCycle {
         summary.placedPods = self.placedPods.count
         summary.searchLimitReached = self.state.searchLimitReached || self.preemptionLimitReached
         summary.fixLimitReached = self.explainer.fixLimitReached
-        for pod in self.facts.podsWithoutNode() {
+        for pod in self.facts.podsWithoutNode() where self.snapshot.pods[pod].standIn == nil {
             switch self.snapshot.pods[pod].schedulingPhase {
             case .gatedElsewhere: summary.gatedElsewhere += 1
             case .foreignScheduler: summary.foreignScheduler += 1

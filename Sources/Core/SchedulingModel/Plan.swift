@@ -11,7 +11,7 @@ public struct Plan: Hashable, Sendable {
     /// Evictions that free capacity for pending pods, and the capacity reserved for these pods, in the order of the
     /// decisions.
     public var preemptions: [Preemption]
-    /// Capacity that is kept for workloads that have waited too long or may not preempt, in the order of the decisions.
+    /// Capacity that is kept for workloads that cannot use it yet, in the order of the decisions.
     package var reservations: [Reservation] = []
     /// The waiting workloads in the order in which they would start. Empty if the plan does not know the time.
     package var queue: [QueueEntry] = []
@@ -56,6 +56,8 @@ public struct Assignment: Hashable, Sendable {
     public var rank: Int?
     /// Whether the pod may be the successor of a pod that Berth has moved. The control loop sets this when it acts.
     package var followsMove = false
+    /// See `RunTime.borrowedUntilSeconds`.
+    package var borrowedUntilSeconds: Int64?
 
     public init(pod: PodKey, node: NodeName, devices: [DeviceAssignment] = [], rank: Int? = nil) {
         self.pod = pod

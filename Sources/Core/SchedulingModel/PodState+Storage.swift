@@ -24,6 +24,8 @@ extension PodState {
         var boxedStall: SharedStorage<Stall>?
         var runTime = RunTime()
         var queueStanding = QueueStanding.waiting
+        var mayBorrow = true
+        var boxedStandIn: SharedStorage<StandIn>?
         var succession = Succession.placedByBerth
         var boxedRollout: RolloutBox?
         var isTerminationOverdue: Bool = false

@@ -80,7 +80,7 @@ public struct Toleration: Hashable, Sendable {
 
     public func tolerates(_ taint: Taint) -> Bool {
         guard self.effect == nil || self.effect == taint.effect else { return false }
-        guard self.key.map({ $0 == taint.key }) ?? (taint.key != Taint.spareKey) else { return false }
+        guard self.key == nil || self.key == taint.key else { return false }
         return switch self.match {
         case .exists: true
         case .equal(let value): value == taint.value

@@ -12,7 +12,7 @@ package struct HealthSettings: Hashable, Sendable {
     init(reading fields: ObjectReader) {
         fields.refuseFields(besides: [
             "signals", "builtInSignals", "faultLimitPercent", "memory", "probationSeconds", "repair",
-            "startTimeoutSeconds",
+            "startTimeoutSeconds", "maxSpares",
         ])
         self.signals =
             fields.objects("signals").compactMap(HealthSignal.init(reading:))
@@ -26,6 +26,7 @@ package struct HealthSettings: Hashable, Sendable {
         self.policy.repairs = fields.boolean("repair") ?? self.policy.repairs
         self.policy.startTimeoutSeconds = fields.integer("startTimeoutSeconds", in: 0...7 * 86_400)
             .flatMap { $0 > 0 ? $0 : nil }
+        self.policy.maxSpares = fields.integer("maxSpares", in: 0...10_000).map(Int.init)
     }
 }
 

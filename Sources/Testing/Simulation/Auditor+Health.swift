@@ -59,24 +59,6 @@ extension Auditor {
         }
     }
 
-    /// Reports a pod that is bound to a gang's spare although the gang could not preempt it, and it does not outrank the
-    /// gang. Releases are not checked: they may have been decided before the node became a spare.
-    mutating func checkSpares(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
-        guard let snapshot = replica.loop.placements?.snapshot else { return }
-        for action in actions {
-            guard case .bind(let target, let assignment) = action.kind, replica.committed[target.key] != target.uid,
-                let pod = replica.pod(target.key)?.state, pod.usesDevices,
-                let node = snapshot.nodeIndex(of: assignment.node),
-                let gang = snapshot.nodes[node].taints.first(where: { $0.key == Taint.spareKey })?.value
-            else { continue }
-            self.healthCounts.placementsOnSpares += 1
-            let member = replica.view.pods.values.first { $0.state.group?.description == gang }?.state
-            if pod.group?.description != gang, pod.priority == member?.priority {
-                self.report("\(target.key) takes \(assignment.node), which is a spare of \(gang), at \(now)")
-            }
-        }
-    }
-
     /// Reports a gang that a dead node keeps below its minimum, if the leader's plan does not name it for too long.
     mutating func checkStalledGangs(_ world: ChaosWorld) {
         let since = exchange(&self.unreportedSince, with: [:])

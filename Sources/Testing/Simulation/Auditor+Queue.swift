@@ -7,6 +7,26 @@ extension Auditor {
     /// How long the leader's decisions may differ from its own analysis of the whole cluster.
     private static let patienceMillis: Int64 = 60_000
 
+    /// Reports a pod that is bound to capacity which is kept for another workload of its own priority.
+    mutating func checkStandIns(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
+        guard let snapshot = replica.loop.placements?.snapshot else { return }
+        for action in actions {
+            guard case .bind(let target, let assignment) = action.kind, let node = replica.view.nodes[assignment.node],
+                let pod = snapshot.podIndex(of: target.key).map({ snapshot.pods[$0] }), pod.node == nil
+            else { continue }
+            let others = snapshot.pods.filter { $0.node == node.name }
+            for standIn in snapshot.pods where standIn.nominatedNode == node.name {
+                guard let held = standIn.standIn else { continue }
+                if held.cause == .spare { self.healthCounts.placementsOnSpares += 1 }
+                let own = pod.group.map(StandIn.Workload.gang) ?? .controller(pod.controller)
+                guard held.workload != own, pod.priority == standIn.priority, standIn.constraints.selects(node),
+                    node.takes(standIn, beside: others), !node.takes(standIn, beside: others + [pod])
+                else { continue }
+                self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
+            }
+        }
+    }
+
     mutating func checkQueue(_ world: ChaosWorld) {
         guard let leader = world.leaseHolder.map({ world.replicas[$0] }), leader.isAlive, leader.loop.isLeader,
             let published = leader.loop.published, let decided = leader.loop.placements
@@ -25,7 +45,12 @@ extension Auditor {
             else { continue }
             doubts.append("\(entry.name) is first and waits past its bound without a reservation")
         }
-        for pod in decided.plan.reservations.flatMap(\.places).map(\.pod) where leader.pod(pod) == nil {
+        for held in decided.plan.reservations {
+            guard let gang = held.standIn?.workload.gang, leader.view.groups[gang] == nil else { continue }
+            doubts.append("capacity is kept for gang \(gang), which is gone")
+        }
+        let waiting = decided.plan.reservations.filter { $0.standIn == nil }.flatMap(\.places).map(\.pod)
+        for pod in waiting where leader.pod(pod) == nil {
             doubts.append("a node is reserved for \(pod), which is gone")
         }
         self.queueDoubts = Dictionary(doubts.map { ($0, self.queueDoubts[$0] ?? world.now) }) { $1 }

@@ -59,7 +59,7 @@ struct Auditor {
         self.checkMoves(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
         self.checkFaults(actions, of: replica, atMillis: now)
-        self.checkSpares(actions, of: replica, atMillis: now)
+        self.checkStandIns(actions, of: replica, atMillis: now)
         self.checkJobs(actions, of: replica, atMillis: now)
         for key in gangs.sorted() {
             guard let group = replica.view.groups[key] else { continue }

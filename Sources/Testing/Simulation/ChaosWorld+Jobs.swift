@@ -84,7 +84,7 @@ extension Auditor {
                 let retries = victim.state.jobRetries, let left = retries.evictionsLeft
             else { continue }
             switch reason {
-            case .preempted, .interrupted, .gangMoves, .gangBroken: continue
+            case .preempted, .overran, .interrupted, .gangMoves, .gangBroken: continue
             case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .consolidated, .moved, .notStarted: break
             }
             let lost = replica.view.pods.values.count {

@@ -37,7 +37,8 @@ struct JobsReport {
             lines.append(
                 "Estimated starts (\(NumberText.number(Double(estimates.jobCount), 0))): "
                     + "\(NumberText.percent(estimates.shareWithin)) were right, "
-                    + "with a median range of \(NumberText.number(estimates.medianWidthHours, 2)) h.")
+                    + "with a median range of \(NumberText.number(estimates.medianWidthHours, 2)) h. "
+                    + "The likely start was off by a median of \(NumberText.number(estimates.medianErrorHours, 2)) h.")
         }
         lines += ["", "Waits by size, in hours"] + Self.lines("GPUS", self.sizes)
         lines += ["", "Waits by owner, in hours"] + Self.lines("OWNER", self.owners.prefix(Self.shownOwners))
@@ -82,6 +83,8 @@ struct JobsReport {
         .object([
             .init("jobs", .integer(estimates.jobCount)), .init("withinPercent", Self.percent(estimates.shareWithin)),
             .init("medianWidthHours", .rounded(estimates.medianWidthHours)),
+            .init("medianErrorHours", .rounded(estimates.medianErrorHours)),
+            .init("medianErrorOfMiddleHours", .rounded(estimates.medianErrorOfMiddleHours)),
         ])
     }
 

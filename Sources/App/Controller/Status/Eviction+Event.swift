@@ -43,6 +43,8 @@ extension EvictionReason {
             "gang \(gang) has not started within health.startTimeoutSeconds; its pods are evicted, and it queues again "
                 + "after a pause"
         case .preempted(let preemptor): "evicted for pod \(preemptor), which has a higher priority"
+        case .overran(let holder):
+            "evicted for pod \(holder): its workload borrowed reserved capacity, and has exceeded its berth.dev/run-time"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
         case .moved(let gang): "moved so that gang \(gang) can start; the pod's replacement fits on another node"

@@ -66,7 +66,9 @@ extension ControlLoop {
         var analysis = Analysis(
             time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
         analysis.impairedGangs = self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view)
-        (analysis.spares, analysis.probation, analysis.idleHolders) = (self.spares, self.probation, self.idleHolders)
+        (analysis.spares, analysis.probation, analysis.idleHolders) = (
+            self.holds.spares, self.probation, self.idleHolders
+        )
         return analysis
     }
 
@@ -88,13 +90,13 @@ extension ControlLoop {
         if exchange(&self.idleHolders, with: analysis.idleHolders).pods != analysis.idleHolders.pods {
             self.outbox.requestCycle()
         }
-        if exchange(&self.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
+        if exchange(&self.holds.spares, with: analysis.spares) != analysis.spares { self.outbox.requestCycle() }
         if exchange(&self.probation, with: analysis.probation) != analysis.probation,
             !self.health.nodesOnProbation.isEmpty
         {
             self.outbox.requestCycle()
         }
-        self.reservedNodes = Set(analysis.outcome.plan.reservations.flatMap(\.nodes))
+        self.reservedNodes = Set(analysis.outcome.plan.reservations.filter { $0.cause != .spare }.flatMap(\.nodes))
         self.impairedGangs.keep(analysis.impairedGangs, asOf: analysis.time)
     }
 }

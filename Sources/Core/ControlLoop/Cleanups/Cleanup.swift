@@ -10,7 +10,7 @@ package struct Cleanup: Hashable, Sendable {
         /// ended before the binding.
         case freeClaims
         /// Removes Berth's gate without pinning the pod, so that kube-scheduler places it. For a pod with a device
-        /// selector that Berth cannot evaluate, and for the other members of its gang.
+        /// selector that Berth cannot evaluate, for the other members of its gang, and for a pod of another scheduler.
         case ungate
     }
 

@@ -16,7 +16,7 @@ struct Cleanups: Sendable {
 
     func survey(_ plan: Plan, _ view: ClusterView) -> [Proposal] {
         let gangs = Set(plan.pending.lazy.filter { $0.reason == .deviceSelectorUndecided }.compactMap(\.group))
-        let needs = plan.pending.compactMap { pending -> Need? in
+        var needs = plan.pending.compactMap { pending -> Need? in
             guard let pod = view.pods[pending.pod] else { return nil }
             switch pod.mechanism {
             case .binding:
@@ -28,6 +28,9 @@ struct Cleanups: Sendable {
                 return isUndecided ? Need(kind: .ungate, pod: pod) : nil
             case .scheduler: return nil
             }
+        }
+        if plan.summary.foreignScheduler > 0 {
+            needs += view.pods.values.filter(\.hasStrayGate).map { Need(kind: .ungate, pod: $0) }
         }
         return needs.isEmpty && self.isEmpty ? [] : [.cleanUp(needs)]
     }
@@ -66,6 +69,14 @@ struct Cleanups: Sendable {
     private static func holds(_ need: Need, _ view: ClusterView) -> Bool {
         let key = need.pod.state.key
         return view.decisions[key] == nil && view.pods[key]?.saysTheSame(as: need.pod) == true
+    }
+}
+
+extension ObservedPod {
+    /// Whether the pod has Berth's gate, but a scheduler for which Berth plans nothing. A webhook that runs after Berth's
+    /// may have changed the scheduler.
+    fileprivate var hasStrayGate: Bool {
+        if case .foreignScheduler = self.state.schedulingPhase { self.mechanism == .gate } else { false }
     }
 }
 

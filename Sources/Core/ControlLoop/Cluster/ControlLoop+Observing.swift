@@ -47,6 +47,8 @@ extension ControlLoop {
         }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.cluster.take(pod, now)
+        if !pod.isLateMember { self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group) }
+        if pod.wasEvicted, known?.wasEvicted != true { self.moves.noteEviction(of: pod.state, self.configuration, now) }
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
@@ -84,9 +86,11 @@ extension ControlLoop {
     @discardableResult
     mutating func forget(_ key: PodKey, uid: String) -> Bool {
         guard let pod = self.pods[key], pod.uid == uid else { return false }
-        if pod.state.group != nil, let node = pod.state.node {
+        if let node = pod.state.node, let gang = self.gangs.gang(of: pod.state), !pod.isLateMember {
             self.impairedGangs.podRemoved(pod.state, from: self.nodes[node], self.now)
+            self.holds.noteLoss(of: pod, from: gang, self.now)
         }
+        self.lateMembers.noteChange(in: pod.state.group)
         self.cluster.remove(key)
         self.noteDeparture(of: pod.state)
         self.kept.noteChange(of: key)

@@ -39,7 +39,7 @@ extension ControlLoop {
     private func rebuiltSnapshot(
         _ decided: DecidedFacts, _ now: Instant
     ) -> (snapshot: ClusterSnapshot, missingGroups: Set<PodGroupKey>) {
-        let pods = self.pods.values.compactMap { self.fact($0, decided, now) }
+        let pods = self.pods.values.compactMap { self.fact($0, decided, now) } + decided.standIns.values
         let missing = Set(pods.lazy.compactMap(\.group)).subtracting(self.groups.keys)
         let snapshot = ClusterSnapshot(
             nodes: self.nodes.values.map { Self.state($0, decided) }, pods: pods,
@@ -54,7 +54,7 @@ extension ControlLoop {
         let unsettled = before.unsettledGroups.union(decided.unsettledGroups)
         var pods = self.kept.changedPods.union(before.pods).union(decided.pods)
         pods.formUnion(unsettled.flatMap(self.cluster.members).map(\.state.key))
-        pods.formUnion(decided.spares.affectedPods(since: before.spares, in: self.cluster))
+        pods.formUnion(Array(before.standIns.keys) + decided.standIns.keys)
         pods.formUnion(decided.probation.affectedPods(since: before.probation, in: self.cluster))
         pods.formUnion(before.idlePods.symmetricDifference(decided.idlePods))
         let controllers = before.pausedControllers.symmetricDifference(decided.pausedControllers)
@@ -63,7 +63,7 @@ extension ControlLoop {
         }
         for key in pods {
             let before = snapshot.podIndex(of: key).map { snapshot.pods[$0] }
-            let state = self.pods[key].flatMap { self.fact($0, decided, now) }
+            let state = self.pods[key].flatMap { self.fact($0, decided, now) } ?? decided.standIns[key]
             guard state != before else { continue }
             if let state { changes.pods.append(state) } else { changes.removedPods.append(key) }
         }
@@ -72,9 +72,6 @@ extension ControlLoop {
         if ends != formerEnds {
             let machines = (Array(ends.keys) + formerEnds.keys).filter { ends[$0] != formerEnds[$0] }
             nodes.formUnion(machines.compactMap { self.cluster.nodeByMachine[$0] })
-        }
-        if before.spares != decided.spares {
-            nodes.formUnion(Array(before.spares.gangByNode.keys) + decided.spares.gangByNode.keys)
         }
         for name in nodes {
             let before = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] }
@@ -101,7 +98,10 @@ extension ControlLoop {
         if self.configuration.planner.preempts { facts.unsettledGroups = self.unsettledGroups(among: settling) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
-        facts.spares = self.spares
+        let view = self.view(at: now)
+        self.holds.review(view)
+        (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
+        facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
         facts.probation = self.probation
         facts.probation.isActive = !self.health.nodesOnProbation.isEmpty
         facts.pausedControllers = self.health.refusals.pausedControllers
@@ -122,7 +122,7 @@ extension ControlLoop {
     }
 
     private static func state(_ node: NodeState, _ decided: DecidedFacts) -> NodeState {
-        var node = decided.spares.marked(node)
+        var node = node
         if !decided.endSecondsByMachine.isEmpty, node.endSeconds == nil, let machine = node.machine {
             node.endSeconds = decided.endSecondsByMachine[machine]
         }
@@ -153,7 +153,11 @@ extension ControlLoop {
             state.schedulingPhase = .invalid("its gang waits after a start timeout")
         }
         if state.node != nil, decided.idlePods.contains(state.key) { state.markIdle() }
-        decided.spares.admit(&state)
+        if state.node == nil, !decided.restartedGangs.isEmpty,
+            let since = self.gangs.gang(of: state).flatMap({ decided.restartedGangs[$0] })
+        {
+            (state.queueStanding, state.creationSeconds) = (.resumes, min(since, state.creationSeconds))
+        }
         decided.probation.restrict(&state, in: self.groups)
         state.markRefused(ifAmong: decided.pausedControllers)
         return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
@@ -178,6 +182,7 @@ extension ControlLoop {
         } else if let assignment = self.decisions.assignment(of: state.key) {
             state.schedulingPhase = .bound(assignment.node)
             state.holdDevices(of: assignment)
+            if let until = assignment.borrowedUntilSeconds { state.runTime.borrowedUntilSeconds = until }
             state.knownDevices.removeAll(where: \.isAssumed)
             if !state.claimedDevices.isEmpty { state.claimedDevices = self.claimedDevices(of: assignment) }
         } else if let refusal = self.decisions.refusals[state.key], refusal.untilMillis > now,

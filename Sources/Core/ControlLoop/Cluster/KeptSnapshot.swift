@@ -56,7 +56,9 @@ struct DecidedFacts {
     /// Nodes that are being scaled down or are interrupted. They get no new pods, even before the watch shows their
     /// taint.
     var closedNodes: Set<NodeName> = []
-    var spares = Spares()
+    /// See `Holds`.
+    var standIns: [PodKey: PodState] = [:]
+    var restartedGangs: [PodGroupKey: Int64] = [:]
     var probation = Probation()
     /// See `RefusalMemory.pausedControllers`.
     var pausedControllers: Set<ControllerKey> = []

@@ -40,6 +40,7 @@ public struct ObservedPod: Hashable, Sendable {
         var asksExtender = false
         var isRecreated: Bool
         var followsMove = false
+        var wasEvicted = false
         var restartsWithGang = false
         var terminatesBySeconds: Int64?
         var lostMember: ImpairedGang.Member?
@@ -93,6 +94,12 @@ public struct ObservedPod: Hashable, Sendable {
         get { self.storage.fields.followsMove }
         set { self.ownStorage().fields.followsMove = newValue }
     }
+    /// Whether the pod is terminating because of a call to the Eviction API.
+    package var wasEvicted: Bool {
+        get { self.storage.fields.wasEvicted }
+        set { self.ownStorage().fields.wasEvicted = newValue }
+    }
+
     /// Whether the pod's gang cannot continue with a re-created member and must start again as a whole.
     public var restartsWithGang: Bool {
         get { self.storage.fields.restartsWithGang }

@@ -64,16 +64,20 @@ extension GangRecovery {
         return status.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }
     }
 
-    /// The pending pods that get a node if these pods are evicted. Empty if the eviction helps because Berth can then
+    /// The pending pods that get a node if these members are evicted. Empty if the eviction helps because Berth can then
     /// scale down nodes that it pays for; nil if it does not help.
     ///
     /// - Parameter comeBack: Whether controllers replace the evicted pods.
     func podsHelped(
-        byFreeing members: [PodKey], comeBack: Bool, _ plan: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView
+        byFreeing members: [PodKey], of gang: PodGroupKey, comeBack: Bool, _ plan: Plan, _ snapshot: ClusterSnapshot,
+        _ view: ClusterView
     ) -> [PodKey]? {
-        let waiting = Set(plan.pending.map(\.pod))
+        // A gang with a reservation would reserve its nodes again, so only its own start counts.
+        let reservation = plan.reservations.first { $0.group == gang && $0.standIn == nil }
+        let waiting = Set(reservation?.places.map(\.pod) ?? plan.pending.map(\.pod))
         guard !members.isEmpty, !waiting.isEmpty else { return nil }
-        let bought = view.boughtNodes
+        let since = self.partialGangs.holds[gang]?.sinceMillis ?? view.now
+        let bought = reservation == nil || view.now >= since + view.configuration.joinMillis ? view.boughtNodes : []
         if members.contains(where: { view.pods[$0]?.state.node.map(bought.contains) ?? false }) { return [] }
         let released = Set(members)
         let pods = snapshot.pods.compactMap { state -> PodState? in

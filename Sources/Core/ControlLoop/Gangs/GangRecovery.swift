@@ -66,7 +66,9 @@ struct GangRecovery: Sendable {
             } else if !view.budgetsAllow(members) {
                 // A PodDisruptionBudget forbids the eviction. Check again when the budgets change.
                 self.partialGangs.leave(group, isFutile: false)
-            } else if let waiting = self.podsHelped(byFreeing: members, comeBack: comeBack, plan, snapshot, view) {
+            } else if let waiting = self.podsHelped(
+                byFreeing: members, of: group, comeBack: comeBack, plan, snapshot, view)
+            {
                 let reason = comeBack ? EvictionReason.gangIncomplete(group) : .gangBroken(group)
                 for key in members where reasons[key] == nil { reasons[key] = reason }
                 let hierarchy = GroupHierarchy(snapshot.groups)

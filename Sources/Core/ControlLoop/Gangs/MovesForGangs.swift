@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// Moves a few running pods to other nodes if that lets a waiting gang start. It acts for one gang at a time.
 ///
-/// The gang reserves the freed nodes from the moment of the eviction, so the pods' successors go elsewhere.
+/// The gang reserves the freed nodes from the moment of the eviction, and `Holds` keeps other capacity for the pods' successors.
 struct MovesForGangs: Sendable {
     /// A pod that was moved. Its successor has another name, but the same namespace and requests.
     private struct Moved: Sendable {
@@ -16,6 +16,8 @@ struct MovesForGangs: Sendable {
     private(set) var awaiting: Set<PodKey> = []
     /// When the gang stops reserving the nodes, if it has not started by then.
     private(set) var deadline: Instant?
+    /// The nodes on which the pods fit that the last survey proposed to move.
+    var targets: [PodKey: NodeName] = [:]
     private var moved: [Moved] = []
     /// When pods were last moved for each gang.
     private var served: [PodGroupKey: Instant] = [:]
@@ -29,13 +31,20 @@ struct MovesForGangs: Sendable {
         self.deadline.map { now < $0 } == true && self.awaiting.contains(pod)
     }
 
+    /// Notes any eviction. After a change of the leader, nothing else says which pods were moved.
+    mutating func noteEviction(of pod: PodState, _ configuration: ControlLoopConfiguration, _ now: Instant) {
+        guard configuration.planner.queue.movesPods, pod.usesDevices else { return }
+        self.moved.removeAll {
+            $0.time + configuration.restMillis <= now
+                || $0.time == now && $0.namespace == pod.key.namespace && $0.requests == pod.requests
+        }
+        self.moved.append(Moved(namespace: pod.key.namespace, requests: pod.requests, time: now))
+    }
+
     /// Notes the eviction of a pod for the gang.
     mutating func noteMove(of pod: PodState, for gang: PodGroupKey, _ view: ClusterView) {
         let oldest = view.now - view.configuration.restMillis
-        self.moved =
-            self.moved.filter { $0.time > oldest } + [
-                Moved(namespace: pod.key.namespace, requests: pod.requests, time: view.now)
-            ]
+        self.noteEviction(of: pod, view.configuration, view.now)
         self.served = self.served.filter { $0.value > oldest }
         self.served[gang] = view.now
         self.awaiting = Set(
@@ -46,20 +55,23 @@ struct MovesForGangs: Sendable {
     /// Proposes the evictions for the first gang of the queue that a move helps.
     ///
     /// - Parameter bought: What this survey has decided to buy. A gang for which nodes are bought moves no pods.
-    func survey(_ plan: Plan, _ snapshot: ClusterSnapshot, bought: CapacityDecision, _ view: ClusterView) -> [Proposal]
-    {
+    mutating func survey(
+        _ plan: Plan, _ snapshot: ClusterSnapshot, bought: CapacityDecision, _ view: ClusterView
+    ) -> [Proposal] {
         guard view.configuration.planner.queue.movesPods, !view.decisions.isEvicting, plan.assignments.isEmpty,
             plan.preemptions.isEmpty, !plan.pending.contains(where: { self.isAwaitingMoves($0.pod, view.now) }),
             view.templates.pools.isEmpty || bought.purchases != nil
         else { return [] }
-        let gangs = plan.queue.lazy.filter { self.deservesMoves($0, in: plan, bought, view) }.prefix(Self.gangLimit)
+        let gangs = plan.queue.lazy.filter { [self] in self.deservesMoves($0, in: plan, bought, view) }.prefix(
+            Self.gangLimit)
         guard !gangs.isEmpty else { return [] }
         let rules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
-        let pods = snapshot.pods.map { state in
+        var pods = snapshot.pods.map { state in
             var state = state
             if state.node != nil, !self.mayMove(state, view) { state.refusesDisruption = true }
             return state
         }
+        pods.bindStandIns(of: plan.reservations, in: snapshot)
         var search = MoveSearch(
             ClusterSnapshot(
                 nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology,
@@ -68,6 +80,7 @@ struct MovesForGangs: Sendable {
             guard let gang = entry.group, let move = search.moves(for: gang) else { continue }
             guard view.budgetsAllow(move.pods), view.areReplaced(move.pods).allSatisfy(\.self)
             else { continue }
+            self.targets = Dictionary(zip(move.pods, move.to)) { $1 }
             let reasons = Dictionary(move.pods.map { ($0, EvictionReason.moved(for: gang)) }) { $1 }
             return [.evict(reasons, groups: Self.leaves(of: gang, view), waiting: entry.pods)]
         }
@@ -82,7 +95,7 @@ struct MovesForGangs: Sendable {
             self.served[gang].map({ view.now >= $0 + view.configuration.restMillis }) ?? true
         else { return false }
         // The gang would take the place of a workload that has reserved nodes.
-        guard plan.reservations.allSatisfy({ $0.group == gang }) else { return false }
+        guard plan.reservations.allSatisfy({ $0.group == gang || $0.standIn != nil }) else { return false }
         let higher = plan.queue.prefix { $0.priority > entry.priority }
         return higher.allSatisfy { $0.position == nil }
             && entry.pods.allSatisfy { key in
@@ -101,7 +114,7 @@ struct MovesForGangs: Sendable {
             && !self.maySucceedMovedPod(state, view.configuration, view.now)
     }
 
-    /// Whether the pod may replace one that this process has moved recently. Such a pod is marked when it is placed.
+    /// Whether the pod may replace one that was moved recently. Such a pod is marked when it is placed.
     func maySucceedMovedPod(_ pod: PodState, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Bool {
         self.moved.contains { moved in
             moved.namespace == pod.key.namespace && moved.requests == pod.requests

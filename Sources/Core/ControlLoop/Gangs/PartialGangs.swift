@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Gangs that hold capacity with fewer members than their minimum.
 struct PartialGangs: Sendable {
-    private(set) var holds: [PodGroupKey: Hold] = [:]
+    private(set) var holds: [PodGroupKey: IdleWatch] = [:]
     /// Gangs that will be complete once the bought nodes have joined and terminating pods are gone.
     private var onTheirWay: Set<PodGroupKey> = []
     /// The minimums that groups had when their gangs were last complete.
@@ -20,8 +20,8 @@ struct PartialGangs: Sendable {
     mutating func note(_ gangs: [PodGroupKey], isNews: Bool, _ now: Instant) {
         let look = now + self.patienceMillis
         self.holds = gangs.reduce(into: [:]) { holds, gang in
-            var hold = self.holds[gang] ?? Hold(sinceMillis: now, lookMillis: look)
-            if hold.isFutile, isNews { hold = Hold(sinceMillis: hold.sinceMillis, lookMillis: look) }
+            var hold = self.holds[gang] ?? IdleWatch(sinceMillis: now, lookMillis: look)
+            if hold.isFutile, isNews { hold = IdleWatch(sinceMillis: hold.sinceMillis, lookMillis: look) }
             holds[gang] = hold
         }
     }

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Pods that their node affinity pins to one node, and that are not bound yet.
 struct PinnedPods: Sendable {
-    private(set) var holds: [PodKey: Hold] = [:]
+    private(set) var holds: [PodKey: IdleWatch] = [:]
     /// How long a pod may wait for its binding before its node is checked, and the time between two checks.
     private let lookMillis: Int64
 
@@ -17,7 +17,7 @@ struct PinnedPods: Sendable {
     ) {
         let key = pod.state.key
         guard pod.pinnedNode != nil, pod.state.node == nil, !pod.state.isTerminating else { return self.forget(key) }
-        var hold = self.holds[key] ?? Hold(sinceMillis: now, lookMillis: now + self.lookMillis)
+        var hold = self.holds[key] ?? IdleWatch(sinceMillis: now, lookMillis: now + self.lookMillis)
         if isCopy { hold.isCopy = true }
         if pod.schedulerVerdict != known?.schedulerVerdict {
             hold.isRefused = pod.schedulerVerdict.map { $0.isError || hold.isCopy || hasCapacity } ?? false
@@ -72,7 +72,7 @@ struct PinnedPods: Sendable {
 }
 
 /// Tracks a pinned pod or an incomplete gang that holds capacity without using it: since when, and when to check again.
-struct Hold: Hashable {
+struct IdleWatch: Hashable {
     var sinceMillis: Instant
     var lookMillis: Instant
     /// The result of the last check. For a gang, true means that evicting its members would not help. For a pinned pod,

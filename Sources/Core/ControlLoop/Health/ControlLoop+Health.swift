@@ -29,8 +29,9 @@ extension ControlLoop {
     mutating func revisePrecautions() {
         let nominated = self.cluster.nominees.compactMap { self.pods[$0]?.state.nominatedNode }
         let promised = self.reservedNodes.union(nominated).union(self.preemptions.nominations.values)
-        self.spares = self.spares.revised(besides: promised, self.view)
-        self.probation = Probation(isActive: !self.health.nodesOnProbation.isEmpty, beside: self.spares, self.view)
+        self.holds.spares = self.holds.spares.revised(besides: promised, self.view)
+        self.probation = Probation(
+            isActive: !self.health.nodesOnProbation.isEmpty, beside: self.holds.spares, self.view)
         self.idleHolders = IdleHolders(self.view)
     }
 

@@ -20,6 +20,9 @@ struct HealthTracker: Sendable {
     private var nodesBySignal: [String: Set<NodeName>] = [:]
     /// The signals that more nodes have than the limit allows.
     private var doubted: Set<String> = []
+    /// The nodes that still had a signal when it was no longer doubted, and until when that is not remembered. An outage
+    /// ends node by node, and its last nodes are no worse than the first.
+    private var recovering: [NodeName: (signal: String, end: Instant)] = [:]
 
     /// Since when each node has had a fault without a break. Empty unless the policy repairs.
     private var faultySince: [NodeName: Instant] = [:]
@@ -37,6 +40,8 @@ struct HealthTracker: Sendable {
     private static let unreachable = "Unreachable"
     /// How long a fault must last before the repair begins. In this time, a broken agent shows itself on other nodes.
     private static let repairDelayMillis: Int64 = 60_000
+    /// How long a node may take to recover from a common outage after most others have.
+    private static let recoveryMillis: Int64 = 600_000
     private static let hourMillis: Int64 = 3_600_000
 
     init(_ configuration: ControlLoopConfiguration) { self.configuration = configuration }
@@ -82,7 +87,7 @@ struct HealthTracker: Sendable {
         self.startingNodes.remove(node.name)
         self.acceleratorNodes.remove(node.name)
         self.note([], of: node.name)
-        (self.faultySince[node.name], self.reviews[node.name]) = (nil, nil)
+        (self.faultySince[node.name], self.reviews[node.name], self.recovering[node.name]) = (nil, nil, nil)
         self.dueForRepair.remove(node.name)
         self.endFault(on: node.rememberedMachine, now)
         self.refusals.forget(node.name, atSeconds: self.seconds(now))
@@ -115,7 +120,12 @@ struct HealthTracker: Sendable {
         let doubted = Set(self.nodesBySignal.filter { $0.value.count > self.limit }.keys)
         for signal in doubted.symmetricDifference(self.doubted) {
             stale.formUnion(self.nodesBySignal[signal] ?? [])
-            guard doubted.contains(signal) else { continue }
+            guard doubted.contains(signal) else {
+                for node in self.nodesBySignal[signal] ?? [] {
+                    self.recovering[node] = (signal, now + Self.recoveryMillis)
+                }
+                continue
+            }
             self.memory.retract(signal, sinceSeconds: self.seconds(now - Self.hourMillis))
             self.store.noteChange()
         }
@@ -191,12 +201,22 @@ struct HealthTracker: Sendable {
 
     private mutating func remember(_ node: inout NodeState, isFirstList: Bool, _ now: Instant) {
         let signals = Self.failureSignals(of: node)
+        if let (signal, end) = self.recovering[node.name] {
+            if signals.contains(signal), now < end {
+                self.review(node.name, at: end)
+            } else {
+                self.recovering[node.name] = nil
+            }
+        }
         guard !signals.isEmpty || !self.memory.faultsByMachine.isEmpty else { return }
+        let excused = self.recovering[node.name]?.signal
         let machine = node.rememberedMachine
         let before = self.memory[machine]
         if signals.isEmpty, !node.isDown {
             self.endFault(on: machine, now)
-        } else if !self.memory.isBroken(machine), let signal = signals.first(where: { !self.doubted.contains($0) }) {
+        } else if !self.memory.isBroken(machine),
+            let signal = signals.first(where: { !self.doubted.contains($0) && $0 != excused })
+        {
             let shown = signal == RefusalMemory.signal ? self.refusals.verdicts[node.name]?.faultStartSeconds : nil
             self.memory.begin(signal, on: machine, atSeconds: shown ?? self.seconds(now))
             self.store.noteChange()

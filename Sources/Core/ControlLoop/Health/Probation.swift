@@ -67,22 +67,21 @@ extension Probation {
             var pod = pod
             guard pod.node != nil else {
                 pod.constraints.avoidsProbation = true
-                spares.admit(&pod)
                 return gangs.gang(of: pod).map(waiting.contains) ?? false ? pod : nil
             }
             pod.group = nil
             return pod.runsForGood ? pod : nil
         }
-        let patient = waiting.isEmpty ? [] : Self.fittingGangs(waiting, among: trial, spares, view)
+        let patient = waiting.isEmpty ? [] : Self.fittingGangs(waiting, among: trial + spares.running, view)
         self.exempt = large.filter { !patient.contains(gangs.gang(of: $0)) }
     }
 
     /// The gangs that fit beside the bound ones of `pods`, each by itself.
     private static func fittingGangs(
-        _ gangs: Set<PodGroupKey>, among pods: [PodState], _ spares: Spares, _ view: ClusterView
+        _ gangs: Set<PodGroupKey>, among pods: [PodState], _ view: ClusterView
     ) -> Set<PodGroupKey> {
         let closed = view.closedNodes()
-        let nodes = view.nodes.values.filter { !closed.contains($0.name) }.map(spares.marked)
+        let nodes = view.nodes.values.filter { !closed.contains($0.name) }
         var solver = SolverState(
             ClusterSnapshot(
                 nodes: nodes, pods: pods.filter { !($0.node.map(closed.contains) ?? false) },

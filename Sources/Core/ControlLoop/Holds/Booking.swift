@@ -296,13 +296,13 @@ struct Booking: Sendable {
             var state = standIn.state
             // Kueue decides whom a workload may preempt.
             state.mayPreempt = false
+            // The request has waited, although its pods are not created.
+            state.queueStanding = .waiting
             if let place = self.places[position] {
-                state.schedulingPhase = .bound(place.node.name)
-                state.holdDevices(of: place.assignment)
-                state.knownDevices.removeAll(where: \.isAssumed)
+                let gang = PodGroupKey(namespace: self.request.key.namespace, name: self.request.key.name)
+                state.keep(place.assignment, as: StandIn(for: .gang(gang), because: .admitted))
                 // The stand-ins leave one by one, which must not look like a broken gang.
-                (state.group, state.rank) = (nil, nil)
-                (state.isProtected, state.refusesDisruption) = (true, true)
+                (state.group, state.rank, state.isProtected) = (nil, nil, true)
             } else if self.successors.isEmpty {
                 state.nominatedNode = self.nominations[position]
                 if self.status.phase == .provisioned { self.keepPromise(&state) }

@@ -18,7 +18,7 @@ extension ControlLoop {
                 || configuration.planner.queue.reserveAfterSeconds != nil
         else { return }
         let own = plan.preemptions.filter(self.isCarriedOutByBerth)
-        let reserved = self.nominatedPlaces(of: plan.reservations)
+        let reserved = self.admitBorrowers(on: plan.reservations.filter { $0.standIn == nil }.flatMap(\.places), now)
         self.nominate(own.flatMap(\.reservations) + reserved + self.plannedForOthers(plan), now)
         for preemption in own where !preemption.disruptions.isEmpty {
             guard let lead = preemption.reservations.first?.pod else { continue }
@@ -134,6 +134,7 @@ extension ControlLoop {
         if let node = self.preemptions.nominations[state.key] { state.nominatedNode = node }
         if self.awaitingNewNodes[state.key] != nil { state.queueStanding = .awaitsNewNode }
         if self.moves.isAwaitingMoves(state.key, now) { state.queueStanding = .awaitsMoves }
+        if pod.mechanism == .scheduler || pod.needsSchedulerToBind { state.mayBorrow = false }
         if self.preemptions.isPaused(state.key, now) { state.mayPreempt = false }
         return state
     }

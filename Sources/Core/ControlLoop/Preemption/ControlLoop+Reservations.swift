@@ -6,37 +6,6 @@ import SchedulingModel
 /// A reservation is a nomination of each waiting pod to its node. kube-scheduler counts a nominated pod as if it ran
 /// there, and a restarted process finds the nodes in the pods' status.
 extension ControlLoop {
-    /// The places of the plan's reservations whose pods are to be nominated.
-    ///
-    /// kube-scheduler binds no pod to capacity that is nominated, not even one that Berth has released to borrow it. So
-    /// the nominations to such a node are lifted until that pod is bound.
-    func nominatedPlaces(of reservations: [Reservation]) -> [Assignment] {
-        let places = reservations.flatMap(\.places)
-        guard !places.isEmpty else { return [] }
-        let placed = self.decisions.byPod.keys.compactMap { self.pods[$0] }
-        let pinned = Set(places.map(\.node)).flatMap(self.cluster.pods(on:))
-        let arriving = (placed + pinned).filter { $0.state.node == nil && ($0.mechanism == .gate || $0.isPinnedByUs) }
-        let arrivingByNode = Dictionary(grouping: arriving, by: self.place(of:))
-        let lifted = Dictionary(grouping: places, by: \.node).filter { node, places in
-            guard let arriving = arrivingByNode[node], var free = self.nodes[node]?.allocatable else { return false }
-            let holders = places.compactMap { self.pods[$0.pod] }
-            for pod in self.pods(on: node) + holders { free.subtract(pod.state.requests) }
-            return arriving.contains { pod in
-                holders.contains { $0.state.priority >= pod.state.priority }
-                    && pod.state.requests.entries.contains { free[$0.name] < 0 }
-            }
-        }
-        return places.filter { lifted[$0.node] == nil }
-    }
-
-    /// The nominated nodes that kube-scheduler would fill with other pods if their nominations were lifted.
-    var contestedNodes: Set<NodeName> {
-        guard self.configuration.planner.queue.reserveAfterSeconds != nil, !self.cluster.rivals.isEmpty else {
-            return []
-        }
-        return Set(self.preemptions.nominations.values).filter(self.isContested)
-    }
-
     /// The waiting pods whose nominations belong to kube-scheduler.
     var foreignPods: Set<PodKey> {
         guard self.configuration.planner.queue.reserveAfterSeconds != nil else { return [] }
@@ -49,7 +18,6 @@ extension ControlLoop {
     /// The planner's configuration for the present cluster.
     var plannerConfiguration: PlannerConfiguration {
         var configuration = self.configuration.planner
-        configuration.contestedNodes = self.contestedNodes
         configuration.foreignPods = self.foreignPods
         return configuration
     }
@@ -66,12 +34,20 @@ extension ControlLoop {
         var pods = served.isEmpty ? [:] : self.awaitingNewNodes.filter { now < $0.value + Self.newNodeGraceMillis }
         for pod in served { pods[pod] = now }
         pods = pods.filter { key, _ in
-            self.pods[key].map { $0.state.node == nil && rules.mayReserve($0.state) } ?? false
+            self.pods[key].map { $0.state.node == nil && (rules.mayReserve($0.state) || self.mayResume($0.state)) }
+                ?? false
         }
         let changed = Set(pods.keys).symmetricDifference(self.awaitingNewNodes.keys)
         self.awaitingNewNodes = pods
         for pod in changed { self.kept.noteChange(of: pod) }
         if !changed.isEmpty { self.outbox.requestCycle() }
+    }
+
+    /// Whether the pod's gang runs in part or was restarted, so that it reserves nodes at once.
+    private func mayResume(_ pod: PodState) -> Bool {
+        self.gangs.gang(of: pod).map {
+            self.partialGangs.holds[$0] != nil || self.kept.decided.restartedGangs[$0] != nil
+        } ?? false
     }
 
     /// When a workload has waited too long, a pod may first be preempted, or a gang stops waiting for moves.

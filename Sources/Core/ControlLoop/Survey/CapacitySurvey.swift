@@ -22,6 +22,7 @@ struct CapacitySurvey: Sendable {
         var consolidation: Consolidation
         var recovery: GangRecovery
         var startTimeouts: StartTimeouts
+        var moveTargets: [PodKey: NodeName]
     }
 
     /// The state on which all purchases and scale-downs of the survey rest.

@@ -20,6 +20,7 @@ extension ControlLoop {
             guard hasSamePools, let pool = self.nodes[name].flatMap(self.view.claim)?.pool else { return false }
             return basis.leeways[pool].map { leeways[pool]?.covers($0) ?? false } ?? true
         }
+        self.moves.targets = memory.moveTargets
         var isStale = false
         for step in survey.steps {
             var proposal = self.view.revised(step)

@@ -17,7 +17,7 @@ extension ControlLoop {
         var decision = CapacityDecision()
         do throws(RefusedPlan) {
             decision = try draft.survey(plan, snapshot, isNews: isNews)
-            draft.add(self.moves.survey(plan, snapshot, bought: decision, draft.view))
+            draft.add(draft.loop.moves.survey(plan, snapshot, bought: decision, draft.view))
         } catch {
             decision.violations = error.violations
         }
@@ -29,7 +29,8 @@ extension ControlLoop {
             leeways: draft.steps.contains(where: \.proposal.givesUpNode) ? view.leeways : [:])
         let memory = CapacitySurvey.Memory(
             templates: draft.loop.templates, purchasing: draft.loop.purchasing, consolidation: draft.loop.consolidation,
-            recovery: draft.loop.recovery, startTimeouts: draft.loop.startTimeouts)
+            recovery: draft.loop.recovery, startTimeouts: draft.loop.startTimeouts,
+            moveTargets: draft.loop.moves.targets)
         return CapacitySurvey(decision: decision, steps: draft.steps, lead: (basis, memory))
     }
 
@@ -80,6 +81,7 @@ private struct Draft {
         // 1. Free the capacity that is held without use.
         self.add(self.loop.recovery.survey(plan, snapshot, isNews: isNews, self.view))
         self.add(self.loop.startTimeouts.survey(self.view))
+        self.add(Borrowers.survey(plan, self.view))
         self.add(self.loop.cleanups.survey(plan, self.view))
         guard self.loop.managesNodes else {
             self.loop.recovery.noteGangsOnTheirWay(nil)
@@ -95,10 +97,10 @@ private struct Draft {
 
         // 3. Keep the launches and nodes that are needed, and give up the idle ones.
         let minimums = PoolMinimums(outlook, self.view)
-        let spares = SparePurchases(self.loop.spares, outlook, self.view)
+        let spares = SparePurchases(self.loop.holds.spares, outlook, self.view)
         self.add(self.loop.purchasing.reviewLaunches(outlook, minimums, spares, self.view))
         let placed = plan.assignments.map(\.node) + plan.preemptions.flatMap(\.reservations).map(\.node)
-        let promised = Set(self.loop.spares.gangByNode.keys).union(plan.reservations.flatMap(\.nodes))
+        let promised = self.loop.holds.spares.nodes.union(plan.reservations.flatMap(\.nodes))
         let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))
         self.add(try idle.drain(snapshot, self.view))

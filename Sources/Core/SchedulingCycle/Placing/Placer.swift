@@ -96,6 +96,7 @@ package struct Placer: Sendable {
         }
         if !keepsDevices || !changes.removedNodes.isEmpty { self.fill.losePlan() }
         for node in changes.nodes { self.gain.note(node.name) }
+        if !changes.nodes.isEmpty { self.keeper.noteNewNodes() }
         // The labels of a node say which pods share a domain with it, and a gang may have lost a member with its node.
         let movesDomains = changes.nodes.contains { node in
             known.nodeIndex(of: node.name).map { known.nodes[$0].labels != node.labels } ?? false
@@ -203,14 +204,13 @@ package struct Placer: Sendable {
     ///
     /// - Parameters:
     ///   - now: Seconds since 1970; 0 if unknown.
-    ///   - contestedNodes: See `PlannerConfiguration.contestedNodes`.
     ///   - foreignPods: See `PlannerConfiguration.foreignPods`.
     /// - Throws: `RefusedPlan` as `Planner.plan` does. The workloads then wait for the next change.
     package mutating func place(
-        atSeconds now: Int64 = 0, contestedNodes: Set<NodeName> = [], foreignPods: Set<PodKey> = []
+        atSeconds now: Int64 = 0, foreignPods: Set<PodKey> = []
     ) throws(RefusedPlan) -> Plan {
         var configuration = self.configuration
-        (configuration.contestedNodes, configuration.foreignPods) = (contestedNodes, foreignPods)
+        configuration.foreignPods = foreignPods
         let rules = QueueRules(configuration, atSeconds: now)
         let (due, priorityLeft) = self.takeDue(rules)
         self.active.formUnion(due)
@@ -281,10 +281,13 @@ package struct Placer: Sendable {
             let isWaitedFor = pods.contains { round.nodes[$0.key] != nil || $0.nominatedNode != nil }
             let pending = pods.filter { $0.schedulingPhase == .pending }
             guard !isWaitedFor, !pending.isEmpty else { continue }
-            let isSpecial = pending.contains { pod in
-                round.plan.setAside.contains { $0.pods.contains(pod.key) }
-                    || self.state.snapshot.podIndex(of: pod.key).map(self.state.mayBeKeptAway) ?? false
-            }
+            let hasStandIns = round.plan.reservations.contains { $0.workload == workload }
+            let isSpecial =
+                hasStandIns
+                || pending.contains { pod in
+                    round.plan.setAside.contains { $0.pods.contains(pod.key) }
+                        || self.state.snapshot.podIndex(of: pod.key).map(self.state.mayBeKeptAway) ?? false
+                }
             self.active.remove(workload)
             let ticket = QueueTicket(pending, self.configuration.queue)
             self.keeper.noteWaiting(ticket, rules)
@@ -310,12 +313,13 @@ package struct Placer: Sendable {
 }
 
 extension PodState {
-    /// Whether the pod is placed by this planner, or has a nomination from another scheduler that must be respected.
+    /// Whether the pod is placed by this planner, is a stand-in, or has a nomination from another scheduler.
     fileprivate var takesPartInPlacing: Bool {
         switch self.schedulingPhase {
         case .pending: true
         case .foreignScheduler: self.nominatedNode != nil
-        case .bound, .gatedElsewhere, .invalid: false
+        case .gatedElsewhere: self.standIn != nil
+        case .bound, .invalid: false
         }
     }
 }

@@ -17,6 +17,9 @@ struct ReservationKeeper: Sendable {
         self.wantsCandidates = true
     }
 
+    /// Notes that nodes have joined or changed, so a workload that had too few may now be able to reserve.
+    mutating func noteNewNodes() { self.wantsCandidates = true }
+
     /// Notes that the pod, or another member of its gang, has changed or deserves a trial.
     ///
     /// - Returns: Whether its workload has a reservation.
@@ -43,8 +46,10 @@ struct ReservationKeeper: Sendable {
 
     /// Stores the reservations of a round.
     mutating func settle(_ reservations: [Reservation]) {
-        let holders = Set(reservations.map(\.workload))
-        if !self.memory.reservations.allSatisfy({ holders.contains($0.workload) }) { self.wantsCandidates = true }
+        // The next workload may reserve in place of one that has started, or beside a new one.
+        if Set(reservations.map(\.workload)) != Set(self.memory.reservations.map(\.workload)) {
+            self.wantsCandidates = true
+        }
         self.memory = QueueMemory(reservations: reservations, isSettled: true)
     }
 }

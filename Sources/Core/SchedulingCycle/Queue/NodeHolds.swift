@@ -13,17 +13,22 @@ struct QueueMemory: Sendable {
     var isSettled = false
 }
 
-/// The reservations of one cycle that wait for running pods to end. `Reservations` books their pods.
+/// The reservations of one cycle, except those of preemptors. `Reservations` books their pods.
 struct NodeHolds {
     struct Hold {
         let unit: DemandUnit
         let cause: Reservation.Cause
-        /// The pods that are booked.
+        /// Nil if the pods exist.
+        let standIn: StandIn?
+        /// The pods that are booked, and the node of each.
         let pods: [Int]
+        let nodes: [Int]
         let awaited: [Int]
         /// See `Reservation.lendsUntilSeconds`.
         let lendsUntilSeconds: Int64?
         var borrowers: [Int] = []
+        /// Whether an earlier reservation may still move to these nodes.
+        var mayBeDisplaced = false
     }
 
     /// In the order of the decisions.
@@ -32,8 +37,14 @@ struct NodeHolds {
     var hopeless = RefusedWorkloads()
     /// How many more searches may look at all nodes that suit a workload.
     var searchesLeft = 16
-    /// The nodes that the workloads with a reservation could use. No other workload waits for the pods there, so that
-    /// reservations do not idle the whole cluster.
+    /// See `RunTime.borrowedUntilSeconds`. By pod.
+    var borrowedUntilSeconds: [Int: Int64] = [:]
+    /// The nodes that a workload with a reservation could use.
+    private var wanted: NodeBitset?
+    /// The nodes that one such workload could use that is expected to start soon, and those that two could. No third one
+    /// waits for the pods there. On the job lists a second reservation costs nothing, but without a limit reservations
+    /// idle the cluster, and the mean wait grows by a third.
+    private var drainingOnce: NodeBitset?
     private var claimed: NodeBitset?
     private var suitableByShape: [Int: NodeBitset] = [:]
 
@@ -51,22 +62,40 @@ struct NodeHolds {
         return nodes
     }
 
-    /// Whether workloads with a reservation can use all nodes that the unit can.
+    /// Whether earlier reservations leave no node whose pods the unit may wait for.
     mutating func areAhead(of unit: DemandUnit, in state: inout SolverState) -> Bool {
         self.claimed.map(self.suitableNodes(of: unit, in: &state).isSubset(of:)) ?? false
     }
 
     /// The nodes whose pods the unit may wait for.
-    mutating func openNodes(for unit: DemandUnit, in state: inout SolverState) -> [Int] {
+    ///
+    /// - Parameter isExempt: Whether earlier reservations keep the unit only from their own capacity.
+    mutating func openNodes(for unit: DemandUnit, isExempt: Bool, in state: inout SolverState) -> [Int] {
         var nodes: [Int] = []
-        self.suitableNodes(of: unit, in: &state).forEach { if self.claimed?.contains($0) != true { nodes.append($0) } }
+        let closed = isExempt ? nil : self.claimed
+        self.suitableNodes(of: unit, in: &state).forEach { if closed?.contains($0) != true { nodes.append($0) } }
         return nodes
     }
 
-    mutating func add(_ hold: Hold, in state: inout SolverState) {
-        var nodes = self.suitableNodes(of: hold.unit, in: &state)
-        if let claimed { nodes.formUnion(claimed) }
-        self.claimed = nodes
-        self.all.append(hold)
+    /// - Parameter startsSoon: False if the workload may wait so long that others must not queue behind it.
+    mutating func add(_ hold: Hold, startsSoon: Bool, in state: inout SolverState) {
+        var hold = hold
+        defer { self.all.append(hold) }
+        guard hold.standIn == nil else { return }
+        let nodes = self.suitableNodes(of: hold.unit, in: &state)
+        hold.mayBeDisplaced = self.wanted.map { hold.nodes.contains(where: $0.contains) } ?? false
+        self.wanted.formUnion(nodes)
+        guard startsSoon, !hold.cause.isUrgent else { return }
+        if var twice = self.drainingOnce {
+            twice.formIntersection(nodes)
+            self.claimed.formUnion(twice)
+        }
+        self.drainingOnce.formUnion(nodes)
+    }
+}
+
+extension NodeBitset? {
+    fileprivate mutating func formUnion(_ other: NodeBitset) {
+        if self == nil { self = other } else { self?.formUnion(other) }
     }
 }

@@ -11,9 +11,9 @@ struct OwnerShares: Sendable {
         for pod in pods { self.count(pod, sign: 1) }
     }
 
-    /// Adds or removes a pod. Only a pod that has a node and is not terminating counts.
+    /// Adds or removes a pod. Only a spare counts, and a pod that has a node and is not terminating.
     mutating func count(_ pod: PodState, sign: Int) {
-        if pod.node != nil, !pod.isTerminating { self.count(placed: pod, sign: sign) }
+        if pod.node != nil && !pod.isTerminating || pod.standIn?.cause == .spare { self.count(placed: pod, sign: sign) }
     }
 
     /// Adds or removes a pod, whether or not it has a node yet.

@@ -6,14 +6,8 @@ extension PlanningCycle {
     /// Places the units that end in time or can be preempted on reserved capacity. Returns the others.
     mutating func borrowing(_ units: [DemandUnit]) -> [DemandUnit] {
         guard !self.holds.all.isEmpty, !units.isEmpty else { return units }
-        let open = self.holds.all.indices.filter { hold in
-            self.holds.all[hold].cause != .moves
-                && !self.holds.all[hold].pods.contains { pod in
-                    self.state.node(of: pod).map {
-                        self.configuration.contestedNodes.contains(self.snapshot.nodes[$0].name)
-                    } ?? false
-                }
-        }.map { (hold: $0, canEvict: self.evictionTest(for: self.holds.all[$0].unit)) }
+        let open = self.holds.all.indices.filter { self.holds.all[$0].cause != .moves }
+            .map { (hold: $0, canEvict: self.evictionTest(for: self.holds.all[$0].unit)) }
         var refusals: [[Int]: RefusedWorkloads] = [:]
         return units.filter { unit in
             let lenders = open.filter { self.mayBorrow(unit, from: self.holds.all[$0.hold], $0.canEvict) }.map(\.hold)
@@ -25,13 +19,21 @@ extension PlanningCycle {
     private func mayBorrow(_ unit: DemandUnit, from hold: NodeHolds.Hold, _ canEvict: (PodState) -> Bool) -> Bool {
         unit.pods.allSatisfy { index in
             let pod = self.snapshot.pods[index]
+            // The node of a stand-in has no nomination that would keep kube-scheduler from binding the pod.
+            guard pod.mayBorrow || hold.standIn != nil else { return false }
             if canEvict(pod) { return true }
-            guard let end = pod.runTime.expectedEnd(atSeconds: self.rules.now), let until = hold.lendsUntilSeconds
-            else {
-                return false
-            }
-            return end <= until
+            guard let until = hold.lendsUntilSeconds else { return false }
+            let end =
+                self.canBeRecalled(pod)
+                ? pod.runTime.expectedEnd(atSeconds: self.rules.now) : pod.runTime.latestEnd(atSeconds: self.rules.now)
+            return end.map { $0 <= until } ?? false
         }
+    }
+
+    /// Whether Berth may evict the pod if it exceeds its estimate. Other pods borrow only against a limit.
+    private func canBeRecalled(_ pod: PodState) -> Bool {
+        self.configuration.preempts && !pod.isProtected && !pod.refusesDisruption
+            && !self.snapshot.budgets.contains { $0.covers(pod) }
     }
 
     /// - Returns: Whether all pods of the unit have a node now.
@@ -51,8 +53,17 @@ extension PlanningCycle {
         self.explainer.forget(placed)
         self.fillPlanIsDue = true
         for hold in lenders {
-            let nodes = Set(self.holds.all[hold].pods.compactMap { self.state.node(of: $0) })
-            self.holds.all[hold].borrowers += placed.filter { self.state.node(of: $0).map(nodes.contains) ?? false }
+            let nodes = Set(self.holds.all[hold].nodes)
+            let borrowers = placed.filter { self.state.node(of: $0).map(nodes.contains) ?? false }
+            self.holds.all[hold].borrowers += borrowers
+            guard let until = self.holds.all[hold].lendsUntilSeconds else { continue }
+            let canEvict = self.evictionTest(for: self.holds.all[hold].unit)
+            for pod in borrowers where !canEvict(self.snapshot.pods[pod]) {
+                guard self.snapshot.pods[pod].runTime.latestEnd(atSeconds: self.rules.now) ?? .max > until else {
+                    continue
+                }
+                self.holds.borrowedUntilSeconds[pod] = min(until, self.holds.borrowedUntilSeconds[pod] ?? until)
+            }
         }
         return placed.count == unit.pods.count
     }
@@ -62,7 +73,7 @@ extension PlanningCycle {
         guard self.configuration.explains, !self.holds.all.isEmpty, !units.isEmpty else { return }
         var holderByNode: [Int: Int] = [:]
         for (position, hold) in self.holds.all.enumerated().reversed() {
-            for node in hold.pods.compactMap({ self.state.node(of: $0) }) { holderByNode[node] = position }
+            for node in hold.nodes { holderByNode[node] = position }
         }
         var blocked: [(pods: [Int], node: Int)] = []
         var refusals = RefusedWorkloads()
@@ -79,18 +90,12 @@ extension PlanningCycle {
             }
             return []
         }
+        let reservations = blocked.isEmpty ? [] : self.heldReservations
         for (pods, node) in blocked {
-            guard let hold = holderByNode[node].map({ self.holds.all[$0] }) else { continue }
-            let holder =
-                hold.unit.group(in: self.state)?.description ?? self.snapshot.pods[hold.pods[0]].key.description
-            let why =
-                switch hold.cause {
-                case .longWait: "has waited too long"
-                case .priority: "has a higher priority"
-                case .moves: "waits for other pods to move"
-                }
+            guard let held = holderByNode[node].map({ reservations[$0] }) else { continue }
             let detail =
-                "the free capacity of \(self.snapshot.nodes[node].name) is reserved for \(holder), which \(why)"
+                "the free capacity of \(self.snapshot.nodes[node].name) is reserved for \(held.name), which "
+                + held.cause.explanation
             self.explainer.note(pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
         }
     }

@@ -8,16 +8,18 @@ extension PlanningCycle {
 
     /// Tries each unit of one priority once. Returns those that found no node.
     ///
-    /// 1. Gangs that have partly started, and pods with a nominated node, keep their precedence.
+    /// 1. Gangs that have lost members are placed or reserve nodes. Pods with a nominated node follow.
     /// 2. If one of the next has reserved nodes already, small pods take their share of the other nodes.
-    /// 3. Workloads that have waited too long follow, oldest first. The first that does not fit reserves nodes.
+    /// 3. Workloads that have waited too long follow, oldest first. The first two that do not fit reserve nodes.
     /// 4. The others take turns.
     /// 5. Those that still wait may borrow reserved nodes, preempt, or reserve nodes against lower priorities.
     mutating func placedInOrder(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
         var (promised, overdue, others): ([DemandUnit], [DemandUnit], [DemandUnit]) = ([], [], [])
-        var resting: [DemandUnit] = []
+        var (resuming, resting): ([DemandUnit], [DemandUnit]) = ([], [])
         for unit in units {
-            if self.rules.goesFirst(unit.ticket), !self.isForeign(unit) {
+            if self.rules.cause(for: unit.ticket) == .lostMember, !self.isForeign(unit) {
+                resuming.append(unit)
+            } else if self.rules.goesFirst(unit.ticket), !self.isForeign(unit) {
                 overdue.append(unit)
             } else if self.restsOnReservation(unit) {
                 resting.append(unit)
@@ -27,12 +29,13 @@ extension PlanningCycle {
                 others.append(unit)
             }
         }
+        let incomplete = self.placeOverdue(resuming).refused
         var waiting = self.packed(promised[...])
         others = self.placingSmall(others, aheadOf: overdue)
         let (refused, passed) = self.placeOverdue(overdue)
         if !passed.isEmpty { others = (others + passed).sorted { $0.precedes($1) } }
         waiting += self.placedInTurn(others)
-        waiting = self.borrowing(refused) + self.preempting(self.borrowing(waiting))
+        waiting = self.borrowing(incomplete + refused) + self.preempting(self.borrowing(waiting))
         self.explainReservedCapacity(to: waiting)
         self.reserveAgainstLowerPriorities(resting + waiting)
         return waiting
@@ -41,13 +44,14 @@ extension PlanningCycle {
     /// Places small single pods outside the nodes that the overdue units have reserved. Returns the other units.
     ///
     /// Under overload the overdue workloads would take all capacity, until every small pod is overdue too. The reserved
-    /// nodes still drain, so the oldest workload starts no later than it was told.
+    /// nodes still drain, so the oldest workload starts no later than it was told. Once the workloads with a reservation
+    /// have waited twice too long, no pod passes, because each one also keeps a node from draining for the next.
     private mutating func placingSmall(_ units: [DemandUnit], aheadOf overdue: [DemandUnit]) -> [DemandUnit] {
         let pods = self.snapshot.pods
         let holders = overdue.filter { $0.isNominated || self.keptReservation(of: $0) != nil }
         // Affinity reaches beyond a node, so a pod on another node could still be in a holder's way.
         let hasAffinity = holders.flatMap(\.pods).contains { pods[$0].keepsOthersAway || pods[$0].followsOtherPods }
-        guard !holders.isEmpty, !hasAffinity else { return units }
+        guard holders.contains(where: { !self.rules.isLongOverdue($0.ticket) }), !hasAffinity else { return units }
         let small = units.filter { unit in
             guard case .pod(let pod) = unit.subject, unit.ticket.smallKind != nil else { return false }
             return !pods[pod].keepsOthersAway && !self.isForeign(unit)

@@ -3,18 +3,24 @@ import SchedulingModel
 
 /// Reserves nodes for workloads that would otherwise lose each freed device to smaller or newer ones.
 extension PlanningCycle {
+    /// A reservation that waits longer than this for a pod does not count towards the limit of two.
+    private static let longDrainSeconds: Int64 = 86_400
+
     /// Places the workloads that go ahead of the order, or reserves nodes for them.
     ///
-    /// - Returns: `refused` were tried and got nothing. `passed` were not tried, because an older workload has reserved
+    /// - Returns: `refused` were tried and got nothing. `passed` were not tried, because older workloads have reserved
     ///   nodes of the kind that they need; they take their normal turns.
     mutating func placeOverdue(_ units: [DemandUnit]) -> (refused: [DemandUnit], passed: [DemandUnit]) {
         func rank(_ unit: DemandUnit) -> (Int, Int64) {
-            (unit.isBegun ? 0 : unit.ticket.standing == .awaitsMoves ? 1 : 2, unit.ticket.sinceSeconds)
+            (
+                unit.isBegun || unit.ticket.standing == .resumes ? 0 : unit.ticket.standing == .awaitsMoves ? 1 : 2,
+                unit.ticket.sinceSeconds
+            )
         }
         var (refused, passed): ([DemandUnit], [DemandUnit]) = ([], [])
         for unit in units.sorted(by: { rank($0) < rank($1) }) {
             let cause = self.rules.cause(for: unit.ticket)
-            if !unit.isNominated, self.holds.areAhead(of: unit, in: &self.state) {
+            if self.mustWaitToReserve(unit) {
                 passed.append(unit)
                 continue
             }
@@ -48,9 +54,7 @@ extension PlanningCycle {
 
     /// Books the unit's reservation of the last round again, without a search.
     private mutating func keepReservation(of unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
-        guard self.restsOnReservation(unit), let kept = self.keptReservation(of: unit),
-            !self.holds.areAhead(of: unit, in: &self.state)
-        else { return false }
+        guard self.restsOnReservation(unit), let kept = self.keptReservation(of: unit) else { return false }
         let places = kept.places.compactMap { place in
             self.snapshot.podIndex(of: place.pod).flatMap { pod in
                 self.snapshot.nodeIndex(of: place.node).map { (pod, $0) }
@@ -59,6 +63,16 @@ extension PlanningCycle {
         let awaited = kept.awaitedPods.compactMap(self.snapshot.podIndex)
         guard places.count == kept.places.count else { return false }
         return self.hold(ReservationSearch.Result(places: places, awaited: awaited), for: unit, becauseOf: cause)
+    }
+
+    /// Whether the unit may reserve however many others have: it is urgent, or has a reservation already.
+    private func isExemptFromLimit(_ unit: DemandUnit) -> Bool {
+        unit.isNominated || self.rules.cause(for: unit.ticket)?.isUrgent == true
+            || self.keptReservation(of: unit) != nil
+    }
+
+    private mutating func mustWaitToReserve(_ unit: DemandUnit) -> Bool {
+        self.holds.areAhead(of: unit, in: &self.state) && !self.isExemptFromLimit(unit)
     }
 
     /// Whether kube-scheduler places the unit. It then neither reserves nodes nor goes ahead of a workload that does:
@@ -81,15 +95,12 @@ extension PlanningCycle {
 
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
     private mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
-        guard !self.isForeign(unit), !self.holds.areAhead(of: unit, in: &self.state), !self.isAlreadySatisfied(unit)
-        else {
-            return false
-        }
+        guard !self.isForeign(unit), !self.mustWaitToReserve(unit), !self.isAlreadySatisfied(unit) else { return false }
         let favoured = Set(self.reservedNodes(of: unit))
         var search = ReservationSearch(
-            unit: unit, now: self.rules.now, favoured: favoured, reserved: Set(self.reservations.pods),
+            unit: unit, rules: self.rules, favoured: favoured, reserved: Set(self.reservations.pods),
             canEvict: self.evictionTest(for: unit))
-        let nodes = self.holds.openNodes(for: unit, in: &self.state)
+        let nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
         let isNew = self.keptReservation(of: unit) == nil
         let near = isNew ? [] : favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
         guard var found = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return false }
@@ -119,17 +130,25 @@ extension PlanningCycle {
         return found
     }
 
-    private mutating func hold(
+    /// Books the places, all or none.
+    mutating func hold(
         _ found: ReservationSearch.Result, for unit: DemandUnit, becauseOf cause: Reservation.Cause
     ) -> Bool {
         guard self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state) else { return false }
         let canEvict = self.evictionTest(for: unit)
-        let ends = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving && !canEvict($0) }
-            .compactMap { $0.runTime.expectedEnd(atSeconds: self.rules.now) }
+        let awaited = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving && !canEvict($0) }
+        let ends = awaited.map { $0.runTime.expectedEnd(atSeconds: self.rules.now) }
+        let startsSoon = zip(awaited, ends).allSatisfy { pod, end in
+            // The age of a pod says less than a stated end.
+            let seconds =
+                end.map { $0 - self.rules.now } ?? self.rules.assumedSeconds(of: pod) / 4
+            return seconds <= Self.longDrainSeconds
+        }
         self.holds.add(
             NodeHolds.Hold(
-                unit: unit, cause: cause, pods: found.places.map(\.pod), awaited: found.awaited,
-                lendsUntilSeconds: ends.max()), in: &self.state)
+                unit: unit, cause: cause, standIn: self.snapshot.pods[unit.pods[0]].standIn,
+                pods: found.places.map(\.pod), nodes: found.places.map(\.node), awaited: found.awaited,
+                lendsUntilSeconds: ends.compactMap(\.self).max()), startsSoon: startsSoon, in: &self.state)
         self.fillPlanIsDue = true
         return true
     }
@@ -145,11 +164,12 @@ extension PlanningCycle {
     var heldReservations: [Reservation] {
         self.holds.all.map { hold in
             var reservation = Reservation(
-                group: hold.unit.group(in: self.state), cause: hold.cause,
+                group: hold.standIn?.workload.gang ?? hold.unit.group(in: self.state), cause: hold.cause,
                 places: hold.pods.map { self.assignment(of: $0) },
                 awaitedPods: hold.awaited.map { self.snapshot.pods[$0].key }.sorted())
             reservation.borrowers = hold.borrowers.map { self.snapshot.pods[$0].key }
             reservation.lendsUntilSeconds = hold.lendsUntilSeconds
+            reservation.standIn = hold.standIn
             return reservation
         }
     }

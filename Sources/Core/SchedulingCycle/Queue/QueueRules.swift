@@ -24,9 +24,14 @@ package struct QueueRules: Sendable {
 
     func isOverdue(_ ticket: QueueTicket) -> Bool { self.overdueSeconds(of: ticket).map { $0 <= self.now } ?? false }
 
+    /// Whether the workload has waited twice as long as it should.
+    func isLongOverdue(_ ticket: QueueTicket) -> Bool {
+        self.overdueSeconds(of: ticket).map { $0.addingSaturated($0 - ticket.sinceSeconds) <= self.now } ?? false
+    }
+
     /// Whether the workload goes ahead of the order of its priority.
     func goesFirst(_ ticket: QueueTicket) -> Bool {
-        self.isOverdue(ticket) || self.reserves && ticket.standing == .awaitsMoves
+        self.isOverdue(ticket) || self.cause(for: ticket)?.isUrgent == true
     }
 
     /// Why the workload may reserve nodes if it does not fit. Nil if it may not.
@@ -35,6 +40,7 @@ package struct QueueRules: Sendable {
     func cause(for ticket: QueueTicket) -> Reservation.Cause? {
         guard self.reserves, ticket.thousandths > 0, ticket.standing != .awaitsNewNode else { return nil }
         if ticket.standing == .awaitsMoves { return .moves }
+        if ticket.standing == .resumes { return .lostMember }
         if self.isOverdue(ticket) { return .longWait }
         return self.preempts && ticket.mayPreempt && self.policy.minRunSeconds == 0 ? nil : .priority
     }
@@ -46,6 +52,14 @@ package struct QueueRules: Sendable {
         return self.cause(for: QueueTicket([pod], self.policy)) != nil
     }
 
+    /// How much longer a pod without a stated run time is assumed to run: as long as it has so far, and at least 6 hours.
+    /// That floor shrinks with `reserveAfterSeconds`, which says how short the cluster's jobs are.
+    func assumedSeconds(of pod: PodState) -> Int64 {
+        let floor = min(6 * 3600, (self.policy.reserveAfterSeconds ?? .max) / 8 * 3)
+        let hasRun = pod.node != nil && pod.runningSinceSeconds > 0
+        return max(1, floor, hasRun ? self.now - pod.runningSinceSeconds : 0)
+    }
+
     /// Whether the pod has not had its minimum run time.
     package func isYoung(_ pod: PodState) -> Bool { self.endOfProtection(of: pod) != nil }
 
@@ -55,4 +69,9 @@ package struct QueueRules: Sendable {
         let end = pod.runningSinceSeconds.addingSaturated(self.policy.minRunSeconds)
         return end > self.now ? end : nil
     }
+}
+
+extension Reservation.Cause {
+    /// Whether the workload reserves at once, and however many others have a reservation.
+    var isUrgent: Bool { self != .longWait && self != .priority }
 }

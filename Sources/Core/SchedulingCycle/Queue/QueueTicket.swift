@@ -7,7 +7,8 @@ struct QueueTicket: Hashable, Sendable {
     let owner: String
     /// The requested devices; 1000 for a whole one.
     private(set) var thousandths = 0
-    /// Requested devices times the stated run time. 0 unless the order is `fair`.
+    /// Requested devices times the stated run time. Infinite for more than one device without a run time: ordering these
+    /// by size only makes the largest ones overdue. 0 unless the order is `fair`.
     private(set) var work = 0.0
     /// Since when the oldest pod has waited. The largest value if that is unknown.
     private(set) var sinceSeconds = Int64.max
@@ -19,8 +20,11 @@ struct QueueTicket: Hashable, Sendable {
     /// The run time of a workload that states none. Longer ones count as this too, so stating one is never a loss.
     private static let longestRunSeconds: Int64 = 86_400
 
-    /// - Parameter pods: The pending pods. The one with the lowest key names the owner.
-    init(_ pods: some Collection<PodState>, _ policy: QueuePolicy) {
+    /// - Parameters:
+    ///   - pods: The pending pods. The one with the lowest key names the owner.
+    ///   - hasLostMembers: Whether other members of their gang run, but fewer than its declared minimum.
+    init(_ pods: some Collection<PodState>, hasLostMembers: Bool = false, _ policy: QueuePolicy) {
+        if hasLostMembers { self.standing = .resumes }
         let isFair = policy.order == .fair
         self.owner = isFair ? pods.min { $0.key < $1.key }.map(policy.owner(of:)) ?? "" : ""
         var runSeconds: Int64 = 0
@@ -28,18 +32,29 @@ struct QueueTicket: Hashable, Sendable {
             self.thousandths += pod.deviceThousandths
             self.sinceSeconds = min(self.sinceSeconds, pod.waitingSinceSeconds ?? .max)
             self.mayPreempt = self.mayPreempt && pod.mayPreempt
-            if pod.queueStanding == .awaitsMoves || self.standing == .waiting && pod.queueStanding == .awaitsNewNode {
-                self.standing = pod.queueStanding
-            }
+            if pod.queueStanding.precedence > self.standing.precedence { self.standing = pod.queueStanding }
             runSeconds = max(runSeconds, min(pod.runTime.statedSeconds ?? .max, Self.longestRunSeconds))
         }
         guard isFair else { return }
-        self.work = Double(self.thousandths) * Double(runSeconds)
+        let isOpenEnded = self.thousandths > 1000 && pods.contains { $0.runTime.statedSeconds == nil }
+        self.work = isOpenEnded ? .infinity : Double(self.thousandths) * Double(runSeconds)
         guard !pods.contains(where: \.runTime.isService) else { return }
         self.smallKind = SmallShares.Kind(thousandths: self.thousandths, statedSeconds: runSeconds)
     }
 
     func precedes(_ other: QueueTicket) -> Bool { (self.work, self.sinceSeconds) < (other.work, other.sinceSeconds) }
+}
+
+extension QueueStanding {
+    /// Of the standings of a gang's pods, the one with the highest number counts.
+    fileprivate var precedence: Int {
+        switch self {
+        case .waiting, .notCreated: 0
+        case .resumes: 1
+        case .awaitsNewNode: 2
+        case .awaitsMoves: 3
+        }
+    }
 }
 
 extension RunTime {
@@ -52,7 +67,7 @@ extension RunTime {
 
 extension PodState {
     /// Approximate size of the requested devices: 1000 for a whole device, 100 for a slot without a declared share.
-    var deviceThousandths: Int {
+    package var deviceThousandths: Int {
         self.deviceRequests.reduce(self.claimedDeviceCount * 1000) { sum, request in
             switch request.kind {
             case .whole, .mig: sum + request.count * 1000

@@ -15,19 +15,13 @@ struct ReservationSearch {
     }
 
     let unit: DemandUnit
-    let now: Int64
+    let rules: QueueRules
     /// The nodes that the workload has reserved so far. They win ties.
     let favoured: Set<Int>
     /// Pods that are booked for other waiting workloads.
     let reserved: Set<Int>
     /// Whether the workload can evict the pod whenever it wants.
     var canEvict: (PodState) -> Bool
-
-    /// The time that a pod without a stated run time adds to its node. Pods that have run for days tend to go on.
-    private func assumedSeconds(of pod: PodState) -> Int64 {
-        let hasRun = pod.node != nil && pod.runningSinceSeconds > 0
-        return max(6 * 3600, hasRun ? (self.now - pod.runningSinceSeconds) / 4 : 0)
-    }
 
     /// - Parameter nodes: The nodes whose pods may be awaited. Capacity that is free counts on every node.
     /// - Returns: Nil if the workload does not fit even after all these pods have ended.
@@ -75,10 +69,10 @@ struct ReservationSearch {
                 guard !self.reserved.contains(pod), !self.unit.isOwn(pod, in: state) else { return nil }
                 if running.isLeaving || self.canEvict(running) { return (pod, size, 0, true) }
                 guard !running.runsForGood else { return nil }
-                guard let end = running.runTime.expectedEnd(atSeconds: self.now) else {
-                    return (pod, size, self.assumedSeconds(of: running), false)
+                guard let end = running.runTime.expectedEnd(atSeconds: self.rules.now) else {
+                    return (pod, size, self.rules.assumedSeconds(of: running), false)
                 }
-                return (pod, size, end - self.now, true)
+                return (pod, size, end - self.rules.now, true)
             }.sorted { lhs, rhs in
                 if (lhs.size == 0) != (rhs.size == 0) { return rhs.size == 0 }
                 return (lhs.seconds, rhs.size, lhs.pod) < (rhs.seconds, lhs.size, rhs.pod)

@@ -137,6 +137,13 @@ struct Reservations {
         return booked
     }
 
+    /// Ends the reservations of these pods.
+    mutating func cancel(_ pods: [Int], in state: inout SolverState) {
+        state.expectLater(pods, false)
+        for pod in pods { state.release(pod) }
+        self.pods.removeAll(where: Set(pods).contains)
+    }
+
     /// Removes the reserved pods from the state, because they have no node yet.
     func withdraw(from state: inout SolverState) {
         state.expectLater(self.pods, false)

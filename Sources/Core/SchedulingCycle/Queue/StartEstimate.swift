@@ -53,31 +53,60 @@ struct StartEstimate {
 
     /// The start of a workload that needs this many devices together with those ahead of it.
     ///
-    /// Later arrivals overtake it and earlier ones are cancelled, so the real wait spreads widely. On the traces, four
-    /// in five waits are less than twice the time in which the devices are expected to be freed.
-    func start(needing devices: Double) -> ExpectedStart {
+    /// Smaller workloads pass larger ones, later arrivals overtake and earlier ones are cancelled, so the real wait spreads
+    /// widely. The two factors are those of the job lists.
+    func start(needing devices: Double) -> Delay {
         let needed = min(devices, self.turnover)
         let horizon = Self.horizons[min(self.freed.partitionPoint { $0 < needed }, Self.horizons.count - 1)]
-        return self.range(upTo: 2 * horizon * max(1, devices / max(self.turnover, 0.001)), from: 0, needing: devices)
+        let seconds = horizon * max(1, devices / max(self.turnover, 0.001))
+        return self.limiting(Delay(likely: 0.25 * seconds, latest: 2 * seconds), needing: devices)
     }
 
-    /// The start of a workload that waits for all of the pods. The range ends when that has happened with a chance of
-    /// four in five.
-    var startAfterAll: ExpectedStart {
+    /// The start of a workload that waits for all of the pods.
+    var startAfterAll: Delay {
         let stated = self.pods.compactMap(\.secondsLeft).max() ?? 0
         let unstated = self.pods.filter { $0.secondsLeft == nil }
-        let horizon = Self.horizons.first { seconds in
-            unstated.reduce(1) { $0 * $1.chanceOfEnding(within: seconds) } >= 0.8
+        func seconds(withChance chance: Double) -> Double {
+            sequence(first: 30.0) { $0 * 1.5 }.first { seconds in
+                unstated.reduce(1) { $0 * $1.chanceOfEnding(within: seconds) } >= chance
+            } ?? 0
         }
-        return self.range(upTo: max(1.25 * stated, horizon ?? .infinity), from: stated / 2, needing: 0)
+        let others = Delay(likely: seconds(withChance: 0.5), latest: seconds(withChance: 0.8))
+        return self.limiting(others.notBefore(Delay(stated: stated)), needing: 0)
     }
 
-    /// The range ends no later than the limits that free the needed devices.
-    private func range(upTo latest: Double, from earliest: Double, needing devices: Double) -> ExpectedStart {
-        var longest = 10 * 365 * 86_400.0
-        if let limit, devices <= limit.devices { longest = min(longest, max(60, Double(limit.seconds - self.now))) }
-        return .estimate(
-            earliestSeconds: self.now.addingSaturated(Int64(min(earliest, longest))),
-            latestSeconds: self.now.addingSaturated(Int64(min(max(latest, 300), longest))))
+    /// The delay ends no later than the limits that free the needed devices.
+    private func limiting(_ delay: Delay, needing devices: Double) -> Delay {
+        var longest = Double.infinity
+        if let limit, devices <= limit.devices { longest = max(60, Double(limit.seconds - self.now)) }
+        return Delay(
+            earliest: min(delay.earliest, longest), likely: min(delay.likely, longest),
+            latest: min(max(delay.latest, 300), longest))
+    }
+}
+
+/// The seconds from now until something happens.
+struct Delay {
+    var earliest = 0.0
+    /// It has happened by then with a chance of about one in two.
+    var likely = 0.0
+    /// It has happened by then with a chance of about four in five.
+    var latest = 0.0
+
+    func notBefore(_ other: Delay) -> Delay {
+        Delay(
+            earliest: max(self.earliest, other.earliest), likely: max(self.likely, other.likely),
+            latest: max(self.latest, other.latest))
+    }
+
+    static func + (lhs: Delay, rhs: Delay) -> Delay {
+        Delay(earliest: lhs.earliest + rhs.earliest, likely: lhs.likely + rhs.likely, latest: lhs.latest + rhs.latest)
+    }
+}
+
+extension Delay {
+    /// The end of a stated run time. A pod may end at any time before a limit, and miss an estimate in both directions.
+    init(stated seconds: Double, isLimit: Bool = false) {
+        self.init(earliest: isLimit ? 0 : seconds / 2, likely: seconds, latest: isLimit ? seconds : 1.25 * seconds)
     }
 }

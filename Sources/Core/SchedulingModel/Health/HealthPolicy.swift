@@ -10,6 +10,8 @@ package struct HealthPolicy: Hashable, Sendable {
     package var faultLimitPercent = 20
     /// How long a gang may hold its nodes without starting before it is evicted; nil for no limit.
     package var startTimeoutSeconds: Int64?
+    /// The most spares that one gang gets; nil for as many as it has nodes.
+    package var maxSpares: Int?
 
     package init() {}
 

@@ -16,6 +16,10 @@ package struct QueueEntry: Hashable, Sendable {
     /// The nearest workloads ahead, as positions in `Plan.queue`, in order; at most `listedAheadLimit`.
     package var ahead: [Int] = []
     package var start: ExpectedStart
+    /// The time before which about half of such workloads start, in seconds since 1970. Nil if `start` is unknown.
+    package var likelySeconds: Int64?
+    /// The running or waiting pod whose end the workload waits for last. Nil if no one pod decides that.
+    package var awaitedPod: PodKey?
     /// Whether the workload would reserve nodes by now if Berth placed it.
     package var cannotReserve = false
 

@@ -44,12 +44,21 @@ package enum QueueStanding: Hashable, Sendable {
     case awaitsNewNode
     /// The pod reserves at once, because other pods are being moved for it.
     case awaitsMoves
+    /// The pod reserves at once, because its gang has lost a member or Berth has restarted it.
+    case resumes
 }
 
 extension PodState {
     package var queueStanding: QueueStanding {
         get { self.storage.fields.queueStanding }
         set { self.ownStorage().fields.queueStanding = newValue }
+    }
+
+    /// Whether the pending pod may use capacity that is nominated to another pod. Only the control loop clears this, for
+    /// a pod that only kube-scheduler can bind.
+    package var mayBorrow: Bool {
+        get { self.storage.fields.mayBorrow }
+        set { self.ownStorage().fields.mayBorrow = newValue }
     }
 
     /// Since when a pending pod has waited, in seconds since 1970. Nil if that is unknown.

@@ -1,14 +1,42 @@
-/// Capacity that is kept for a waiting workload until the pods that use it have ended. No pod is evicted for it.
+/// Capacity that is kept for a workload that cannot use it yet.
 ///
-/// A reservation covers all that the workload needs to start, so two reservations cannot wait for each other.
+/// The workload waits for the pods that use the capacity to end, or its own pods do not exist yet (see `StandIn`). A
+/// reservation for waiting pods covers all that they need to start, so two reservations cannot wait for each other.
 package struct Reservation: Hashable, Sendable {
     package enum Cause: String, Hashable, Sendable {
+        /// The gang has lost members, or Berth has restarted it.
+        case lostMember = "LostMember"
+        /// The gang's controller creates the other members only after the leader has a node.
+        case leaderFirst = "LeaderFirst"
+        /// Berth has promised the capacity to Kueue.
+        case admitted = "Admitted"
+        /// The nodes were bought for the gang, and its other nodes have yet to join.
+        case newNodes = "NewNodes"
+        /// Other pods are being moved for the gang.
+        case moves = "Moves"
+        /// Berth has moved a pod of the workload, and expects its successor.
+        case moved = "Moved"
+        /// The running gang has asked for spares.
+        case spare = "Spare"
         /// The workload has waited for `QueuePolicy.reserveAfterSeconds`.
         case longWait = "LongWait"
         /// The workload may not preempt. The reservation holds only against lower priorities.
         case priority = "Priority"
-        /// Other pods are being moved for the workload.
-        case moves = "Moves"
+
+        /// Continues "reserved for ml/trainer, which".
+        package var explanation: String {
+            switch self {
+            case .lostMember: "has lost a member"
+            case .leaderFirst: "waits for its controller to create its other pods"
+            case .admitted: "waits for Kueue to start its pods"
+            case .newNodes: "waits for the other nodes that were bought for it"
+            case .moves: "waits for other pods to move"
+            case .moved: "has a pod that Berth is moving there"
+            case .spare: "keeps it as a spare"
+            case .longWait: "has waited too long"
+            case .priority: "has a higher priority"
+            }
+        }
     }
 
     /// The top-level group. Nil for a single pod.
@@ -23,12 +51,19 @@ package struct Reservation: Hashable, Sendable {
     /// The last stated end of an awaited pod, in seconds since 1970. A pod that ends by then delays nothing. Nil if no
     /// awaited pod states its run time.
     package var lendsUntilSeconds: Int64?
+    /// What the pods of `places` stand in for; nil if they exist.
+    package var standIn: StandIn?
 
     package init(group: PodGroupKey?, cause: Cause, places: [Assignment], awaitedPods: [PodKey]) {
         self.group = group
         self.cause = cause
         self.places = places
         self.awaitedPods = awaitedPods
+    }
+
+    /// `namespace/name` of the gang, controller or pod.
+    package var name: String {
+        self.standIn?.workload.description ?? self.group?.description ?? self.places.first?.pod.description ?? ""
     }
 
     /// Sorted, each once.

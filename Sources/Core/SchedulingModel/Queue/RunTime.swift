@@ -4,12 +4,17 @@
 package struct RunTime: Hashable, Sendable {
     /// When the pod started on its node. Nil if it has not started, or if the time was not recorded.
     package var startSeconds: Int64?
+    /// When the pod was bound. Only set until its kubelet reports the start.
+    package var boundSeconds: Int64?
     /// The pod is stopped at most this long after its start.
     package var limitSeconds: Int64?
     /// The pod is stopped by this time, whenever it starts: the deadline of a job that has begun.
     package var stopSeconds: Int64?
     /// How long the pod's owner expects it to run.
     package var estimateSeconds: Int64?
+    /// The pod got reserved capacity because of its estimate. From this time on, Berth evicts it for a reservation that
+    /// waits for nothing else.
+    package var borrowedUntilSeconds: Int64?
     /// Whether the pod belongs to a service or a notebook, which runs until somebody stops it.
     package var isService = false
     /// Whether the pod does no work, so that only a limit ends it. Only the control loop sets this.
@@ -27,12 +32,15 @@ package struct RunTime: Hashable, Sendable {
     }
 
     /// Whether a limit or an estimate is stated.
-    package var isStated: Bool { self.limitSeconds != nil || self.stopSeconds != nil || self.estimateSeconds != nil }
+    package var isStated: Bool {
+        self.limitSeconds != nil || self.stopSeconds != nil || self.estimateSeconds != nil
+            || self.borrowedUntilSeconds != nil
+    }
 
     /// The time by which the limits stop the pod; nil without a limit. A pod that has not started counts from `now`.
     package func latestEnd(atSeconds now: Int64) -> Int64? {
         let own = self.limitSeconds.map((self.startSeconds ?? now).addingSaturated)
-        return Self.earlier(own, self.stopSeconds).map { max($0, now) }
+        return Self.earlier(own, Self.earlier(self.stopSeconds, self.borrowedUntilSeconds)).map { max($0, now) }
     }
 
     /// The earlier of `latestEnd` and the estimated end. An estimate that has already passed does not count.
@@ -62,7 +70,9 @@ extension PodState {
     }
 
     /// When a pod with a node began to run. If that was not recorded, its creation time.
-    package var runningSinceSeconds: Int64 { self.runTime.startSeconds ?? self.creationSeconds }
+    package var runningSinceSeconds: Int64 {
+        self.runTime.startSeconds ?? self.runTime.boundSeconds ?? self.creationSeconds
+    }
 
     /// Whether the pod is expected to keep its capacity unless it is evicted.
     package var runsForGood: Bool {

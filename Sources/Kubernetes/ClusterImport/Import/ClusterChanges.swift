@@ -7,6 +7,8 @@ public struct ClusterChanges: Sendable {
         public var state: PodState
         /// Nil for a pod that a controller would create.
         public var object: ManifestObject?
+        /// Whether the pod's controller creates it only after the leader of its gang has a node.
+        package var isLateMember = false
     }
 
     /// New and changed nodes.

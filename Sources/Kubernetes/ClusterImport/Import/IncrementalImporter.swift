@@ -341,6 +341,7 @@ public final class IncrementalImporter {
                 }
                 pod.state = imported.state
                 let claim = conventions.claim(of: wire)
+                pod.isLateMember = pod.object == nil && claim != nil && conventions.isCreatedAfterLeader(wire)
                 // The start of any other pod should not cost a scheduling cycle.
                 if let object = pod.object, imported.state.node != nil,
                     imported.state.usesDevices || claim != nil || wire.launchedGang != nil,
@@ -398,7 +399,10 @@ public final class IncrementalImporter {
             if pod.isReported, pod.state == nil || pod.object == nil {
                 changes.removedPods.append((pod.key, self.removedUIDs[pod.key] ?? pod.object?.uid ?? ""))
             }
-            if let state = pod.state { changes.pods.append(ClusterChanges.Pod(state: state, object: pod.object)) }
+            if let state = pod.state {
+                changes.pods.append(
+                    ClusterChanges.Pod(state: state, object: pod.object, isLateMember: pod.isLateMember))
+            }
             pod.isReported = pod.state != nil
         }
         self.changedPods = []

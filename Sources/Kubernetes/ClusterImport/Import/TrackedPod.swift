@@ -15,6 +15,8 @@ final class TrackedPod {
     /// Nil for a pod that has terminated, was deleted or is ignored.
     var state: PodState?
     var gang: TrackedGang?
+    /// See `ClusterChanges.Pod.isLateMember`.
+    var isLateMember = false
     /// The names of the subgroups that the pod is in, outermost first.
     var path: [String] = []
     /// What the last import depended on.

@@ -16,6 +16,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         var nominatedNodeName: String?
         var allocations: [ContainerAllocation] = []
         var startSeconds: Int64?
+        var boundSeconds: Int64?
         var claimStatus: PodClaimStatus?
         /// Whether the pod has a non-empty `status` but no UID. The status may then be the only sign that the pod was
         /// exported from a cluster.
@@ -79,6 +80,9 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
     /// When the kubelet started the pod, in seconds since 1970.
     package var startSeconds: Int64? { self.storage.fields.startSeconds }
 
+    /// When the pod was bound, in seconds since 1970. Nil once the kubelet has started it.
+    package var boundSeconds: Int64? { self.storage.fields.boundSeconds }
+
     /// Whether the pod has asked for more resources, and its kubelet waits until they are free.
     package var hasDeferredResize: Bool { self.storage.fields.hasDeferredResize }
 
@@ -119,6 +123,10 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         pod.phase = status?.choice("phase", as: Phase.self) ?? .pending
         pod.nominatedNodeName = status?.string("nominatedNodeName").flatMap { $0.isEmpty ? nil : $0 }
         pod.startSeconds = status?.value["startTime"]?.string.flatMap(RFC3339.seconds)
+        if pod.startSeconds == nil, spec.nodeName != nil {
+            let scheduled = status?.value["conditions"]?.elements.first { $0["type"]?.string == "PodScheduled" }
+            pod.boundSeconds = scheduled?["lastTransitionTime"]?.string.flatMap(RFC3339.seconds)
+        }
         pod.allocations = status?.objects("containerStatuses", as: ContainerAllocation.self) ?? []
         let resize = status?.value["conditions"]?.elements.first { $0["type"]?.string == "PodResizePending" }?["reason"]
         pod.hasDeferredResize = resize?.string == "Deferred"

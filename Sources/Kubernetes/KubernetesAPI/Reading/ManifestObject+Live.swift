@@ -129,7 +129,8 @@ extension KeptMembers {
             "containerStatuses": .shared(13, Self.containerStatuses),
             "initContainerStatuses": .shared(15, Self.initContainerStatuses),
             "conditions": .picked(
-                by: "type", [ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending"],
+                by: "type",
+                [ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending", "PodScheduled"],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
                 wholeBy: ("reason", ["SchedulerError", "Unschedulable"])),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,

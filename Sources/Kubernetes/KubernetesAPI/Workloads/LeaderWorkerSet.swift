@@ -12,6 +12,8 @@ public struct LeaderWorkerSet: Hashable, Sendable, ObjectReadable {
     public var subgroupSize: Int?
     /// Whether the leader is in no subgroup. Otherwise it is in the first one.
     public var excludesLeader: Bool
+    /// Whether the workers are created only when their leader is ready.
+    package var awaitsReadyLeader: Bool
 
     public init?(reading fields: ObjectReader) {
         guard let metadata = fields.namedMetadata(), let spec = fields.requiredObject("spec"),
@@ -33,5 +35,6 @@ public struct LeaderWorkerSet: Hashable, Sendable, ObjectReadable {
         self.workerTemplate = worker
         self.subgroupSize = subgroupSize.flatMap { $0 > 0 ? $0 : nil }
         self.excludesLeader = excludesLeader && self.subgroupSize != nil
+        self.awaitsReadyLeader = spec.value["startupPolicy"]?.string == "LeaderReady"
     }
 }

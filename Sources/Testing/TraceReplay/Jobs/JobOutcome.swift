@@ -17,6 +17,8 @@ package struct JobOutcome: Hashable, Sendable {
     package internal(set) var idleGPUSeconds: Int64 = 0
     /// The first range in which the loop expected the first run to start. Nil if it gave none.
     package internal(set) var estimatedStart: ClosedRange<Int64>?
+    /// The likely start that came with `estimatedStart`.
+    package internal(set) var likelyStart: Int64?
 
     init(_ job: Job) { self.job = job }
 

@@ -140,6 +140,7 @@ package struct JobReplay {
                 self.outcomes[job].estimatedStart == nil
             else { continue }
             self.outcomes[job].estimatedStart = (earliest - Self.epochSeconds)...(latest - Self.epochSeconds)
+            self.outcomes[job].likelyStart = entry.likelySeconds.map { $0 - Self.epochSeconds }
         }
     }
 

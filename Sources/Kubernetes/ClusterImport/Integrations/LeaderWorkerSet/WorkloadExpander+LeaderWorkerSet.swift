@@ -6,14 +6,20 @@ extension WorkloadExpander {
         guard let set = workload.object.read(LeaderWorkerSet.self, into: &self.findings),
             self.admits(set.replicas.multipliedSaturated(by: set.size), of: workload, field: "spec.replicas")
         else { return }
+        let id = WorkloadID(namespace: workload.namespace, kind: "LeaderWorkerSet", name: set.metadata.name)
+        let labelsByName = Dictionary(
+            self.existing.pods(labelledFor: id).map { ($0.metadata.name, $0.metadata.labels) }
+        ) { first, _ in first }
         for group in 0..<set.replicas {
-            for worker in 0..<set.size { self.add(set.pod(group: group, worker: worker)) }
+            // The anti-affinity of an exclusive leader repels every pod with another key.
+            let key = labelsByName["\(set.metadata.name)-\(group)"]?[LeaderWorkerSetKeys.groupKey]
+            for worker in 0..<set.size { self.add(set.pod(group: group, worker: worker, groupKey: key)) }
         }
     }
 }
 
 extension LeaderWorkerSet {
-    fileprivate func pod(group: Int, worker: Int) -> Pod {
+    fileprivate func pod(group: Int, worker: Int, groupKey: String?) -> Pod {
         let leaderName = "\(self.metadata.name)-\(group)"
         let isLeader = worker == 0
         let name = isLeader ? leaderName : "\(leaderName)-\(worker)"
@@ -23,7 +29,7 @@ extension LeaderWorkerSet {
         var pod = template.pod(named: name, ownedBy: owner, of: self.metadata)
         pod.setLabels([
             LeaderWorkerSetKeys.name: self.metadata.name, LeaderWorkerSetKeys.groupIndex: "\(group)",
-            LeaderWorkerSetKeys.workerIndex: "\(worker)", LeaderWorkerSetKeys.groupKey: leaderName,
+            LeaderWorkerSetKeys.workerIndex: "\(worker)", LeaderWorkerSetKeys.groupKey: groupKey ?? leaderName,
             AppsKeys.podIndex: "\(isLeader ? group : worker)",
             "statefulset.kubernetes.io/pod-name": name,
         ])

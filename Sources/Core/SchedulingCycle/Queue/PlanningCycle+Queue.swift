@@ -1,9 +1,9 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Lists the waiting workloads in their order, and says when each is expected to start.
+/// Lists the waiting workloads in their order. `PlanningCycle+Starts.swift` says when each is expected to start.
 extension PlanningCycle {
-    private struct Waiting {
+    struct Waiting {
         let unit: DemandUnit
         let nodes: NodeBitset
         var obstacle: ExpectedStart.Obstacle?
@@ -11,8 +11,6 @@ extension PlanningCycle {
 
     /// The most different workloads that are tried on emptied nodes. The others are assumed to fit there.
     private static let emptiedTrialLimit = 256
-    /// The most nodes for which a rare selection of nodes gets an estimate of its own.
-    private static let ownEstimateNodeLimit = 64
 
     /// Call it after the reserved pods have been withdrawn, and after `plan.pending` is filled in.
     mutating func addQueue(to plan: inout Plan) {
@@ -20,18 +18,19 @@ extension PlanningCycle {
         var waiting = self.waitingInOrder(preempting: Set(plan.preemptions.flatMap(\.reservations).map(\.pod)))
         self.findObstacles(&waiting)
         plan.queue = waiting.map(self.entry)
-        self.forecast(waiting, in: &plan.queue)
+        self.addStarts(of: waiting, to: &plan.queue)
         var times = waiting.compactMap { self.rules.overdueSeconds(of: $0.unit.ticket) }
         if self.rules.policy.minRunSeconds > 0, let top = waiting.first?.unit.priority {
             times += self.snapshot.pods.filter { $0.isEvictable && $0.priority < top }.compactMap(
                 self.rules.endOfProtection)
         }
+        times += self.holds.all.flatMap(\.awaited).compactMap { self.snapshot.pods[$0].runTime.borrowedUntilSeconds }
         plan.reviewSeconds = times.filter { $0 > self.rules.now }.min()
     }
 
     /// The workloads with devices and the gangs that this plan leaves waiting, as they would start if capacity came.
     private mutating func waitingInOrder(preempting: Set<PodKey>) -> [Waiting] {
-        let holders = Set(self.holds.all.map(\.unit.subject))
+        let holders = Dictionary(self.holds.all.enumerated().map { ($1.unit.subject, $0) }) { first, _ in first }
         var queue = DemandQueue(&self.state, self.rules) { _ in true }
         var ordered: [Waiting] = []
         for (_, tier) in queue.takeRound() {
@@ -43,9 +42,12 @@ extension PlanningCycle {
                 unit.pods.contains { preempting.contains(self.snapshot.pods[$0].key) }
             }
             func isFirst(_ unit: DemandUnit) -> Bool {
-                unit.isBegun || holders.contains(unit.subject) || preempts(unit)
+                unit.isBegun || unit.ticket.standing == .resumes || holders[unit.subject] != nil || preempts(unit)
             }
-            var turns = units.filter(preempts) + units.filter { isFirst($0) && !preempts($0) }
+            var turns = units.filter(preempts)
+            turns += units.filter { isFirst($0) && !preempts($0) }.sorted {
+                holders[$0.subject] ?? -1 < holders[$1.subject] ?? -1
+            }
             func isOverdue(_ unit: DemandUnit) -> Bool { self.rules.isOverdue(unit.ticket) && !self.isForeign(unit) }
             turns += units.filter { !isFirst($0) && isOverdue($0) }
                 .sorted { $0.ticket.sinceSeconds < $1.ticket.sinceSeconds }
@@ -113,58 +115,5 @@ extension PlanningCycle {
         entry.cannotReserve =
             waiting.obstacle == nil && self.rules.isOverdue(waiting.unit.ticket) && self.isForeign(waiting.unit)
         return entry
-    }
-
-    /// Fills in the position and the start of the workloads that wait for their turn.
-    private func forecast(_ waiting: [Waiting], in queue: inout [QueueEntry]) {
-        func devices(_ position: Int) -> Double { Double(waiting[position].unit.ticket.thousandths) / 1000 }
-        let inLine = waiting.indices.filter { [nil, .awaitsTermination].contains(waiting[$0].obstacle) }
-        let places = QueuePlaces(inLine.map { ($0, waiting[$0].nodes, devices($0)) })
-        let nodeCount = self.state.nodeCount
-        var ofCluster: StartEstimate??
-        for (line, (nodes, workloads)) in places.lines.enumerated() {
-            // Rare lines with many nodes share the estimate for the whole cluster, in proportion to their nodes.
-            let isShared = line >= QueuePlaces.commonLineLimit && nodes.count > Self.ownEstimateNodeLimit
-            if isShared, ofCluster == nil {
-                ofCluster = .some(self.estimate(on: NodeBitset(capacity: nodeCount) { _ in true }))
-            }
-            let estimate = isShared ? ofCluster ?? nil : self.estimate(on: nodes)
-            let scale = isShared ? Double(nodeCount) / Double(nodes.count) : 1
-            for position in workloads {
-                guard let ahead = places.ahead[position] else { continue }
-                (queue[position].position, queue[position].ahead) = (ahead.count + 1, ahead.last)
-                guard waiting[position].obstacle == nil else { continue }
-                let hold = self.holds.all.first { $0.unit.subject == waiting[position].unit.subject }
-                queue[position].start =
-                    hold.map(self.start) ?? estimate?.start(needing: scale * (ahead.devices + devices(position)))
-                    ?? .unknown(.noRunTimes)
-            }
-        }
-    }
-
-    private func estimate(on nodes: NodeBitset) -> StartEstimate? {
-        var running: [PodState] = []
-        var idleCount = 0
-        nodes.forEach { node in
-            running += self.state.pods(on: node).map { self.snapshot.pods[$0] }
-            idleCount += self.state.deviceCounts(on: node).idle
-        }
-        return StartEstimate(
-            running.filter { $0.deviceCount > 0 && !$0.runsForGood }, idleDeviceCount: idleCount,
-            atSeconds: self.rules.now)
-    }
-
-    private func start(of hold: NodeHolds.Hold) -> ExpectedStart {
-        let canEvict = self.evictionTest(for: hold.unit)
-        let awaited = (hold.awaited + hold.borrowers).map { self.snapshot.pods[$0] }.filter {
-            !$0.isLeaving && !canEvict($0)
-        }
-        guard !awaited.isEmpty else { return .unknown(.awaitsTermination) }
-        let limits = awaited.compactMap { $0.runTime.latestEnd(atSeconds: self.rules.now) }
-        // Workloads of its own priority may still pass one that reserves only against lower priorities.
-        if hold.cause != .priority, limits.count == awaited.count, let last = limits.max() {
-            return .latest(seconds: last)
-        }
-        return StartEstimate(awaited, atSeconds: self.rules.now)?.startAfterAll ?? .unknown(.noRunTimes)
     }
 }

@@ -11,7 +11,7 @@ struct SparePurchases {
         self.shortfalls = spares.missingCounts
         guard !self.shortfalls.isEmpty else { return }
         let future = outlook.future
-        let used = outlook.usedNodes.union(spares.gangByNode.keys)
+        let used = outlook.usedNodes.union(spares.nodes)
             .union(future.snapshot.pods.filter { !$0.isDaemonOrStaticPod }.compactMap(\.node))
         for node in future.snapshot.nodes where !used.contains(node.name) {
             guard let claim = future.tokens[node.name].flatMap({ view.launches[$0]?.claim }) ?? view.claim(of: node)

@@ -1,0 +1,78 @@
+import SchedulingModel
+
+/// Pods that use reserved capacity until its workload can start.
+enum Borrowers {
+    /// Proposes to evict the borrowers that have exceeded their estimates, if a reservation waits for nothing else. A gang
+    /// is evicted as a whole.
+    static func survey(_ plan: Plan, _ view: ClusterView) -> [Proposal] {
+        plan.reservations.compactMap { reservation in
+            guard let holder = reservation.places.first.flatMap({ view.pods[$0.pod]?.state }) else { return nil }
+            let awaited = reservation.awaitedPods.compactMap { view.pods[$0] }.filter { !view.isLeaving($0) }.map(
+                \.state)
+            func isLate(_ pod: PodState) -> Bool {
+                pod.runTime.borrowedUntilSeconds.map { $0 <= view.wallSeconds } ?? false && !pod.isProtected
+            }
+            let late = awaited.filter(isLate)
+            guard !late.isEmpty,
+                awaited.allSatisfy({ isLate($0) || holder.mayPreempt && $0.priority < holder.priority })
+            else { return nil }
+            let gangs = Set(late.compactMap(view.gangs.gang(of:)))
+            let keys = Set(late.map(\.key)).union(gangs.flatMap(view.holders(of:)).map(\.state.key))
+            guard view.budgetsAllow(Array(keys)) else { return nil }
+            return .evict(
+                Dictionary(uniqueKeysWithValues: keys.map { ($0, .overran(for: holder.key)) }),
+                groups: gangs.sorted().flatMap(view.gangs.groups(of:)).map(\.key), waiting: [holder.key])
+        }
+    }
+}
+
+/// kube-scheduler binds no pod to capacity that is nominated, not even one that Berth has released to borrow it. Lifting
+/// the nomination would let in every other pod too, so Berth binds such a pod itself.
+extension ControlLoop {
+    /// Binds the released pods that the nominations of these places keep from their nodes.
+    ///
+    /// - Returns: The places to nominate. A node is left out while a pod that only kube-scheduler can bind is on its way
+    ///   there. Such a pod borrows nothing, but it may have been placed just before the reservation.
+    mutating func admitBorrowers(on places: [Assignment], _ now: Instant) -> [Assignment] {
+        guard !places.isEmpty else { return [] }
+        let placed = self.decisions.byPod.keys.compactMap { self.pods[$0] }.filter { $0.pinnedNode == nil }
+        let pinned = Set(places.map(\.node)).flatMap(self.cluster.pods(on:))
+        let arriving = (placed + pinned).filter { $0.state.node == nil && ($0.mechanism == .gate || $0.isPinnedByUs) }
+        guard !arriving.isEmpty else { return places }
+        let placesByNode = Dictionary(grouping: places, by: \.node)
+        var postponed: Set<NodeName> = []
+        for pod in arriving.sorted(by: { $0.state.key < $1.state.key }) {
+            guard let node = self.place(of: pod), let places = placesByNode[node],
+                self.isKeptAway(pod, from: node, by: places.compactMap { self.pods[$0.pod] })
+            else { continue }
+            if pod.needsSchedulerToBind {
+                postponed.insert(node)
+            } else if self.mayBind(released: pod, to: node, now) {
+                self.decisions.place(pod, by: Assignment(pod: pod.state.key, node: node), &self.outbox, now)
+            }
+        }
+        return places.filter { !postponed.contains($0.node) }
+    }
+
+    private func isKeptAway(_ pod: ObservedPod, from node: NodeName, by nominees: [ObservedPod]) -> Bool {
+        guard var free = self.nodes[node]?.allocatable else { return false }
+        for other in self.pods(on: node) + nominees { free.subtract(other.state.requests) }
+        return nominees.contains { $0.state.priority >= pod.state.priority }
+            && pod.state.requests.entries.contains { free[$0.name] < 0 }
+    }
+
+    private func mayBind(released pod: ObservedPod, to node: NodeName, _ now: Instant) -> Bool {
+        let key = pod.state.key
+        return pod.isPinnedByUs && !self.isLeaving(pod) && self.decisions[key] == nil
+            && !self.decisions.isLeftAlone(key, now) && self.holdsPinnedNode(pod, now) && self.isOpen(node, for: pod)
+            && !self.closedNodes().contains(node) && self.hasCapacity(node, for: pod)
+    }
+}
+
+extension ObservedPod {
+    /// Whether the pod's scheduler has to allocate its claims or provision its volumes.
+    var needsSchedulerToBind: Bool {
+        guard self.mechanism != .binding, self.state.boxedConstraints != nil else { return false }
+        return !self.state.constraints.deviceClaims.isEmpty || !self.state.origins.unboundClaims.isEmpty
+    }
+}

@@ -1,0 +1,153 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// Decides for which pods capacity is kept although they do not exist, or cannot use it yet.
+///
+/// The result is a set of nominated stand-ins in the snapshot. The planner reserves their capacity, and the verifier checks
+/// that. Spares and new nodes follow from the cluster, so a restarted process finds them again. The others last minutes.
+struct Holds: Sendable {
+    /// A pod that has gone or is being moved, and the node on which its successor is expected.
+    private struct Successor {
+        let pod: PodState
+        let node: NodeName
+        let end: Instant
+    }
+
+    /// A gang that Berth has evicted as a whole, and that has not started again.
+    private struct Restart {
+        let waitingSinceSeconds: Int64
+        var end: Instant
+    }
+
+    var spares = Spares()
+    private var successors: [StandIn: [Successor]] = [:]
+    /// For the launches of gangs: until when their nodes are kept, unless machines are still expected.
+    private var launchEnds: [String: Instant] = [:]
+    private var restarts: [PodGroupKey: Restart] = [:]
+
+    /// How long a controller may take to replace a pod. A Job waits 10 s after the first loss, and twice as long each time.
+    private static let successorMillis: Int64 = 120_000
+    /// How long a gang has to take its nodes after the last one has joined.
+    private static let launchMillis: Int64 = 30_000
+    /// How long a restarted gang may have no pods.
+    private static let restartMillis: Int64 = 600_000
+
+    var deadlines: [Instant] {
+        self.successors.values.joined().map(\.end) + self.launchEnds.values.filter { $0 < .max }
+    }
+
+    // MARK: Events
+
+    /// Keeps the capacity of a member that has gone, in case its gang is now below its minimum.
+    mutating func noteLoss(of pod: ObservedPod, from gang: PodGroupKey, _ now: Instant) {
+        guard let node = pod.state.node, pod.isRecreated, pod.wasPlacedByUs, pod.state.usesDevices else { return }
+        self.successors[StandIn(for: .gang(gang), because: .lostMember), default: []].append(
+            Successor(pod: pod.state, node: node, end: now + Self.successorMillis))
+    }
+
+    mutating func noteMove(of pod: PodState, in gang: PodGroupKey?, to node: NodeName, _ now: Instant) {
+        self.successors[Self.moved(pod, gang), default: []].append(
+            Successor(pod: pod, node: node, end: now + Self.successorMillis))
+    }
+
+    /// Ends the wait for one moved pod of the same workload, if possible the one that was expected on this node.
+    mutating func notePlacement(of pod: PodState, in gang: PodGroupKey?, on node: NodeName) {
+        guard !self.successors.isEmpty, case let standIn = Self.moved(pod, gang), var moved = self.successors[standIn]
+        else { return }
+        moved.remove(at: moved.firstIndex { $0.node == node } ?? 0)
+        self.successors[standIn] = moved.isEmpty ? nil : moved
+    }
+
+    private static func moved(_ pod: PodState, _ gang: PodGroupKey?) -> StandIn {
+        StandIn(for: gang.map(StandIn.Workload.gang) ?? .controller(pod.controller), because: .moved)
+    }
+
+    /// Call it for each member that Berth evicts in order to start the gang again.
+    mutating func noteRestart(of gang: PodGroupKey, evicting member: PodState, _ now: Instant) {
+        let since = min(member.creationSeconds, self.restarts[gang]?.waitingSinceSeconds ?? .max)
+        self.restarts[gang] = Restart(waitingSinceSeconds: since, end: now + Self.restartMillis)
+    }
+
+    // MARK: The result
+
+    /// The restarted gangs that wait, and since when each has waited, in seconds since 1970.
+    var restartedGangs: [PodGroupKey: Int64] { self.restarts.mapValues(\.waitingSinceSeconds) }
+
+    /// Ends the holds that are over or no longer needed.
+    ///
+    /// - Complexity: Linear in the busy launches, and in the members of the gangs with a hold.
+    mutating func review(_ view: ClusterView) {
+        for (standIn, successors) in self.successors {
+            let isNeeded = standIn.cause == .moved || standIn.workload.gang.map(view.isBelowMinimum) == true
+            let left = isNeeded ? successors.filter { $0.end > view.now } : []
+            self.successors[standIn] = left.isEmpty ? nil : left
+        }
+        for (gang, restart) in self.restarts {
+            let members = view.stayingMembers(of: gang)
+            if members.contains(where: { view.place(of: $0) != nil }) || members.isEmpty && restart.end <= view.now {
+                self.restarts[gang] = nil
+            } else if !members.isEmpty {
+                self.restarts[gang]?.end = view.now + Self.restartMillis
+            }
+        }
+        for launch in view.launches.busy where launch.claim.group != nil && launch.claim.expectsMachines {
+            self.launchEnds[launch.claim.token] = .max
+        }
+        for (token, end) in self.launchEnds where view.launches[token]?.claim.expectsMachines != true {
+            self.launchEnds[token] = end > view.now ? min(end, view.now + Self.launchMillis) : nil
+        }
+    }
+
+    /// Call it after `review`.
+    func standIns(_ view: ClusterView) -> [PodKey: PodState] {
+        let policy = view.configuration.planner.queue
+        var pods = self.spares.standIns
+        for (standIn, successors) in self.successors {
+            pods += successors.enumerated().map { $1.pod.standingIn(standIn, number: $0, on: $1.node, policy) }
+        }
+        let claims = self.launchEnds.keys.sorted().compactMap { view.launches[$0]?.claim }
+        for case (let gang?, let claims) in Dictionary(grouping: claims, by: \.group) {
+            pods += Self.standIns(of: gang, onNodesOf: claims, view)
+        }
+        return Dictionary(pods.map { ($0.key, $0) }) { first, _ in first }
+    }
+
+    /// Spreads the waiting members evenly over the machines of their launches, as far as those have nodes.
+    private static func standIns(
+        of gang: PodGroupKey, onNodesOf claims: [LaunchClaim], _ view: ClusterView
+    ) -> [PodState] {
+        let nodes = claims.flatMap(\.machines).filter { $0.phase != .leaving }.compactMap {
+            view.cluster.nodeByMachine[$0.id]
+        }
+        guard !nodes.isEmpty else { return [] }
+        let waiting = view.stayingMembers(of: gang).filter { $0.state.usesDevices && view.place(of: $0) == nil }
+        let machineCount = max(nodes.count, claims.reduce(0) { $0 + $1.count })
+        let standIn = StandIn(for: .gang(gang), because: .newNodes)
+        return waiting.map(\.state).sorted { $0.key < $1.key }.enumerated().compactMap { number, pod in
+            nodes.dropFirst(number % machineCount).first.map {
+                pod.standingIn(standIn, number: number, on: $0, view.configuration.planner.queue)
+            }
+        }
+    }
+}
+
+extension LaunchClaim {
+    fileprivate var expectsMachines: Bool {
+        self.phase == .launching || self.phase == .launched && self.machines.contains { $0.phase == .expected }
+    }
+}
+
+extension PodLocations {
+    /// The members of a top-level group that are neither terminating nor being evicted, in no particular order.
+    func stayingMembers(of gang: PodGroupKey) -> [ObservedPod] {
+        self.gangs.groups(of: gang).flatMap { self.cluster.members(of: $0.key) }.filter { !self.isLeaving($0) }
+    }
+}
+
+extension ClusterView {
+    /// Whether members of the gang have nodes, but fewer than its minimum.
+    fileprivate func isBelowMinimum(_ gang: PodGroupKey) -> Bool {
+        let placed = self.stayingMembers(of: gang).filter { self.place(of: $0) != nil }.map(\.state)
+        return !GangStatus(self.gangs.groups(of: gang), members: placed).incompleteTopGroups.isEmpty
+    }
+}

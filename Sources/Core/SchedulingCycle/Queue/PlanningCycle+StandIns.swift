@@ -1,0 +1,91 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Reserves capacity for pods that do not exist yet, and gives it to them when they come. See `StandIn`.
+extension PlanningCycle {
+    /// Reserves the capacity of the stand-ins with this priority or a higher one.
+    mutating func reserveForStandIns(downTo priority: Int) {
+        while let unit = self.unreservedStandIns.last, unit.priority >= priority {
+            self.reserve(forStandIns: self.unreservedStandIns.removeLast())
+        }
+    }
+
+    /// Offers the capacity of stand-ins to the units of their workloads, before any other unit has its turn.
+    ///
+    /// - Returns: The units that have got no capacity.
+    mutating func replacingStandIns(by units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
+        let workloads = Set(self.holds.all.compactMap(\.standIn?.workload))
+        guard !workloads.isEmpty else { return units }
+        return units.filter { unit in
+            let workload = self.workload(of: unit.pods[0])
+            guard workloads.contains(workload) else { return true }
+            let own = self.holds.all.filter { $0.standIn?.workload == workload }
+            self.holds.all.removeAll { $0.standIn?.workload == workload }
+            self.reservations.cancel(own.flatMap(\.pods), in: &self.state)
+            defer { for hold in own { self.reserve(forStandIns: hold.unit) } }
+            return !self.serve(unit, on: Set(own.flatMap(\.nodes)))
+        }[...]
+    }
+
+    /// - Returns: Whether the unit has got nodes, victims or a reservation.
+    private mutating func serve(_ unit: DemandUnit, on nodes: Set<Int>) -> Bool {
+        if case .pod(let pod) = unit.subject {
+            let open = NodeBitset(capacity: self.state.nodeCount, where: nodes.contains)
+            guard let candidate = self.state.bestNode(for: pod, in: open) else { return false }
+            self.place(pod, candidate)
+            return true
+        }
+        if self.rules.cause(for: unit.ticket)?.isUrgent == true { return self.placeOverdue([unit]).refused.isEmpty }
+        let start = self.state.checkpoint
+        let used = unit.subject.place(on: &self.state, self.gangQuery).compactMap(self.state.node(of:))
+        self.state.rollback(to: start)
+        guard !used.isEmpty else { return self.preempting([unit]).isEmpty }
+        // A gang that needs none of its own capacity has no right to go first.
+        return !nodes.isDisjoint(with: used) && self.placeAlone(unit)
+    }
+
+    /// Reserves the node of each stand-in that fits there, now or once the pods that it may wait for are gone.
+    private mutating func reserve(forStandIns unit: DemandUnit) {
+        guard let standIn = self.snapshot.pods[unit.pods[0]].standIn else { return }
+        let canEvict = self.evictionTest(for: unit)
+        let reserved = Set(self.reservations.pods)
+        let nodes = unit.pods.map { self.snapshot.pods[$0].nominatedNode.flatMap(self.snapshot.nodeIndex) }
+        // For each node, the pods that the stand-ins may wait for. The one to wait for first is last.
+        var awaitable: [Int: [Int]] = [:]
+        for node in Set(nodes.compactMap(\.self)) {
+            awaitable[node] = self.state.pods(on: node).compactMap { index -> (rank: Int, pod: Int)? in
+                let pod = self.snapshot.pods[index]
+                if pod.isLeaving { return (0, index) }
+                guard !reserved.contains(index), self.workload(of: index) != standIn.workload else { return nil }
+                if canEvict(pod) { return (pod.deviceCount > 0 ? 1 : 3, index) }
+                // Only a spare is worth the wait for a running pod.
+                return standIn.cause == .spare && !pod.runsForGood ? (pod.deviceCount > 0 ? 2 : 3, index) : nil
+            }.sorted(by: >).map(\.pod)
+        }
+        var found = ReservationSearch.Result(places: [], awaited: [])
+        self.reservations.trying(on: &self.state) { state in
+            for case (let pod, let node?) in zip(unit.pods, nodes) {
+                let start = state.checkpoint
+                var (others, awaited) = (awaitable[node] ?? [], [Int]())
+                while state.fit(pod, on: node) == nil, let next = others.popLast() {
+                    state.release(next)
+                    awaited.append(next)
+                }
+                guard let place = state.fit(pod, on: node) else {
+                    state.rollback(to: start)
+                    continue
+                }
+                state.assume(pod, place)
+                awaitable[node] = others
+                found.places.append((pod, node))
+                found.awaited += awaited
+            }
+        }
+        if !found.places.isEmpty { _ = self.hold(found, for: unit, becauseOf: standIn.cause) }
+    }
+
+    private func workload(of pod: Int) -> StandIn.Workload {
+        let top = self.state.groups.topGroupByPod[pod]
+        return top < 0 ? .controller(self.snapshot.pods[pod].controller) : .gang(self.state.groups.groups[top].key)
+    }
+}

@@ -1,0 +1,152 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Says when the waiting workloads are expected to start.
+extension PlanningCycle {
+    /// The most nodes for which a rare selection of nodes gets an estimate of its own.
+    private static let ownEstimateNodeLimit = 64
+
+    /// Fills in the position and the start of the workloads that wait for their turn.
+    func addStarts(of waiting: [Waiting], to queue: inout [QueueEntry]) {
+        func devices(_ position: Int) -> Double { Double(waiting[position].unit.ticket.thousandths) / 1000 }
+        let inLine = waiting.indices.filter { [nil, .awaitsTermination].contains(waiting[$0].obstacle) }
+        let places = QueuePlaces(inLine.map { ($0, waiting[$0].nodes, devices($0)) })
+        let (holderStarts, held) = self.addStartsOfHolders(among: waiting, to: &queue)
+        let nodeCount = self.state.nodeCount
+        var ofCluster: StartEstimate??
+        for (line, (nodes, workloads)) in places.lines.enumerated() {
+            // Rare lines with many nodes share the estimate for the whole cluster, in proportion to their nodes.
+            let isShared = line >= QueuePlaces.commonLineLimit && nodes.count > Self.ownEstimateNodeLimit
+            if isShared, ofCluster == nil {
+                ofCluster = .some(self.estimate(on: NodeBitset(capacity: nodeCount) { _ in true }))
+            }
+            let estimate = isShared ? ofCluster ?? nil : self.estimate(on: nodes)
+            let scale = isShared ? Double(nodeCount) / Double(nodes.count) : 1
+            var schedule =
+                isShared ? nil : StatedSchedule(on: nodes, of: self.state, held: held, atSeconds: self.rules.now)
+            for position in workloads {
+                guard let ahead = places.ahead[position] else { continue }
+                (queue[position].position, queue[position].ahead) = (ahead.count + 1, ahead.last)
+                let (unit, (count, size)) = (waiting[position].unit, self.neededPods(of: waiting[position].unit))
+                var start = holderStarts[position] ?? Delay()
+                if holderStarts[position] == nil, waiting[position].obstacle == nil {
+                    let last = schedule?.start(ofPodCount: count, thousandths: size, at: position)
+                    start = last?.delay ?? start
+                    if let guess = estimate?.start(needing: scale * (ahead.devices + devices(position))) {
+                        self.report(guess, after: last, of: unit, to: &queue[position])
+                    }
+                }
+                schedule?.admit(until: self.end(of: unit.pods[0], after: start, thousandths: count * size))
+            }
+        }
+    }
+
+    /// - Parameter last: The last stated end that the workload waits for.
+    private func report(
+        _ guess: Delay, after last: StatedSchedule.Release?, of unit: DemandUnit, to entry: inout QueueEntry
+    ) {
+        var delay = guess.notBefore(last?.delay ?? Delay())
+        if let pod = last?.pod, last?.delay.likely ?? 0 >= guess.likely {
+            entry.awaitedPod = self.snapshot.pods[pod].key
+        }
+        if let seconds = self.endOfProbation(thatStarts: unit), seconds < delay.latest {
+            (delay, entry.awaitedPod) = (Delay(likely: min(delay.likely, seconds), latest: seconds), nil)
+        }
+        self.report(delay, to: &entry)
+    }
+
+    private func report(_ delay: Delay, to entry: inout QueueEntry) {
+        func time(_ seconds: Double) -> Int64 {
+            self.rules.now.addingSaturated(Int64(min(seconds, 100 * 365 * 86_400)))
+        }
+        entry.start = .estimate(earliestSeconds: time(delay.earliest), latestSeconds: time(delay.latest))
+        entry.likelySeconds = time(delay.likely)
+    }
+
+    /// - Returns: The start of each workload with a reservation by its position, and when its capacity is free again.
+    private func addStartsOfHolders(
+        among waiting: [Waiting], to queue: inout [QueueEntry]
+    ) -> (starts: [Int: Delay], held: [StatedSchedule.Held]) {
+        let holds = Dictionary(self.holds.all.map { ($0.unit.subject, $0) }) { first, _ in first }
+        var (starts, held): ([Int: Delay], [StatedSchedule.Held]) = ([:], [])
+        for position in waiting.indices where waiting[position].obstacle == nil {
+            guard let hold = holds[waiting[position].unit.subject] else { continue }
+            let start = self.addStart(of: hold, to: &queue[position])
+            starts[position] = start
+            held += zip(hold.pods, hold.nodes).map { pod, node in
+                let end = self.end(of: pod, after: start, thousandths: self.snapshot.pods[pod].deviceThousandths)
+                return StatedSchedule.Held(position: position, node: node, release: end)
+            }
+        }
+        return (starts, held)
+    }
+
+    private func addStart(of hold: NodeHolds.Hold, to entry: inout QueueEntry) -> Delay {
+        let (now, canEvict) = (self.rules.now, self.evictionTest(for: hold.unit))
+        let awaited = (hold.awaited + hold.borrowers).map { index in
+            var pod = self.snapshot.pods[index]
+            if let until = self.holds.borrowedUntilSeconds[index] { pod.runTime.borrowedUntilSeconds = until }
+            return pod
+        }.filter { !$0.isLeaving && !canEvict($0) }
+        func end(_ pod: PodState) -> Int64 {
+            pod.runTime.expectedEnd(atSeconds: now)
+                ?? now.addingSaturated(self.rules.assumedSeconds(of: pod))
+        }
+        entry.awaitedPod = awaited.max { (end($0), $1.key) < (end($1), $0.key) }?.key
+        guard !awaited.isEmpty, var delay = StartEstimate(awaited, atSeconds: now)?.startAfterAll else {
+            entry.start = .unknown(awaited.isEmpty ? .awaitsTermination : .noRunTimes)
+            return Delay()
+        }
+        self.report(delay, to: &entry)
+        let limits = awaited.compactMap { $0.runTime.latestEnd(atSeconds: now) }
+        // Workloads of its own priority may still pass one that reserves only against lower priorities.
+        if hold.cause != .priority, !hold.mayBeDisplaced, limits.count == awaited.count, let last = limits.max() {
+            (entry.start, entry.likelySeconds) = (.latest(seconds: last), entry.likelySeconds.map { min($0, last) })
+            delay.latest = Double(last - now)
+        }
+        return delay
+    }
+
+    /// When a waiting pod frees its devices again, at the earliest.
+    private func end(of pod: Int, after start: Delay, thousandths: Int) -> StatedSchedule.Release {
+        let runTime = self.snapshot.pods[pod].runTime
+        var end = start + (runTime.statedSeconds.map { Delay(stated: Double($0)) } ?? Delay())
+        end.earliest = start.earliest
+        return StatedSchedule.Release(delay: end, pod: end.likely > 0 ? pod : nil, thousandths: thousandths)
+    }
+
+    /// The fewest pods with devices with which the unit starts, and the size of the smallest.
+    private func neededPods(of unit: DemandUnit) -> (count: Int, thousandths: Int) {
+        let sizes = unit.pods.map { self.snapshot.pods[$0].deviceThousandths }.filter { $0 > 0 }
+        var count = sizes.count
+        if case .group(let top) = unit.subject { count = min(count, self.state.groups.podMinimum(of: top)) }
+        return (max(1, count), sizes.min() ?? 0)
+    }
+
+    /// The seconds until the last probation ends, if the idle devices are then enough for a gang that avoids them now.
+    private func endOfProbation(thatStarts unit: DemandUnit) -> Double? {
+        let constraints = self.snapshot.pods[unit.pods[0]].boxedConstraints?.value
+        guard let constraints, constraints.avoidsProbation else { return nil }
+        let nodes = self.snapshot.nodes.indices.filter {
+            !self.snapshot.nodes[$0].isClosed && constraints.selects(self.snapshot.nodes[$0])
+        }
+        let (count, size) = self.neededPods(of: unit)
+        guard nodes.reduce(0, { $0 + self.state.deviceCounts(on: $1).idle * 1000 / max(1, size) }) >= count else {
+            return nil
+        }
+        return nodes.compactMap { self.snapshot.nodes[$0].healthFacts.probationEndSeconds }.max()
+            .map { Double(max(0, $0 - self.rules.now)) }
+    }
+
+    private func estimate(on nodes: NodeBitset) -> StartEstimate? {
+        var running: [PodState] = []
+        var idleCount = 0
+        nodes.forEach { node in
+            running += self.state.pods(on: node).map { self.snapshot.pods[$0] }
+            idleCount += self.state.deviceCounts(on: node).idle
+        }
+        return StartEstimate(
+            running.filter { $0.deviceCount > 0 && !$0.runsForGood }, idleDeviceCount: idleCount,
+            atSeconds: self.rules.now)
+    }
+}

@@ -1,0 +1,125 @@
+import PlacementSolver
+import SchedulingModel
+
+/// The earliest starts on one set of nodes that stated run times, reservations and the order of the queue allow.
+///
+/// It counts devices and ignores other constraints. A pod that states no run time delays nothing here, because
+/// `StartEstimate` covers it.
+///
+/// Protocol of use: call `start`, then `admit`, for each workload in the order of the queue.
+struct StatedSchedule {
+    /// When devices become free, and the pod that frees them.
+    struct Release {
+        var delay = Delay()
+        var pod: Int?
+        var thousandths: Int
+    }
+
+    /// Capacity that is kept for a workload until that has run.
+    struct Held {
+        /// The workload's position in the queue. Those ahead of it may take the capacity.
+        let position: Int
+        let node: Int
+        let release: Release
+    }
+
+    /// For each node, the devices that are free, and the ends of its running pods.
+    private var nodes: [(node: Int, free: Int, releases: [Release])] = []
+    private let held: [Held]
+    /// The devices that no admitted workload has taken. The next to become free is last.
+    private var pool: [Release] = []
+    /// When a first, second, … pod of a size fits. By the size, and the number of `held` that count.
+    private var fits: [[Int]: [Release]] = [:]
+    private var admittedCount = 0
+
+    /// Workloads behind this many do not delay each other, which bounds the time for a long backlog.
+    private static let admissionLimit = 2000
+    /// Smaller pods count as this large, so that a node has few places.
+    private static let leastThousandths = 250
+
+    init(on nodes: NodeBitset, of state: SolverState, held: [Held], atSeconds now: Int64) {
+        self.held = held.filter { nodes.contains($0.node) }
+        nodes.forEach { node in
+            let pods = state.pods(on: node).filter { state.snapshot.pods[$0].deviceCount > 0 }
+            let used = pods.reduce(0) { $0 + state.snapshot.pods[$1].deviceThousandths }
+            let releases = pods.filter { !state.snapshot.pods[$0].runsForGood }.map { index in
+                let pod = state.snapshot.pods[index]
+                let delay = pod.isLeaving ? nil : pod.runTime.delayUntilEnd(atSeconds: now)
+                return Release(
+                    delay: delay ?? Delay(), pod: delay == nil ? nil : index, thousandths: pod.deviceThousandths)
+            }
+            self.nodes.append((node, state.deviceCounts(on: node).all * 1000 - used, releases))
+        }
+        let releases = self.nodes.flatMap(\.releases)
+        let atOnce =
+            self.nodes.reduce(0) { $0 + max(0, $1.free) }
+            + releases.reduce(0) { $0 + ($1.pod == nil ? $1.thousandths : 0) }
+        self.pool =
+            releases.filter { $0.pod != nil }.sorted { $0.delay.likely > $1.delay.likely } + [
+                Release(thousandths: atOnce)
+            ]
+    }
+
+    /// The last end that a workload waits for: until enough nodes have capacity for its pods, and until those ahead of it
+    /// leave enough devices.
+    mutating func start(ofPodCount count: Int, thousandths: Int, at position: Int) -> Release {
+        let size = max(thousandths, Self.leastThousandths)
+        let key = [size, self.held.count { $0.position < position }]
+        let fits = self.fits[key] ?? self.fits(ofSize: size, at: position)
+        self.fits[key] = fits
+        let onNodes = fits.dropFirst(count - 1).first ?? Release(thousandths: 0)
+        var needed = count * thousandths
+        var inTurn = Release(thousandths: 0)
+        for release in self.pool.reversed() where needed > 0 {
+            (inTurn, needed) = (release, needed - release.thousandths)
+            if needed <= 0 { break }
+        }
+        // A workload passes those ahead of it that do not fit, so only its nodes limit how early it can start.
+        inTurn.delay.earliest = 0
+        var last = inTurn.delay.likely > onNodes.delay.likely ? inTurn : onNodes
+        last.delay = inTurn.delay.notBefore(onNodes.delay)
+        return last
+    }
+
+    /// Gives a workload the devices that are free first. `end` returns them.
+    mutating func admit(until end: Release) {
+        guard self.admittedCount < Self.admissionLimit else { return }
+        self.admittedCount += 1
+        var needed = end.thousandths
+        while needed > 0, var next = self.pool.popLast() {
+            (next.thousandths, needed) = (next.thousandths - needed, needed - next.thousandths)
+            if next.thousandths > 0 { self.pool.append(next) }
+        }
+        var end = end
+        end.thousandths -= max(0, needed)
+        self.pool.insert(end, at: self.pool.partitionPoint { $0.delay.likely > end.delay.likely })
+    }
+
+    private func fits(ofSize size: Int, at position: Int) -> [Release] {
+        let held = Dictionary(grouping: self.held.filter { $0.position < position }, by: \.node)
+        return self.nodes.flatMap { node, free, releases in
+            let reserved = held[node]?.map(\.release) ?? []
+            var free = free - reserved.reduce(0) { $0 + $1.thousandths }
+            var fits: [Release] = []
+            for release in [Release(thousandths: 0)] + (releases + reserved).sorted(by: Release.precedes) {
+                free += release.thousandths
+                fits += repeatElement(release, count: max(0, free / size))
+                if free > 0 { free %= size }
+            }
+            return fits
+        }.sorted(by: Release.precedes)
+    }
+}
+
+extension StatedSchedule.Release {
+    fileprivate static func precedes(_ lhs: Self, _ rhs: Self) -> Bool { lhs.delay.likely < rhs.delay.likely }
+}
+
+extension RunTime {
+    /// Nil if no run time is stated. A pod that has not started counts from `now`.
+    func delayUntilEnd(atSeconds now: Int64) -> Delay? {
+        self.expectedEnd(atSeconds: now).map {
+            Delay(stated: Double($0 - now), isLimit: $0 == self.latestEnd(atSeconds: now))
+        }
+    }
+}

@@ -1,0 +1,89 @@
+/// Marks a pod that does not exist, and keeps capacity for one that is expected.
+///
+/// A stand-in has one of two forms:
+/// - *Bound*: the capacity is promised, and counts as in use.
+/// - *Nominated*: each plan reserves the capacity at the stand-in's priority. Its workload uses it first, and pods that
+///   the workload may preempt can borrow it. The plan never assigns the stand-in, and does not report it as pending.
+package struct StandIn: Hashable, Sendable {
+    package enum Workload: Hashable, Sendable, CustomStringConvertible {
+        /// A top-level group.
+        case gang(PodGroupKey)
+        /// The pods of one controller that belong to no gang.
+        case controller(ControllerKey)
+
+        package var gang: PodGroupKey? { if case .gang(let gang) = self { gang } else { nil } }
+
+        package var description: String {
+            switch self {
+            case .gang(let gang): gang.description
+            case .controller(let controller): controller.description
+            }
+        }
+    }
+
+    package let workload: Workload
+    package let cause: Reservation.Cause
+
+    package init(for workload: Workload, because cause: Reservation.Cause) {
+        self.workload = workload
+        self.cause = cause
+    }
+}
+
+extension PodState {
+    /// Nil for a pod that exists, or that waits for a node like one.
+    package var standIn: StandIn? {
+        get { self.storage.fields.boxedStandIn?.fields }
+        set { self.ownStorage().fields.boxedStandIn = newValue.map(SharedStorage.init) }
+    }
+
+    /// A nominated stand-in with this pod's requests, priority and owner.
+    ///
+    /// It has no other labels and no rules about other pods, so it attracts and repels none.
+    ///
+    /// - Parameter number: Distinguishes the stand-ins of one workload and cause.
+    package func standingIn(_ standIn: StandIn, number: Int, on node: NodeName, _ policy: QueuePolicy) -> PodState {
+        var example = self
+        example.dropPin()
+        var pod = PodDemand(example).podAlone
+        // No Kubernetes name has a parenthesis, so the name is unique.
+        let name = standIn.workload.description.drop { $0 != "/" }.dropFirst()
+        pod.key = PodKey(namespace: self.key.namespace, name: "\(name)(\(standIn.cause.rawValue) \(number))")
+        (pod.standIn, pod.schedulingPhase, pod.nominatedNode) = (standIn, .awaitingMembers, node)
+        (pod.priority, pod.mayPreempt, pod.runTime.isService) = (self.priority, self.mayPreempt, true)
+        if let label = policy.ownerLabel { pod.labels[label] = self.labels[label] }
+        return pod
+    }
+}
+
+extension ClusterSnapshot {
+    /// The capacity that bound stand-ins keep, in the order of their keys.
+    ///
+    /// - Complexity: O(pods).
+    package var promisedCapacity: [Reservation] {
+        let standIns = self.pods.filter { $0.standIn != nil && $0.node != nil }
+        return Dictionary(grouping: standIns, by: \.standIn).values.sorted { $0[0].key < $1[0].key }.compactMap {
+            pods in
+            guard let standIn = pods[0].standIn else { return nil }
+            let places = pods.compactMap { pod in pod.node.map { Assignment(pod: pod.key, node: $0) } }
+            var reservation = Reservation(
+                group: standIn.workload.gang, cause: standIn.cause, places: places, awaitedPods: [])
+            reservation.standIn = standIn
+            return reservation
+        }
+    }
+}
+
+extension [PodState] {
+    /// Makes the stand-ins of these reservations count as running, for a trial that does not reserve capacity itself.
+    ///
+    /// - Parameter snapshot: Has these pods, in the same order.
+    package mutating func bindStandIns(of reservations: [Reservation], in snapshot: ClusterSnapshot) {
+        for place in reservations.filter({ $0.standIn != nil }).flatMap(\.places) {
+            guard let pod = snapshot.podIndex(of: place.pod) else { continue }
+            self[pod].schedulingPhase = .bound(place.node)
+            self[pod].holdDevices(of: place)
+            (self[pod].isProtected, self[pod].refusesDisruption) = (true, true)
+        }
+    }
+}
