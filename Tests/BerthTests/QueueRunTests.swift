@@ -72,6 +72,26 @@ struct QueueRunTests {
         #expect(text.contains("position  2, behind a/large"))
     }
 
+    @Test("a Job is explained although it is suspended, or its pods have Kueue's gate", arguments: ["a/", "job/"])
+    func job(prefix: String) {
+        let suspended = """
+            apiVersion: batch/v1
+            kind: Job
+            metadata: {name: paused, namespace: a, uid: j}
+            spec: {suspend: true, template: {spec: {containers: [{name: c, image: x}]}}}
+            """
+        let gated = Self.pod(
+            "r-x", in: "a", gpus: 1, created: nil, "schedulingGates: [{name: kueue.x-k8s.io/admission}]"
+        )
+        .replacing(
+            "namespace: a",
+            with: "namespace: a" + Self.owner.replacing("apps/v1, kind: ReplicaSet", with: "batch/v1, kind: Job"))
+        let paused = self.respond([suspended]) { $0.explain = prefix + "paused" }.standardOutput
+        #expect(paused.hasPrefix("Job a/paused\n\nNot planned: no pods are planned for Job a/paused (suspended)"))
+        let held = self.respond([gated]) { $0.explain = prefix + "r" }.standardOutput
+        #expect(held.contains("it waits for the scheduling gate kueue.x-k8s.io/admission"), "\(held)")
+    }
+
     @Test("a pod without the gate reserves nothing, as in the controller")
     func ungated() {
         let older = Self.pod("older", in: "c", gpus: 8, created: "2025-12-01T00:00:00Z")

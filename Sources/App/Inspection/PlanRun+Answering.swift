@@ -25,6 +25,9 @@ extension PlanRun {
             let queued = report.explanation(
                 ofQueued: name, in: self.request.explainNamespace, style: self.request.style)
             if let queued, subjects.isEmpty { return CommandResponse(standardOutput: queued, status: status) }
+            if subjects.isEmpty, let text = report.explanation(ofUnplanned: name, in: self.request.explainNamespace) {
+                return CommandResponse(standardOutput: text, status: .somethingPending)
+            }
             guard subjects.count == 1 else {
                 return .failed(.badInput, [self.unclear(name, subjects, in: report)])
             }

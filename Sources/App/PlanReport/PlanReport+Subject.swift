@@ -41,7 +41,7 @@ extension PlanReport {
             ?? Set(self.snapshot.pods.map(\.key.namespace) + self.snapshot.groups.map(\.key.namespace)).sorted()
         return places.compactMap { place in
             switch self.subject(in: place, String(name), prefersGroup: Self.groupWords.contains(kind.lowercased())) {
-            case .pod where Self.groupWords.contains(kind.lowercased()): nil
+            case .pod(let pod) where Self.groupWords.contains(kind.lowercased()) && pod.name == name: nil
             case .group where Self.podWords.contains(kind.lowercased()): nil
             case let found: found
             }
@@ -65,6 +65,20 @@ extension PlanReport {
             + (meant.isEmpty ? ", expected one that has not ended" : "; there is \(AmountText.list(meant))")
     }
 
+    /// Why a workload has no pods in the plan, for example because it is suspended. Nil if no warning names it.
+    ///
+    /// - Parameter text: As for `subjects(called:in:)`.
+    package func explanation(ofUnplanned text: String, in namespace: String?) -> String? {
+        let parts = text.split(separator: "/", maxSplits: 1).map(String.init)
+        let isQualified = parts.count == 2 && !Self.groupWords.contains(parts[0].lowercased())
+        let suffix = ((isQualified ? parts[0] : namespace).map { " \($0)" } ?? "") + "/\(parts.last ?? text)"
+        for warning in self.warnings where warning.leavesOutWork {
+            guard let title = warning.objects.first(where: { $0.hasSuffix(suffix) }) else { continue }
+            return "\(title)\n\nNot planned: \(warning.message)\n"
+        }
+        return nil
+    }
+
     private static let podWords: Set<String> = ["pod", "pods", "po"]
     private static let groupWords: Set<String> = ["podgroup", "podgroups", "pg", "gang", "job"]
 
@@ -73,6 +87,9 @@ extension PlanReport {
         let group = PodGroupKey(namespace: namespace, name: name)
         let isGroup = self.snapshot.group(group) != nil
         if self.snapshot.podIndex(of: pod) != nil, !(prefersGroup && isGroup) { return .pod(pod) }
-        return isGroup ? .group(group) : nil
+        if isGroup { return .group(group) }
+        // A Job whose pods are no gang is explained by one of them, if possible one that waits.
+        let owned = self.snapshot.pods.filter { $0.key.namespace == namespace && $0.controllerName == name }
+        return (owned.first { $0.node == nil } ?? owned.first).map { .pod($0.key) }
     }
 }
