@@ -15,7 +15,7 @@ import time
 import kueue_story
 from deployed_controller import NAMESPACE
 from gang_story import GATE, JOBS, PODS
-from queue_plays import QueuePlays
+from leader_first_plays import LeaderFirstPlays
 from real_plane import RealPlane
 from simulated_kubelets import MERGE, node
 
@@ -23,7 +23,7 @@ from simulated_kubelets import MERGE, node
 REPLACING_SECONDS = 40
 
 
-class Plays(QueuePlays):
+class Plays(LeaderFirstPlays):
     def storm(self, name, disturb=lambda: None, gangs=10, **options):
         """Gangs for more nodes than there are, in bursts of ordinary pods."""
         jobs = []
@@ -260,7 +260,7 @@ class Plays(QueuePlays):
 
 PLAYS = ["bursts", "backlog", "kills", "pauses", "own_bindings", "preemption", "budget", "lost_node",
            "bare_pods", "quota", "admission", "broken_kind", "server", "dead_kubelet", "reported_faults", "kueue",
-           "health_guide", "stream", "extender"]
+           "health_guide", "stream", "exclusive_jobset", "ready_leader", "extender"]
 
 
 def main():
