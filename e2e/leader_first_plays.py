@@ -1,6 +1,6 @@
 """The plays of `control_plane.py` in which a gang's other pods are created only after its leader has a node.
 
-They stand in for the controllers and webhooks of JobSet and LeaderWorkerSet, after `pkg/webhooks` and `pkg/controllers` of both.
+They stand in for the controllers and webhooks of JobSet and LeaderWorkerSet, as these are written in their sources.
 """
 
 import time
@@ -50,10 +50,13 @@ class LeaderFirstPlays(QueuePlays):
         self.controller.kill()
         self.controller.start()
 
+    def rack(self, pod: Object) -> str:
+        return str(self.kubelets.nodes[pod["spec"]["nodeName"]]["metadata"]["labels"]["rack"])
+
     def follow_leader(self, name: str, create_followers: Callable[[str], None]) -> None:
-        """Other work and a restart come between the leader's start and the creation of the others."""
+        """Other work and a restart come before the followers."""
         self.expect("the leader runs", lambda: any(pod["status"]["phase"] == "Running" for pod in self.members(name)))
-        rack = self.kubelets.nodes[self.members(name)[0]["spec"]["nodeName"]]["metadata"]["labels"]["rack"]
+        rack = self.rack(self.members(name)[0])
         others = [self.job(f"other-{index}", 1, seconds=None) for index in range(2 * SIZE + 1)]
         self.expect("other work fills the other racks", lambda: sum(map(self.is_running, others)) >= 2 * SIZE)
         self.controller.kill()
@@ -64,13 +67,13 @@ class LeaderFirstPlays(QueuePlays):
             self.fail("other work has taken a node of the followers")
         create_followers(rack)
         self.expect("the whole gang runs", lambda: self.is_running(name))
-        racks = {self.kubelets.nodes[pod["spec"]["nodeName"]]["metadata"]["labels"]["rack"] for pod in self.members(name)}
+        racks = set(map(self.rack, self.members(name)))
         if racks != {rack}:
             self.fail(f"the gang runs in the racks {racks}")
         self.end(others)
 
     def exclusive_jobset(self) -> None:
-        """Kubernetes' own Job controller creates the pods, and a policy refuses the followers as JobSet's webhook does."""
+        """The real Job controller creates the pods, and a policy refuses the followers as JobSet's webhook does."""
         self.serve("jobset.x-k8s.io", "v1alpha2", "JobSet")
         name = "slices-workers-0"
         rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods"]}
@@ -85,10 +88,11 @@ class LeaderFirstPlays(QueuePlays):
         job = {"completionMode": "Indexed", "completions": SIZE, "parallelism": SIZE,
                "template": {"spec": gated_spec(restartPolicy="Never")}}
         jobset = self.plane.call("POST", "/apis/jobset.x-k8s.io/v1alpha2/namespaces/default/jobsets", {
-            "apiVersion": "jobset.x-k8s.io/v1alpha2", "kind": "JobSet", "metadata": {"name": "slices", "annotations": exclusive},
+            "apiVersion": "jobset.x-k8s.io/v1alpha2", "kind": "JobSet",
+            "metadata": {"name": "slices", "annotations": exclusive},
             "spec": {"replicatedJobs": [{"name": "workers", "replicas": 1, "template": {"spec": job}}]}})
-        labels = {f"{JOBSET}/jobset-name": "slices", f"{JOBSET}/replicatedjob-name": "workers", f"{JOBSET}/job-index": "0",
-                  f"{JOBSET}/replicatedjob-replicas": "1", f"{JOBSET}/job-key": "5f1c"}
+        labels = {f"{JOBSET}/jobset-name": "slices", f"{JOBSET}/replicatedjob-name": "workers",
+                  f"{JOBSET}/job-index": "0", f"{JOBSET}/replicatedjob-replicas": "1", f"{JOBSET}/job-key": "5f1c"}
         metadata = {"labels": labels, "annotations": labels | exclusive}
         job["template"] = {
             "metadata": metadata,
