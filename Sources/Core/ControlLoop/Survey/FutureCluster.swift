@@ -103,6 +103,7 @@ struct FutureCluster {
     ///   boot.
     /// - If a gang moves off an interrupted node, all its members are pending again, even newly placed ones.
     /// - Displaced pods are left out if no controller recreates them, and so are pods that stay during a repair.
+    /// - Pods that wait because of a reservation cannot use its nodes. Otherwise they would seem to need no new node.
     private static func later(
         _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, staying: Set<PodKey>, moving: Set<PodGroupKey>,
         _ view: ClusterView
@@ -111,7 +112,10 @@ struct FutureCluster {
         let lost = Set(snapshot.pods.filter { $0.node.map(taken.contains) ?? false }.map(\.key))
         let victims = Set(plan.preemptions.flatMap(\.victims))
         let occupied = Set(staying.compactMap { view.pods[$0]?.state.node })
+        let blocked = Set(plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
+        let reserved = plan.reservations.filter { $0.standIn == nil }.flatMap(\.nodes)
         return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
+            if blocked.contains(state.key) { return state.avoiding(reserved) }
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
                 return nil
             }
@@ -165,6 +169,17 @@ extension NodeState {
 }
 
 extension PodState {
+    fileprivate func avoiding(_ nodes: [NodeName]) -> PodState {
+        guard !nodes.isEmpty else { return self }
+        var pod = self
+        let others = LabelRequirement(key: "", .isNotIn(.init(nodes.map(\.rawValue))))
+        let terms = self.constraints.requiredNodeAffinity?.terms.map {
+            NodeSelectorTerm(labels: $0.labels, fields: $0.fields + [others])
+        }
+        pod.constraints.requiredNodeAffinity = NodeSelector(terms ?? [NodeSelectorTerm(fields: [others])])
+        return pod
+    }
+
     /// Makes the pod pending, like the pod that its controller would create to replace it.
     mutating func startAgain() {
         self.schedulingPhase = .pending
