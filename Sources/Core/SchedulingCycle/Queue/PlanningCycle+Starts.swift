@@ -24,15 +24,22 @@ extension PlanningCycle {
             let scale = isShared ? Double(nodeCount) / Double(nodes.count) : 1
             var schedule =
                 isShared ? nil : StatedSchedule(on: nodes, of: self.state, held: held, atSeconds: self.rules.now)
+            var smallDevices = 0.0
             for position in workloads {
                 guard let ahead = places.ahead[position] else { continue }
                 (queue[position].position, queue[position].ahead) = (ahead.count + 1, ahead.last)
                 let (unit, (count, size)) = (waiting[position].unit, self.neededPods(of: waiting[position].unit))
                 var start = holderStarts[position] ?? Delay()
                 if holderStarts[position] == nil, waiting[position].obstacle == nil {
-                    let last = schedule?.start(ofPodCount: count, thousandths: size, at: position)
+                    let isSmall = unit.ticket.smallKind != nil
+                    let last = schedule?.start(ofPodCount: count, thousandths: size, at: position, passes: isSmall)
                     start = last?.delay ?? start
-                    if let guess = estimate?.start(needing: scale * (ahead.devices + devices(position))) {
+                    if var guess = estimate?.start(needing: scale * (ahead.devices + devices(position))) {
+                        if isSmall {
+                            // Small workloads pass the others most of the time.
+                            smallDevices += devices(position)
+                            guess.likely = estimate?.start(needing: scale * smallDevices).likely ?? guess.likely
+                        }
                         self.report(guess, after: last, of: unit, to: &queue[position])
                     }
                 }

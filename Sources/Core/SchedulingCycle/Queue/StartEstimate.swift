@@ -45,7 +45,7 @@ struct StartEstimate {
         self.freed = Self.horizons.map { seconds in
             running.reduce(0) { $0 + $1.devices * $1.chanceOfEnding(within: seconds) }
         }
-        self.turnover = running.reduce(0) { $0 + $1.devices * ($1.secondsLeft == nil ? 0.5 : 1) }
+        self.turnover = running.reduce(0) { $0 + $1.devices } / 2
         let ends = pods.compactMap { $0.isLeaving ? now : $0.runTime.latestEnd(atSeconds: now) }
         let devices = running.reduce(Double(idleDeviceCount)) { $0 + $1.devices }
         self.limit = ends.count == pods.count ? ends.max().map { ($0, devices) } : nil
@@ -59,7 +59,7 @@ struct StartEstimate {
         let needed = min(devices, self.turnover)
         let horizon = Self.horizons[min(self.freed.partitionPoint { $0 < needed }, Self.horizons.count - 1)]
         let seconds = horizon * max(1, devices / max(self.turnover, 0.001))
-        return self.limiting(Delay(likely: 0.25 * seconds, latest: 2 * seconds), needing: devices)
+        return self.limiting(Delay(likely: seconds / 8, latest: 1.5 * seconds), needing: devices)
     }
 
     /// The start of a workload that waits for all of the pods.

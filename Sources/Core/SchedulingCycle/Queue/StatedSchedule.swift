@@ -62,7 +62,9 @@ struct StatedSchedule {
 
     /// The last end that a workload waits for: until enough nodes have capacity for its pods, and until those ahead of it
     /// leave enough devices.
-    mutating func start(ofPodCount count: Int, thousandths: Int, at position: Int) -> Release {
+    ///
+    /// - Parameter passes: Whether the workload is likely to pass those ahead of it.
+    mutating func start(ofPodCount count: Int, thousandths: Int, at position: Int, passes: Bool) -> Release {
         let size = max(thousandths, Self.leastThousandths)
         let key = [size, self.held.count { $0.position < position }]
         let fits = self.fits[key] ?? self.fits(ofSize: size, at: position)
@@ -76,6 +78,7 @@ struct StatedSchedule {
         }
         // A workload passes those ahead of it that do not fit, so only its nodes limit how early it can start.
         inTurn.delay.earliest = 0
+        if passes { inTurn.delay.likely = 0 }
         var last = inTurn.delay.likely > onNodes.delay.likely ? inTurn : onNodes
         last.delay = inTurn.delay.notBefore(onNodes.delay)
         return last
