@@ -6,6 +6,19 @@ import Testing
 
 @Suite("Reservations and backfill")
 struct ReservationTests {
+    @Test("where jobs are short, young pods are expected to end before an older one")
+    func shortJobs() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        cluster.run("old", 8, on: "n0") { $0.runTime.startSeconds = QueuedCluster.now - 120 }
+        for number in 0..<4 {
+            cluster.run("young\(number)", 2, on: "n1") { $0.runTime.startSeconds = QueuedCluster.now - 5 }
+        }
+        cluster.gang("g", nodes: 1, hours: 48)
+        #expect(try cluster.plan().reservedNodes == [["n0"]])
+        cluster.policy.reserveAfterSeconds = 30
+        #expect(try cluster.plan().reservedNodes == [["n1"]])
+    }
+
     private static let now = QueuedCluster.now
     private static let hour = QueuedCluster.hour
 

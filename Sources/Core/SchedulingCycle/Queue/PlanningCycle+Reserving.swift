@@ -61,8 +61,13 @@ extension PlanningCycle {
             }
         }
         let awaited = kept.awaitedPods.compactMap(self.snapshot.podIndex)
-        guard places.count == kept.places.count else { return false }
+        // An awaited pod may have lost a node that the last round gave it.
+        guard places.count == kept.places.count, !awaited.contains(where: self.isWaiting) else { return false }
         return self.hold(ReservationSearch.Result(places: places, awaited: awaited), for: unit, becauseOf: cause)
+    }
+
+    private func isWaiting(_ pod: Int) -> Bool {
+        self.snapshot.pods[pod].node == nil && self.state.node(of: pod) == nil
     }
 
     /// Whether the unit may reserve however many others have: it is urgent, or has a reservation already.

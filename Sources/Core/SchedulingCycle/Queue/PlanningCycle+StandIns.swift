@@ -39,7 +39,7 @@ extension PlanningCycle {
         let start = self.state.checkpoint
         let used = unit.subject.place(on: &self.state, self.gangQuery).compactMap(self.state.node(of:))
         self.state.rollback(to: start)
-        guard !used.isEmpty else { return self.preempting([unit]).isEmpty }
+        guard !used.isEmpty else { return self.placeAlone(unit) || self.preempting([unit]).isEmpty }
         // A gang that needs none of its own capacity has no right to go first.
         return !nodes.isDisjoint(with: used) && self.placeAlone(unit)
     }
