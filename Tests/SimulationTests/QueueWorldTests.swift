@@ -11,6 +11,15 @@ struct QueueWorldTests {
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
+    @Test(
+        "every rule holds beside broken hardware, buying, moves, Kueue and late pods",
+        arguments: Sample.first(3, of: UInt64(1)...100))
+    func together(seed: UInt64) {
+        var options = ChaosOptions()
+        options.hasEverything = true
+        #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
+    }
+
     @Test("the auditor finds work that waits past its bound", .allSeedsOnly)
     func findsOverdueWork() {
         var options = ChaosOptions()

@@ -29,6 +29,9 @@ struct SimulateChaosCommand: ParsableCommand {
     @Flag(help: "Give bought nodes less than their pools promise in every cluster, not only in every third.")
     var nodesFallShort = false
 
+    @Flag(help: "Give every cluster a queue, broken hardware, a pool, Kueue, moves, and pods that are created late.")
+    var everything = false
+
     func validate() throws {
         guard self.seeds > 0 else { throw ValidationError("--seeds must be at least 1") }
         guard !self.from.addingReportingOverflow(self.seeds).overflow else {
@@ -40,7 +43,9 @@ struct SimulateChaosCommand: ParsableCommand {
         var options = ChaosOptions()
         options.keepsTrace = self.trace
         options.nodesFallShort = self.nodesFallShort ? true : nil
-        let flags = self.nodesFallShort ? "--nodes-fall-short --trace" : "--trace"
+        options.hasEverything = self.everything
+        let flags =
+            (self.nodesFallShort ? "--nodes-fall-short " : "") + (self.everything ? "--everything " : "") + "--trace"
         var summary = ChaosSummary()
         for seed in self.from..<self.from + self.seeds {
             let outcome = ChaosRun.run(seed: seed, options: options)

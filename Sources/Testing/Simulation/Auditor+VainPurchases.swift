@@ -26,14 +26,15 @@ extension Auditor {
             node.machine.flatMap { cloud.instances[$0] }.map { $0.bornMillis <= time } ?? false
         }
         let pods = purchase.pods.compactMap { snapshot.podIndex(of: $0).map { snapshot.pods[$0] } }
-        let shown = seen.first { node in
+        // While a DaemonSet is rolled out, the nodes can contradict each other.
+        let isShown = seen.allSatisfy { node in
             let daemons = snapshot.pods.filter { $0.node == node.name && $0.isDaemonOrStaticPod }
             return !pods.contains { pod in
                 let isSelected = pod.constraints.nodeSelector.allSatisfy { real.labels[$0.key] == $0.value }
                 return real.takes(pod, beside: daemons) && (isSelected || !isSettled)
             }
         }
-        guard let node = shown else { return nil }
+        guard isShown, let node = seen.first else { return nil }
         return
             "\(purchase.offering) is bought for \(purchase.pods), which do not fit on such nodes, as \(node.name) shows"
     }

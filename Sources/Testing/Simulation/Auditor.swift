@@ -68,7 +68,11 @@ struct Auditor {
                 !pod.state.isTerminating
                     && (pod.state.node != nil || pod.pinnedNode != nil || going[pod.state.key] == pod.uid)
             }
-            if placed < group.minMember {
+            let kept = replica.lateMembers.count { member in
+                let pod = replica.loop.pod(member)?.state
+                return pod?.group == key && (pod?.node != nil || replica.loop.isActing(on: member))
+            }
+            if placed + kept < group.minMember {
                 self.report("gang \(key) is released with \(placed) of at least \(group.minMember) members at \(now)")
             }
         }

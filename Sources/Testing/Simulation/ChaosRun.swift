@@ -33,6 +33,9 @@ public struct ChaosOptions: Hashable, Sendable {
     package var hasFailingKubelets: Bool?
     /// Whether pods come in streams with run times, and nodes are reserved. Nil: in one world of eleven.
     package var hasQueue: Bool?
+    /// Whether Berth moves pods for gangs, and controllers create some gangs' leaders first.
+    /// Such a world also has a queue, broken hardware, Kueue and a pool.
+    package var hasEverything = false
     /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.
     public var brokenRule: BrokenRule?
 

@@ -13,6 +13,7 @@ extension ChaosWorld {
                 }
                 return
             }
+            self.wakeController(ofLeader: pod.key)
             if self.store.nodes[node] == nil {
                 self.after(40_000...60_000, .collect(pod.key, uid: observed.uid))
             } else if pod.state.isTerminating {
@@ -78,6 +79,7 @@ extension ChaosWorld {
             return
         }
         for ordinal in 0..<workload.podCount where self.store.pods[workload.podKey(ordinal)] == nil {
+            guard ordinal == 0 || self.mayCreateFollowers(of: workload) else { return }
             self.workloads[index].createdSeconds = self.now / 1000
             var pod = self.workloads[index].pod(ordinal)
             pod.controllerName = workload.name

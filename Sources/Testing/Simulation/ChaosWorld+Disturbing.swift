@@ -75,6 +75,7 @@ extension ChaosWorld {
         )
         self.workloads.append(workload)
         self.submitToKueue(self.workloads.count - 1)
+        if self.options.hasEverything { self.chooseLeaderFirst(self.workloads.count - 1) }
         if let group = workload.podGroup { self.store.put(group) }
         if self.generator.once(in: 3) {
             self.store.minAvailable[workload.name] = self.generator.int(in: 0...podCount)

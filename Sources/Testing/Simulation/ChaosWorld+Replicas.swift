@@ -74,7 +74,8 @@ extension ChaosWorld {
         let placed = self.replicas[index].loop.placements?.cycle
         let events = self.options.brokenRule == .ignoresFaults ? events.map(\.withoutHealthReports) : events
         self.showConsumers(among: events, to: index)
-        let output = self.replicas[index].loop.step(events, atMillis: time)
+        let all = self.addingLateMembers(to: events, for: index)
+        let output = self.replicas[index].loop.step(all, atMillis: time)
         let (actions, poolActions) = (output.actions, output.poolActions)
         if self.replicas[index].loop.placements?.cycle != placed {
             self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
@@ -189,6 +190,7 @@ extension ChaosWorld {
         configuration.planner.provesBound = false
         configuration.planner.preempts = true
         if self.hasQueue { configuration.planner.queue = Self.queuePolicy }
+        configuration.planner.queue.movesPods = self.options.hasEverything
         (configuration.health.repairs, configuration.health.probationSeconds) = (self.health.repairs, 30)
         configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
         configuration.nominatesReleases = self.nominatesReleases

@@ -121,12 +121,13 @@ struct ChaosWorld {
         self.options = options
         self.nodesFallShort = options.nodesFallShort ?? (seed % 3 == 0)
         self.hasDaemonSets = options.hasDaemonSets ?? (seed / 3 % 3 == 0)
-        self.hasBrokenHardware = options.hasBrokenHardware ?? (seed % 7 == 6)
+        let hasEverything = options.hasEverything
+        self.hasBrokenHardware = options.hasBrokenHardware ?? (hasEverything || seed % 7 == 6)
         self.health = HealthState(seed: seed, hasBrokenHardware: self.hasBrokenHardware)
         self.kubelets = KubeletFaults(seed: seed, occur: options.hasFailingKubelets ?? (seed % 19 == 18))
-        self.hasQueue = options.hasQueue ?? (seed % 11 == 10)
+        self.hasQueue = options.hasQueue ?? (hasEverything || seed % 11 == 10)
         self.generator = SeededGenerator(seed: seed)
-        self.kueue = options.hasKueue ?? (seed % 17 == 16) ? SimulatedKueue() : nil
+        self.kueue = options.hasKueue ?? (hasEverything || seed % 17 == 16) ? SimulatedKueue() : nil
         let hasNeighbour = options.hasNeighbour ?? (options.seller == nil && self.kueue == nil && seed % 13 == 12)
         self.neighbour = hasNeighbour ? SimulatedNeighbour() : nil
     }
@@ -137,6 +138,8 @@ struct ChaosWorld {
     mutating func run() -> String? {
         self.build()
         var stepCount = 0
+        // Berth limits its repairs per hour, and a small cluster with a pool can reach that limit.
+        let extraMillis = self.kubelets.memoryMillis + (self.options.hasEverything ? 4 * 3_600_000 : 0)
         while let next = self.queue.popNext() {
             if case .wake(let replica, _) = next.step, self.deadline(of: replica) == nil {
                 // The loop has no deadline any more. A new deadline schedules its own `wake` step.
@@ -146,7 +149,7 @@ struct ChaosWorld {
             self.now = next.atMillis
             stepCount += 1
             if stepCount > self.options.stepLimit { return "no end: \(stepCount) steps, now \(next.step)" }
-            if self.now > self.options.chaosMillis + self.options.quietMillis + self.kubelets.memoryMillis {
+            if self.now > self.options.chaosMillis + self.options.quietMillis + extraMillis {
                 return
                     "no fixed point: \(self.options.quietMillis / 1000) s after the last fault there is still \(next.step)"
             }
@@ -237,7 +240,8 @@ struct ChaosWorld {
             self.hardware[node.name] = hardware
             self.store.put(node)
         }
-        if self.options.seller != nil || self.neighbour != nil || self.generator.once(in: 2) { self.buildCloud() }
+        let mustBuy = self.options.seller != nil || self.neighbour != nil || self.options.hasEverything
+        if mustBuy || self.generator.once(in: 2) { self.buildCloud() }
         // Only with the extender does Berth plan pods that an autoscaler sees too.
         self.hasExtender = self.neighbour != nil || self.generator.once(in: 3)
         self.nominatesReleases = !self.generator.once(in: 5)

@@ -87,5 +87,7 @@ extension SimulatedReplica {
         var notedCycle: UInt64?
     }
 
-    func standIn(_ key: PodKey) -> ObservedPod? { CapacityRequest.owner(of: key) == nil ? nil : self.loop.pod(key) }
+    func standIn(_ key: PodKey) -> ObservedPod? {
+        CapacityRequest.owner(of: key) == nil && !self.lateMembers.contains(key) ? nil : self.loop.pod(key)
+    }
 }

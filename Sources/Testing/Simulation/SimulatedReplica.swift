@@ -34,6 +34,8 @@ struct SimulatedReplica {
     var orders: [String: OrderMemory] = [:]
     var extender = SimulatedExtender()
     var requests = RequestView()
+    /// The members that the loop has been told of although they do not exist.
+    var lateMembers: Set<PodKey> = []
     /// Nodes for which the process received an interruption notice while it was the leader.
     private(set) var heardNotices: Set<NodeName> = []
 
@@ -55,6 +57,7 @@ struct SimulatedReplica {
         self.purchases = Purchases()
         self.orders = [:]
         self.requests = RequestView()
+        self.lateMembers = []
     }
 
     mutating func noteAsked(_ action: Action) {

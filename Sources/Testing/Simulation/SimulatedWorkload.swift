@@ -28,6 +28,8 @@ struct SimulatedWorkload {
     /// Index of the topology level that all members must share.
     var requiredLevel: Int?
     var spareNodes = 0
+    /// Whether the other pods are created only while the first one has a node.
+    var createsLeaderFirst = false
     /// Whether a kube-scheduler binds the pods to nodes that the extender accepts.
     var asksExtender = false
     /// Whether a kube-scheduler places the pods on its own.
