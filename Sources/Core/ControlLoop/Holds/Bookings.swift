@@ -211,7 +211,8 @@ struct Bookings: Sendable {
     mutating func divert(_ actions: [Action], among nodes: [NodeName: NodeState]) -> [Action] {
         actions.filter { action in
             guard let key = CapacityRequest.owner(of: action.target.key) else { return true }
-            self.queued.append(.finished(action.id, self.entries[key]?.booking.perform(action) { nodes[$0] } ?? .notFound))
+            let outcome = self.entries[key]?.booking.perform(action) { nodes[$0] }
+            self.queued.append(.finished(action.id, outcome ?? .notFound))
             self.stale.insert(key)
             return false
         }
