@@ -64,12 +64,14 @@ extension KeptMembers.Picked {
     /// The rule for this element of the array; nil if it is not kept.
     fileprivate func rule(forElementAt position: Int, of source: TapeSource) -> KeptMembers? {
         guard let text = source.text(self.member.elements, of: position), !text.isEmpty else { return self.rule }
+        if !self.otherTexts.elements.isEmpty, let other = source.text(self.otherMember.elements, of: position),
+            self.otherTexts.elements.contains(where: { other.elementsEqualBytes($0.elements) })
+        {
+            return .everything
+        }
         if self.texts.elements.contains(where: { text.elementsEqualBytes($0.elements) }) { return self.rule }
         if self.wholeTexts.elements.contains(where: { text.elementsEqualBytes($0.elements) }) { return .everything }
-        guard !self.otherTexts.elements.isEmpty, let other = source.text(self.otherMember.elements, of: position) else {
-            return nil
-        }
-        return self.otherTexts.elements.contains { other.elementsEqualBytes($0.elements) } ? .everything : nil
+        return nil
     }
 }
 
