@@ -14,6 +14,7 @@ struct QueuedCluster {
     var topology = Topology()
     var budgets: [DisruptionBudget] = []
     var policy = QueuePolicy.standard
+    var foreignPods: Set<PodKey> = []
 
     /// Nodes `n0`, `n1`, … of 8 GPUs.
     init(nodes count: Int) { self.nodes = (0..<count).map { .gpu("n\($0)", count: 8) } }
@@ -59,6 +60,7 @@ struct QueuedCluster {
     func plan() throws -> Plan {
         var configuration = PlannerConfiguration()
         (configuration.preempts, configuration.queue) = (true, self.policy)
+        configuration.foreignPods = self.foreignPods
         let plan = try Planner(configuration: configuration).plan(self.snapshot, atSeconds: Self.now)
         #expect(plan.setAside.isEmpty)
         return plan

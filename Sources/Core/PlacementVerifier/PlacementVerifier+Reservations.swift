@@ -39,7 +39,12 @@ extension PlacementVerifier {
         for pod in awaited where pod.runsForGood && !canPreempt(pod) {
             violations.append(Violation(.awaitsPodThatStays(pod.key), pod: holder.key))
         }
-        let lastEnd = awaited.compactMap { $0.runTime.expectedEnd(atSeconds: now) }.max()
+        for pod in self.pods(reservation.lateBorrowers)
+        where pod.isProtected || pod.priority > holder.priority || pod.runTime.borrowedUntilSeconds ?? .max > now {
+            violations.append(Violation(.awaitsPodThatStays(pod.key), pod: holder.key))
+        }
+        let lastEnd = awaited.compactMap { $0.runTime.expectedEnd(atSeconds: now) ?? $0.runTime.borrowedUntilSeconds }
+            .max()
         for pod in self.pods(reservation.borrowers) where !canPreempt(pod) {
             if let end = pod.runTime.expectedEnd(atSeconds: now), let lastEnd, end <= lastEnd { continue }
             violations.append(Violation(.borrowerDelays(holder.key), pod: pod.key))

@@ -131,12 +131,20 @@ struct DemandUnit {
         for top in Set(demand.map { state.groups.topGroupByPod[$0] }).sorted() where top >= 0 {
             let members = state.groups.pods(below: top)
             let pending = members.filter { state.snapshot.pods[$0].schedulingPhase == .pending }
-            let running = members.count { state.snapshot.pods[$0].node != nil }
-            let isBegun = running > 0 && running < state.groups.podMinimum(of: top)
             units.append(
-                DemandUnit(subject: .group(top), pods: pending, isBegun: isBegun, rules, &state, &sizes))
+                DemandUnit(subject: .group(top), pods: pending, isBegun: state.isBegun(top), rules, &state, &sizes))
         }
         return units
+    }
+}
+
+extension SolverState {
+    /// Whether the top-level group has members with a node, and waits for others to reach its minimum.
+    func isBegun(_ top: Int) -> Bool {
+        let members = self.groups.pods(below: top)
+        let running = members.count { self.snapshot.pods[$0].node != nil }
+        return running > 0 && running < self.groups.podMinimum(of: top)
+            && members.contains { self.snapshot.pods[$0].schedulingPhase == .pending }
     }
 }
 

@@ -47,7 +47,9 @@ extension ControlLoop {
         }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.cluster.take(pod, now)
-        if !pod.isLateMember { self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group) }
+        if !pod.isLateMember, known.map(pod.takesSamePart) != true {
+            self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
+        }
         if pod.wasEvicted, known?.wasEvicted != true { self.moves.noteEviction(of: pod.state, self.configuration, now) }
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)

@@ -2,20 +2,14 @@ import SchedulingModel
 
 /// Pods that use reserved capacity until its workload can start.
 enum Borrowers {
-    /// Proposes to evict the borrowers that have exceeded their estimates, if a reservation waits for nothing else. A gang
-    /// is evicted as a whole.
+    /// Proposes to evict the late borrowers of the plan's reservations. A gang is evicted as a whole.
     static func survey(_ plan: Plan, _ view: ClusterView) -> [Proposal] {
         plan.reservations.compactMap { reservation in
-            guard let holder = reservation.places.first.flatMap({ view.pods[$0.pod]?.state }) else { return nil }
-            let awaited = reservation.awaitedPods.compactMap { view.pods[$0] }.filter { !view.isLeaving($0) }.map(
+            let late = reservation.lateBorrowers.compactMap { view.pods[$0] }.filter { !view.isLeaving($0) }.map(
                 \.state)
-            func isLate(_ pod: PodState) -> Bool {
-                pod.runTime.borrowedUntilSeconds.map { $0 <= view.wallSeconds } ?? false && !pod.isProtected
+            guard !late.isEmpty, let holder = reservation.places.first.flatMap({ view.pods[$0.pod]?.state }) else {
+                return nil
             }
-            let late = awaited.filter(isLate)
-            guard !late.isEmpty,
-                awaited.allSatisfy({ isLate($0) || holder.mayPreempt && $0.priority < holder.priority })
-            else { return nil }
             let gangs = Set(late.compactMap(view.gangs.gang(of:)))
             let keys = Set(late.map(\.key)).union(gangs.flatMap(view.holders(of:)).map(\.state.key))
             guard view.budgetsAllow(Array(keys)) else { return nil }

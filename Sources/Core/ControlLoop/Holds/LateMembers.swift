@@ -60,6 +60,15 @@ extension ObservedPod {
     }
 
     package var isLateMember: Bool { self.version == 0 && self.uid == Self.lateUID }
+
+    /// Whether the two versions of a member differ in nothing that matters for its gang's late members.
+    func takesSamePart(as other: ObservedPod) -> Bool {
+        (self.uid, self.mechanism, self.pinnedNode, self.state.node, self.state.group, self.state.isTerminating)
+            == (
+                other.uid, other.mechanism, other.pinnedNode, other.state.node, other.state.group,
+                other.state.isTerminating
+            )
+    }
 }
 
 extension ControlLoop {

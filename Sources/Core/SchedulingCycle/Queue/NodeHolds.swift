@@ -35,6 +35,8 @@ struct NodeHolds {
     var all: [Hold] = []
     /// Workloads that fit nowhere even after all pods have ended that can.
     var hopeless = RefusedWorkloads()
+    /// Those that do not fit on the capacity of spares either.
+    var hopelessWithoutSpares = RefusedWorkloads()
     /// How many more searches may look at all nodes that suit a workload.
     var searchesLeft = 16
     /// See `RunTime.borrowedUntilSeconds`. By pod.

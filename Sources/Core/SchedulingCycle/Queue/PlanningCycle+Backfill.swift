@@ -7,33 +7,28 @@ extension PlanningCycle {
     mutating func borrowing(_ units: [DemandUnit]) -> [DemandUnit] {
         guard !self.holds.all.isEmpty, !units.isEmpty else { return units }
         let open = self.holds.all.indices.filter { self.holds.all[$0].cause != .moves }
-            .map { (hold: $0, canEvict: self.evictionTest(for: self.holds.all[$0].unit)) }
+            .map { (hold: $0, rule: self.waitRule(for: self.holds.all[$0].unit)) }
         var refusals: [[Int]: RefusedWorkloads] = [:]
         return units.filter { unit in
-            let lenders = open.filter { self.mayBorrow(unit, from: self.holds.all[$0.hold], $0.canEvict) }.map(\.hold)
+            let lenders = open.filter { self.mayBorrow(unit, from: self.holds.all[$0.hold], $0.rule) }.map(\.hold)
             return lenders.isEmpty
                 || !self.borrow(for: unit, from: lenders, &refusals[lenders, default: RefusedWorkloads()])
         }
     }
 
-    private func mayBorrow(_ unit: DemandUnit, from hold: NodeHolds.Hold, _ canEvict: (PodState) -> Bool) -> Bool {
+    private func mayBorrow(_ unit: DemandUnit, from hold: NodeHolds.Hold, _ rule: WaitRule) -> Bool {
         unit.pods.allSatisfy { index in
             let pod = self.snapshot.pods[index]
             // The node of a stand-in has no nomination that would keep kube-scheduler from binding the pod.
             guard pod.mayBorrow || hold.standIn != nil else { return false }
-            if canEvict(pod) { return true }
+            if rule.canEvict(pod) { return true }
             guard let until = hold.lendsUntilSeconds else { return false }
+            // A pod that could not be evicted borrows only against a limit.
             let end =
-                self.canBeRecalled(pod)
+                rule.canRecall(pod)
                 ? pod.runTime.expectedEnd(atSeconds: self.rules.now) : pod.runTime.latestEnd(atSeconds: self.rules.now)
             return end.map { $0 <= until } ?? false
         }
-    }
-
-    /// Whether Berth may evict the pod if it exceeds its estimate. Other pods borrow only against a limit.
-    private func canBeRecalled(_ pod: PodState) -> Bool {
-        self.configuration.preempts && !pod.isProtected && !pod.refusesDisruption
-            && !self.snapshot.budgets.contains { $0.covers(pod) }
     }
 
     /// - Returns: Whether all pods of the unit have a node now.
@@ -57,8 +52,8 @@ extension PlanningCycle {
             let borrowers = placed.filter { self.state.node(of: $0).map(nodes.contains) ?? false }
             self.holds.all[hold].borrowers += borrowers
             guard let until = self.holds.all[hold].lendsUntilSeconds else { continue }
-            let canEvict = self.evictionTest(for: self.holds.all[hold].unit)
-            for pod in borrowers where !canEvict(self.snapshot.pods[pod]) {
+            let rule = self.waitRule(for: self.holds.all[hold].unit)
+            for pod in borrowers where !rule.canEvict(self.snapshot.pods[pod]) {
                 guard self.snapshot.pods[pod].runTime.latestEnd(atSeconds: self.rules.now) ?? .max > until else {
                     continue
                 }

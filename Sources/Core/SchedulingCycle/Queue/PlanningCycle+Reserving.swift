@@ -101,22 +101,24 @@ extension PlanningCycle {
     /// - Returns: Whether the unit, which does not fit now, got a reservation.
     private mutating func reserveNodes(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         guard !self.isForeign(unit), !self.mustWaitToReserve(unit), !self.isAlreadySatisfied(unit) else { return false }
+        if let found = self.search(for: unit) { return self.hold(found, for: unit, becauseOf: cause) }
+        return cause != .priority && self.reserveAfterSpares(for: unit, becauseOf: cause)
+    }
+
+    mutating func search(for unit: DemandUnit) -> ReservationSearch.Result? {
         let favoured = Set(self.reservedNodes(of: unit))
         var search = ReservationSearch(
             unit: unit, rules: self.rules, favoured: favoured, reserved: Set(self.reservations.pods),
-            canEvict: self.evictionTest(for: unit))
+            rule: self.waitRule(for: unit), hasRivals: !self.configuration.foreignPods.isEmpty)
         let nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
         let isNew = self.keptReservation(of: unit) == nil
         let near = isNew ? [] : favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
-        guard var found = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return false }
+        guard let found = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return nil }
         let awaited = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving }
-        if !awaited.isEmpty, awaited.allSatisfy(search.canEvict) {
-            // The search for victims has just failed, so these pods cannot be evicted after all. They must end.
-            search.canEvict = { _ in false }
-            guard let patient = self.run(search, first: nodes.filter(near.contains), then: nodes) else { return false }
-            found = patient
-        }
-        return self.hold(found, for: unit, becauseOf: cause)
+        guard !awaited.isEmpty, awaited.allSatisfy(search.rule.canEvict) else { return found }
+        // The search for victims has just failed, so these pods cannot be evicted after all. They must end.
+        search.rule.eviction = nil
+        return self.run(search, first: nodes.filter(near.contains), then: nodes)
     }
 
     /// Searches the few `near` nodes, and all `nodes` only if these are not enough.
@@ -139,9 +141,13 @@ extension PlanningCycle {
     mutating func hold(
         _ found: ReservationSearch.Result, for unit: DemandUnit, becauseOf cause: Reservation.Cause
     ) -> Bool {
-        guard self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state) else { return false }
-        let canEvict = self.evictionTest(for: unit)
-        let awaited = found.awaited.map { self.snapshot.pods[$0] }.filter { !$0.isLeaving && !canEvict($0) }
+        // A gang cannot become whole if an earlier reservation counts on the end of its members.
+        let isAwaited =
+            unit.isBegun && self.holds.all.contains { $0.awaited.contains { self.isStaying($0, in: unit) } }
+        guard !isAwaited, self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state) else {
+            return false
+        }
+        let awaited = self.waitRule(for: unit).blockers(among: found.awaited.map { self.snapshot.pods[$0] })
         let ends = awaited.map { $0.runTime.expectedEnd(atSeconds: self.rules.now) }
         let startsSoon = zip(awaited, ends).allSatisfy { pod, end in
             // The age of a pod says less than a stated end.
@@ -158,11 +164,12 @@ extension PlanningCycle {
         return true
     }
 
-    /// Whether the unit can evict a pod at any time after that pod has got a node.
-    func evictionTest(for unit: DemandUnit) -> (PodState) -> Bool {
-        guard self.configuration.preempts else { return { _ in false } }
-        let rule = EvictionRule(forGang: unit.pods.map { self.snapshot.pods[$0] }, self.rules)
-        return { [budgets = self.snapshot.budgets] in rule.mayEvictAtAnyTime($0, under: budgets) }
+    private func isStaying(_ pod: Int, in unit: DemandUnit) -> Bool {
+        unit.isOwn(pod, in: self.state) && !self.snapshot.pods[pod].isLeaving
+    }
+
+    func waitRule(for unit: DemandUnit) -> WaitRule {
+        WaitRule(for: unit, in: self.snapshot, self.rules, preempts: self.configuration.preempts)
     }
 
     /// The reservations for the plan. Call it while their pods are booked.
@@ -173,6 +180,8 @@ extension PlanningCycle {
                 places: hold.pods.map { self.assignment(of: $0) },
                 awaitedPods: hold.awaited.map { self.snapshot.pods[$0].key }.sorted())
             reservation.borrowers = hold.borrowers.map { self.snapshot.pods[$0].key }
+            reservation.lateBorrowers = self.waitRule(for: hold.unit).lateBorrowers(
+                among: hold.awaited.map { self.snapshot.pods[$0] }, atSeconds: self.rules.now)
             reservation.lendsUntilSeconds = hold.lendsUntilSeconds
             reservation.standIn = hold.standIn
             return reservation

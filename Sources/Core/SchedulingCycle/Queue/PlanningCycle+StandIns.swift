@@ -20,11 +20,39 @@ extension PlanningCycle {
             let workload = self.workload(of: unit.pods[0])
             guard workloads.contains(workload) else { return true }
             let own = self.holds.all.filter { $0.standIn?.workload == workload }
-            self.holds.all.removeAll { $0.standIn?.workload == workload }
-            self.reservations.cancel(own.flatMap(\.pods), in: &self.state)
-            defer { for hold in own { self.reserve(forStandIns: hold.unit) } }
-            return !self.serve(unit, on: Set(own.flatMap(\.nodes)))
+            return !self.lifting(own) { $0.serve(unit, on: Set(own.flatMap(\.nodes))) }
         }[...]
+    }
+
+    /// Reserves nodes for a unit that needs the capacity of spares, which is free when their gangs have ended.
+    ///
+    /// Such a gang loses nothing: if a member fails, its successor goes before the unit.
+    mutating func reserveAfterSpares(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
+        var test = EndingTest()
+        let spares = self.holds.all.filter { $0.cause == .spare && $0.unit.priority <= unit.priority }.map { hold in
+            let gang = self.state.groups.groups.firstIndex { $0.key == hold.standIn?.workload.gang }
+            let members = gang.map { self.state.groups.pods(below: $0) } ?? []
+            return (hold: hold, members: members.filter { self.snapshot.pods[$0].node != nil })
+        }.filter { !$0.members.isEmpty && $0.members.allSatisfy { test.willEnd($0, in: self.state) } }
+        guard !spares.isEmpty else { return false }
+        swap(&self.holds.hopeless, &self.holds.hopelessWithoutSpares)
+        defer { swap(&self.holds.hopeless, &self.holds.hopelessWithoutSpares) }
+        return self.lifting(spares.map(\.hold)) { cycle in
+            guard var found = cycle.search(for: unit) else { return false }
+            let nodes = Set(found.places.map(\.node))
+            let members = spares.filter { !nodes.isDisjoint(with: $0.hold.nodes) }.flatMap(\.members)
+            found.awaited += Set(members).subtracting(found.awaited).sorted()
+            return cycle.hold(found, for: unit, becauseOf: cause)
+        }
+    }
+
+    /// Calls `body` while the capacity of these stand-ins is free, and then reserves what is left of it again.
+    private mutating func lifting(_ holds: [NodeHolds.Hold], _ body: (inout PlanningCycle) -> Bool) -> Bool {
+        let standIns = Set(holds.map(\.standIn))
+        self.holds.all.removeAll { standIns.contains($0.standIn) }
+        self.reservations.cancel(holds.flatMap(\.pods), in: &self.state)
+        defer { for hold in holds { self.reserve(forStandIns: hold.unit) } }
+        return body(&self)
     }
 
     /// - Returns: Whether the unit has got nodes, victims or a reservation.
@@ -47,7 +75,8 @@ extension PlanningCycle {
     /// Reserves the node of each stand-in that fits there, now or once the pods that it may wait for are gone.
     private mutating func reserve(forStandIns unit: DemandUnit) {
         guard let standIn = self.snapshot.pods[unit.pods[0]].standIn else { return }
-        let canEvict = self.evictionTest(for: unit)
+        let rule = self.waitRule(for: unit)
+        var test = EndingTest()
         let reserved = Set(self.reservations.pods)
         let nodes = unit.pods.map { self.snapshot.pods[$0].nominatedNode.flatMap(self.snapshot.nodeIndex) }
         // For each node, the pods that the stand-ins may wait for. The one to wait for first is last.
@@ -57,9 +86,10 @@ extension PlanningCycle {
                 let pod = self.snapshot.pods[index]
                 if pod.isLeaving { return (0, index) }
                 guard !reserved.contains(index), self.workload(of: index) != standIn.workload else { return nil }
-                if canEvict(pod) { return (pod.deviceCount > 0 ? 1 : 3, index) }
+                if rule.canEvict(pod) { return (pod.deviceCount > 0 ? 1 : 3, index) }
                 // Only a spare is worth the wait for a running pod.
-                return standIn.cause == .spare && !pod.runsForGood ? (pod.deviceCount > 0 ? 2 : 3, index) : nil
+                guard standIn.cause == .spare, test.willEnd(index, in: self.state) else { return nil }
+                return (pod.deviceCount > 0 ? 2 : 3, index)
             }.sorted(by: >).map(\.pod)
         }
         var found = ReservationSearch.Result(places: [], awaited: [])

@@ -89,12 +89,13 @@ extension PlanningCycle {
     }
 
     private func addStart(of hold: NodeHolds.Hold, to entry: inout QueueEntry) -> Delay {
-        let (now, canEvict) = (self.rules.now, self.evictionTest(for: hold.unit))
-        let awaited = (hold.awaited + hold.borrowers).map { index in
+        let now = self.rules.now
+        let pods = (hold.awaited + hold.borrowers).map { index in
             var pod = self.snapshot.pods[index]
             if let until = self.holds.borrowedUntilSeconds[index] { pod.runTime.borrowedUntilSeconds = until }
             return pod
-        }.filter { !$0.isLeaving && !canEvict($0) }
+        }
+        let awaited = self.waitRule(for: hold.unit).blockers(among: pods)
         func end(_ pod: PodState) -> Int64 {
             pod.runTime.expectedEnd(atSeconds: now)
                 ?? now.addingSaturated(self.rules.assumedSeconds(of: pod))

@@ -52,13 +52,14 @@ package struct QueueRules: Sendable {
         return self.cause(for: QueueTicket([pod], self.policy)) != nil
     }
 
-    /// How much longer a pod without a stated run time is assumed to run: as long as it has so far, and at least 6 hours.
-    /// That floor shrinks with `reserveAfterSeconds`, which says how short the cluster's jobs are.
+    /// How much longer a pod without a stated run time is assumed to run: as long as it has so far.
     func assumedSeconds(of pod: PodState) -> Int64 {
-        let floor = min(6 * 3600, (self.policy.reserveAfterSeconds ?? .max) / 8 * 3)
         let hasRun = pod.node != nil && pod.runningSinceSeconds > 0
-        return max(1, floor, hasRun ? self.now - pod.runningSinceSeconds : 0)
+        return max(self.leastAssumedSeconds, hasRun ? self.now - pod.runningSinceSeconds : 0)
     }
+
+    /// 6 hours, or less with a short `reserveAfterSeconds`, which says that the cluster's jobs are short.
+    var leastAssumedSeconds: Int64 { max(1, min(6 * 3600, (self.policy.reserveAfterSeconds ?? .max) / 8 * 3)) }
 
     /// Whether the pod has not had its minimum run time.
     package func isYoung(_ pod: PodState) -> Bool { self.endOfProtection(of: pod) != nil }

@@ -5,7 +5,8 @@ import SchedulingModel
 ///
 /// Each pod that can end gets the time by which it and the earlier pods of its node are expected to be gone. The search
 /// removes pods in the order of these times until the workload fits. Without stated run times that picks the nodes on
-/// which the fewest pods must end. A reservation moves only if other nodes are expected to be free sooner.
+/// which the fewest pods must end. A reservation moves only if other nodes are expected to be free sooner. A move gives up the
+/// devices that are idle already, so a guess must promise to halve the wait.
 struct ReservationSearch {
     struct Result {
         /// In the order of placement.
@@ -20,8 +21,9 @@ struct ReservationSearch {
     let favoured: Set<Int>
     /// Pods that are booked for other waiting workloads.
     let reserved: Set<Int>
-    /// Whether the workload can evict the pod whenever it wants.
-    var canEvict: (PodState) -> Bool
+    var rule: WaitRule
+    /// Whether pods wait for kube-scheduler. It gives them free devices before a new reservation reaches it.
+    let hasRivals: Bool
 
     /// - Parameter nodes: The nodes whose pods may be awaited. Capacity that is free counts on every node.
     /// - Returns: Nil if the workload does not fit even after all these pods have ended.
@@ -60,16 +62,16 @@ struct ReservationSearch {
     }
 
     private func endingPods(on nodes: [Int], _ state: SolverState) -> [Ending] {
-        var ending: [Ending] = []
+        var (ending, test) = ([Ending](), EndingTest())
         for node in nodes.sorted() {
             let pods = state.pods(on: node).compactMap {
                 pod -> (pod: Int, size: Int, seconds: Int64, isStated: Bool)? in
                 let running = state.snapshot.pods[pod]
                 let size = running.deviceThousandths
                 guard !self.reserved.contains(pod), !self.unit.isOwn(pod, in: state) else { return nil }
-                if running.isLeaving || self.canEvict(running) { return (pod, size, 0, true) }
-                guard !running.runsForGood else { return nil }
-                guard let end = running.runTime.expectedEnd(atSeconds: self.rules.now) else {
+                if running.isLeaving || self.rule.canEvict(running) { return (pod, size, 0, true) }
+                guard test.willEnd(pod, in: state) else { return nil }
+                guard let end = self.rule.limiting(running).runTime.expectedEnd(atSeconds: self.rules.now) else {
                     return (pod, size, self.rules.assumedSeconds(of: running), false)
                 }
                 return (pod, size, end - self.rules.now, true)
@@ -79,9 +81,14 @@ struct ReservationSearch {
             }
             let (isNew, busyness) = (self.favoured.contains(node) ? 0 : 1, -state.deviceCounts(on: node).idle)
             var (stated, unknown): (Int64, Int64) = (0, 0)
+            if isNew == 1, busyness < 0, self.hasRivals, !self.favoured.isEmpty {
+                unknown = self.rules.leastAssumedSeconds
+            }
             for (pod, size, seconds, isStated) in pods {
                 if isStated { stated = max(stated, seconds) } else { unknown = unknown.addingSaturated(seconds) }
-                let rank = (size == 0 ? 1 : 0, stated.addingSaturated(unknown), isNew, busyness)
+                let rank = (
+                    size == 0 ? 1 : 0, stated.addingSaturated(isNew == 1 ? unknown : unknown / 2), isNew, busyness
+                )
                 ending.append(Ending(pod: pod, node: node, rank: rank))
             }
         }

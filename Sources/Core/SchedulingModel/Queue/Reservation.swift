@@ -48,6 +48,9 @@ package struct Reservation: Hashable, Sendable {
     package var awaitedPods: [PodKey]
     /// Pods that this plan places on the reserved capacity, because they end in time or can be preempted.
     package var borrowers: [PodKey] = []
+    /// Awaited pods that have borrowed capacity for longer than they stated, and that Berth may evict now. Empty while the
+    /// workload also waits for other pods that it cannot preempt.
+    package var lateBorrowers: [PodKey] = []
     /// The last stated end of an awaited pod, in seconds since 1970. A pod that ends by then delays nothing. Nil if no
     /// awaited pod states its run time.
     package var lendsUntilSeconds: Int64?

@@ -12,8 +12,8 @@ package struct RunTime: Hashable, Sendable {
     package var stopSeconds: Int64?
     /// How long the pod's owner expects it to run.
     package var estimateSeconds: Int64?
-    /// The pod got reserved capacity because of its estimate. From this time on, Berth evicts it for a reservation that
-    /// waits for nothing else.
+    /// The pod got reserved capacity because of its estimate. From this time on, Berth may evict it: see
+    /// `Reservation.lateBorrowers`.
     package var borrowedUntilSeconds: Int64?
     /// Whether the pod belongs to a service or a notebook, which runs until somebody stops it.
     package var isService = false
@@ -40,7 +40,7 @@ package struct RunTime: Hashable, Sendable {
     /// The time by which the limits stop the pod; nil without a limit. A pod that has not started counts from `now`.
     package func latestEnd(atSeconds now: Int64) -> Int64? {
         let own = self.limitSeconds.map((self.startSeconds ?? now).addingSaturated)
-        return Self.earlier(own, Self.earlier(self.stopSeconds, self.borrowedUntilSeconds)).map { max($0, now) }
+        return Self.earlier(own, self.stopSeconds).map { max($0, now) }
     }
 
     /// The earlier of `latestEnd` and the estimated end. An estimate that has already passed does not count.

@@ -1,0 +1,62 @@
+import PlacementSolver
+import SchedulingModel
+
+/// Which pods a workload with a reservation may wait for, and when they are gone.
+struct WaitRule {
+    /// Nil if the workload evicts no pod of a lower priority.
+    var eviction: EvictionRule?
+    private let recallsBorrowers: Bool
+    private let priority: Int
+    private let budgets: [DisruptionBudget]
+
+    init(for unit: DemandUnit, in snapshot: ClusterSnapshot, _ rules: QueueRules, preempts: Bool) {
+        self.eviction = preempts ? EvictionRule(forGang: unit.pods.map { snapshot.pods[$0] }, rules) : nil
+        self.recallsBorrowers = preempts
+        self.priority = unit.priority
+        self.budgets = snapshot.budgets
+    }
+
+    /// Whether the workload can evict the pod at any time after that pod has got a node.
+    func canEvict(_ pod: PodState) -> Bool { self.eviction?.mayEvictAtAnyTime(pod, under: self.budgets) ?? false }
+
+    /// Whether Berth may evict the pod for the workload if it borrows capacity and exceeds its estimate.
+    func canRecall(_ pod: PodState) -> Bool {
+        self.recallsBorrowers && Int(pod.priority) <= self.priority && !pod.isProtected && !pod.refusesDisruption
+            && !self.budgets.contains { $0.covers(pod) }
+    }
+
+    /// The pod, with the end of its loan as a limit if the workload can enforce that.
+    func limiting(_ pod: PodState) -> PodState {
+        guard let until = pod.runTime.borrowedUntilSeconds, self.canRecall(pod) else { return pod }
+        var pod = pod
+        pod.runTime.add(RunTime(stopSeconds: until))
+        return pod
+    }
+
+    /// The awaited pods that are neither leaving nor possible victims, with the limits of `limiting`.
+    func blockers(among awaited: [PodState]) -> [PodState] {
+        awaited.filter { !$0.isLeaving && !self.canEvict($0) }.map(self.limiting)
+    }
+
+    /// See `Reservation.lateBorrowers`.
+    func lateBorrowers(among awaited: [PodState], atSeconds now: Int64) -> [PodKey] {
+        let blockers = self.blockers(among: awaited)
+        let areLate = blockers.allSatisfy { $0.runTime.borrowedUntilSeconds ?? .max <= now && self.canRecall($0) }
+        return areLate ? blockers.map(\.key).sorted() : []
+    }
+}
+
+/// Tells the pods that will end by themselves from the others.
+struct EndingTest {
+    private var isBegunByGang: [Int: Bool] = [:]
+
+    /// A service does not end, and neither does a member of a gang that waits for its other members.
+    mutating func willEnd(_ pod: Int, in state: SolverState) -> Bool {
+        guard !state.snapshot.pods[pod].runsForGood else { return false }
+        let top = state.groups.topGroupByPod[pod]
+        guard top >= 0 else { return true }
+        let isBegun = self.isBegunByGang[top] ?? state.isBegun(top)
+        self.isBegunByGang[top] = isBegun
+        return !isBegun
+    }
+}

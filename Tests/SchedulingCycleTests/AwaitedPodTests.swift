@@ -1,0 +1,98 @@
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("The pods that a reservation waits for")
+struct AwaitedPodTests {
+    private static let now = QueuedCluster.now
+
+    /// Adds a gang with a running member on each of the nodes, and so many waiting ones.
+    private func addGang(
+        _ name: String, on nodes: [String], waiting: Int, to cluster: inout QueuedCluster,
+        _ edit: (inout PodState) -> Void = { _ in }
+    ) {
+        let key = PodGroupKey(namespace: "ml", name: name)
+        cluster.groups.append(PodGroup(key: key, minMember: nodes.count + waiting))
+        let first = cluster.pods.count
+        for node in nodes { cluster.run("\(name)-\(node)", 8, on: node) }
+        for rank in 0..<waiting { cluster.wait("\(name)-\(rank)", 8, hours: 1) }
+        for index in first..<cluster.pods.count {
+            cluster.pods[index].group = key
+            edit(&cluster.pods[index])
+        }
+    }
+
+    @Test("nobody waits for the members of a gang that is below its minimum")
+    func stalledGangs() throws {
+        var cluster = QueuedCluster(nodes: 5)
+        self.addGang("a", on: ["n0", "n1"], waiting: 1, to: &cluster)
+        self.addGang("b", on: ["n2", "n3"], waiting: 1, to: &cluster)
+        cluster.run("x", 8, on: "n4") { $0.runTime.limitSeconds = 100 * QueuedCluster.hour }
+        cluster.gang("w", nodes: 2, hours: 48)
+        let plan = try cluster.plan()
+        #expect(plan.reservations.map(\.name) == ["ml/a"])
+        #expect(plan.reservedNodes == [["n4"]])
+    }
+
+    @Test("a gang reserves nothing if a higher priority is going to preempt its other members")
+    func outranked() throws {
+        var cluster = QueuedCluster(nodes: 3)
+        self.addGang("a", on: ["n0"], waiting: 1, to: &cluster)
+        cluster.run("x", 8, on: "n1") { $0.priority = 10 }
+        cluster.run("y", 8, on: "n2") { $0.priority = 10 }
+        cluster.gang("w", nodes: 2, hours: 48) { $0.priority = 10 }
+        #expect(try cluster.plan().reservations.map(\.name) == ["ml/w"])
+    }
+
+    @Test("a workload that needs a spare's capacity waits for the spare's gang", arguments: [false, true])
+    func spare(isService: Bool) throws {
+        var cluster = QueuedCluster(nodes: 3)
+        self.addGang("a", on: ["n0"], waiting: 0, to: &cluster) { $0.runTime.isService = isService }
+        let spare = StandIn(for: .gang(cluster.groups[0].key), because: .spare)
+        cluster.pods.append(cluster.pods[0].standingIn(spare, number: 0, on: NodeName("n1"), cluster.policy))
+        cluster.gang("w", nodes: isService ? 2 : 3, hours: 48)
+        cluster.wait("young", 8, hours: 0)
+        let plan = try cluster.plan()
+        #expect(plan.reservations.map(\.cause) == [isService ? .spare : .longWait])
+        #expect(plan.placedNames == (isService ? ["young"] : []))
+    }
+
+    @Test("a reservation stays on a node that it has begun to drain, unless another is clearly ahead")
+    func staying() throws {
+        for (hours, node) in [(11, "n0"), (13, "n1")] {
+            var cluster = QueuedCluster(nodes: 2)
+            cluster.run("old", 4, on: "n0") { $0.runTime.startSeconds = Self.now - Int64(hours) * QueuedCluster.hour }
+            cluster.run("young", 4, on: "n1")
+            cluster.gang("g", nodes: 1, hours: 48) { $0.nominatedNode = NodeName("n0") }
+            #expect(try cluster.plan().reservedNodes == [[node]])
+            cluster.wait("ordinary", 4, hours: 0)
+            cluster.foreignPods = [PodKey(namespace: "ml", name: "ordinary")]
+            #expect(try cluster.plan().reservedNodes == [["n0"]])
+        }
+    }
+
+    enum Obstacle: CaseIterable { case none, priority, budget, protection, disruption, olderPod }
+
+    @Test(
+        "a late borrower is evicted only if that is allowed, and lets the workload start", arguments: Obstacle.allCases)
+    func lateBorrower(obstacle: Obstacle) throws {
+        var cluster = QueuedCluster(nodes: 1)
+        cluster.run("late", 1, on: "n0") { pod in
+            (pod.runTime.estimateSeconds, pod.runTime.borrowedUntilSeconds) = (600, Self.now - 60)
+            pod.priority = obstacle == .priority ? 10 : 0
+            (pod.isProtected, pod.refusesDisruption) = (obstacle == .protection, obstacle == .disruption)
+        }
+        if obstacle == .budget {
+            cluster.budgets = [
+                DisruptionBudget(
+                    namespace: "ml", name: "late", selector: LabelSelector([]),
+                    disruptionsAllowed: 0)
+            ]
+        }
+        if obstacle == .olderPod { cluster.run("low", 1, on: "n0") { ($0.priority, $0.isProtected) = (-1, true) } }
+        cluster.gang("g", nodes: 1, hours: 48)
+        let plan = try cluster.plan()
+        #expect(plan.reservations.map { $0.lateBorrowers.map(\.name) } == [obstacle == .none ? ["late"] : []])
+        #expect((plan.entry("g")?.start == .latest(seconds: Self.now)) == (obstacle == .none))
+    }
+}
