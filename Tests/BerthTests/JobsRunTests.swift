@@ -18,7 +18,7 @@ struct JobsRunTests {
             for name in [path, path + ".out", path + ".json"] { try? FileManager.default.removeItem(atPath: name) }
         }
         try Data(list).write(to: URL(filePath: path))
-        var run = JobsRun(jobsFile: path, cluster: JobCluster(nodeCount: nodes))
+        var run = JobsRun(jobsFile: path, nodeCount: nodes)
         run.scheduleFile = path + ".out"
         try faults?.write(toFile: path + ".json", atomically: false, encoding: .utf8)
         if faults != nil { run.faults = FaultTrials(file: path + ".json", serverCount: nil, seed: 1) }
@@ -77,7 +77,7 @@ struct JobsRunTests {
         defer { try? FileManager.default.removeItem(atPath: "\(folder)/\(name)") }
         let list = "submit_s,duration_s,gpus\n0,1,1\n"
         try list.write(toFile: "\(folder)/\(name)", atomically: false, encoding: .utf8)
-        var run = JobsRun(jobsFile: "\(folder)/\(name)", cluster: JobCluster(nodeCount: 1))
+        var run = JobsRun(jobsFile: "\(folder)/\(name)", nodeCount: 1)
         run.scheduleFile = "\(folder)/./\(name)"
         #expect(run.respond().status == .badInput)
         #expect(try String(contentsOfFile: "\(folder)/\(name)", encoding: .utf8) == list)

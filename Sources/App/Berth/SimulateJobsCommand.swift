@@ -1,20 +1,21 @@
 import ArgumentParser
 import CommandIO
-import TraceReplay
 import TraceRuns
 
 /// `berth simulate jobs`: parses the arguments. `JobsRun` does the work.
 struct SimulateJobsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "jobs",
-        abstract: "Replays a list of jobs through the controller's loop, and reports who waits how long.",
+        abstract: "Replays a list of jobs through the controller's loop, and reports the waits and the bill.",
         discussion: """
             The nodes are equal, and eight make a rack. A job that is larger than a node is a gang of whole nodes. \
-            Each user, or else each team, has a namespace of its own.
+            Each user, or else each team, has a namespace of its own. If berth.yaml has pools, the loop buys \
+            nodes from them.
 
               berth audit -f berth.log -o jobs > jobs.csv
               berth simulate jobs --jobs jobs.csv --nodes 40
               berth simulate jobs --jobs jobs.csv --nodes 48 --config berth.yaml --schedule starts.csv
+              berth simulate jobs --jobs jobs.csv --config berth.yaml --spot traces
 
             Exit codes: 0 done, 64 usage, 65 bad input, 70 internal.
             """)
@@ -24,14 +25,22 @@ struct SimulateJobsCommand: ParsableCommand {
         completion: .file())
     var jobs: String
 
-    @Option(help: "The number of nodes, up to 20000.")
-    var nodes: Int
+    @Option(help: "The number of nodes, up to 20000. Optional with pools.")
+    var nodes: Int?
 
-    @Option(help: "The number of GPUs in each node, up to 64.")
-    var gpusPerNode = 8
+    @Option(help: "The number of GPUs in each node, up to 64. Default: 8, or without --nodes the most of any pool.")
+    var gpusPerNode: Int?
 
     @Option(help: "The controller's settings (berth.yaml).", completion: .file())
     var config: String?
+
+    @Option(
+        help: "A folder with each zone's spot capacity over time, as ZONE.json. Without it, spot never runs out.",
+        completion: .directory)
+    var spot: String?
+
+    @Option(help: "Write every bought machine and every run of a job to this CSV file.", completion: .file())
+    var ledger: String?
 
     @Flag(help: "Let each job declare its true run time. Without this, the loop does not know when a job will end.")
     var declaredRunTimes = false
@@ -54,12 +63,15 @@ struct SimulateJobsCommand: ParsableCommand {
     var output: OutputFormat = .table
 
     func validate() throws {
-        guard (1...20_000).contains(self.nodes) else { throw ValidationError("--nodes must be from 1 to 20000.") }
-        guard (1...64).contains(self.gpusPerNode) else {
+        guard (1...20_000).contains(self.nodes ?? 1) else { throw ValidationError("--nodes must be from 1 to 20000.") }
+        guard (1...64).contains(self.gpusPerNode ?? 1) else {
             throw ValidationError("--gpus-per-node must be from 1 to 64.")
         }
         guard (1...1_000_000).contains(self.servers ?? 1) else {
             throw ValidationError("--servers must be from 1 to 1000000.")
+        }
+        if self.faults != nil, self.nodes == nil || self.spot != nil || self.ledger != nil {
+            throw ValidationError("--faults buys no nodes. Give --nodes, and leave out --spot and --ledger.")
         }
         if self.faults == nil, self.servers != nil { throw ValidationError("--servers needs --faults.") }
         if self.faults != nil, self.schedule != nil {
@@ -69,8 +81,8 @@ struct SimulateJobsCommand: ParsableCommand {
 
     func run() throws {
         let progress = ProgressLine(afterSeconds: 1)
-        var run = JobsRun(
-            jobsFile: self.jobs, cluster: JobCluster(nodeCount: self.nodes, gpusPerNode: self.gpusPerNode))
+        var run = JobsRun(jobsFile: self.jobs, nodeCount: self.nodes)
+        (run.gpusPerNode, run.spotFolder, run.ledgerFile) = (self.gpusPerNode, self.spot, self.ledger)
         run.configurationFile = self.config
         run.scheduleFile = self.schedule
         run.declaresRunTimes = self.declaredRunTimes

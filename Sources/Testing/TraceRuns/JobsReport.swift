@@ -11,15 +11,18 @@ struct JobsReport {
 
     private let cluster: JobCluster
     private let total: JobFigures?
-    private let use: ClusterUse
+    /// Nil if nodes are bought.
+    private let use: ClusterUse?
+    private let bill: BillReport?
     private let estimates: EstimateFigures?
     private let sizes: [Row]
     private let owners: [Row]
 
-    init(_ outcomes: [JobOutcome], on cluster: JobCluster) {
+    init(_ outcomes: [JobOutcome], on cluster: JobCluster, bill: BillReport? = nil) {
+        self.bill = bill
         self.cluster = cluster
         self.total = JobFigures(outcomes)
-        self.use = ClusterUse(outcomes, gpuCount: cluster.gpuCount)
+        self.use = bill == nil ? ClusterUse(outcomes, gpuCount: cluster.gpuCount) : nil
         self.estimates = EstimateFigures(outcomes)
         self.sizes = JobFigures.bySize(outcomes)
         self.owners = JobFigures.byOwner(outcomes)
@@ -29,8 +32,8 @@ struct JobsReport {
 
     var table: String {
         var lines = self.total.map { [self.verdict($0)] } ?? []
-        if let overall = self.use.overall {
-            let waiting = self.use.whileJobsWait.map { ", and \(NumberText.percent($0)) while jobs waited" } ?? ""
+        if let overall = self.use?.overall {
+            let waiting = self.use?.whileJobsWait.map { ", and \(NumberText.percent($0)) while jobs waited" } ?? ""
             lines.append("GPUs in use until the last submission: \(NumberText.percent(overall))\(waiting).")
         }
         if let estimates {
@@ -40,6 +43,7 @@ struct JobsReport {
                     + "with a median range of \(NumberText.number(estimates.medianWidthHours, 2)) h. "
                     + "The likely start was off by a median of \(NumberText.number(estimates.medianErrorHours, 2)) h.")
         }
+        lines += self.bill?.lines ?? []
         lines += ["", "Waits by size, in hours"] + Self.lines("GPUS", self.sizes)
         lines += ["", "Waits by owner, in hours"] + Self.lines("OWNER", self.owners.prefix(Self.shownOwners))
         if self.owners.count > Self.shownOwners {
@@ -50,7 +54,8 @@ struct JobsReport {
 
     private func verdict(_ total: JobFigures) -> String {
         let jobs = total.jobCount == 1 ? "1 job" : "\(NumberText.number(Double(total.jobCount), 0)) jobs"
-        return "\(jobs) on \(self.cluster.nodeCount) × \(self.cluster.gpusPerNode) GPUs: "
+        let own = self.cluster.nodeCount > 0 ? ["\(self.cluster.nodeCount) × \(self.cluster.gpusPerNode) GPUs"] : []
+        return "\(jobs) on \((own + (self.bill == nil ? [] : ["bought nodes"])).joined(separator: " and ")): "
             + "mean wait \(NumberText.number(total.meanWaitHours, 2)) h, "
             + "longest wait \(NumberText.number(total.longestWaitHours, 2)) h, "
             + "mean slowdown \(NumberText.number(total.meanSlowdown, 2))."
@@ -67,16 +72,16 @@ struct JobsReport {
     // MARK: JSON
 
     var json: String {
-        let value = ReportValue.object([
+        let members: [ReportValue.Member] = [
             .init("nodes", .integer(self.cluster.nodeCount)), .init("gpusPerNode", .integer(self.cluster.gpusPerNode)),
             .init("total", self.total.map { .object($0.reportedWaits) } ?? .null),
-            .init("gpusInUsePercent", Self.percent(self.use.overall)),
-            .init("gpusInUseWhileJobsWaitPercent", Self.percent(self.use.whileJobsWait)),
+            .init("gpusInUsePercent", Self.percent(self.use?.overall)),
+            .init("gpusInUseWhileJobsWaitPercent", Self.percent(self.use?.whileJobsWait)),
             .init("estimates", self.estimates.map(Self.value) ?? .null),
             .init("sizes", .object(self.sizes.map { .init($0.name, .object($0.figures.reportedWaits)) })),
             .init("owners", .object(self.owners.map { .init($0.name, .object($0.figures.reportedWaits)) })),
-        ])
-        return value.text(lineDepth: 2) + "\n"
+        ]
+        return ReportValue.object(members + (self.bill?.members ?? [])).text(lineDepth: 2) + "\n"
     }
 
     private static func value(of estimates: EstimateFigures) -> ReportValue {

@@ -2,12 +2,20 @@ import BerthSettings
 import ClusterImport
 package import CommandIO
 import ControlLoop
-package import TraceReplay
+import SchedulingModel
+import TraceReplay
 
 /// Runs `berth simulate jobs`: reads the job list, replays it, and returns the text to print.
 package struct JobsRun {
     private let jobsFile: String
-    private let cluster: JobCluster
+    /// The nodes that need not be bought.
+    private let nodeCount: Int?
+    /// Nil: those of the pools' largest machine, or else 8.
+    package var gpusPerNode: Int?
+    /// The folder with the spot capacity of each zone.
+    package var spotFolder: String?
+    /// The file to which the bought machines and the jobs' runs are written.
+    package var ledgerFile: String?
     package var configurationFile: String?
     /// The file to which the jobs' starts and nodes are written.
     package var scheduleFile: String?
@@ -17,68 +25,130 @@ package struct JobsRun {
     package var output = OutputFormat.table
     package var progress: (String) -> Void = { _ in }
 
-    package init(jobsFile: String, cluster: JobCluster) {
+    package init(jobsFile: String, nodeCount: Int?) {
         self.jobsFile = jobsFile
-        self.cluster = cluster
+        self.nodeCount = nodeCount
     }
 
     package func respond() -> CommandResponse {
         do {
             var warnings = ""
             let settings = try BerthConfiguration.read(at: self.configurationFile) { warnings += $0 }
-            if !settings.pools.isEmpty { warnings += "warning: the replay buys no nodes, and ignores the pools\n" }
+            let cluster = try self.cluster(settings, &warnings)
+            if let problem = self.usageProblem(cluster) { return .failed(.usage, ["error: \(problem)"]) }
             let list = try JobList(file: self.jobsFile, text: TraceFile.text(at: self.jobsFile))
             var setup = JobReplay.Setup(
-                try self.runnableJobs(of: list, &warnings), on: self.cluster,
+                try self.runnableJobs(of: list, on: cluster, &warnings), on: cluster,
                 configuration: ControlLoopConfiguration(settings))
             setup.declaresRunTimes = self.declaresRunTimes
+            if let spotFolder {
+                let zones = cluster.pools.flatMap(\.offerings).filter { $0.key.capacityType == .spot }.map(\.key.zone)
+                setup.spotCapacities = try SpotTraceFolder(path: spotFolder).capacities(of: Set(zones))
+            }
             return CommandResponse(standardOutput: try self.text(of: setup), standardError: warnings, status: .success)
         } catch {
             return TraceFile.response(to: error)
         }
     }
 
+    private func cluster(_ settings: BerthConfiguration, _ warnings: inout String) throws(InputError) -> JobCluster {
+        var (pools, findings) = NodePoolBuilder(configuration: settings, topology: JobCluster.zoneTopology).pools()
+        if self.faults != nil, !pools.isEmpty {
+            warnings += "warning: a replay of faults buys no nodes, and ignores the pools\n"
+            (pools, findings) = ([], [])
+        }
+        for finding in findings { warnings += "\(finding)\n" }
+        let largest = JobCluster.largestMachine(of: pools)?.deviceCount
+        if largest == nil, !pools.isEmpty, self.nodeCount == nil {
+            throw InputError(
+                path: self.configurationFile ?? "", found: "no pool that offers accelerators",
+                expected: "a pool with a known machine type, a zone and a price")
+        }
+        return JobCluster(
+            nodeCount: self.nodeCount ?? 0,
+            gpusPerNode: self.gpusPerNode ?? (self.nodeCount == nil ? largest : nil) ?? 8,
+            pools: largest == nil ? [] : pools)
+    }
+
+    private func usageProblem(_ cluster: JobCluster) -> String? {
+        guard cluster.pools.isEmpty else { return nil }
+        if self.nodeCount == nil { return "give --nodes, or a --config with pools" }
+        return self.spotFolder == nil && self.ledgerFile == nil ? nil : "--spot and --ledger need a --config with pools"
+    }
+
     private func text(of setup: JobReplay.Setup) throws -> String {
         if let faults {
             let report = try faults.report(setup) { title, setup in
-                try self.replay(setup, as: "\(title.lowercased()): ")
+                try self.replay(setup, as: "\(title.lowercased()): ").outcomes
             }
             return self.output == .json ? report.json : report.table
         }
-        if let scheduleFile {
-            try TraceFile.checkOutput(scheduleFile, inputs: [self.jobsFile, self.configurationFile].compactMap(\.self))
+        var inputs = [self.jobsFile, self.configurationFile].compactMap(\.self)
+        inputs += try self.spotFolder.map(InputFile.paths) ?? []
+        for file in [self.scheduleFile, self.ledgerFile].compactMap(\.self) {
+            try TraceFile.checkOutput(file, inputs: inputs)
+            inputs.append(file)
         }
-        let outcomes = try self.replay(setup)
+        let (outcomes, machines) = try self.replay(setup)
         if let scheduleFile { try TraceFile.write(Self.schedule(of: outcomes).utf8, to: scheduleFile) }
-        let report = JobsReport(outcomes, on: self.cluster)
+        if let ledgerFile { try TraceFile.write(BillReport.ledger(of: outcomes, machines).utf8, to: ledgerFile) }
+        let bill =
+            setup.cluster.pools.isEmpty
+            ? nil
+            : BillReport(
+                bill: Bill(outcomes, machines: machines, on: setup.cluster), onDemand: self.billWithoutSpot(setup))
+        let report = JobsReport(outcomes, on: setup.cluster, bill: bill)
         return self.output == .json ? report.json : report.table
     }
 
-    private func runnableJobs(of list: JobList, _ warnings: inout String) throws(InputError) -> [Job] {
-        let jobs = list.jobs.filter(self.cluster.canRun)
+    /// Nil if the pools have no spot offering, or if a job would never start without one.
+    private func billWithoutSpot(_ setup: JobReplay.Setup) -> Bill? {
+        var (setup, pools) = (setup, setup.cluster.pools)
+        for index in pools.indices { pools[index].offerings.removeAll { $0.key.capacityType == .spot } }
+        guard pools != setup.cluster.pools, pools.contains(where: { !$0.offerings.isEmpty }) else { return nil }
+        setup.cluster = JobCluster(
+            nodeCount: setup.cluster.nodeCount, gpusPerNode: setup.cluster.gpusPerNode, pools: pools)
+        return (try? self.replay(setup, as: "without spot: ")).map { Bill($0, machines: $1, on: setup.cluster) }
+    }
+
+    private func runnableJobs(
+        of list: JobList, on cluster: JobCluster, _ warnings: inout String
+    ) throws(InputError) -> [Job] {
+        let most = cluster.largestJobGPUs
+        let jobs = list.jobs.filter { $0.gpus > 0 && $0.gpus <= most }
         guard !jobs.isEmpty else {
             throw InputError(
                 path: self.jobsFile, found: "no job that the cluster can run",
-                expected: "jobs with 1 to \(self.cluster.gpuCount) GPUs")
+                expected: "jobs with 1 to \(most) GPUs")
         }
         let leftOut = [
             (list.repeatedCount, "repeated rows"), (list.jobs.count { $0.gpus == 0 }, "jobs without GPUs"),
-            (list.jobs.count { $0.gpus > self.cluster.gpuCount }, "jobs that are larger than the cluster"),
+            (list.jobs.count { $0.gpus > most }, "jobs that are larger than the cluster"),
         ]
         for (count, what) in leftOut where count > 0 { warnings += "warning: \(what) are left out: \(count)\n" }
-        let perNode = self.cluster.gpusPerNode
+        let perNode = cluster.gpusPerNode
         let roundedCount = jobs.count { $0.gpus > perNode && !$0.gpus.isMultiple(of: perNode) }
         if roundedCount > 0 { warnings += "warning: gangs are rounded up to whole nodes: \(roundedCount)\n" }
         return jobs
     }
 
-    private func replay(_ setup: JobReplay.Setup, as title: String = "") throws(JobReplayFault) -> [JobOutcome] {
+    private func replay(
+        _ setup: JobReplay.Setup, as title: String = ""
+    ) throws -> (outcomes: [JobOutcome], machines: [BoughtMachine]) {
         var replay = JobReplay(setup)
         var shownTenth = -1
-        return try replay.run { ended in
-            guard ended * 10 / setup.jobs.count > shownTenth else { return }
-            shownTenth = ended * 10 / setup.jobs.count
-            self.progress("\(title)\(ended) of \(setup.jobs.count) jobs have ended")
+        do {
+            let outcomes = try replay.run { ended in
+                guard ended * 10 / setup.jobs.count > shownTenth else { return }
+                shownTenth = ended * 10 / setup.jobs.count
+                self.progress("\(title)\(ended) of \(setup.jobs.count) jobs have ended")
+            }
+            return (outcomes, replay.machines)
+        } catch {
+            guard case .neverStarts(let job) = error, !setup.cluster.pools.isEmpty else { throw error }
+            throw InputError(
+                path: self.configurationFile ?? "", found: "no nodes for job \(job) within 30 days",
+                expected: "pools whose limits and spot capacity allow all its nodes in one zone")
         }
     }
 

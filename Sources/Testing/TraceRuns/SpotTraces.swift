@@ -38,10 +38,26 @@ struct SpotTraceFolder: Sendable {
         return markets
     }
 
+    /// The traces of these zones, each from the file that is named after it.
+    func capacities(of zones: Set<String>) throws(InputError) -> [String: SpotCapacity] {
+        let files = try InputFile.paths(at: self.path)
+        var capacities: [String: SpotCapacity] = [:]
+        for zone in zones.sorted() {
+            let name = "\(zone).json".lowercased()
+            guard let file = files.first(where: { $0.split(separator: "/").last?.lowercased() == name }) else {
+                throw InputError(
+                    path: self.path, found: "no file \(zone).json", expected: "a trace for each zone with spot machines"
+                )
+            }
+            let trace = try Self.read(file)
+            capacities[zone] = SpotCapacity(trace.capacity, secondsPerTick: trace.gapSeconds)
+        }
+        return capacities
+    }
+
     /// Reads one zone's trace: `{"metadata": {"gap_seconds": S}, "data": [n0, n1, …]}`.
     private static func read(_ path: String) throws(InputError) -> File {
-        let bytes = try InputFile.bytes(readingFrom: path)
-        let root = try TraceFile.json(String(decoding: bytes, as: UTF8.self), of: path)
+        let root = try TraceFile.json(TraceFile.text(at: path), of: path)
         let gap = root["metadata"]?["gap_seconds"]
         guard let seconds = gap?.integer, (1...86_400).contains(seconds) else {
             throw InputError(

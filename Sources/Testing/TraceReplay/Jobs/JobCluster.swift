@@ -1,6 +1,6 @@
-import SchedulingModel
+package import SchedulingModel
 
-/// The equal nodes on which jobs are replayed, and the pods that a job becomes there.
+/// The equal nodes on which jobs are replayed, the pools that may add others, and the pods that a job becomes there.
 ///
 /// A job that fits on one node is one pod. A larger one is a gang of whole nodes.
 package struct JobCluster: Sendable {
@@ -8,15 +8,35 @@ package struct JobCluster: Sendable {
 
     package let nodeCount: Int
     package let gpusPerNode: Int
+    /// Built for `zoneTopology`.
+    package let pools: [NodePool]
+    private let resource: ResourceName
 
-    package init(nodeCount: Int, gpusPerNode: Int = 8) {
+    package init(nodeCount: Int, gpusPerNode: Int = 8, pools: [NodePool] = []) {
         self.nodeCount = nodeCount
         self.gpusPerNode = gpusPerNode
+        self.pools = pools
+        self.resource = Self.largestMachine(of: pools)?.resource ?? .nvidiaGPU
+    }
+
+    /// The accelerators of the offering that has the most. Jobs request that kind.
+    package static func largestMachine(of pools: [NodePool]) -> DevicePool? {
+        pools.flatMap(\.offerings).compactMap(\.template.devicePools.first).max { $0.deviceCount < $1.deviceCount }
     }
 
     package var gpuCount: Int { self.nodeCount * self.gpusPerNode }
 
-    package func canRun(_ job: Job) -> Bool { (1...self.gpuCount).contains(job.gpus) }
+    /// The GPUs of the largest job that fits on the own nodes, or in one pool.
+    package var largestJobGPUs: Int {
+        let bought = self.pools.flatMap { pool in
+            pool.offerings.compactMap(\.template.devicePools.first).filter { $0.resource == self.resource }.map {
+                $0.deviceCount < self.gpusPerNode
+                    ? min(pool.maxNodes, 1) * $0.deviceCount
+                    : pool.maxNodes * ($0.deviceCount / self.gpusPerNode) * self.gpusPerNode
+            }
+        }
+        return max(self.gpuCount, bought.max() ?? 0)
+    }
 
     func podCount(of job: Job) -> Int { (job.gpus + self.gpusPerNode - 1) / self.gpusPerNode }
 
@@ -26,16 +46,24 @@ package struct JobCluster: Sendable {
 
     private static let rackLabel = "berth.dev/rack"
 
-    var topology: Topology { Topology(levels: [TopologyLevel(name: "rack", labelKey: Self.rackLabel)]) }
+    private static let zoneLabel = "topology.kubernetes.io/zone"
+
+    /// The topology of a cluster with pools. Its own nodes make one more zone.
+    package static let zoneTopology = Topology(levels: [TopologyLevel(name: "zone", labelKey: Self.zoneLabel)])
+
+    var topology: Topology {
+        self.pools.isEmpty
+            ? Topology(levels: [TopologyLevel(name: "rack", labelKey: Self.rackLabel)]) : Self.zoneTopology
+    }
 
     func node(_ index: Int, isFaulty: Bool = false) -> NodeState {
-        let rack = "rack-" + Self.padded(index / Self.nodesPerRack)
+        let domain = self.pools.isEmpty ? "rack-" + Self.padded(index / Self.nodesPerRack) : "(own)"
         let pool = DevicePool(
-            resource: .nvidiaGPU, kind: .exclusive, product: "GPU", deviceCount: self.gpusPerNode, chooser: .planner)
+            resource: self.resource, kind: .exclusive, product: "GPU", deviceCount: self.gpusPerNode, chooser: .planner)
         var node = NodeState(
-            name: NodeName("node-" + Self.padded(index)), labels: [Self.rackLabel: rack],
-            allocatable: ResourceAmounts([.pods: 110, .nvidiaGPU: Int64(self.gpusPerNode)]), devicePools: [pool],
-            topologyPath: [rack])
+            name: NodeName("node-" + Self.padded(index)), labels: [self.topology.levels[0].labelKey: domain],
+            allocatable: ResourceAmounts([.pods: 110, self.resource: Int64(self.gpusPerNode)]), devicePools: [pool],
+            topologyPath: [domain])
         if isFaulty { node.healthFacts.reports = [HealthReport(.fault, signal: "Fault", text: "Fault=True")] }
         return node
     }
@@ -51,11 +79,23 @@ package struct JobCluster: Sendable {
             PodState(
                 key: PodKey(namespace: job.owner, name: "\(name)-\(rank)"),
                 labels: ["team": job.team, "user": job.user].filter { !$0.value.isEmpty }, creationSeconds: seconds,
-                requests: ResourceAmounts([.nvidiaGPU: Int64(gpus)]),
-                deviceRequests: [DeviceRequest(resource: .nvidiaGPU, kind: .whole, count: gpus)], group: group?.key,
+                requests: ResourceAmounts([self.resource: Int64(gpus)]),
+                deviceRequests: [DeviceRequest(resource: self.resource, kind: .whole, count: gpus)], group: group?.key,
                 rank: group == nil ? nil : rank)
         }
         return (group, pods)
+    }
+
+    /// Gives a job's pods what they need on bought nodes: one zone, the pools' tolerations, and an identity that
+    /// outlasts their restarts, as the pods of a Job have.
+    func prepareForPools(_ group: inout PodGroup?, _ pods: inout [PodState], named name: String) {
+        group?.key = PodGroupKey(namespace: pods[0].key.namespace, name: name)
+        group?.topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
+        let keys = Set(self.pools.flatMap { $0.offerings.first?.template.taints ?? [] }.map(\.key))
+        for rank in pods.indices {
+            (pods[rank].group, pods[rank].controllerName, pods[rank].labels["job"]) = (group?.key, name, name)
+            if !keys.isEmpty { pods[rank].constraints.tolerations = keys.sorted().map { Toleration(key: $0) } }
+        }
     }
 
     /// With leading zeros, so that names sort as their numbers do.

@@ -13,6 +13,8 @@ extension JobReplay {
         package var asksForSpares = false
         /// In any order. Those of one node do not overlap.
         package var outages: [NodeOutage] = []
+        /// By zone. Spot never runs out in other zones.
+        package var spotCapacities: [String: SpotCapacity] = [:]
         /// The time between analyses unless a node has just failed or returned.
         package var calmSecondsBetweenAnalyses = JobReplay.secondsBetweenAnalyses
 

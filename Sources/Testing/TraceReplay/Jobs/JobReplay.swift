@@ -7,14 +7,20 @@ import SchedulingModel
 ///
 /// Time passes in whole seconds. Calls succeed at once, and pods start when they are bound. A job that loses a pod
 /// goes on from its last checkpoint once the pod has been replaced. If the loop evicts a pod, all are replaced.
+/// `ReplayCloud` plays the provider of the pools.
 package struct JobReplay {
     /// The controller analyses the cluster within seconds of each change, which would take a replay hours. The loop
     /// allows analyses to be late, and places pods without them.
     package static let secondsBetweenAnalyses: Int64 = 900
     /// The time since 1970 at which the replay's second 0 lies. The loop takes a time of 0 as unknown.
-    private static let epochSeconds: Int64 = 86_400
+    static let epochSeconds: Int64 = 86_400
     /// If nothing runs or arrives for this long, the jobs that wait will never start.
     private static let patienceSeconds: Int64 = 30 * 86_400
+    /// With pools, a job saves its work at this interval, and needs `loadSeconds` to go on from there.
+    private static let checkpointSeconds: Int64 = 1800
+    private static let loadSeconds: Int64 = 300
+    /// How long after the last job machines may go by themselves. The pools keep the others for good.
+    private static let closingSeconds: Int64 = 3600
 
     /// The present pods of a job.
     private struct Attempt {
@@ -33,11 +39,13 @@ package struct JobReplay {
     /// Until when analyses follow each other at the usual pace.
     private var hurriesUntilSeconds = Int64.min
     private var loop: ControlLoop
+    private var cloud: ReplayCloud?
     private var outcomes: [JobOutcome]
     private var attempts: [Int: Attempt] = [:]
     private var jobByPod: [PodKey: Int] = [:]
     private var nodeByName: [NodeName: Int] = [:]
-    private var freeGPUs: [Int]
+    /// By the node's number.
+    private var usedGPUs: [Int: Int] = [:]
     /// The running jobs. The next to end is last.
     private var endings: [(seconds: Int64, job: Int)] = []
     /// The faults and repairs that are still to come, earliest first.
@@ -65,7 +73,10 @@ package struct JobReplay {
         self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
         self.loop = ControlLoop(configuration: configuration)
         self.outcomes = jobs.map(JobOutcome.init)
-        self.freeGPUs = Array(repeating: cluster.gpusPerNode, count: cluster.nodeCount)
+        if !cluster.pools.isEmpty {
+            self.cloud = ReplayCloud(
+                pools: cluster.pools, capacities: setup.spotCapacities, firstNumber: cluster.nodeCount)
+        }
         self.now = jobs.first?.submitSeconds ?? 0
         self.healthChanges =
             setup.outages.sorted { $0.seconds.lowerBound < $1.seconds.lowerBound }
@@ -73,8 +84,14 @@ package struct JobReplay {
             .sorted { $0.seconds < $1.seconds }[...]
         let nodes = (0..<cluster.nodeCount).map { cluster.node($0) }
         for (index, node) in nodes.enumerated() { self.nodeByName[node.name] = index }
-        self.events = [.leadershipGained, .observed(ObservedCluster(nodes: nodes, topology: cluster.topology))]
+        self.events = [
+            .leadershipGained,
+            .observed(ObservedCluster(nodes: nodes, topology: cluster.topology, pools: cluster.pools)),
+        ]
     }
+
+    /// In the order of their numbers.
+    package var machines: [BoughtMachine] { self.cloud?.machines ?? [] }
 
     /// - Parameter onProgress: Called again and again with the number of jobs that have ended.
     /// - Returns: One outcome per job, in their order.
@@ -83,13 +100,21 @@ package struct JobReplay {
         while true {
             self.endJobs()
             self.changeHealth()
+            self.show(self.cloud?.advance(toSeconds: self.now) ?? [])
             self.submitJobs()
             try self.settle()
             onProgress(self.arrivedCount - self.attempts.count)
-            guard self.arrivedCount < self.outcomes.count || !self.attempts.isEmpty else { return self.outcomes }
             lastChange = self.nextChangeSeconds ?? lastChange
-            let next = [self.nextChangeSeconds, self.nextLoopSeconds].compactMap(\.self).min()
-            guard let next, next <= lastChange + Self.patienceSeconds else {
+            let next =
+                [self.nextChangeSeconds, self.nextLoopSeconds, self.cloud?.nextChange(afterSeconds: self.now)]
+                .compactMap(\.self).min() ?? .max
+            if self.arrivedCount == self.outcomes.count, self.attempts.isEmpty,
+                self.cloud?.isEmpty != false || next > lastChange + Self.closingSeconds
+            {
+                self.cloud?.close(atSeconds: self.now)
+                return self.outcomes
+            }
+            guard next <= lastChange + Self.patienceSeconds else {
                 throw .neverStarts(job: self.outcomes[self.attempts.keys.min() ?? 0].job.name)
             }
             self.now = max(self.now, next)
@@ -107,9 +132,9 @@ package struct JobReplay {
         return next.map { max($0, self.now + 1) }
     }
 
-    /// If no job waits, an analysis can only choose spares.
+    /// If no job waits, an analysis can only choose spares, or change the bought nodes.
     private var needsAnalysis: Bool {
-        self.loop.wantsAnalysis && (self.asksForSpares || self.attempts.count > self.endings.count)
+        self.loop.wantsAnalysis && (self.asksForSpares || self.cloud != nil || self.attempts.count > self.endings.count)
     }
 
     // MARK: The loop
@@ -121,14 +146,30 @@ package struct JobReplay {
             if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
             let output = self.loop.step(exchange(&self.events, with: []), atMillis: millis)
             for action in output.actions { try self.perform(action) }
+            for action in output.poolActions { self.show(self.cloud?.perform(action, atSeconds: self.now) ?? []) }
             self.noteEstimates()
             guard self.events.isEmpty, self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { continue }
             let isCalm = self.hurriesUntilSeconds <= self.now
-            self.nextAnalysisSeconds =
-                self.now + (isCalm ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses)
+            let pause = isCalm ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses
+            // Only analyses buy nodes.
+            self.nextAnalysisSeconds = self.now + (self.cloud == nil ? pause : 1)
             if let request = self.loop.takeAnalysisRequest(atMillis: millis) { self.loop.receive(request.run()) }
             self.events.append(.tick)
         } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= millis
+    }
+
+    /// Passes on the cloud's events. A job that still has a pod on a removed node starts again.
+    private mutating func show(_ events: [Event]) {
+        for event in events {
+            if case .nodeRemoved(let name) = event {
+                let residents = self.attempts.filter { $0.value.pods.contains { $0.state.node == name } }
+                for job in residents.keys.sorted() { self.restart(job) }
+                self.nodeByName[name] = nil
+            } else if case .nodeChanged(let node) = event {
+                self.nodeByName[node.name] = self.cloud?.machine(of: node.name)?.number
+            }
+            self.events.append(event)
+        }
     }
 
     private mutating func noteEstimates() {
@@ -159,10 +200,13 @@ package struct JobReplay {
             self.update(job, rank: rank, to: pod, by: action)
         case .bind(_, let assignment), .release(_, let assignment):
             let gpus = self.cluster.gpusPerPod(of: self.outcomes[job].job)
-            guard pod.state.node == nil, let node = self.nodeByName[assignment.node], self.freeGPUs[node] >= gpus else {
+            let size = self.cloud?.machine(of: assignment.node)?.gpuCount ?? self.cluster.gpusPerNode
+            guard pod.state.node == nil, let node = self.nodeByName[assignment.node],
+                self.usedGPUs[node, default: 0] + gpus <= size
+            else {
                 throw .overcommitted(node: assignment.node.rawValue, job: self.outcomes[job].job.name)
             }
-            self.freeGPUs[node] -= gpus
+            self.usedGPUs[node, default: 0] += gpus
             pod.state.schedulingPhase = .bound(assignment.node)
             pod.state.nominatedNode = nil
             pod.state.runTime.startSeconds = Self.epochSeconds + self.now
@@ -239,9 +283,13 @@ package struct JobReplay {
             createdAt: Self.epochSeconds + self.now)
         if self.asksForSpares, self.outcomes[job].job.isLarge { group?.spareNodes = 1 }
         for rank in states.indices where self.declaresRunTimes { states[rank].runTime.estimateSeconds = seconds }
-        return (
-            group, states.map { ObservedPod(state: $0, uid: $0.key.name, version: self.version, mechanism: .binding) }
-        )
+        if self.cloud != nil { self.cluster.prepareForPools(&group, &states, named: "job-\(JobCluster.padded(job))") }
+        let pods = states.map { state in
+            var pod = ObservedPod(state: state, uid: state.key.name, version: self.version, mechanism: .binding)
+            if self.cloud != nil { pod.restartsWithGang = true }
+            return pod
+        }
+        return (group, pods)
     }
 
     private mutating func show(new pod: ObservedPod, of job: Int) {
@@ -272,12 +320,18 @@ package struct JobReplay {
             let position = self.endings.firstIndex(where: { $0.job == job })
         else { return }
         let left = self.endings.remove(at: position).seconds - self.now
+        let last = self.outcomes[job].runs.count - 1
+        self.outcomes[job].runs[last].endSeconds = self.now
+        guard self.cloud == nil else {
+            let loaded = last == 0 ? 0 : Self.loadSeconds
+            let saved = max(0, seconds - left - loaded) / Self.checkpointSeconds * Self.checkpointSeconds
+            self.attempts[job]?.seconds = seconds - loaded - saved + Self.loadSeconds
+            return
+        }
         let costs = self.loop.configuration.interruptions
         let (lost, restart) = (Int64(costs.lostWorkHours * 3600), Int64(costs.restartHours * 3600))
-        let last = self.outcomes[job].runs.count - 1
         // A run cannot lose more than it has done. Every run but the first already includes a restart.
         self.attempts[job]?.seconds = min(left + lost + restart, seconds + (last == 0 ? restart : 0))
-        self.outcomes[job].runs[last].endSeconds = self.now
     }
 
     /// Ends all the job's pods, and creates new ones for the rest of its work.
@@ -310,14 +364,14 @@ package struct JobReplay {
 
     private mutating func delete(_ pod: ObservedPod, of job: Int) {
         if let node = pod.state.node.flatMap({ self.nodeByName[$0] }) {
-            self.freeGPUs[node] += self.cluster.gpusPerPod(of: self.outcomes[job].job)
+            self.usedGPUs[node, default: 0] -= self.cluster.gpusPerPod(of: self.outcomes[job].job)
         }
         self.jobByPod[pod.state.key] = nil
         self.events.append(.podRemoved(pod.state.key, uid: pod.uid))
     }
 }
 
-/// The loop broke a rule of the replay. This is a bug in Berth.
+/// The loop broke a rule of the replay. This is a bug in Berth, unless the limits of pools keep a job from starting.
 package enum JobReplayFault: Error, Hashable, CustomStringConvertible {
     case overcommitted(node: String, job: String)
     case neverStarts(job: String)
