@@ -70,7 +70,7 @@ struct SpendLimitTests {
     @Test("a reservation is filled first and only up to its size, even with a limit of 0", arguments: [nil, Int64(0)])
     func reservation(limit: Int64?) throws {
         var reserved = Shop.offering("box-8", price: 0, gpus: 8, .reserved)
-        reserved.reservedCount = 2
+        reserved.supplyLimit = 2
         let plan = try Shop.purchases(
             pods: (0..<3).map { .gpu("p\($0)", count: 8) }, pools: [self.pool([Self.box, reserved], limit: limit)])
         #expect(plan.lines == ["2 x box-8 reserved in a"] + (limit == nil ? ["1 x box-8 on-demand in a"] : []))

@@ -59,7 +59,6 @@ struct ConsolidationMemoryTests {
     @Test("a sold-out spot offering is tried again after its back-off, even if the cluster has not changed")
     func backOffEnds() {
         var world = Self.onDemandNode(pods: [Moves.pod("a", 8, on: "m1")])
-        world.pass(600_000)
         #expect(world.briefs == ["record t-1 1 in a launching []"])
         world.write()
         world.launch(.refused(.noCapacity))
@@ -99,13 +98,9 @@ struct ConsolidationMemoryTests {
         var world = Self.restarted(
             [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")],
             pods: [Moves.pod("a", 8, on: "m1")])
-        #expect(world.briefs == ["taint m1 berth.dev/giving-back"])
-        world.answer(world.asked[0], .succeeded)
-        world.apply(.nodeChanged(CapacityWorld.node("m1", taints: [Moves.emptying])))
-        world.pass(5000)
-        world.pass(0)
+        #expect(world.briefs == ["taint m1 berth.dev/interruption", "mark a by 1000090000"])
+        world.pass(90_000)
         #expect(Moves.evicted(world) == ["a off m1"])
-        world.pass(55_000)
         #expect(!world.briefs.contains { $0.contains("taint m2") || $0.contains("launching") })
     }
 

@@ -21,10 +21,10 @@ struct ConsolidationTests {
 
     static func evicted(_ world: CapacityWorld) -> [String] {
         world.actions.compactMap { action -> String? in
-            if case .evict(let target, .consolidated(let node)) = action.kind {
+            switch action.kind {
+            case .evict(let target, .consolidated(let node)), .evict(let target, .replaced(let node)):
                 "\(target.key.name) off \(node)"
-            } else {
-                nil
+            default: nil
             }
         }.sorted()
     }
@@ -290,35 +290,6 @@ struct ConsolidationTests {
         full.pass(0)
         #expect(Self.evicted(full).isEmpty)
         #expect(full.briefs == ["untaint m1 berth.dev/giving-back"])
-    }
-
-    @Test("an on-demand node is replaced by a spot node: the cheaper one is bought, then the pod is moved")
-    func replaced() throws {
-        let claim = LaunchClaim(
-            token: "t-m1", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
-            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
-        var world = CapacityWorld(
-            nodes: [CapacityWorld.node("m1")], pods: [Self.pod("a", 8, on: "m1")], claims: [claim],
-            machines: [.init(id: MachineID("m1"), offering: CapacityWorld.onDemand, token: "t-m1")])
-        world.pass(600_000)
-        #expect(world.briefs == ["record t-1 1 in a launching []"])
-        world.write()
-        world.launch(.launched([MachineID("m2")]))
-        world.write()
-        world.join("m2")
-        world.write()
-        world.pass(10_000)
-        #expect(world.briefs == ["taint m1 berth.dev/giving-back"])
-        world.answer(world.asked[0], .succeeded)
-        world.apply(.nodeChanged(CapacityWorld.node("m1", taints: [Self.emptying])))
-        world.pass(5000)
-        world.pass(0)
-        #expect(Self.evicted(world) == ["a off m1"])
-        world.write()
-        world.apply(.podRemoved(PodKey(namespace: "ml", name: "a"), uid: "a"))
-        world.apply(.podChanged(Self.pod("a", 8, on: "m2", uid: "a2", version: 9)))
-        world.pass(1000)
-        #expect(world.briefs == ["record t-m1 1 in b launched [m1 leaving]"])
     }
 
     @Test(

@@ -177,6 +177,7 @@ struct InterruptionTests {
         for index in pool.offerings.indices where pool.offerings[index].key == CapacityWorld.onDemand {
             pool.offerings[index].pricePerHourMicroUSD = 1000
         }
+        pool.movesPods = false
         var world = Self.world(pool: pool)
         world.apply(Self.noticed)
         #expect(world.briefs.contains("record t-1 1 in a launching []"))

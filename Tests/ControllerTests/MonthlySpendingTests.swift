@@ -73,10 +73,10 @@ struct MonthlySpendingTests {
         var configuration = BuyingWorld.configuration(zones: ["eu-west-1a"], priceStepMicroUSD: 1_000_000)
         configuration.capacity.maxPerMonthMicroUSD = 1_000_000_000
         // A time in the future keeps the test independent of the month's end.
-        var record = MonthlySpending(atSeconds: 4_000_000_000).json(namespace: "berth-system", version: nil)
-        record["data"]?["spentMicroUSD"] = isUsedUp ? "999999999" : "0"
-        try await client.create(
-            record, in: ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "berth-system"))
+        var data = MonthlySpending(atSeconds: 4_000_000_000).data
+        data["spentMicroUSD"] = isUsedUp ? "999999999" : "0"
+        try await RecordObject(namespace: "berth-system", name: MonthlySpending.name, label: MonthlySpending.label)
+            .write(data, replacing: nil, with: client)
         try await client.addPodGroup("pair", minMember: 1)
         try await client.addGatedMember("a")
         let cloud = SimulatedNodePoolProvider(capacity: [BuyingWorld.offering("eu-west-1a"): 4])

@@ -90,7 +90,7 @@ struct MoveTests {
         try await world.client.create(
             LaunchClaimObject.json(launched, namespace: "berth-system"),
             in: LaunchClaimObject.collection("berth-system"))
-        world.addOwnedPod("a")
+        world.addOwnedPod("a", runTime: "24h")
         return world
     }
 
@@ -123,7 +123,7 @@ struct MoveTests {
             capacity: [Self.spot: 1, BuyingWorld.offering("zone-b"): 1],
             configuration: BuyingWorld.configuration(zones: zones, priceStepMicroUSD: 1))
         try await world.run(as: "one", Self.impatient) {
-            world.addOwnedPod("a")
+            world.addOwnedPod("a", runTime: "24h")
             try await eventually("the pod runs in the first zone") { try await world.runs("a") != nil }
             #expect(try await world.cloud.machines(of: "gpus").map(\.offering.zone) == ["zone-a"])
             let cheaper = BuyingWorld.configuration(zones: zones, priceStepMicroUSD: -7_000_000)

@@ -132,13 +132,17 @@ final class SpotWorld: Sendable {
     }
 
     /// Adds a pod that is recreated under the same name until `endPod` is called.
-    func addOwnedPod(_ name: String, gpus: Int64 = 8, group: String? = nil, mayMove: Bool = true) {
+    func addOwnedPod(
+        _ name: String, gpus: Int64 = 8, group: String? = nil, mayMove: Bool = true, runTime: String? = nil
+    ) {
         let amounts: JSONTree = ["cpu": "8", "nvidia.com/gpu": .string("\(gpus)")]
         let labels: JSONTree = group.map { ["scheduling.x-k8s.io/pod-group": .string($0)] } ?? ["app": .string(name)]
+        var annotations: JSONTree = mayMove ? [:] : ["karpenter.sh/do-not-disrupt": "true"]
+        annotations["berth.dev/run-time"] = runTime.map(JSONTree.string)
         let pod: JSONTree = [
             "metadata": [
                 "name": .string(name), "labels": labels,
-                "annotations": mayMove ? [:] : ["karpenter.sh/do-not-disrupt": "true"],
+                "annotations": annotations,
                 "ownerReferences": [
                     [
                         "apiVersion": "batch/v1", "kind": "Job", "name": .string(group ?? name), "uid": "owner",

@@ -162,7 +162,8 @@ public actor Controller {
         self.takeover?.cancel()
         let running =
             Array(self.running.values) + Array(self.runningPoolActions.values)
-            + [self.reporting.round, self.cleaning, self.health.round, self.health.storeCall].compactMap(\.self)
+            + [self.reporting.round, self.cleaning, self.health.round, self.health.storeCall, self.spending.marketCall]
+            .compactMap(\.self)
         let deadline = Task { [fence = self.election.fence] in
             await fence.waitUntilClosed()
             for task in running { task.cancel() }
@@ -373,6 +374,7 @@ public actor Controller {
         if self.loop.configuration.worksInBackground { self.unpublishedDecisions += output.decisionRecords }
         self.auditNotices(output)
         if self.loop.isLeader { self.reporting.events += output.lapsedHolds.map(ClusterEvent.init) }
+        self.countRepeatedWork(output.actions)
         self.enqueue(output.actions)
         self.performQueued()
         self.reportStatus()
@@ -380,6 +382,7 @@ public actor Controller {
         self.perform(output.poolActions)
         self.perform(output.cleanups)
         self.perform(output.faultStoreCall)
+        self.perform(market: output.marketStoreCall)
         self.settleSpending()
         self.count(output.machineEvents)
         self.report(output.leftOverNodes)

@@ -69,6 +69,9 @@ public struct Journal: Sendable {
         case .evict(_, .overran(let holder)): line["lender"] = .string("\(holder)")
         case .evict(_, .interrupted(let node)): line["interruptedNode"] = .string(node.rawValue)
         case .evict(_, .consolidated(let node)): line["emptiedNode"] = .string(node.rawValue)
+        case .evict(_, .replaced(let node)):
+            line["emptiedNode"] = .string(node.rawValue)
+            line["replacedNode"] = .string(node.rawValue)
         case .evict(_, .moved(let gang)): line["waitingGang"] = .string(gang.description)
         case .evict(_, .gangMoves(let gang, let node)):
             line["interruptedNode"] = .string(node.rawValue)

@@ -56,7 +56,12 @@ package struct LivePlan {
             else { throw error }
             return reported
         }
-        if written.health.policy.remembersFaults { read.objects += await ClusterReader(client).faultMemories() }
+        if written.health.policy.remembersFaults {
+            read.objects += await ClusterReader(client).memories(labeled: FaultMemoryObject.label)
+        }
+        if written.findsPools || !written.pools.isEmpty {
+            read.objects += await ClusterReader(client).memories(labeled: MarketMemoryObject.label)
+        }
         if written.findsPools { read.objects += await PoolSources(client).objects() }
         let (settings, problems) = await Self.completing(written, from: client)
         let warnings = problems.map { "warning: \($0)" }

@@ -123,6 +123,7 @@ package struct PlanRun: Sendable {
         let memories = objects.filter(FaultMemoryObject.isMemory)
         let faults = memories.count == 1 ? FaultMemoryObject.memory(memories[0].value) : nil
         if !memories.isEmpty { others.removeAll(where: FaultMemoryObject.isMemory) }
+        if others.contains(where: MarketMemoryObject.isMemory) { others.removeAll(where: MarketMemoryObject.isMemory) }
         let found = settings.findsPools ? FoundPool.all(in: objects, settings) : []
         let omissions = settings.findsPools ? FoundPool.omissions(in: objects, settings) : []
         var settings = settings
@@ -201,7 +202,8 @@ package struct PlanRun: Sendable {
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
             let facts = LoopFacts(
-                faults: faults, refusals: objects.compactMap(KubeletRefusal.init),
+                faults: faults, market: MarketMemoryObject.memory(among: objects, atSeconds: self.request.atSeconds),
+                refusals: objects.compactMap(KubeletRefusal.init),
                 stranded: Self.strandedPods(objects, cluster.snapshot),
                 foreign: snapshot.foreignPods(among: objects, settings))
             func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
@@ -267,6 +269,7 @@ package struct PlanRun: Sendable {
     /// What the controller's loop would know besides the snapshot.
     private struct LoopFacts {
         let faults: FaultMemory?
+        var market: MarketMemory?
         let refusals: [KubeletRefusal]
         /// See `strandedPods`.
         let stranded: [PodKey: ManifestObject]
@@ -300,6 +303,7 @@ package struct PlanRun: Sendable {
             budgets: snapshot.budgets, pools: pools, claims: claims)
         _ = loop.apply(.leadershipGained, atMillis: 0)
         if let faults = facts.faults { loop.receive(.read(faults), atMillis: 0) }
+        if let market = facts.market { loop.receive(market: .read(market), atMillis: 0) }
         _ = loop.apply(facts.refusals.map(Event.podRefused) + [.observed(cluster)], atMillis: 0)
         guard let published = loop.published else { preconditionFailure("the control loop published no plan") }
         if case .refused(let violations) = published.verdict {

@@ -1,8 +1,13 @@
 import ClusterImport
 import ClusterReading
 package import CommandIO
+import ControlLoop
+import FoundationEssentials
 import KubernetesAPI
 import KubernetesClient
+import PlanReport
+import Primitives
+import SchedulingModel
 
 /// Runs `berth pools`: finds the node pools in files, or else in the running cluster.
 package struct PoolsRun {
@@ -39,12 +44,24 @@ package struct PoolsRun {
     private func respondFromCluster() async -> CommandResponse {
         do throws(KubernetesError) {
             let client = try ClusterAccess.find(kubeconfig: self.kubeconfig, context: self.context).client()
-            return Self.response(to: try await client.list(.nodes).objects + PoolSources(client).objects())
+            let markets = await ClusterReader(client).memories(labeled: MarketMemoryObject.label)
+            return Self.response(to: try await client.list(.nodes).objects + PoolSources(client).objects() + markets)
         } catch { return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"]) }
     }
 
-    static func response(to objects: [ManifestObject]) -> CommandResponse {
-        var response = CommandResponse(standardOutput: FoundPool.yaml(FoundPool.all(in: objects)), status: .success)
+    /// Comments on what the controller has learned about spot markets.
+    private static func markets(among objects: [ManifestObject], atSeconds now: Int64) -> String {
+        let evidence = MarketMemoryObject.memory(among: objects, atSeconds: now)?.evidence ?? [:]
+        // Beside the evidence, the catalogue's rate is too small to show.
+        let lines = evidence.map { "pool \($0.key.pool), \($0.key.key): \($0.value.text(correcting: 0))" }
+        return lines.sorted().map { "# \(SafeText.line($0, limitBytes: 400))\n" }.joined()
+    }
+
+    static func response(
+        to objects: [ManifestObject], atSeconds now: Int64 = Int64(Date().timeIntervalSince1970)
+    ) -> CommandResponse {
+        let text = FoundPool.yaml(FoundPool.all(in: objects)) + Self.markets(among: objects, atSeconds: now)
+        var response = CommandResponse(standardOutput: text, status: .success)
         response.standardError = FoundPool.omissions(in: objects, BerthConfiguration())
             .map { "warning: left out \($0)\n" }.joined()
         return response

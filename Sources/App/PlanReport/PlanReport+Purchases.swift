@@ -54,6 +54,20 @@ public struct PurchaseReport: Sendable {
             .init("unserved", .array(self.plan.unserved.map(Self.value(of:)))),
             .init("bill", self.billValue),
         ]
+            + (self.plan.knownMarkets.isEmpty
+                ? [] : [.init("spotMarkets", .array(self.plan.knownMarkets.map(Self.value)))])
+    }
+
+    private static func value(of offering: NodeOffering) -> ReportValue {
+        func number(_ value: Double?) -> ReportValue { .number(((value ?? 0) * 10_000).rounded() / 10_000) }
+        let evidence = offering.lesson?.evidence
+        return .object([
+            .init("pool", .string(offering.pool)), .init("instanceType", .string(offering.key.instanceType)),
+            .init("zone", .string(offering.key.zone)),
+            .init("interruptionsPerHour", number(offering.interruptionsPerHour)),
+            .init("machineHours", number(evidence?.machineHours)), .init("shortages", number(evidence?.shortages)),
+            .init("soldOutAnswers", number(evidence?.soldOutAnswers)),
+        ])
     }
 
     private var billValue: ReportValue {
@@ -113,6 +127,9 @@ public struct PurchaseReport: Sendable {
                 Self.purpose(of: purchase))
         }
         return [style.heading("To buy")] + columns.lines(indentation: 2) + self.bill
+            + self.plan.knownMarkets.compactMap { offering in
+                offering.lesson.map { "  \(offering.key): \($0.evidence.text(correcting: $0.listedRate))" }
+            }
     }
 
     private static func purpose(of purchase: Purchase) -> String {
@@ -145,5 +162,15 @@ public struct PurchaseReport: Sendable {
     private static func dollars(_ dollars: Double) -> String {
         guard abs(dollars) < 1e12 else { return "unknown" }
         return "$" + Self.text(Int64((dollars * 1e6).rounded()))
+    }
+}
+
+extension MarketEvidence {
+    /// The learned rate of interruptions, and how much evidence there is.
+    package func text(correcting listed: Double) -> String {
+        let counts = [self.shortages, self.soldOutAnswers, self.machineHours].map(AmountText.oneDecimal)
+        return
+            "\(AmountText.oneDecimal(self.rate(correcting: listed) * 100)) interruptions in 100 machine hours, learned from "
+            + "\(counts[0]) shortages and \(counts[1]) sold-out answers in \(counts[2]) machine hours"
     }
 }

@@ -108,7 +108,7 @@ struct AvailableOfferings {
 
     /// How many more machines of the offering may be bought.
     func headroom(of offering: Int) -> Int {
-        let reserved = self.offerings[offering].reservedCount.map { max(0, $0 - self.taken[offering, default: 0]) }
+        let reserved = self.offerings[offering].supplyLimit.map { max(0, $0 - self.taken[offering, default: 0]) }
         return min(self.countWithinLimits(of: offering), reserved ?? .max)
     }
 

@@ -124,7 +124,7 @@ public struct ConsolidationPlanner: Sendable {
 
     /// The share of a node's devices that the pods hold, with at least one device counted. The share can exceed 1 if
     /// the pods also hold devices on other nodes.
-    static func share(of pods: [PodState], on node: NodeState) -> Double {
+    package static func share(of pods: [PodState], on node: NodeState) -> Double {
         let held = pods.reduce(0) { $0 + $1.deviceCount }
         let claimable = node.claimableDevices?.cardCount ?? 0
         let all = node.devicePools.reduce(claimable) { $0 + $1.deviceCount * $1.slotsPerDevice }

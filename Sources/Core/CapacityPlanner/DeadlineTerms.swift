@@ -13,7 +13,11 @@ enum DeadlineTerms: Int, CaseIterable {
     ///   - pods: Positions in the snapshot. The earliest deadline applies to all of these pods.
     ///   - now: Seconds since 1970; if nil, deadlines are ignored.
     init(of pods: [Int], in snapshot: ClusterSnapshot, interruptions: InterruptionModel, atSeconds now: Int64?) {
-        let starts = pods.compactMap { snapshot.pods[$0].deadline?.latestStartSeconds }
+        self.init(of: pods.map { snapshot.pods[$0] }, interruptions: interruptions, atSeconds: now)
+    }
+
+    init(of pods: [PodState], interruptions: InterruptionModel, atSeconds now: Int64?) {
+        let starts = pods.compactMap { $0.deadline?.latestStartSeconds }
         guard let now, let start = starts.min() else {
             self = .cheapest
             return

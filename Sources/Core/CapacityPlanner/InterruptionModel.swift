@@ -16,7 +16,7 @@ public struct InterruptionModel: Hashable, Sendable {
     /// *n* is `count` if the nodes work together and 1 otherwise.
     public func expectedCostPerHour(_ offering: NodeOffering, count: Int, together: Bool) -> Double {
         let price = Double(offering.pricePerHourMicroUSD) * Double(count)
-        let witnesses = together ? Double(count) : 1
-        return price * (1 + witnesses * offering.interruptionsPerHour * (self.lostWorkHours + self.restartHours))
+        let rate = offering.interruptionsPerHour(ofAnyOf: together ? count : 1)
+        return price * (1 + rate * (self.lostWorkHours + self.restartHours))
     }
 }

@@ -10,7 +10,7 @@ extension NodePool {
 
     /// Like `countWithinLimits`, but at most what the offering's capacity reservation still holds.
     package func availableCount(of offering: NodeOffering) -> Int {
-        min(self.countWithinLimits(offering), offering.reservedCount ?? .max)
+        min(self.countWithinLimits(offering), offering.supplyLimit ?? .max)
     }
 
     /// The limit that allows the fewest machines of the offering; ties go to the first resource name. A limit that is
@@ -46,11 +46,11 @@ extension [NodePool] {
     package mutating func add(_ count: Int, of offering: NodeOffering, toPoolAt position: Int) {
         self.add(count, with: offering.capacity, toPoolAt: position)
         self.charge(count, atPrice: offering.pricePerHourMicroUSD, toPoolAt: position)
-        guard offering.reservedCount != nil,
+        guard offering.supplyLimit != nil,
             let index = self[position].offerings.firstIndex(where: { $0.key == offering.key }),
-            let left = self[position].offerings[index].reservedCount
+            let left = self[position].offerings[index].supplyLimit
         else { return }
-        self[position].offerings[index].reservedCount = Swift.max(0, left - count)
+        self[position].offerings[index].supplyLimit = Swift.max(0, left - count)
     }
 
     /// Counts machines towards the limits on spending.

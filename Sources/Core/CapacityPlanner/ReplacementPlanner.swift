@@ -1,16 +1,16 @@
 public import SchedulingCycle
 public import SchedulingModel
 
-/// Decides whether to replace a bought node by a cheaper one: spot by cheaper spot, or on-demand by spot that is
+/// Decides whether to replace bought nodes by cheaper ones: spot by cheaper spot, or on-demand by spot that is
 /// available again.
 ///
-/// A node is replaced only if no gang on it has members on other nodes. Otherwise all members would lose their work for
-/// the savings of one node. A plan for the cluster with the new node instead of the old one proves that the pods fit.
+/// The nodes of a gang are replaced together, because all its members lose their work anyway. A plan for the cluster with
+/// the new nodes instead of the old ones proves that the pods fit.
 public struct ReplacementPlanner: Sendable {
     public var interruptions: InterruptionModel
-    /// The period over which savings are counted, in hours.
+    /// The longest period over which savings are counted, in hours.
     public var savingHours = 4.0
-    /// The maximum number of offerings that are tried for one node, cheapest first.
+    /// The maximum number of other machine types that are tried for one workload, cheapest first.
     public var trialLimit = 2
     public var configuration: PlannerConfiguration
 
@@ -22,8 +22,45 @@ public struct ReplacementPlanner: Sendable {
         self.configuration.refillLimit = 0
     }
 
-    /// The cheapest offering whose savings justify replacing the node; nil if the node should stay. Only the first
-    /// `trialLimit` cheaper offerings are tried, from pools with at least the priority of the node's pool.
+    /// Nodes that share gangs, so that their pods restart together.
+    package struct Workload: Sendable {
+        /// The nodes that may be replaced, and the offerings from which they were bought.
+        package var bought: [(node: ConsolidationPlanner.OwnedNode, offering: NodeOffering)]
+        /// The other nodes of the gangs, and their zones.
+        package var staying: [NodeName: String?]
+        /// The pods on the bought nodes, and the other members of their gangs.
+        package var pods: [PodState]
+
+        package init(
+            bought: [(node: ConsolidationPlanner.OwnedNode, offering: NodeOffering)],
+            staying: [NodeName: String?] = [:],
+            pods: [PodState]
+        ) {
+            self.bought = bought
+            self.staying = staying
+            self.pods = pods
+        }
+
+        /// The workload if only its first bought nodes are replaced.
+        package func replacing(_ count: Int) -> Workload {
+            var workload = self
+            workload.bought = Array(self.bought.prefix(count))
+            for (node, offering) in self.bought.dropFirst(count) { workload.staying[node.name] = offering.key.zone }
+            return workload
+        }
+    }
+
+    /// The purchase of new nodes for a workload.
+    package struct Offer: Hashable, Sendable {
+        package let offering: NodeOffering
+        package let count: Int
+        /// Nil if all nodes are replaced. Otherwise each new node replaces one, and fewer than this do not pay.
+        package var minCount: Int?
+    }
+
+    /// The cheapest offering whose savings justify replacing the node; nil if the node should stay, or if a gang on it has
+    /// members on other nodes. The offerings are from pools with at least the
+    /// priority of the node's pool.
     ///
     /// - Parameters:
     ///   - node: A node with pods.
@@ -35,56 +72,166 @@ public struct ReplacementPlanner: Sendable {
         of node: ConsolidationPlanner.OwnedNode, boughtAs offering: NodeOffering, in snapshot: ClusterSnapshot,
         pools: [NodePool], limits: ConsolidationPlanner.Limits, blocked: Set<OfferingKey>, atSeconds now: Int64
     ) throws(RefusedPlan) -> NodeOffering? {
-        guard let least = pools.first(where: { $0.name == node.pool })?.priority else { return nil }
-        let offered = pools.filter { $0.priority >= least && $0.headroom > 0 }.flatMap { pool in
-            pool.offerings.filter {
-                $0.template.slice == nil && pool.availableCount(of: $0) > 0
-                    && $0.endSeconds ?? .max > now.addingSaturated(Int64(self.savingHours * 3600))
+        let ledger = ConsolidationLedger(snapshot: snapshot, pools: pools, owned: [node], limits: limits)
+        guard let pods = ledger.movablePods(on: node.name), !pods.isEmpty, ledger.mayMove(pods),
+            pods.allSatisfy({ snapshot.pods[$0].node == node.name }), !node.mustStay,
+            limits.nodeBudgets[node.pool] ?? 1 > 0
+        else { return nil }
+        let workload = Workload(bought: [(node, offering)], pods: pods.map { snapshot.pods[$0] })
+        let offers = self.offers(for: workload, pools: pools, atSeconds: now).filter {
+            !blocked.contains($0.offering.key)
+        }
+        return try self.firstThatFits(offers, workload, in: snapshot, pools: pools)?.offering
+    }
+
+    // MARK: Prices
+
+    /// The purchases within the pools' limits whose savings justify the move, cheapest first. Those that replace
+    /// only a part of a gang's nodes come last.
+    package func offers(
+        for workload: Workload, pools: [NodePool], atSeconds now: Int64
+    ) -> [Offer] {
+        let own = pools.filter { pool in workload.bought.contains { $0.node.pool == pool.name } }
+        guard let least = own.map(\.priority).max() else { return [] }
+        let short = own.filter { pool in
+            pool.nodeCount - workload.bought.count { $0.node.pool == pool.name } < pool.minNodes
+        }
+        let isUrgent = DeadlineTerms(of: workload.pods, interruptions: self.interruptions, atSeconds: now) == .urgent
+        let (zones, hours) = (Set(workload.staying.values), self.remainingHours(of: workload, atSeconds: now))
+        let end = now.addingSaturated(Int64(self.savingHours * 3600))
+        var (offers, parts): ([(offer: Offer, cost: Double)], [Offer]) = ([], [])
+        for pool in pools where pool.priority >= least && short.allSatisfy({ $0.name == pool.name }) {
+            for offering in pool.offerings
+            where !offering.isBlocked && offering.template.slice == nil && offering.endSeconds ?? .max > end
+                && !(isUrgent && offering.key.capacityType == .spot) && zones.isSubset(of: [offering.key.zone])
+            {
+                let (count, available) = (
+                    Self.count(of: offering, for: workload), min(pool.headroom, pool.availableCount(of: offering))
+                )
+                let offer = Offer(offering: offering, count: count)
+                if count > available {
+                    parts += [self.part(of: workload, on: offering, atMost: available, runningFor: hours)].compactMap(
+                        \.self)
+                } else if short.isEmpty || count >= workload.bought.count,
+                    self.pays(offer, for: workload, runningFor: hours)
+                {
+                    offers.append((offer, self.cost(offering, count: count) * Double(count)))
+                }
             }
         }
-        let cheaper = offered.filter {
-            !$0.isBlocked && !blocked.contains($0.key) && self.cost($0) < self.cost(offering)
+        return offers.sorted { ($0.cost, $0.offer.offering.key) < ($1.cost, $1.offer.offering.key) }.map(\.offer)
+            + parts
+    }
+
+    /// The purchase of machines for some of a gang's nodes. They must be like those that stay, and in their zone.
+    private func part(
+        of workload: Workload, on offering: NodeOffering, atMost count: Int, runningFor hours: Double
+    ) -> Offer? {
+        let isAlike = workload.bought.allSatisfy {
+            ($0.offering.key.instanceType, $0.offering.key.zone) == (offering.key.instanceType, offering.key.zone)
         }
-        .sorted { (self.cost($0), $0.key) < (self.cost($1), $1.key) }
-        for candidate in cheaper.prefix(self.trialLimit) {
-            if try self.takes(candidate, over: node, offering, snapshot, pools, limits, now) { return candidate }
+        guard isAlike else { return nil }
+        let least = stride(from: 1, through: count, by: max(1, count / 16)).first { count in
+            let kept = workload.bought.dropFirst(count).reduce(0) { $0 + Double($1.offering.pricePerHourMicroUSD) }
+            return self.pays(
+                Offer(offering: offering, count: count), for: workload.replacing(count), keeping: kept,
+                runningFor: hours)
+        }
+        return least.map { Offer(offering: offering, count: count, minCount: $0) }
+    }
+
+    /// How long the last pod of the workload is expected to run, at most `savingHours`. A job that states no run time is
+    /// expected to run twice as long again as it has so far: the jobs of production traces that last, last long.
+    private func remainingHours(of workload: Workload, atSeconds now: Int64) -> Double {
+        let users = workload.pods.filter(\.usesDevices)
+        let hours = (users.isEmpty ? workload.pods : users).map { pod in
+            if let end = pod.runTime.expectedEnd(atSeconds: now) { return Double(end - now) / 3600 }
+            return pod.runTime.isService ? .infinity : 2 * Self.hoursRun(by: pod, atSeconds: now)
+        }
+        return min(hours.max() ?? 0, self.savingHours)
+    }
+
+    private static func hoursRun(by pod: PodState, atSeconds now: Int64) -> Double {
+        pod.runningSinceSeconds > 0 ? Double(max(0, now - pod.runningSinceSeconds)) / 3600 : .infinity
+    }
+
+    /// As many nodes as the devices of the replaced ones' pods need.
+    private static func count(of offering: NodeOffering, for workload: Workload) -> Int {
+        guard workload.bought.count > 1 else { return 1 }
+        let pods = workload.pods.filter { $0.node.map { workload.staying[$0] == nil } ?? false }
+        let isSameType = workload.bought.allSatisfy { $0.offering.key.instanceType == offering.key.instanceType }
+        guard !isSameType, pods.contains(where: { $0.deviceCount > 0 }) else { return workload.bought.count }
+        return min(pods.count, Int(ConsolidationPlanner.share(of: pods, on: offering.template).rounded(.up)))
+    }
+
+    /// The expected cost per hour of one of `count` nodes that work together.
+    private func cost(_ offering: NodeOffering, count: Int) -> Double {
+        self.interruptions.expectedCostPerHour(offering, count: count, together: true) / Double(count)
+    }
+
+    /// Whether the savings exceed the cost of the replacement. That cost is the lost work at the old price, plus the time
+    /// in which old and new nodes are paid for. The savings end with the workload, or with its next interruption.
+    ///
+    /// - Parameter kept: The price of the nodes that could be replaced but stay. They share the new nodes' interruptions.
+    private func pays(
+        _ offer: Offer, for workload: Workload, keeping kept: Double = 0, runningFor hours: Double
+    ) -> Bool {
+        let (count, others) = (workload.bought.count, workload.staying.count)
+        let old = workload.bought.reduce(0) { $0 + self.cost($1.offering, count: count + others) }
+        let new = self.cost(offer.offering, count: offer.count + others) * Double(offer.count)
+        let share = ConsolidationPlanner.share(of: workload.pods, on: workload.bought[0].offering.template)
+        let restart = self.interruptions.lostWorkHours + self.interruptions.restartHours
+        let rate = offer.offering.interruptionsPerHour(ofAnyOf: offer.count)
+        let saved = (old - new - kept * rate * restart) * hours / (1 + hours * rate)
+        return saved > old / Double(count) * share * restart + new * self.interruptions.restartHours
+    }
+
+    // MARK: Trials
+
+    /// Tries `trialLimit` machine types, and then the present type in up to three zones.
+    package func firstThatFits(
+        _ offers: [Offer], _ workload: Workload, in snapshot: ClusterSnapshot, pools: [NodePool]
+    ) throws(RefusedPlan) -> Offer? {
+        // The zones of one type have almost the same price, and would use up the trials.
+        var types: Set<String> = []
+        let firsts = offers.filter { types.insert($0.offering.key.instanceType).inserted }
+        let sameType = offers.filter { $0.offering.key.instanceType == workload.bought[0].offering.key.instanceType }
+        var tried: Set<Offer> = []
+        for offer in firsts.prefix(self.trialLimit) + sameType.prefix(3) where tried.insert(offer).inserted {
+            guard let pool = pools.first(where: { $0.name == offer.offering.pool }) else { continue }
+            let nodes = (0..<offer.count).compactMap {
+                pool.expectedNode(offer.offering.key, as: NodeName("(new \(pool.name) \($0))"), launch: "new")
+            }
+            let replaced = offer.minCount == nil ? workload : workload.replacing(offer.count)
+            if try self.places(of: replaced, onto: nodes, in: snapshot) != nil { return offer }
         }
         return nil
     }
 
-    private func cost(_ offering: NodeOffering) -> Double {
-        self.interruptions.expectedCostPerHour(offering, count: 1, together: false)
-    }
-
-    private func takes(
-        _ candidate: NodeOffering, over node: ConsolidationPlanner.OwnedNode, _ offering: NodeOffering,
-        _ snapshot: ClusterSnapshot, _ pools: [NodePool], _ limits: ConsolidationPlanner.Limits, _ now: Int64
-    ) throws(RefusedPlan) -> Bool {
-        var pools = pools
-        // The new node exists before the old one is removed.
-        for index in pools.indices where pools[index].name == candidate.pool { pools[index].nodeCount += 1 }
-        let template = candidate.template.expected(
-            as: NodeName("(new \(candidate.pool))"), launch: "new",
-            sharedLevel: pools.first { $0.name == candidate.pool }?.launchLevel, sharesNVLink: false)
-        let with = ClusterSnapshot(
-            nodes: snapshot.nodes + [template], pods: snapshot.pods, groups: snapshot.groups,
-            topology: snapshot.topology)
-        let ledger = ConsolidationLedger(snapshot: with, pools: pools, owned: [node], limits: limits)
-        guard ledger.mayScaleDown(node), let pods = ledger.movablePods(on: node.name), !pods.isEmpty,
-            pods.allSatisfy({ with.pods[$0].node == node.name }), ledger.mayMove(pods),
-            self.pays(candidate, over: offering, moving: pods.map { with.pods[$0] })
-        else { return false }
-        let terms = DeadlineTerms(of: pods, in: with, interruptions: self.interruptions, atSeconds: now)
-        guard terms != .urgent || candidate.key.capacityType != .spot else { return false }
-        return try ledger.moves(of: pods, awayFrom: node.name, self.configuration) != nil
-    }
-
-    /// Whether the savings over `savingHours` exceed the cost of the replacement. That cost is the lost work at the old
-    /// price, plus the time in which both nodes are paid for.
-    private func pays(_ candidate: NodeOffering, over offering: NodeOffering, moving pods: [PodState]) -> Bool {
-        let share = ConsolidationPlanner.share(of: pods, on: offering.template)
-        let lost = self.cost(offering) * share * (self.interruptions.lostWorkHours + self.interruptions.restartHours)
-        let both = self.cost(candidate) * self.interruptions.restartHours
-        return (self.cost(offering) - self.cost(candidate)) * self.savingHours > lost + both
+    /// The places of all the workload's pods on the new nodes and those that stay; nil if a pod does not fit.
+    ///
+    /// - Parameter new: They may be in the snapshot already.
+    package func places(
+        of workload: Workload, onto new: [NodeState], in snapshot: ClusterSnapshot
+    ) throws(RefusedPlan) -> [Assignment]? {
+        let (old, moving) = (Set(workload.bought.map(\.node.name)), Set(workload.pods.map(\.key)))
+        let added = Set(new.map(\.name))
+        // The other nodes stay in the trial, because their pods may attract or repel.
+        let others = snapshot.nodes.filter { !old.contains($0.name) && !added.contains($0.name) }.map { state in
+            var node = state
+            if workload.staying[node.name] == nil { node.allocatable[.pods] = 0 }
+            return node
+        }
+        let pods = snapshot.pods.compactMap { state -> PodState? in
+            guard moving.contains(state.key) else { return state.node.map(old.contains) == false ? state : nil }
+            var pod = state
+            pod.schedulingPhase = .pending
+            pod.dropDevices()
+            return pod
+        }
+        let trial = ClusterSnapshot(
+            nodes: others + new, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
+        let plan = try Planner(configuration: self.configuration).plan(trial)
+        return plan.pending.isEmpty && plan.assignments.count == moving.count ? plan.assignments : nil
     }
 }

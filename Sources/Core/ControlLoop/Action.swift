@@ -86,13 +86,15 @@ public enum EvictionReason: Hashable, Sendable {
     /// The pod, or another member of its gang, borrowed reserved capacity and has exceeded its estimated run time. The
     /// value is the first pod for which the capacity is reserved.
     case overran(for: PodKey)
+    /// The pod, or another member of its gang, runs on this node, whose cheaper replacement has joined.
+    case replaced(NodeName)
 }
 
 extension EvictionReason {
-    /// Whether the eviction is decided between two cycles, because a node is about to be reclaimed.
+    /// Whether the eviction is decided between two cycles, because a node's notice is about to end.
     public var isInterruption: Bool {
         switch self {
-        case .interrupted, .gangMoves: true
+        case .interrupted, .gangMoves, .replaced: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated, .moved,
             .notStarted, .overran:
             false

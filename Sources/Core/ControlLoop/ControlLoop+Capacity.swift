@@ -28,9 +28,6 @@ extension ControlLoop {
         switch kind {
         case .record(let claim): self.launches.recorded(claim, result, &self.outbox, now)
         case .launch(let claim):
-            if case .refused = result, let node = self.launches[claim.token]?.claim.replaces {
-                self.consolidation.replacementFailed(of: node)
-            }
             self.launches.launched(claim, result, view, &self.outbox)
         case .forget(let claim): self.launches.forgot(claim, result, id, &self.outbox, now)
         case .delete(let pool, let machines): self.launches.deleted(pool, machines, result, id, view, &self.outbox)
@@ -57,6 +54,7 @@ extension ControlLoop {
         self.purchasing.stepDown()
         self.recovery.stepDown()
         self.consolidation = Consolidation()
+        self.replacements = Replacements()
         self.interruptions = Interruptions()
         self.taintWrites = TaintWrites()
         self.checkpointMarks = CheckpointMarks()
@@ -65,7 +63,9 @@ extension ControlLoop {
 
     /// The times at which a survey may decide differently, even if no event arrives.
     func capacityCycleDeadlines(after time: Instant) -> [Instant] {
-        let nodes = self.managesNodes ? [self.purchasing.nextSurvey, self.consolidation.nextSurvey] : []
+        let nodes =
+            self.managesNodes
+            ? [self.purchasing.nextSurvey, self.consolidation.nextSurvey, self.replacements.nextSurvey] : []
         return (nodes + [self.recovery.nextSurvey(after: time)]).compactMap(\.self)
     }
 

@@ -31,7 +31,10 @@ extension ControlLoop {
             }
             if let notice = self.interrupted.notices[name] {
                 let seconds = self.configuration.wallTime(at: notice.takenMillis).seconds
-                let wanted = notice.isForRepair ? Taint.repair(atSeconds: seconds) : .interruption(atSeconds: seconds)
+                let wanted: Taint =
+                    notice.isForRepair
+                    ? .repair(atSeconds: seconds)
+                    : notice.isForReplacement ? .replacement(atSeconds: seconds) : .interruption(atSeconds: seconds)
                 if !node.taints.contains(wanted) { self.askTaint(name, wanted, isPresent: true, now) }
             } else if let announcement = self.interrupted.announced.byNode[name] {
                 let wanted = announcement.taint(self.configuration)

@@ -38,7 +38,12 @@ public struct ControlLoop: Sendable {
     var bookings: Bookings
     /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
     var awaitingNewNodes: [PodKey: Instant] = [:]
+    /// When these pods last stopped waiting because no node was on its way.
+    var newNodeGraceEnd = Instant.min
+    /// When the first of them stops waiting although no event may come.
+    var newNodeGraceDeadline: Instant?
     var launches: NodeLaunches
+    var marketStore = RecordStore<MarketMemory>()
     var taintWrites = TaintWrites()
     var checkpointMarks = CheckpointMarks()
     // The parts that decide about capacity. Each reads a `ClusterView`, and returns commands or proposals.
@@ -46,6 +51,7 @@ public struct ControlLoop: Sendable {
     var interruptions = Interruptions()
     var purchasing = Purchasing()
     var consolidation = Consolidation()
+    var replacements = Replacements()
     var cleanups = Cleanups()
     var moves = MovesForGangs()
     var startTimeouts = StartTimeouts()
@@ -96,7 +102,9 @@ public struct ControlLoop: Sendable {
         if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
             deadlines.append(max(due, self.now))
         }
-        for case let due? in [self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline] {
+        for case let due? in [
+            self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline, self.marketDeadline,
+        ] {
             deadlines.append(max(due, self.now))
         }
         return deadlines.min()?.millis
@@ -135,6 +143,7 @@ public struct ControlLoop: Sendable {
     private mutating func advance(_ events: [Event], atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         let now = self.lastMillis
+        self.observeMarket(now)
         self.performOnLateMembers(now)
         for event in self.bookings.translate(events, among: self.nodes, atMillis: now.millis) {
             if let event = self.takingLateMembers(from: event) { self.note(event, now) }
@@ -151,6 +160,7 @@ public struct ControlLoop: Sendable {
             self.runCycle(now)
         }
         self.stepCapacity(now)
+        self.storeMarket(now)
         self.scheduleCycle(now)
     }
 
@@ -253,6 +263,7 @@ public struct ControlLoop: Sendable {
         self.isLeader = true
         self.analyses.forgetRequest()
         self.health.takeOver()
+        self.marketStore.takeOver()
         self.takeOverCapacity(now)
         self.decisions.takeOver(now)
     }

@@ -39,7 +39,9 @@ struct Outbox: Sendable {
         return id
     }
 
-    mutating func ask(_ call: FaultStoreCall) { self.output.faultStoreCall = call }
+    mutating func ask(_ call: StoreCall<FaultMemory>) { self.output.faultStoreCall = call }
+
+    mutating func ask(_ call: StoreCall<MarketMemory>) { self.output.marketStoreCall = call }
 
     private mutating func nextActionID() -> ActionID {
         self.lastActionID += 1

@@ -8,7 +8,9 @@ package struct Output: Sendable {
     /// To be performed and answered with `ControlLoop.finish`.
     package var statusWrites: [StatusWrite] = []
     /// To be performed and answered with `ControlLoop.receive`. Without an answer, faults are only kept in memory.
-    package var faultStoreCall: FaultStoreCall?
+    package var faultStoreCall: StoreCall<FaultMemory>?
+    /// The same for what Berth has learned about spot markets.
+    package var marketStoreCall: StoreCall<MarketMemory>?
     /// Audit records of the actions that `PublishedPlan.decisions` does not have: releases that waited for nominations,
     /// and all decisions of a loop that works in the background.
     package var decisionRecords: [DecisionRecord] = []

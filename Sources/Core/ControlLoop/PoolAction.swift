@@ -43,6 +43,8 @@ public struct CheckpointMark: Hashable, Sendable {
     public var comesBack: Bool
     /// The node's report, if the cause is a fault and not the cloud.
     package var fault: String?
+    /// Whether the cause is that Berth replaces the node by a cheaper one.
+    package var isForReplacement = false
 
     public init(node: NodeName, byMillis: Int64?, comesBack: Bool = false) {
         self.node = node
@@ -125,6 +127,8 @@ public struct HeldMachines: Hashable, Sendable {
     /// The total price of the machines at current prices, in millionths of a dollar. A machine whose offering the pool
     /// no longer has counts at the price of its launch.
     public var pricePerHourMicroUSD: Int64 = 0
+    /// Their price on demand. Their own price counts where the pool has none.
+    package var onDemandPerHourMicroUSD: Int64 = 0
 
     public init(pool: String, capacityType: CapacityType) {
         self.pool = pool

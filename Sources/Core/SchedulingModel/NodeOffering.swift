@@ -48,10 +48,13 @@ public struct NodeOffering: Hashable, Sendable {
     package var isBlocked = false
     /// Whether the price is derived from a published average saving.
     package var isPriceEstimated = false
-    /// How many more machines the offering's capacity reservation holds; nil if there is none or its size is unknown.
-    package var reservedCount: Int?
+    /// How many more machines the offering can supply at most: what its capacity reservation holds, or fewer than it has just
+    /// refused. Nil if unknown.
+    package var supplyLimit: Int?
     /// When the cloud begins to terminate the machines of a Capacity Block, in seconds since 1970.
     package var endSeconds: Int64?
+    /// Nil unless Berth's own machines have corrected `interruptionsPerHour`.
+    package var lesson: Lesson?
 
     public init(
         pool: String, key: OfferingKey, pricePerHourMicroUSD: Int64, interruptionsPerHour: Double = 0,
@@ -177,4 +180,19 @@ public struct NodePool: Hashable, Sendable {
         let budgets = self.disruptionBudgets.map { $0.window?.nextChange(afterSeconds: seconds) }
         return (minimums + budgets).compactMap(\.self).min()
     }
+}
+
+extension NodeOffering {
+    /// Identifies an offering across all pools.
+    package struct ID: Hashable, Sendable {
+        package var pool: String
+        package var key: OfferingKey
+
+        package init(pool: String, key: OfferingKey) {
+            self.pool = pool
+            self.key = key
+        }
+    }
+
+    package var id: ID { ID(pool: self.pool, key: self.key) }
 }

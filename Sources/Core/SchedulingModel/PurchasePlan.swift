@@ -12,6 +12,8 @@ public struct PurchasePlan: Hashable, Sendable {
     /// For single pods, the bound holds for any set of nodes from the pools. For a gang, it holds for any launch of a
     /// single offering. A gang that is partly placed on other nodes adds 0.
     public var lowerBoundPerHourMicroUSD: Int64
+    /// The spot offerings whose rates of interruptions Berth has learned.
+    package var knownMarkets: [NodeOffering] = []
 
     public init(purchases: [Purchase] = [], unserved: [UnservedPod] = [], lowerBoundPerHourMicroUSD: Int64 = 0) {
         self.purchases = purchases

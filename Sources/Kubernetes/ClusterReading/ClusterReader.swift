@@ -29,9 +29,9 @@ public struct ClusterReader: Sendable {
         return (contents.objects, contents.findings)
     }
 
-    /// The objects in which a controller stores its memory of faults. Empty if the user may not list them.
-    package func faultMemories() async -> [ManifestObject] {
-        let selection = ListSelection(labelSelector: "\(FaultMemoryObject.label)=true")
+    /// The ConfigMaps with this label, in which a controller stores a memory. Empty if the user may not list them.
+    package func memories(labeled label: String) async -> [ManifestObject] {
+        let selection = ListSelection(labelSelector: "\(label)=true")
         return (try? await self.client.list(ResourcePath(apiVersion: "v1", plural: "configmaps"), selection))?.objects
             ?? []
     }

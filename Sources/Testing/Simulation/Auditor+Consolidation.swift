@@ -6,6 +6,7 @@ import SchedulingModel
 /// pod fits elsewhere.
 extension Auditor {
     mutating func checkMoves(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
+        self.checkReplacements(actions, of: replica, atMillis: now)
         var moved: [NodeName: [ObservedPod]] = [:]
         for action in actions {
             guard case .evict(let target, .consolidated(let node)) = action.kind,
@@ -40,6 +41,15 @@ extension Auditor {
         let isPlain = pods.allSatisfy { $0.mechanism == .scheduler && !$0.state.usesDevices }
         if isPlain, replica.view.pools.allSatisfy(\.isBesideAutoscaler) { return }
         self.checkRoom(for: keys, besides: node, of: replica, atMillis: now)
+    }
+
+    /// Checks that no protected pod is evicted for a cheaper node.
+    private mutating func checkReplacements(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
+        for case .evict(let target, .replaced(let node)) in actions.map(\.kind) where !replica.hasEvicted(target.uid) {
+            if replica.loop.pod(target.key)?.state.refusesDisruption == true {
+                self.report("\(target.key) is moved off \(node) against its mark at \(now)")
+            }
+        }
     }
 
     /// Checks that all moved pods fit on the other nodes, assuming that no other pod is added or removed.

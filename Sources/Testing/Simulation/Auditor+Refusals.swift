@@ -25,6 +25,11 @@ struct RefusalRecord {
         guard let claim = self.asked[process]?.removeValue(forKey: id) else { return }
         switch result {
         case .launched(let machines) where machines.count >= claim.count: self.refused[process]?[claim.offering] = nil
+        case .refused(.noCapacity)
+        where claim.offering.capacityType == .spot && claim.minCount > 1
+            && (claim.minCount == claim.count || claim.replaces != nil):
+            // Smaller launches may follow the refusal of a gang at once.
+            break
         case .launched, .refused:
             var entry = self.refused[process]?[claim.offering] ?? Refused()
             entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0

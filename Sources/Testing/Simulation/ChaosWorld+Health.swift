@@ -25,7 +25,7 @@ extension ChaosWorld {
         case flap(NodeName, left: Int)
         /// Kubernetes deletes the pods of a node that is still unreachable.
         case evictUnreachable(NodeName)
-        case storeFaults(Int, generation: Int, FaultStoreCall)
+        case storeFaults(Int, generation: Int, StoreCall<FaultMemory>)
     }
 
     private static let unreachable = Taint(key: Taint.unreachableKey, effect: .noExecute)
@@ -115,9 +115,9 @@ extension ChaosWorld {
 
     // MARK: Berth
 
-    private mutating func answer(_ call: FaultStoreCall, of index: Int, _ generation: Int) {
+    private mutating func answer(_ call: StoreCall<FaultMemory>, of index: Int, _ generation: Int) {
         guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
-        var result = FaultStoreResult.failed
+        var result = StoreResult<FaultMemory>.failed
         if self.isHealing || !self.generator.once(in: self.options.callFaultOdds) {
             switch call {
             case .read: result = .read(self.health.storedFaults)

@@ -85,7 +85,8 @@ extension Auditor {
             else { continue }
             switch reason {
             case .preempted, .overran, .interrupted, .gangMoves, .gangBroken: continue
-            case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .consolidated, .moved, .notStarted: break
+            case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .consolidated, .moved, .notStarted, .replaced:
+                break
             }
             let lost = replica.view.pods.values.count {
                 $0.state.jobRetries?.job == retries.job && replica.isLeaving($0)

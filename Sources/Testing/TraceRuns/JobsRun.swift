@@ -57,6 +57,9 @@ package struct JobsRun {
             warnings += "warning: a replay of faults buys no nodes, and ignores the pools\n"
             (pools, findings) = ([], [])
         }
+        if !pools.isEmpty, settings.capacity.maxPerMonthMicroUSD != nil {
+            warnings += "warning: the replay does not count the spending against capacity.maxUSDPerMonth\n"
+        }
         for finding in findings { warnings += "\(finding)\n" }
         let largest = JobCluster.largestMachine(of: pools)?.deviceCount
         if largest == nil, !pools.isEmpty, self.nodeCount == nil {
@@ -89,6 +92,7 @@ package struct JobsRun {
             try TraceFile.checkOutput(file, inputs: inputs)
             inputs.append(file)
         }
+        let onDemand = BillWithoutSpot(setup)
         let (outcomes, machines) = try self.replay(setup)
         if let scheduleFile { try TraceFile.write(Self.schedule(of: outcomes).utf8, to: scheduleFile) }
         if let ledgerFile { try TraceFile.write(BillReport.ledger(of: outcomes, machines).utf8, to: ledgerFile) }
@@ -96,19 +100,9 @@ package struct JobsRun {
             setup.cluster.pools.isEmpty
             ? nil
             : BillReport(
-                bill: Bill(outcomes, machines: machines, on: setup.cluster), onDemand: self.billWithoutSpot(setup))
+                bill: Bill(outcomes, machines: machines, on: setup.cluster), onDemand: onDemand.wait())
         let report = JobsReport(outcomes, on: setup.cluster, bill: bill)
         return self.output == .json ? report.json : report.table
-    }
-
-    /// Nil if the pools have no spot offering, or if a job would never start without one.
-    private func billWithoutSpot(_ setup: JobReplay.Setup) -> Bill? {
-        var (setup, pools) = (setup, setup.cluster.pools)
-        for index in pools.indices { pools[index].offerings.removeAll { $0.key.capacityType == .spot } }
-        guard pools != setup.cluster.pools, pools.contains(where: { !$0.offerings.isEmpty }) else { return nil }
-        setup.cluster = JobCluster(
-            nodeCount: setup.cluster.nodeCount, gpusPerNode: setup.cluster.gpusPerNode, pools: pools)
-        return (try? self.replay(setup, as: "without spot: ")).map { Bill($0, machines: $1, on: setup.cluster) }
     }
 
     private func runnableJobs(

@@ -9,6 +9,7 @@ extension Controller {
     func noteShortfalls(_ published: PublishedPlan, _ report: PlanReport) {
         guard self.loop.isLeader, published.purchases != nil || published.plan.pending.isEmpty else { return }
         self.noteSpendLimits(published)
+        self.noteIdleCost()
         let found = published.purchases?.unserved.compactMap(\.shortfall) ?? []
         var counts: [[String]: Double] = [:]
         for shortfall in found { counts[[shortfall.pool, shortfall.offering.instanceType], default: 0] += 1 }

@@ -25,9 +25,8 @@ extension Controller {
     /// - Returns: The month's cost so far.
     private func recordSpending(limit: Int64) async throws(KubernetesError) -> Int64 {
         let namespace = self.options.leaseNamespace
-        var path = ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: namespace)
-        let selection = ListSelection(fieldSelector: "metadata.name=\(MonthlySpending.name)")
-        let object = try await self.client.list(path, selection).objects.first
+        let stored = RecordObject(namespace: namespace, name: MonthlySpending.name, label: MonthlySpending.label)
+        let object = try await stored.read(with: self.client)
         let now = Int64(Date().timeIntervalSince1970)
         guard var record = object.map({ MonthlySpending($0.value) }) ?? MonthlySpending(atSeconds: now) else {
             self.journal.log(
@@ -41,14 +40,7 @@ extension Controller {
         self.apply(self.observer.use(monthLeftMicroUSD: max(0, limit - record.spentMicroUSD)))
         // The machines are known only once the launch claims have been listed.
         guard self.loop.isLeader, self.accepted != nil else { return record.spentMicroUSD }
-        let version = object?.resourceVersion
-        let client = self.client.fenced(by: self.election.fence)
-        if version == nil {
-            try await client.create(record.json(namespace: namespace, version: nil), in: path)
-        } else {
-            path.name = MonthlySpending.name
-            _ = try await client.replace(path, by: record.json(namespace: namespace, version: version))
-        }
+        try await stored.write(record.data, replacing: object, with: self.client.fenced(by: self.election.fence))
         return record.spentMicroUSD
     }
 

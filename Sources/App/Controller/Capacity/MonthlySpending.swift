@@ -36,17 +36,12 @@ struct MonthlySpending: Equatable {
         (self.atSeconds, self.perHourMicroUSD) = (now, rate)
     }
 
-    /// - Parameter version: The `resourceVersion` of the object to replace; nil to create it.
-    func json(namespace: String, version: String?) -> JSONTree {
-        var metadata: JSONTree = [
-            "name": .string(Self.name), "namespace": .string(namespace), "labels": .object([.init(Self.label, "true")]),
-        ]
-        metadata["resourceVersion"] = version.map(JSONTree.string)
-        let data: JSONTree = [
+    /// The data of the ConfigMap.
+    var data: JSONTree {
+        [
             "time": .string(UTCCalendar.text(secondsSince1970: self.atSeconds)),
             "spentMicroUSD": .string(String(self.spentMicroUSD)),
             "perHourMicroUSD": .string(String(self.perHourMicroUSD)),
         ]
-        return ["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": data]
     }
 }

@@ -141,7 +141,8 @@ struct PoolActionPerformer: Sendable {
         let byCloud =
             mark.comesBack
             ? "is stopped by its cloud for maintenance and restarts afterwards" : "is reclaimed by its cloud"
-        let what = mark.fault.map { "reports \($0)" } ?? byCloud
+        let what =
+            mark.fault.map { "reports \($0)" } ?? (mark.isForReplacement ? "is replaced by a cheaper one" : byCloud)
         // Write the event first, because a pod that is being evicted may be gone before the annotation is written. A
         // failure to write the event is ignored.
         let event = ClusterEvent(

@@ -9,12 +9,25 @@ import SchedulingModel
 struct SpendMeter {
     private var held: [HeldMachines] = []
     private var sinceMillis: Int64 = 0
+    /// The price of the unused part of the machines at the last analysis.
+    var idlePerHourMicroUSD: Int64 = 0
+    /// The pods whose eviction has been counted, until they are gone. An eviction may be tried several times.
+    var evicted: Set<PodTarget> = []
+    var marketCall: Task<Void, Never>?
+    var marketProblem: String?
 
     struct Spent {
         var machines: HeldMachines
         /// The running time, summed over the machines.
         var seconds: Double
         var usd: Double
+        var onDemandUSD: Double
+    }
+
+    /// The cost of idle capacity since the last `settle`.
+    func idleUSD(until now: Int64) -> Double {
+        self.held.isEmpty
+            ? 0 : Double(self.idlePerHourMicroUSD) / 1e6 * Double(max(0, now - self.sinceMillis)) / 3_600_000
     }
 
     /// - Returns: The cost since the last call, for the machines that were held at that call.
@@ -23,7 +36,8 @@ struct SpendMeter {
         let spent = self.held.map { machines in
             Spent(
                 machines: machines, seconds: Double(machines.count) * seconds,
-                usd: Double(machines.pricePerHourMicroUSD) / 1e6 * seconds / 3600)
+                usd: Double(machines.pricePerHourMicroUSD) / 1e6 * seconds / 3600,
+                onDemandUSD: Double(machines.onDemandPerHourMicroUSD) / 1e6 * seconds / 3600)
         }
         self.held = held
         self.sinceMillis = now
@@ -36,8 +50,10 @@ extension Controller {
     public func settleSpending() {
         guard self.buysNodes else { return }
         let held = self.loop.heldMachines
+        self.metrics.add(.spentIdle, by: self.spending.idleUSD(until: self.nowMillis))
         for spent in self.spending.settle(self.nowMillis, holding: held) {
             self.metrics.add(.spent, Self.labels(spent.machines), by: spent.usd)
+            self.metrics.add(.spentOnDemand, Self.labels(spent.machines), by: spent.onDemandUSD)
             self.metrics.add(.machineTime, Self.labels(spent.machines), by: spent.seconds)
         }
         self.metrics.replace(.heldNodes, by: Self.values(held) { Double($0.count) })
@@ -45,6 +61,29 @@ extension Controller {
         for machines in held {
             self.metrics.add(.machineEvents, Self.labels(machines) + [MachineEvent.Kind.lost.title], by: 0)
         }
+    }
+
+    /// Adds the work that pods lose when they leave bought nodes for a lower price, or because of an interruption.
+    func countRepeatedWork(_ actions: [Action]) {
+        guard self.buysNodes else { return }
+        for action in actions {
+            guard case .evict(var target, let reason) = action.kind,
+                let cost = self.loop.restartCostMicroUSD(of: target.key, because: reason)
+            else { continue }
+            target.version = 0
+            if self.spending.evicted.insert(target).inserted {
+                self.metrics.add(.spentRepeated, by: Double(cost) / 1e6)
+            }
+        }
+    }
+
+    /// Call it after each analysis.
+    func noteIdleCost() {
+        guard self.buysNodes else { return }
+        self.settleSpending()
+        self.spending.idlePerHourMicroUSD = self.loop.idlePerHourMicroUSD
+        self.spending.evicted = self.spending.evicted.filter { self.loop.pod($0.key)?.uid == $0.uid }
+        self.metrics.add(.spentRepeated, by: 0)
     }
 
     func count(_ events: [MachineEvent]) {
@@ -90,6 +129,15 @@ extension Metrics.Family {
     static let spent = Self(
         "berth_spend_usd_total", .counter, labels: ["pool", "capacity_type"],
         "Estimated cost of all bought machines so far, in dollars")
+    static let spentOnDemand = Self(
+        "berth_spend_if_on_demand_usd_total", .counter, labels: ["pool", "capacity_type"],
+        "What the same machines would have cost on demand, in dollars")
+    static let spentIdle = Self(
+        "berth_spend_idle_usd_total", .counter, "The part of the cost that paid for unused accelerators and for booting"
+    )
+    static let spentRepeated = Self(
+        "berth_spend_repeated_usd_total", .counter,
+        "Estimated cost of the work that pods repeat after interruptions and after moves to cheaper nodes")
     static let machineTime = Self(
         "berth_machine_seconds_total", .counter, labels: ["pool", "capacity_type"],
         "Total running time of all bought machines in seconds")

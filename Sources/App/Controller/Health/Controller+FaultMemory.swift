@@ -5,7 +5,7 @@ import KubernetesClient
 
 /// Reads and writes the ConfigMap with the loop's memory of faults.
 extension Controller {
-    func perform(_ call: FaultStoreCall?) {
+    func perform(_ call: StoreCall<FaultMemory>?) {
         guard let call, !self.isStopping else { return }
         self.health.storeCall = Task {
             let result = await self.result(of: call)
@@ -15,7 +15,7 @@ extension Controller {
         }
     }
 
-    private func result(of call: FaultStoreCall) async -> FaultStoreResult {
+    private func result(of call: StoreCall<FaultMemory>) async -> StoreResult<FaultMemory> {
         let (namespace, name) = (self.options.leaseNamespace, FaultMemoryObject.name(lease: self.options.leaseName))
         let path = ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: namespace, name: name)
         do throws(KubernetesError) {

@@ -3,7 +3,7 @@ import SchedulingModel
 /// Every node passes through the `HealthTracker` before the rest of the loop sees it.
 extension ControlLoop {
     /// Takes the result of `Output.faultStoreCall`, or a memory that was read in another way. The next `apply` uses it.
-    package mutating func receive(_ result: FaultStoreResult, atMillis time: Int64) {
+    package mutating func receive(_ result: StoreResult<FaultMemory>, atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         self.health.finishStoreCall(result, nodes: self.nodes, self.now)
     }

@@ -7,7 +7,7 @@ import SchedulingModel
 /// again.
 struct HealthTracker: Sendable {
     private(set) var memory = FaultMemory()
-    private var store = FaultStore()
+    private var store = RecordStore<FaultMemory>()
     private(set) var refusals = RefusalMemory()
     /// Nodes that are down or have a report.
     private(set) var unhealthyNodes: Set<NodeName> = []
@@ -241,7 +241,7 @@ struct HealthTracker: Sendable {
 
     mutating func takeOver() { self.store.takeOver() }
 
-    mutating func takeStoreCall(isLeader: Bool, _ now: Instant) -> FaultStoreCall? {
+    mutating func takeStoreCall(isLeader: Bool, _ now: Instant) -> StoreCall<FaultMemory>? {
         guard self.policy.remembersFaults, let due = self.store.deadline(isLeader: isLeader), due <= now else {
             return nil
         }
@@ -250,7 +250,7 @@ struct HealthTracker: Sendable {
     }
 
     /// - Parameter nodes: All nodes; empty before the first list.
-    mutating func finishStoreCall(_ result: FaultStoreResult, nodes: [NodeName: NodeState], _ now: Instant) {
+    mutating func finishStoreCall(_ result: StoreResult<FaultMemory>, nodes: [NodeName: NodeState], _ now: Instant) {
         self.store.finish(result, now)
         guard case .read(let stored) = result, !stored.faultsByMachine.isEmpty else { return }
         self.memory.merge(stored)

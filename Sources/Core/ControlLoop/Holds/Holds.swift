@@ -1,3 +1,4 @@
+import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
@@ -23,6 +24,8 @@ struct Holds: Sendable {
     private var successors: [StandIn: [Successor]] = [:]
     /// For the launches of gangs: until when their nodes are kept, unless machines are still expected.
     private var launchEnds: [String: Instant] = [:]
+    /// The launches that wait for the pods of the nodes that they replace.
+    private var replacements: Set<String> = []
     private var restarts: [PodGroupKey: Restart] = [:]
 
     /// How long a controller may take to replace a pod. A Job waits 10 s after the first loss, and twice as long each time.
@@ -45,9 +48,10 @@ struct Holds: Sendable {
             Successor(pod: pod.state, node: node, end: now + Self.successorMillis))
     }
 
-    mutating func noteMove(of pod: PodState, in gang: PodGroupKey?, to node: NodeName, _ now: Instant) {
+    /// - Parameter eviction: When the pod is evicted.
+    mutating func noteMove(of pod: PodState, in gang: PodGroupKey?, to node: NodeName, _ eviction: Instant) {
         self.successors[Self.moved(pod, gang), default: []].append(
-            Successor(pod: pod, node: node, end: now + Self.successorMillis))
+            Successor(pod: pod, node: node, end: eviction + Self.successorMillis))
     }
 
     /// Ends the wait for one moved pod of the same workload, if possible the one that was expected on this node.
@@ -93,6 +97,8 @@ struct Holds: Sendable {
         for launch in view.launches.busy where launch.claim.group != nil && launch.claim.expectsMachines {
             self.launchEnds[launch.claim.token] = .max
         }
+        self.replacements.formUnion(view.launches.busy.filter { $0.claim.replaces != nil }.map(\.claim.token))
+        self.replacements = self.replacements.filter { view.launches[$0].map(view.awaitsMove) ?? false }
         for (token, end) in self.launchEnds where view.launches[token]?.claim.expectsMachines != true {
             self.launchEnds[token] = end > view.now ? min(end, view.now + Self.launchMillis) : nil
         }
@@ -109,7 +115,25 @@ struct Holds: Sendable {
         for case (let gang?, let claims) in Dictionary(grouping: claims, by: \.group) {
             pods += Self.standIns(of: gang, onNodesOf: claims, view)
         }
+        for claim in self.replacements.sorted().compactMap({ view.launches[$0]?.claim }) {
+            pods += Self.standIns(onNodesOf: claim, from: pods.count, view)
+        }
         return Dictionary(pods.map { ($0.key, $0) }) { first, _ in first }
+    }
+
+    /// Spreads the pods of the replaced nodes evenly over the machines of a replacement, as far as those have nodes.
+    ///
+    /// - Parameter first: The number of the first stand-in.
+    private static func standIns(onNodesOf claim: LaunchClaim, from first: Int, _ view: ClusterView) -> [PodState] {
+        let nodes = claim.machines.filter { $0.phase != .leaving }.compactMap { view.cluster.nodeByMachine[$0.id] }
+        guard !nodes.isEmpty, let workload = view.workload(replacedBy: claim) else { return [] }
+        let pods = workload.pods.filter { $0.usesDevices && $0.node.map { workload.staying[$0] == nil } ?? false }
+        return pods.enumerated().compactMap { number, pod in
+            let standIn = Self.moved(pod, view.gangs.gang(of: pod))
+            return nodes.dropFirst(number % claim.machines.count).first.map {
+                pod.standingIn(standIn, number: first + number, on: $0, view.configuration.planner.queue)
+            }
+        }
     }
 
     /// Spreads the waiting members evenly over the machines of their launches, as far as those have nodes.

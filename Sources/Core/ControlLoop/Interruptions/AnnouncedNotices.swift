@@ -76,8 +76,7 @@ extension Taint {
     var interruption: (atSeconds: Int64, comesBack: Bool)? {
         guard self.key == Self.interruptionKey else { return nil }
         let comesBack = self.value.hasPrefix(Self.pausePrefix)
-        let text = self.value.dropFirst(
-            comesBack ? Self.pausePrefix.count : self.isOfRepair ? Self.repairPrefix.count : 0)
-        return Int64(text).map { ($0, comesBack) }
+        let prefix = [Self.pausePrefix, Self.repairPrefix, Self.replacementPrefix].first(where: self.value.hasPrefix)
+        return Int64(self.value.dropFirst(prefix?.count ?? 0)).map { ($0, comesBack) }
     }
 }

@@ -34,6 +34,7 @@ extension InterruptedNodes {
                     byMillis: (evictMillis ?? pausing[name]).map { view.configuration.wallTime(at: $0).millis },
                     comesBack: evictMillis == nil && pausing[name] != nil)
                 mark.fault = self.fault(on: name, view.cluster)
+                mark.isForReplacement = self.notices[name]?.isForReplacement == true
                 return mark
             }
             if let first = marks.min(by: { ($0.byMillis ?? .max, $0.node) < ($1.byMillis ?? .max, $1.node) }) {

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Handles nodes that the cloud reclaims or stops. Berth keeps new pods off such a node, notifies its pods, evicts them
 /// in time, and deletes the machine once it is empty. A notice whose time is far away is only kept, as an announcement.
-/// A node that is due for repair is handled in the same way.
+/// A node that is due for repair, or that Berth replaces by a cheaper one, is handled in the same way.
 ///
 /// Only the leader has this state. It reads its own state from `nodes`, never from the view, which may be older.
 struct Interruptions: Sendable {
@@ -40,6 +40,15 @@ struct Interruptions: Sendable {
         return self.takeCommands() + [.forgetMarks(name)]
     }
 
+    /// Gives notice to nodes whose cheaper replacements have joined.
+    mutating func replace(_ names: [NodeName], _ view: ClusterView) -> [Command] {
+        typealias Notice = InterruptedNodes.Notice
+        for name in names {
+            self.beginTaking(name, atMillis: view.now + Notice.replacementMillis, from: Notice.replacementSource, view)
+        }
+        return self.takeCommands()
+    }
+
     /// Notes that the interruption taint has been removed from a node whose notice has ended.
     mutating func untainted(_ name: NodeName) { self.nodes.untainted(name) }
 
@@ -66,6 +75,11 @@ struct Interruptions: Sendable {
         for (name, notice) in self.nodes.notices.sorted(by: { $0.key < $1.key }) {
             self.endIfUnused(name, notice, view)
             guard !self.liftIfOver(name, notice, view), notice.evictMillis <= view.now else { continue }
+            if notice.isForReplacement, !notice.isEvicting, !view.mayFinishReplacement(of: name) {
+                self.record(name, notice, .lifted, view)
+                self.lift(name)
+                continue
+            }
             if self.nodes.beginEvicting(from: name) { self.record(name, notice, .evicting, view) }
             self.evict(from: name, besides: &evicted, view)
         }
@@ -98,6 +112,13 @@ struct Interruptions: Sendable {
         }
         guard !staying.isEmpty else { return }
         self.markPods(view)
+        if self.nodes.notices[name]?.isForReplacement == true {
+            for pod in view.podsRestarting(on: [name])
+            where !view.isLeaving(pod) && evicted.insert(pod.state.key).inserted {
+                if let gang = view.gangs.gang(of: pod.state) { self.nodes.moved(gang) }
+                self.commands.append(.evict(pod, .replaced(name)))
+            }
+        }
         for gang in self.nodes.movingGangs.sorted() {
             let members = view.holders(of: gang).filter { !evicted.contains($0.state.key) }
             guard members.contains(where: { $0.state.node == name }) else { continue }
@@ -143,7 +164,9 @@ struct Interruptions: Sendable {
             guard let pod = view.pods[key] else { return false }
             return pod.restartsWithGang || view.place(of: pod).flatMap { view.nodes[$0]?.slice } != nil
         }
-        return .answer(gangs.answers)
+        let replaced = view.podsRestarting(on: self.nodes.notices.filter(\.value.isForReplacement).map(\.key))
+        let moving = replaced.filter { !view.isLeaving($0) }.compactMap { view.gangs.gang(of: $0.state) }
+        return .answer(gangs.answers.merging(moving.map { ($0, .move) }) { $1 })
     }
 
     /// Replaces the decisions on the gangs. A decision to move is final.
@@ -169,7 +192,9 @@ struct Interruptions: Sendable {
     /// Postpones acting on notices whose time is still far away, if their nodes are in use again. Berth had acted early
     /// only because the nodes were idle.
     mutating func postpone(_ view: ClusterView) -> [Command] {
-        let early = self.nodes.notices.filter { view.isFarAway($0.value.takenMillis) && view.isInUse($0.key) }
+        let early = self.nodes.notices.filter {
+            !$0.value.isForReplacement && view.isFarAway($0.value.takenMillis) && view.isInUse($0.key)
+        }
         for (name, notice) in early.sorted(by: { $0.key < $1.key }) {
             self.commands.append(.noteUse(name))
             self.lift(name)
@@ -281,7 +306,7 @@ struct Interruptions: Sendable {
         let given = Set(signals.map(\.source))
         func isWithdrawn(_ sources: Set<String>) -> Bool {
             // If only Berth's own taint records a notice, its original source is unknown.
-            let sources = sources.subtracting([Taint.interruptionKey])
+            let sources = sources.subtracting([Taint.interruptionKey, InterruptedNodes.Notice.replacementSource])
             return !sources.isEmpty && !sources.contains(Self.cloud) && sources.isDisjoint(with: given)
         }
         if let notice = self.nodes.notices[name] {
@@ -319,8 +344,8 @@ struct Interruptions: Sendable {
             // A `PreferNoSchedule` taint means that the earlier leader had not started to act on the notice.
             self.announce(.init(atMillis: time, comesBack: comesBack, source: Self.cloud), of: node.name, view)
         } else {
-            self.beginTaking(
-                node.name, atMillis: time, from: taint.isOfRepair ? NodeSignal.faultSource : taint.key, view)
+            let own = taint.isOfReplacement ? InterruptedNodes.Notice.replacementSource : taint.key
+            self.beginTaking(node.name, atMillis: time, from: taint.isOfRepair ? NodeSignal.faultSource : own, view)
         }
     }
 
@@ -355,7 +380,7 @@ struct Interruptions: Sendable {
             self.nodes.add(source: source, of: name)
             return
         }
-        if self.nodes.notices[name] == nil, let claim = view.nodes[name].flatMap(view.claim) {
+        if self.nodes.notices[name] == nil, !notice.isForReplacement, let claim = view.nodes[name].flatMap(view.claim) {
             let isFault = source == NodeSignal.faultSource
             if source != Taint.interruptionKey, !isFault { self.commands.append(.countInterruption(claim)) }
             if isFault || time - view.now > Self.longestSpotNoticeMillis, let machine = view.nodes[name]?.machine {

@@ -1,4 +1,5 @@
-import SchedulingModel
+import CapacityPlanner
+package import SchedulingModel
 
 /// The machines that Berth pays for, for cost accounting.
 extension ControlLoop {
@@ -19,8 +20,45 @@ extension ControlLoop {
             sum.count += count
             sum.pricePerHourMicroUSD = sum.pricePerHourMicroUSD.addingSaturated(
                 price.multipliedSaturated(by: Int64(count)))
+            let twin = OfferingKey(
+                instanceType: offering.key.instanceType, zone: offering.key.zone, capacityType: .onDemand)
+            sum.onDemandPerHourMicroUSD = sum.onDemandPerHourMicroUSD.addingSaturated(
+                (self.templates.price(of: twin, in: offering.pool) ?? price).multipliedSaturated(by: Int64(count)))
             held[key] = sum
         }
         return held.values.sorted { ($0.pool, $0.capacityType) < ($1.pool, $1.capacityType) }
+    }
+
+    /// The price of the machines that still boot, and of the unused share of the others.
+    ///
+    /// - Complexity: Linear in the bought machines and their pods.
+    package var idlePerHourMicroUSD: Int64 {
+        let view = self.view
+        let prices = self.launches.all.flatMap { launch in
+            launch.claim.machines.map { machine in
+                let used = self.cluster.node(of: machine.id).map { Self.share(of: self.pods(on: $0.name), on: $0) }
+                return Double(view.price(of: launch.claim)) * (1 - (used ?? 0))
+            }
+        }
+        return Int64(min(prices.reduce(0, +), 9e18))
+    }
+
+    /// The price of the pod's share of its bought node, for the time that an interruption loses on average. Nil if the
+    /// eviction has another cause than the cloud or a saving.
+    package func restartCostMicroUSD(of key: PodKey, because reason: EvictionReason) -> Int64? {
+        if !reason.isInterruption { guard case .consolidated = reason else { return nil } }
+        guard let pod = self.pods[key], let node = pod.state.node.flatMap({ self.nodes[$0] }),
+            let claim = self.view.claim(of: node)
+        else { return nil }
+        let hours = self.configuration.interruptions.lostWorkHours + self.configuration.interruptions.restartHours
+        return Int64(min(Double(self.view.price(of: claim)) * Self.share(of: [pod], on: node) * hours, 9e18))
+    }
+
+    /// The share of the node's accelerators that the pods use. A node without any is used by any workload.
+    private static func share(of pods: [ObservedPod], on node: NodeState) -> Double {
+        let working = pods.filter { !$0.state.isDaemonOrStaticPod }
+        guard node.devicePools.isEmpty == false || node.claimableDevices != nil else { return working.isEmpty ? 0 : 1 }
+        return working.contains { $0.state.deviceCount > 0 }
+            ? min(1, ConsolidationPlanner.share(of: working.map(\.state), on: node)) : 0
     }
 }

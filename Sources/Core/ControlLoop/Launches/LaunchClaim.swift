@@ -56,7 +56,8 @@ public struct LaunchClaim: Hashable, Sendable {
     /// When the wait for the machines to join began, in milliseconds since 1970.
     public var sinceMillis: Int64
     public var phase: Phase
-    /// The node that this launch replaces: that node's pods are moved to the new node. Nil for other launches.
+    /// The node that this launch replaces: that node's pods are moved to the new nodes, and so are their gangs. Nil for
+    /// other launches.
     public var replaces: NodeName?
     /// Pods that consolidation moved to the launch's nodes are not moved again until this time, in milliseconds since
     /// 1970; 0 if none were moved.
@@ -105,6 +106,8 @@ public struct LaunchClaim: Hashable, Sendable {
 
     /// The number of machines that count against the pool's limit. While launching, every requested machine counts.
     public var nodeCount: Int { self.phase == .launching ? self.count : self.machines.count }
+
+    var offeringID: NodeOffering.ID { NodeOffering.ID(pool: self.pool, key: self.offering) }
 
     public func machines(_ phase: Machine.Phase) -> [MachineID] { self.machines.filter { $0.phase == phase }.map(\.id) }
 

@@ -73,7 +73,11 @@ extension NodeLaunches {
             launch.claim.phase = .closing
             // The provider may have refused a later call about the order, not the order itself.
             if refusal != .noCapacity { launch.doubtOrder(now) }
-            if refusal != .noCapacity || !self.askForFewer(than: launch, view) {
+            if refusal == .noCapacity { self.noteSoldOut(claim, now) }
+            let isForGang = claim.minCount > 1 && (claim.minCount == claim.count || claim.replaces != nil)
+            if refusal == .noCapacity, isForGang, claim.offering.capacityType == .spot {
+                self.backoff.noteShortage(of: claim.offeringID, count: claim.minCount, atSeconds: now.seconds)
+            } else if refusal != .noCapacity || !self.askForFewer(than: launch, view) {
                 self.backoff.block(claim, because: refusal, view)
             }
         case .underWay: return self.waitForLaunch(launch, view, &outbox)
@@ -106,7 +110,9 @@ extension NodeLaunches {
         let claim = launch.claim
         let waitMillis = (view.templates.pool(named: claim.pool)?.launchWaitSeconds ?? 0) * 1000
         // An order that has waited in vain says nothing about its size.
-        guard claim.minCount < claim.count, view.now < self.since(launch) + waitMillis else { return false }
+        guard claim.minCount < claim.count, claim.replaces == nil, view.now < self.since(launch) + waitMillis else {
+            return false
+        }
         self.buy(
             max(claim.minCount, claim.count / 2), claim.offering, of: claim.pool, for: claim.group,
             minCount: claim.minCount, view)

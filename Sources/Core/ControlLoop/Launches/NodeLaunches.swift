@@ -12,6 +12,9 @@ struct NodeLaunches: Sendable {
     private var observed: [String: LaunchClaim] = [:]
     var lists = PoolLists()
     var backoff: PoolBackoffs
+    var market = MarketMemory()
+    /// Whether `market` has changed enough to be stored.
+    var hasMarketNews = false
     var unusable = UnusableOfferings()
     var unclaimed = UnclaimedMachines()
     var tombstones = Tombstones()
@@ -126,6 +129,24 @@ struct NodeLaunches: Sendable {
         guard claim.offering.capacityType == .spot, let launch = self.table[claim.token] else { return }
         self.backoff[claim.pool].machineTaken(
             claim.offering, boughtAtSeconds: self.since(launch).seconds, atSeconds: now.seconds)
+        self.observeMarket(now)
+        self.market.noteLoss(of: claim.offeringID)
+        self.hasMarketNews = true
+    }
+
+    mutating func noteSoldOut(_ claim: LaunchClaim, _ now: Instant) {
+        guard claim.offering.capacityType == .spot else { return }
+        self.observeMarket(now)
+        self.market.noteSoldOut(claim.offeringID, count: claim.minCount)
+    }
+
+    /// Brings the market's memory up to this time.
+    mutating func observeMarket(_ now: Instant) {
+        let seconds = self.configuration.wallTime(at: now).seconds
+        guard seconds > self.market.seconds else { return }
+        let spot = self.table.machineCounts.filter { $0.key.offering.key.capacityType == .spot }
+        self.market.advance(
+            toSeconds: seconds, holding: Dictionary(spot.map { ($0.key.offering, $0.value) }, uniquingKeysWith: +))
     }
 
     mutating func requestList(of pool: String, _ now: Instant) { self.lists.request(pool, atMillis: now) }

@@ -7,6 +7,10 @@ struct PoolBackoffs: Sendable {
     /// The initial back-off of each pool: the configured settings, and no failures.
     private let new: LaunchBackoff
     private var byPool: [String: LaunchBackoff] = [:]
+    private var shortages: [NodeOffering.ID: (count: Int, untilSeconds: Int64)] = [:]
+
+    /// How long Berth asks for fewer spot machines than an offering has just refused.
+    private static let shortageSeconds: Int64 = 300
 
     init(_ configuration: ControlLoopConfiguration) {
         var backoff = LaunchBackoff(seed: configuration.seed)
@@ -47,14 +51,21 @@ struct PoolBackoffs: Sendable {
         self.offerings { $0.setbacks.broken(atSeconds: now) }
     }
 
-    /// Offerings that consolidation must not buy now as a cheaper replacement for a node.
-    func notForSavings(atSeconds now: Int64) -> Set<NodeOffering.ID> {
-        self.offerings { $0.blocked(atSeconds: now).union($0.setbacks.notForSavings(atSeconds: now)) }
+    /// Notes that the offering lacks this many machines. Smaller launches may still succeed.
+    mutating func noteShortage(of offering: NodeOffering.ID, count: Int, atSeconds now: Int64) {
+        let last = self.shortages[offering].flatMap { $0.untilSeconds > now ? $0.count : nil }
+        self.shortages[offering] = (min(count, last ?? count), now + Self.shortageSeconds)
+    }
+
+    /// For each offering with a shortage, the smallest launch that has failed.
+    func lackingCounts(atSeconds now: Int64) -> [NodeOffering.ID: Int] {
+        self.shortages.filter { $0.value.untilSeconds > now }.mapValues(\.count)
     }
 
     /// When the next back-off ends; nil if no offering is in back-off.
     func nextEnd(atSeconds now: Int64) -> Int64? {
-        self.byPool.values.compactMap { $0.nextEnd(atSeconds: now) }.min()
+        (self.byPool.values.compactMap { $0.nextEnd(atSeconds: now) } + self.shortages.values.map(\.untilSeconds))
+            .filter { $0 > now }.min()
     }
 
     private func offerings(_ keys: (LaunchBackoff) -> Set<OfferingKey>) -> Set<NodeOffering.ID> {
@@ -62,16 +73,6 @@ struct PoolBackoffs: Sendable {
             for key in keys(entry.value) { found.insert(NodeOffering.ID(pool: entry.key, key: key)) }
         }
     }
-}
-
-extension NodeOffering {
-    /// Identifies an offering across all pools.
-    struct ID: Hashable {
-        var pool: String
-        var key: OfferingKey
-    }
-
-    var id: ID { ID(pool: self.pool, key: self.key) }
 }
 
 extension [NodePool] {

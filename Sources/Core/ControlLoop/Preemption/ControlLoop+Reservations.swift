@@ -28,10 +28,13 @@ extension ControlLoop {
     ///
     /// A nominated pod goes first, so it may get a new node that it loses together with its reservation. It would then
     /// reserve again at once. So while any node is on its way, a pod that lost one keeps waiting for `newNodeGraceMillis`.
+    /// If none is, it may reserve at once, but only once in that time.
     mutating func noteNewNodes(_ decision: CapacityDecision, _ now: Instant) {
         let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: now).seconds)
         let served = Set(decision.newNodes.keys).union(decision.startingNodes.keys)
-        var pods = served.isEmpty ? [:] : self.awaitingNewNodes.filter { now < $0.value + Self.newNodeGraceMillis }
+        let mayEnd = served.isEmpty && now >= self.newNodeGraceEnd + Self.newNodeGraceMillis
+        if mayEnd, !self.awaitingNewNodes.isEmpty { self.newNodeGraceEnd = now }
+        var pods = mayEnd ? [:] : self.awaitingNewNodes.filter { now < $0.value + Self.newNodeGraceMillis }
         for pod in served { pods[pod] = now }
         pods = pods.filter { key, _ in
             self.pods[key].map { $0.state.node == nil && (rules.mayReserve($0.state) || self.mayResume($0.state)) }
@@ -41,6 +44,7 @@ extension ControlLoop {
         self.awaitingNewNodes = pods
         for pod in changed { self.kept.noteChange(of: pod) }
         if !changed.isEmpty { self.outbox.requestCycle() }
+        self.newNodeGraceDeadline = served.isEmpty ? pods.values.min().map { $0 + Self.newNodeGraceMillis } : nil
     }
 
     /// Whether the pod's gang runs in part or was restarted, so that it reserves nodes at once.
@@ -54,7 +58,7 @@ extension ControlLoop {
     var queueDeadlines: [Instant] {
         [self.placer.nextOverdueSeconds, self.published?.plan.reviewSeconds].compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
-        } + [self.moves.deadline].compactMap(\.self)
+        } + [self.moves.deadline, self.newNodeGraceDeadline].compactMap(\.self)
     }
 }
 

@@ -77,6 +77,7 @@ struct Purchasing: Sendable {
             purchases = moved
         }
         PoolMinimums.addKeptHours(to: &purchases, view)
+        purchases.knownMarkets = view.templates.pools.flatMap(\.offerings).filter { $0.lesson != nil }
         proposals += purchases.purchases.map { .buy($0, minCount: Self.leastNodeCount(of: $0, outlook.plan, view)) }
         try self.explainUnserved(&purchases, view)
         // Try again when the next back-off ends: that offering may serve these pods.

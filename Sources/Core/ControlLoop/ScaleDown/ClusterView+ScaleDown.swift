@@ -15,14 +15,13 @@ extension ClusterView {
         return limits
     }
 
-    /// Nodes per pool that are being scaled down. Nodes that the cloud reclaims do not count against the budget.
+    /// Nodes per pool that are being scaled down or replaced. Nodes that the cloud reclaims do not count against the budget.
     private var disruptedCounts: [String: Int] {
         var counts: [String: Int] = [:]
         for launch in self.launches.all {
             counts[launch.claim.pool, default: 0] += launch.claim.machines.count { machine in
-                guard let node = self.cluster.node(of: machine.id), self.interrupted.notices[node.name] == nil else {
-                    return false
-                }
+                guard let node = self.cluster.node(of: machine.id) else { return false }
+                if let notice = self.interrupted.notices[node.name] { return notice.isForReplacement }
                 return machine.phase == .leaving || self.scaleDowns[node.name].map { $0 != .cancelled } ?? false
             }
         }
@@ -39,14 +38,31 @@ extension ClusterView {
     }
 
     /// How long the bought node must have been empty before it is scaled down.
-    func idleMillis(of name: NodeName) -> Int64 { max(self.configuration.idleMillis, self.poolDelayMillis(of: name)) }
+    ///
+    /// An on-demand node does not wait for new work if that work could get a spot node.
+    func idleMillis(of name: NodeName) -> Int64 {
+        max(self.hasSpotTwin(name) ? 0 : self.configuration.idleMillis, self.poolDelayMillis(of: name))
+    }
+
+    /// Whether the node is on demand, and its pool could now buy the same type as a spot machine at a lower cost.
+    private func hasSpotTwin(_ name: NodeName) -> Bool {
+        guard let claim = self.nodes[name].flatMap(self.claim), claim.offering.capacityType == .onDemand else {
+            return false
+        }
+        let (backoff, price) = (self.launches.backoff[claim.pool], Double(self.price(of: claim)))
+        return self.templates.pool(named: claim.pool)?.offerings.contains {
+            $0.key.capacityType == .spot && $0.key.instanceType == claim.offering.instanceType
+                && self.configuration.interruptions.expectedCostPerHour($0, count: 1, together: false) < price
+                && !backoff.isBlocked($0.key, atSeconds: self.now.seconds)
+        } ?? false
+    }
 
     /// How long the pods on the bought node must not have changed before they are moved.
     func consolidateMillis(of name: NodeName) -> Int64 {
         max(self.configuration.consolidateMillis, self.poolDelayMillis(of: name))
     }
 
-    private func poolDelayMillis(of name: NodeName) -> Int64 {
+    func poolDelayMillis(of name: NodeName) -> Int64 {
         let pool = self.nodes[name].flatMap(self.claim).flatMap { self.templates.pool(named: $0.pool) }
         return (pool?.consolidateAfterSeconds ?? 0).multipliedSaturated(by: 1000)
     }

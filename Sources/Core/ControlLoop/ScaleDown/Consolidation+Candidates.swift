@@ -12,26 +12,16 @@ extension Consolidation {
             snapshot: SnapshotDigest.text(of: snapshot), fixed: Set(fixed.map(\.key)),
             budgets: view.scaleDownLimits.nodeBudgets,
             staying: reserved.union(candidates.filter(\.mustStay).map(\.name)),
-            blocked: view.launches.backoff.notForSavings(atSeconds: view.now.seconds),
-            replaced: Set(self.history.replacedUntil.keys),
             pools: view.poolsWithoutLeaving.map { pool in
                 [pool.minNodes, pool.maxNodes, pool.nodeCount, pool.priority].map(Int64.init)
                     + pool.offerings.map(\.pricePerHourMicroUSD)
             })
     }
 
-    /// The next time at which the result may change without an event: a node's pods have not changed for long enough,
-    /// moved pods may be moved again, or an offering leaves back-off.
+    /// The next time at which the result may change without an event: a node's pods have not changed for long enough, or
+    /// moved pods may be moved again.
     func nextLook(_ movableTimes: [Instant], _ view: ClusterView) -> Instant? {
-        let state = self.history
-        var times = movableTimes + state.resting.values
-        if !movableTimes.isEmpty {
-            times += state.replacedUntil.values
-            times += [view.launches.backoff.nextEnd(atSeconds: view.now.seconds)].compactMap {
-                $0.map(Instant.init(seconds:))
-            }
-        }
-        return times.filter { $0 > view.now }.min()
+        (movableTimes + self.history.resting.values).filter { $0 > view.now }.min()
     }
 
     /// Bought nodes with pods, in pools that allow consolidation: most expensive first, then those with the fewest
@@ -68,13 +58,9 @@ extension Consolidation {
         }
     }
 
-    /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`. If
-    /// a replacement node is ready, the pods may be moved now, because Berth is paying for both nodes.
+    /// For each candidate, when its pods may be moved: once the node has had the same pods for `consolidateMillis`.
     func movableTimes(_ candidates: [ConsolidationPlanner.OwnedNode], _ view: ClusterView) -> [Instant] {
-        let ready = view.launches.all.filter { !$0.claim.machines(.joined).isEmpty }
-        let replaced = Set(ready.filter { view.awaitsMove($0) }.compactMap(\.claim.replaces))
-        return candidates.map { node in
-            if replaced.contains(node.name) { return view.now }
+        candidates.map { node in
             let since = self.history.occupancy[node.name]?.sinceMillis ?? .max
             return since + view.consolidateMillis(of: node.name)
         }

@@ -13,8 +13,8 @@ import SchedulingModel
 /// 4. It scales the node down once the replacement pods have other nodes, or after a timeout. If the replacement pods
 ///    fit nowhere else, the node is used again.
 ///
-/// If the pods fit only on a cheaper node, Berth buys that node first. Small pods without accelerators need no
-/// other node if Karpenter or cluster-autoscaler will buy one for them. Only the leader has this state.
+/// Small pods without accelerators need no other node if Karpenter or cluster-autoscaler will buy one for them. Only the
+/// leader has this state.
 struct Consolidation: Sendable {
     private(set) var scaleDowns = ScaleDowns()
     private(set) var deadNodes = DeadNodes()
@@ -36,8 +36,6 @@ struct Consolidation: Sendable {
         self.deadNodes.forget(name)
         self.scaleDowns.nodeRemoved(name)
     }
-
-    mutating func replacementFailed(of name: NodeName) { self.history.replacementFailed(of: name) }
 
     /// Resumes the scale-down that an earlier process began, from the node's taint.
     mutating func resume(_ node: NodeState) {
@@ -82,10 +80,6 @@ struct Consolidation: Sendable {
         self.scaleDowns.cancel(name)
         // The node accepts pods again. If its taint was never written, no watch event will trigger a cycle.
         return [.requestCycle]
-    }
-
-    mutating func noteReplacement(of name: NodeName, _ view: ClusterView) {
-        self.history.noteReplacement(of: name, untilMillis: view.now + view.configuration.restMillis)
     }
 
     mutating func beginEmptying(_ name: NodeName) { self.scaleDowns.empty(name, Emptying()) }
@@ -263,7 +257,6 @@ struct Consolidation: Sendable {
         _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, isBuying: Bool, _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
         self.noteOccupancy(view)
-        self.history.forgetReplacements(view.now) { view.nodes[$0] != nil }
         self.history.lookAgain(atMillis: nil)
         let emptying = self.scaleDowns.emptying
         let isCalm = !isBuying && Self.isCalm(view) && plan.preemptions.isEmpty
@@ -324,7 +317,10 @@ struct Consolidation: Sendable {
             self.history.lookAgain(atMillis: quiet.isEmpty ? next : min(next ?? earliest, earliest))
             return []
         }
-        let untried = self.history.untried(of: quiet, asking: self.question(snapshot, candidates, reserved, view))
+        let hopeful = quiet.filter(FreeDevices(snapshot, besides: reserved).mayTakePods)
+        let untried =
+            hopeful.isEmpty
+            ? [] : self.history.untried(of: hopeful, asking: self.question(snapshot, candidates, reserved, view))
         guard !untried.isEmpty else {
             self.history.lookAgain(atMillis: next)
             return []
@@ -334,11 +330,6 @@ struct Consolidation: Sendable {
         for node in untried.prefix(Self.trialsPerSurvey) {
             self.history.noteTrial(of: node.name)
             if try trials.canEmpty(node) { return [.beginEmptying(node.name)] }
-            if self.history.replacedUntil[node.name] ?? .min <= view.now,
-                let offering = try trials.replacement(of: node)
-            {
-                return [.buyReplacement(of: node.name, offering)]
-            }
         }
         return []
     }

@@ -50,7 +50,7 @@ struct AwaitedReturn: Hashable {
     var arrived: Set<PodKey> = []
 }
 
-/// All inputs, except time, to the decision whether a node can be emptied or replaced. A rejected node is tried again
+/// All inputs, except time, to the decision whether a node can be emptied. A rejected node is tried again
 /// only after an input has changed.
 struct ConsolidationQuestion: Hashable {
     /// The digest of the snapshot.
@@ -61,10 +61,6 @@ struct ConsolidationQuestion: Hashable {
     var budgets: [String: Int]
     /// Nodes that are annotated against disruption, or that pods of interrupted nodes will need.
     var staying: Set<NodeName>
-    /// Offerings in back-off.
-    var blocked: Set<NodeOffering.ID>
-    /// Nodes for which a replacement was bought recently. They are not replaced again, whatever the savings.
-    var replaced: Set<NodeName>
     /// The current limits, counts and prices of each pool.
     var pools: [[Int64]]
 }
@@ -92,8 +88,6 @@ struct ConsolidationState: Sendable {
     /// For each kind of pod whose move saved nothing, the time until which it is not moved again. No cycle is scheduled
     /// for that time.
     private var futile: [AwaitedReturn.Kind: Instant] = [:]
-    /// For each node, the time until which no further replacement is bought for it.
-    private(set) var replacedUntil: [NodeName: Instant] = [:]
 
     /// - Parameter pods: UIDs of the pods on each bought node.
     mutating func noteOccupancy(_ pods: [NodeName: Set<String>], _ now: Instant) {
@@ -135,7 +129,6 @@ struct ConsolidationState: Sendable {
         self.question = forgetsTrials ? nil : surveyed.question
         self.lookMillis = surveyed.lookMillis
         self.notBeforeMillis = max(self.notBeforeMillis, surveyed.notBeforeMillis)
-        self.replacedUntil = self.replacedUntil.filter { surveyed.replacedUntil[$0.key] != nil }
         _ = self.restingKinds(now)
     }
 
@@ -160,18 +153,6 @@ struct ConsolidationState: Sendable {
         self.resting = self.resting.filter { $0.value > now }
         self.futile = self.futile.filter { $0.value > now }
         return self.resting.merging(self.futile) { max($0, $1) }
-    }
-
-    // MARK: Replacements
-
-    mutating func noteReplacement(of name: NodeName, untilMillis time: Instant) { self.replacedUntil[name] = time }
-
-    /// Notes that the launch of the node's replacement was refused. Berth may then try another offering, or try again
-    /// later.
-    mutating func replacementFailed(of name: NodeName) { self.replacedUntil[name] = nil }
-
-    mutating func forgetReplacements(_ now: Instant, isThere: (NodeName) -> Bool) {
-        self.replacedUntil = self.replacedUntil.filter { $0.value > now && isThere($0.key) }
     }
 }
 

@@ -2,7 +2,7 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Tries whether the pods of a node fit elsewhere, or on a cheaper node, once the present plan has been carried out.
+/// Tries whether the pods of a node fit elsewhere, once the present plan has been carried out.
 struct MoveTrials {
     private let view: ClusterView
     private let snapshot: ClusterSnapshot
@@ -17,7 +17,7 @@ struct MoveTrials {
 
     /// Whether all pods of a node that is not closed yet can move.
     func canEmpty(_ node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> Bool {
-        try self.move(off: node, self.limits(for: node.name), self.view.poolsWithoutLeaving) != nil
+        try self.move(off: node, self.limits, self.view.poolsWithoutLeaving) != nil
             || !self.podsForAutoscaler(on: node, self.limits, self.view.poolsWithoutLeaving).isEmpty
     }
 
@@ -26,7 +26,7 @@ struct MoveTrials {
         guard let node = self.view.nodes[name], let claim = self.view.claim(of: node) else { return nil }
         // The node already counts as being scaled down. Add it back to the pool's count and budget, so that the trial
         // does not count its removal twice.
-        var limits = self.limits(for: name)
+        var limits = self.limits
         if let budget = limits.nodeBudgets[claim.pool] { limits.nodeBudgets[claim.pool] = budget + 1 }
         var pools = self.view.poolsWithoutLeaving
         for index in pools.indices where pools[index].name == claim.pool { pools[index].nodeCount += 1 }
@@ -74,38 +74,6 @@ struct MoveTrials {
         "kubernetes.io/os", "kubernetes.io/arch", "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
     ]
 
-    /// A cheaper offering for the node's pods; nil if there is none, or if a replacement was bought recently.
-    ///
-    /// The purchase is a normal launch whose claim names the node to replace, so a restarted process can continue the
-    /// move.
-    func replacement(of node: ConsolidationPlanner.OwnedNode) throws(RefusedPlan) -> NodeOffering.ID? {
-        let view = self.view
-        let isReplaced = view.launches.all.contains { launch in
-            launch.claim.replaces == node.name && launch.claim.phase != .closing
-                && view.now < view.launches.since(launch) + view.configuration.restMillis
-        }
-        guard !isReplaced, let offering = view.nodes[node.name].flatMap(view.claim).flatMap(view.offering) else {
-            return nil
-        }
-        let planner = ReplacementPlanner(
-            interruptions: view.configuration.interruptions, configuration: view.lookingAhead)
-        let blocked = view.launches.backoff.notForSavings(atSeconds: view.now.seconds)
-        let found = try planner.replacement(
-            of: node, boughtAs: offering, in: self.snapshot, pools: view.poolsWithoutLeaving.blocking(blocked),
-            limits: self.limits, blocked: [], atSeconds: view.wallSeconds)
-        let headroom = view.countedPools.first { $0.name == found?.pool }?.headroom ?? 0
-        return headroom > 0 ? found?.id : nil
-    }
-
-    /// The limits for one node. Only its pods may move to the nodes that were bought to replace it.
-    private func limits(for name: NodeName) -> ConsolidationPlanner.Limits {
-        let claims = self.view.launches.all.map(\.claim).filter { $0.replaces == name }
-        var limits = self.limits
-        limits.closedNodes.subtract(
-            claims.flatMap { $0.machines(.joined) }.compactMap { self.view.cluster.nodeByMachine[$0] })
-        return limits
-    }
-
     /// The result of `ConsolidationPlanner` for moving all pods off this node alone; nil if the node must stay.
     private func move(
         off node: ConsolidationPlanner.OwnedNode, _ limits: ConsolidationPlanner.Limits,
@@ -142,7 +110,7 @@ struct MoveTrials {
         return limits
     }
 
-    private static func mustNotMove(_ state: PodState, _ view: ClusterView) -> Bool {
+    static func mustNotMove(_ state: PodState, _ view: ClusterView) -> Bool {
         guard let pod = view.pods[state.key] else { return true }
         let isDeciding = state.node != nil && pod.state.node == nil
         let isPinnedByOthers = state.constraints.requiredNodeAffinity?.onlyNode != nil
@@ -151,7 +119,7 @@ struct MoveTrials {
 
     /// The cluster after this cycle's plan has been carried out. Pods that Berth pinned to a node when it released them
     /// count as free to go elsewhere, because re-created pods will not have the pin.
-    private static func settled(
+    static func settled(
         _ plan: Plan, _ snapshot: ClusterSnapshot, closing reserved: Set<NodeName>, _ view: ClusterView
     ) -> ClusterSnapshot {
         let pods = FutureCluster.pods(plan, snapshot, taken: []).map { state in

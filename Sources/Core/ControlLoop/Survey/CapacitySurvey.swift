@@ -20,6 +20,7 @@ struct CapacitySurvey: Sendable {
         var templates: PoolTemplates
         var purchasing: Purchasing
         var consolidation: Consolidation
+        var replacements: Replacements
         var recovery: GangRecovery
         var startTimeouts: StartTimeouts
         var moveTargets: [PodKey: NodeName]

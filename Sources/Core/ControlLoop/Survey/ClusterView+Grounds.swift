@@ -37,7 +37,10 @@ extension ClusterView {
                 grounds.groups[gang] = self.groups[gang]
                 grounds.answers[gang] = self.interrupted.answers[gang]
             }
-        case .buyReplacement(let node, _), .beginEmptying(let node): self.addWithPods(node, to: &grounds)
+        case .buyReplacement(let node, _, _), .beginEmptying(let node): self.addWithPods(node, to: &grounds)
+        case .replace(let nodes, let places):
+            for node in Set(nodes + places.map(\.node)) { self.addWithPods(node, to: &grounds) }
+            grounds.rules = [self.mayMove(self.podsRestarting(on: nodes).map(\.state))]
         case .drain(let node, let unused):
             self.addWithPods(node, to: &grounds)
             grounds.rules = unused.map { self.nodes[$0] != nil && !self.isInUse($0) }
@@ -140,7 +143,7 @@ extension Proposal {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
         case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
-            .cancelEmptying, .move, .postponeNotices, .answer, .moveGang, .cleanUp:
+            .cancelEmptying, .move, .replace, .postponeNotices, .answer, .moveGang, .cleanUp:
             []
         }
     }

@@ -33,9 +33,10 @@ extension ControlLoop {
                     isStale = true
                     decision.correct(planned, to: bought)
                 }
-            case .buyReplacement(_, let offering): if !mayBuy || blocked.contains(offering) { proposal = nil }
+            case .buyReplacement(_, let offering, _): if !mayBuy || blocked.contains(offering) { proposal = nil }
             case .drain(let node, _), .beginEmptying(let node): if !mayGiveUp(node) { proposal = nil }
             case .move(let move): if !mayGiveUp(move.node) { proposal = nil }
+            case .replace(let nodes, _): if !nodes.allSatisfy(mayGiveUp) { proposal = nil }
             case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
                 .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
                 break
@@ -43,6 +44,7 @@ extension ControlLoop {
             if let proposal { self.accept(proposal) } else { isStale = true }
         }
         self.purchasing = memory.purchasing
+        self.replacements = memory.replacements
         self.consolidation.adopt(memory.consolidation, isStale: isStale, now)
         self.recovery.adopt(memory.recovery)
         self.startTimeouts.adopt(memory.startTimeouts)
@@ -58,11 +60,17 @@ extension ControlLoop {
             self.launches.buy(
                 purchase.nodeCount, purchase.offering, of: purchase.pool, for: purchase.group, minCount: minCount,
                 needsEFA: purchase.pods.contains { self.pods[$0]?.state.needsEFA ?? false }, self.poolView)
-        case .buyReplacement(let node, let offering):
+        case .buyReplacement(let node, let offering, let count):
             self.launches.buy(
-                1, offering.key, of: offering.pool, replacing: node,
+                count.upperBound, offering.key, of: offering.pool, minCount: count.lowerBound, replacing: node,
                 needsEFA: self.pods(on: node).contains(where: \.state.needsEFA), self.poolView)
-            self.consolidation.noteReplacement(of: node, self.view)
+        case .replace(let nodes, let places):
+            let evictions = self.now + InterruptedNodes.Notice.replacementMillis
+            for place in places {
+                guard let pod = self.pods[place.pod]?.state else { continue }
+                self.holds.noteMove(of: pod, in: self.gangs.gang(of: pod), to: place.node, evictions)
+            }
+            self.perform(self.interruptions.replace(nodes, self.view))
         case .confirmLaunch(let token, _): self.launches.note(token, isWanted: true)
         case .dropLaunch(let token): self.launches.note(token, isWanted: false)
         case .retryUnusableOfferings: self.launches.retryUnusable(after: self.templates.revisions)

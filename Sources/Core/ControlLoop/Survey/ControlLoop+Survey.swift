@@ -29,7 +29,8 @@ extension ControlLoop {
             leeways: draft.steps.contains(where: \.proposal.givesUpNode) ? view.leeways : [:])
         let memory = CapacitySurvey.Memory(
             templates: draft.loop.templates, purchasing: draft.loop.purchasing, consolidation: draft.loop.consolidation,
-            recovery: draft.loop.recovery, startTimeouts: draft.loop.startTimeouts,
+            replacements: draft.loop.replacements, recovery: draft.loop.recovery,
+            startTimeouts: draft.loop.startTimeouts,
             moveTargets: draft.loop.moves.targets)
         return CapacitySurvey(decision: decision, steps: draft.steps, lead: (basis, memory))
     }
@@ -47,6 +48,7 @@ extension ControlLoop {
         }
         view.interrupted = interruptions.nodes
         view.templates.learn(from: view.seenNodes(snapshot))
+        view.templates.learn(from: view.launches.market)
         do throws(RefusedPlan) {
             let outlook = try Outlook(plan, snapshot, view)
             guard !outlook.plan.pending.isEmpty else { return outlook.decision(nil, view) }
@@ -92,6 +94,7 @@ private struct Draft {
         self.add([.postponeNotices])
         self.add([self.loop.interruptions.survey(snapshot, self.view)])
         self.loop.templates.learn(from: self.view.seenNodes(snapshot))
+        self.loop.templates.learn(from: self.loop.launches.market)
         let outlook = try Outlook(plan, snapshot, self.view)
         self.loop.recovery.noteGangsOnTheirWay(outlook)
 
@@ -123,10 +126,12 @@ private struct Draft {
         self.add(spared)
         for case .buy(let purchase, _) in kept + spared { purchases = (purchases ?? PurchasePlan()).adding([purchase]) }
 
-        // 5. Move pods off under-used nodes.
+        // 5. Move pods off under-used nodes, and to cheaper ones.
         let reserved = outlook.nodesForInterruptedPods(self.view).union(promised)
         let isBuying = purchases?.purchases.isEmpty == false
         self.add(try self.loop.consolidation.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
+        self.add(
+            try self.loop.replacements.survey(plan, snapshot, besides: reserved, mayBuy: !isLimited, self.view))
 
         var decision = outlook.decision(purchases, self.view)
         decision.keptNodes = self.loop.consolidation.keptNodes(self.view)

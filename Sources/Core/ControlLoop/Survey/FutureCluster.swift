@@ -51,6 +51,9 @@ struct FutureCluster {
             Self.shareDomains(launch.claim, &nodes, view)
         }
         let moving = view.interrupted.movingGangs.union([gang].compactMap(\.self))
+        // The nodes of a replacement are kept for the pods that it was bought for.
+        let kept = Set(view.launches.all.filter(view.awaitsMove).map(\.claim.token))
+        for (name, token) in self.tokens where kept.contains(token) { nodes[name]?.allocatable[.pods] = 0 }
         self.snapshot = ClusterSnapshot(
             nodes: Array(nodes.values),
             pods: Self.later(plan, snapshot, taken: taken, staying: staying, moving: moving, view).filter {

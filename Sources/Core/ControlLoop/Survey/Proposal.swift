@@ -8,8 +8,8 @@ enum Proposal: Sendable {
     ///
     /// - Parameter minCount: With fewer machines the launch is useless.
     case buy(Purchase, minCount: Int)
-    /// Buys one cheaper node, to which the pods of `node` will move.
-    case buyReplacement(of: NodeName, NodeOffering.ID)
+    /// Buys cheaper nodes, to which the pods of `node` and their gangs will move.
+    case buyReplacement(of: NodeName, NodeOffering.ID, count: ClosedRange<Int>)
     /// Lets a launch go on that has not called the provider yet.
     ///
     /// - Parameter pods: The pods that wait for the launch; empty if it is needed without any.
@@ -33,6 +33,8 @@ enum Proposal: Sendable {
     case cancelEmptying(NodeName)
     /// Evicts the pods of a node that is being emptied, and the other members of their gangs.
     case move(Move)
+    /// Gives notice to nodes whose cheaper replacements have joined.
+    case replace([NodeName], places: [Assignment])
 
     // MARK: Interruptions
 
@@ -72,7 +74,7 @@ enum Proposal: Sendable {
 extension Proposal {
     var givesUpNode: Bool {
         switch self {
-        case .drain, .beginEmptying, .move: true
+        case .drain, .beginEmptying, .move, .replace: true
         case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
             .cancelEmptying, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
             false

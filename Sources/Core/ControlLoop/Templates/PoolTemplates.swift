@@ -61,6 +61,8 @@ struct PoolTemplates: Sendable {
         self.describe()
     }
 
+    mutating func learn(from market: MarketMemory) { self.pools.learn(from: market) }
+
     /// Takes over what a survey has learned about the same pools.
     mutating func adoptLessons(of surveyed: PoolTemplates) {
         if surveyed.revisions == self.revisions { self = surveyed }

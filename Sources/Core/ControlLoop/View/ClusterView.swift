@@ -94,7 +94,16 @@ struct ClusterView: PodLocations {
 
     /// The pools with their current node counts, including nodes that Berth did not buy, and the minimums that apply
     /// now.
-    var countedPools: [NodePool] { self.launches.countedPools(self.poolView) }
+    var countedPools: [NodePool] {
+        var pools = self.launches.countedPools(self.poolView)
+        for (id, count) in self.launches.backoff.lackingCounts(atSeconds: self.now.seconds) {
+            guard let pool = pools.firstIndex(where: { $0.name == id.pool }),
+                let index = pools[pool].offerings.firstIndex(where: { $0.key == id.key })
+            else { continue }
+            pools[pool].offerings[index].supplyLimit = count - 1
+        }
+        return pools
+    }
 
     /// The pools, with node counts that leave out nodes that are already being scaled down or reclaimed. Pool minimums
     /// are checked against these counts.

@@ -150,7 +150,7 @@ public struct NodePoolBuilder: Sendable {
                 offering.capacity = machine.capacity
                 offering.isPriceEstimated = own?.isEstimate ?? (capacityType == .spot && machine.isSpotPriceEstimated)
                 let counts = reservations.compactMap(\.count)
-                if !counts.isEmpty, counts.count == reservations.count { offering.reservedCount = counts.reduce(0, +) }
+                if !counts.isEmpty, counts.count == reservations.count { offering.supplyLimit = counts.reduce(0, +) }
                 // Karpenter chooses among the reservations, so a machine's end is known only if all end together.
                 if Set(reservations.map(\.blockEndSeconds)).count == 1, let end = reservations[0].blockEndSeconds {
                     offering.endSeconds = end.subtractingSaturated(reservations[0].blockLeadSeconds)

@@ -1,30 +1,30 @@
-/// A call to the object that stores the `FaultMemory`. The caller passes the result to `ControlLoop.receive`.
-package enum FaultStoreCall: Hashable, Sendable {
+/// A call to the object that stores a memory of the loop. The caller passes the result to `ControlLoop.receive`.
+package enum StoreCall<Memory: Hashable & Sendable>: Hashable, Sendable {
     case read
-    case write(FaultMemory)
+    case write(Memory)
 }
 
-package enum FaultStoreResult: Hashable, Sendable {
+package enum StoreResult<Memory: Hashable & Sendable>: Hashable, Sendable {
     /// The memory is empty if the object does not exist.
-    case read(FaultMemory)
+    case read(Memory)
     case written
     case failed
 }
 
-/// Decides when the `FaultMemory` is read and written. Every process reads it at its start. A new leader reads it again
+/// Decides when a memory is read and written. Every process reads it at its start. A new leader reads it again
 /// before its first write, so that it overwrites nothing that it does not know.
-struct FaultStore: Sendable {
+struct RecordStore<Memory: Hashable & Sendable>: Sendable {
     private var isRead = false
     private var isBusy = false
     /// Whether the call in progress began before this process became the leader.
     private var isOutdated = false
     /// What the object holds, or will hold after the write in progress. Nil if unknown.
-    private var stored: FaultMemory?
+    private var stored: Memory?
     private var hasChanges = false
     private var pauseEnd = Instant.min
 
-    private static let pauseMillis: Int64 = 5000
-    private static let retryMillis: Int64 = 60_000
+    private static var pauseMillis: Int64 { 5000 }
+    private static var retryMillis: Int64 { 60_000 }
 
     mutating func noteChange() { self.hasChanges = true }
 
@@ -36,7 +36,7 @@ struct FaultStore: Sendable {
     }
 
     /// - Precondition: The deadline has come.
-    mutating func call(for memory: FaultMemory) -> FaultStoreCall? {
+    mutating func call(for memory: Memory) -> StoreCall<Memory>? {
         guard self.isRead else {
             self.isBusy = true
             return .read
@@ -47,7 +47,7 @@ struct FaultStore: Sendable {
         return .write(memory)
     }
 
-    mutating func finish(_ result: FaultStoreResult, _ now: Instant) {
+    mutating func finish(_ result: StoreResult<Memory>, _ now: Instant) {
         self.isBusy = false
         if exchange(&self.isOutdated, with: false) { return }
         switch result {

@@ -1,0 +1,142 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// Which nodes are replaced together, and whether they may be.
+extension ClusterView {
+    /// The node, and all nodes that are linked to it by gangs. Sorted.
+    func nodesRestarting(with name: NodeName) -> [NodeName] {
+        var (nodes, open, gangs) = (Set([name]), [name], Set<PodGroupKey>())
+        while let node = open.popLast() {
+            for gang in self.workPods(on: node).compactMap({ self.gangs.gang(of: $0.state) })
+            where gangs.insert(gang).inserted {
+                open += self.holders(of: gang).compactMap(\.state.node).filter { nodes.insert($0).inserted }
+            }
+        }
+        return nodes.sorted()
+    }
+
+    private func workPods(on name: NodeName) -> [ObservedPod] {
+        self.pods(on: name).filter { !$0.state.isDaemonOrStaticPod && $0.state.standIn == nil }
+    }
+
+    /// The pods on these nodes, and the other members of their gangs. Sorted.
+    func podsRestarting(on nodes: [NodeName]) -> [ObservedPod] {
+        let own = nodes.flatMap(self.workPods)
+        let members = Set(own.compactMap { self.gangs.gang(of: $0.state) }).flatMap(self.holders)
+        return Dictionary((own + members).map { ($0.state.key, $0) }) { $1 }.sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    /// The nodes in pools that move pods, if some offering has a lower price. The dearest come first.
+    var nodesWithCheaperOfferings: [NodeName] {
+        let cheapest = self.templates.pools.lazy.flatMap(\.offerings).map(\.pricePerHourMicroUSD).min() ?? .max
+        let dear = self.launches.all.map(\.claim).filter { self.price(of: $0) > cheapest }.flatMap { claim in
+            claim.machines(.joined).compactMap { self.cluster.nodeByMachine[$0] }.map { (-self.price(of: claim), $0) }
+        }
+        return dear.sorted(by: <).map(\.1)
+    }
+
+    /// The work on nodes that restart together. Of these nodes, the bought ones with the highest price are replaced. Nil if
+    /// one of those must stay, or if something else already happens to the nodes.
+    func workload(on names: [NodeName]) -> ReplacementPlanner.Workload? {
+        let nodes = names.compactMap { self.nodes[$0] }
+        let claims = nodes.map(self.claim)
+        let dearest = claims.compactMap(\.self).max { self.price(of: $0) < self.price(of: $1) }
+        var workload = ReplacementPlanner.Workload(bought: [], pods: [])
+        for (node, claim) in zip(nodes, claims) {
+            guard self.scaleDowns[node.name] == nil, self.interrupted.notices[node.name] == nil, node.slice == nil
+            else {
+                return nil
+            }
+            guard let claim, claim.offering.capacityType == dearest?.offering.capacityType else {
+                workload.staying[node.name] = node.labels["topology.kubernetes.io/zone"]
+                continue
+            }
+            guard let offering = self.offering(of: claim), !node.refusesDisruption,
+                self.templates.pool(named: claim.pool)?.movesPods == true
+            else { return nil }
+            workload.bought.append((self.owned(node, by: claim), offering))
+        }
+        workload.pods = self.podsRestarting(on: workload.bought.map(\.node.name)).map(\.state)
+        return workload.bought.isEmpty || workload.pods.isEmpty ? nil : workload
+    }
+
+    /// When the oldest pod has run for `consolidateMillis`, and the youngest for its pool's `consolidateAfterSeconds`. So new pods
+    /// do not keep a node alive, unless its pool asks for that.
+    func earliestMove(of pods: [PodState], on node: NodeName) -> Instant {
+        let starts = pods.map {
+            self.configuration.instant(at: WallTime(seconds: min($0.runningSinceSeconds, self.wallSeconds)))
+        }
+        guard let oldest = starts.min(), let youngest = starts.max() else { return self.now }
+        return max(oldest + self.configuration.consolidateMillis, youngest + self.poolDelayMillis(of: node))
+    }
+
+    /// Whether all these pods run, and may be evicted together.
+    func mayMove(_ pods: [PodState]) -> Bool {
+        let keys = pods.map(\.key)
+        return pods.allSatisfy { pod in
+            var state = pod
+            if self.pods[pod.key]?.isPinnedByUs == true { state.dropPin() }
+            return pod.node != nil && !pod.isTerminating && !MoveTrials.mustNotMove(state, self)
+        } && self.budgetsAllow(keys) && !self.areReplaced(keys).contains(false)
+    }
+
+    /// Whether the pools' disruption budgets allow replacing the workload's nodes.
+    ///
+    /// - Parameter busy: Nodes whose replacements have been bought.
+    func isWithinBudgets(_ workload: ReplacementPlanner.Workload, besides busy: Set<NodeName>) -> Bool {
+        guard self.templates.pools.contains(where: { !$0.disruptionBudgets.isEmpty }) else { return true }
+        let pools = workload.bought.map(\.node.pool) + busy.compactMap { self.nodes[$0].flatMap(self.claim)?.pool }
+        let budgets = self.scaleDownLimits.nodeBudgets
+        return workload.bought.allSatisfy { own in pools.count { $0 == own.node.pool } <= budgets[own.node.pool] ?? .max
+        }
+    }
+
+    /// The work that a launch was bought for, with as many nodes to replace as the launch can.
+    func workload(replacedBy claim: LaunchClaim) -> ReplacementPlanner.Workload? {
+        guard let first = claim.replaces,
+            let workload = self.workload(on: [first] + self.nodesRestarting(with: first).filter { $0 != first })
+        else { return nil }
+        let isWhole =
+            claim.minCount == claim.count && claim.offering.instanceType != workload.bought[0].offering.key.instanceType
+        return isWhole ? workload : workload.replacing(max(1, claim.machines.count { $0.phase != .leaving }))
+    }
+
+    /// The nodes of a replacement; nil unless enough have joined, and none is about to go.
+    func readyNodes(of claim: LaunchClaim) -> [NodeName]? {
+        let nodes = claim.machines(.joined).compactMap { self.cluster.nodeByMachine[$0] }
+        let areUsable = nodes.allSatisfy { self.interrupted.notices[$0] == nil && self.scaleDowns[$0] == nil }
+        return areUsable && nodes.count >= claim.minCount ? nodes : nil
+    }
+
+    /// Whether the replacement of a node with Berth's own notice is still there, and its pods may still move.
+    func mayFinishReplacement(of name: NodeName) -> Bool {
+        let nodes = self.nodesRestarting(with: name)
+        let noticed = nodes.filter { self.interrupted.notices[$0]?.isForReplacement == true }
+        let isReady = self.launches.all.map(\.claim).contains { claim in
+            claim.replaces.map(nodes.contains) == true
+                && self.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, noticed.count)
+        }
+        return isReady && self.mayMove(self.podsRestarting(on: noticed).filter { !self.isLeaving($0) }.map(\.state))
+    }
+}
+
+extension InterruptedNodes.Notice {
+    /// The source of the notice for a node that Berth replaces by a cheaper one.
+    static let replacementSource = "replacement"
+    /// The length of that notice. Programs that run on spot are made for it.
+    static let replacementMillis: Int64 = 120_000
+
+    /// Whether a cheaper node is the only reason for the notice.
+    var isForReplacement: Bool { self.sources == [Self.replacementSource] }
+}
+
+extension Taint {
+    static let replacementPrefix = "replaced-"
+
+    /// The interruption taint of a node that Berth replaces. Its value lets the next leader know the reason.
+    static func replacement(atSeconds seconds: Int64) -> Taint {
+        Taint(key: Self.interruptionKey, value: "\(Self.replacementPrefix)\(seconds)", effect: .noSchedule)
+    }
+
+    var isOfReplacement: Bool { self.key == Self.interruptionKey && self.value.hasPrefix(Self.replacementPrefix) }
+}

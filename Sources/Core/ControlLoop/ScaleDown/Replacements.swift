@@ -1,0 +1,136 @@
+import CapacityPlanner
+import SchedulingCycle
+import SchedulingModel
+
+/// Moves work to cheaper nodes, above all back to spot.
+///
+/// 1. Berth buys the new nodes in one launch, whose claim names one of the old nodes. `Holds` keeps them for the work.
+/// 2. When all have joined and the pods still fit, the old nodes get a notice from Berth itself.
+/// 3. `Interruptions` then tells the pods to write a checkpoint, evicts them together, and deletes the old machines.
+///
+/// The claim and the nodes' taints record each step, so a restarted process goes on. This type changes only in surveys.
+struct Replacements: Sendable {
+    /// When a replacement may next pay without any event.
+    private(set) var nextSurvey: Instant?
+    /// Until when a workload is not tried again, by its first node. A trial costs a plan of the whole cluster.
+    private var pauseEnds: [NodeName: Instant] = [:]
+
+    private static let trialsPerSurvey = 4
+    /// How often a young workload is looked at, because its move pays more with its age.
+    private static let lookMillis: Int64 = 300_000
+    /// The pause after a trial in which the pods did not fit.
+    private static let pauseMillis: Int64 = 600_000
+    /// So many workloads may move at once, or one for every ten bought nodes.
+    private static let concurrentCount = 8
+
+    /// - Parameters:
+    ///   - reserved: Nodes that other pods will need. They are not replaced.
+    ///   - mayBuy: False while a limit of the pools keeps pods waiting.
+    mutating func survey(
+        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, mayBuy: Bool, _ view: ClusterView
+    ) throws(RefusedPlan) -> [Proposal] {
+        self.nextSurvey = nil
+        self.pauseEnds = self.pauseEnds.filter { $0.value > view.now }
+        guard view.launches.areListed(view.templates.pools) else { return [] }
+        var trials = Trials(plan: plan, snapshot: snapshot, view: view)
+        let awaiting = view.launches.all.filter(view.awaitsMove)
+        let moves = try awaiting.filter { !$0.isUnderWay }.map { launch throws(RefusedPlan) in
+            try self.move(to: launch.claim, &trials)
+        }
+        // A launch may wait in a cloud's queue for longer than its nodes are kept.
+        let open = view.launches.all.filter { $0.isUnderWay || view.awaitsMove($0) }
+        let busy = Set(open.compactMap(\.claim.replaces).flatMap(view.nodesRestarting))
+        let room = max(Self.concurrentCount, view.boughtNodes.count / 10) - awaiting.count
+        guard mayBuy, room > 0 else { return moves.compactMap(\.self) }
+        return try moves.compactMap(\.self) + self.purchases(atMost: room, besides: reserved.union(busy), busy, &trials)
+    }
+
+    /// The move to the nodes of a launch, if all are there and the pods may still move.
+    private mutating func move(to claim: LaunchClaim, _ trials: inout Trials) throws(RefusedPlan) -> Proposal? {
+        let view = trials.view
+        guard let new = view.readyNodes(of: claim),
+            let workload = view.workload(replacedBy: claim),
+            view.mayMove(workload.pods), view.isWithinBudgets(workload, besides: [])
+        else { return nil }
+        guard
+            let places = try trials.planner.places(
+                of: workload, onto: new.compactMap(trials.node), in: trials.settled())
+        else {
+            // The nodes are not as expected, and the next ones would not be either.
+            self.pauseEnds[workload.bought[0].node.name] = view.now + view.configuration.restMillis
+            return nil
+        }
+        return .replace(workload.bought.map(\.node.name), places: places)
+    }
+
+    private mutating func purchases(
+        atMost limit: Int, besides closed: Set<NodeName>, _ busy: Set<NodeName>, _ trials: inout Trials
+    ) throws(RefusedPlan) -> [Proposal] {
+        let (view, planner) = (trials.view, trials.planner)
+        let unblocked = view.launches.backoff.nextEnd(atSeconds: view.now.seconds).map(Instant.init(seconds:))
+        let blocked = view.launches.backoff.blocked(atSeconds: view.now.seconds)
+            .union(view.launches.backoff.broken(atSeconds: view.now.seconds))
+        var pools = view.countedPools.blocking(blocked)
+        var (proposals, seen, busy, trialCount) = ([Proposal](), Set<NodeName>(), busy, 0)
+        for first in view.nodesWithCheaperOfferings where !seen.contains(first) {
+            let nodes = view.nodesRestarting(with: first)
+            seen.formUnion(nodes)
+            guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil,
+                let workload = view.workload(on: [first] + nodes.filter { $0 != first })
+            else { continue }
+            if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
+                self.look(at: ripe)
+                continue
+            }
+            let offers = planner.offers(for: workload, pools: pools, atSeconds: view.wallSeconds)
+            guard !offers.isEmpty else {
+                let later = view.wallSeconds + view.configuration.restMillis / 2000
+                let isYoung = !planner.offers(for: workload, pools: pools, atSeconds: later).isEmpty
+                self.look(at: isYoung ? view.now + Self.lookMillis : nil, or: unblocked)
+                continue
+            }
+            guard view.mayMove(workload.pods), view.isWithinBudgets(workload, besides: busy) else { continue }
+            guard trialCount < Self.trialsPerSurvey, proposals.count < limit else {
+                if proposals.count < limit { self.look(at: view.now + view.configuration.settleMillis) }
+                break
+            }
+            trialCount += 1
+            guard let offer = try planner.firstThatFits(offers, workload, in: trials.settled(), pools: pools),
+                let pool = pools.firstIndex(where: { $0.name == offer.offering.pool })
+            else {
+                self.pauseEnds[first] = view.now + Self.pauseMillis
+                continue
+            }
+            proposals.append(
+                .buyReplacement(of: first, offer.offering.id, count: (offer.minCount ?? offer.count)...offer.count))
+            pools.add(offer.count, of: offer.offering, toPoolAt: pool)
+            busy.formUnion(nodes)
+        }
+        return proposals
+    }
+
+    private mutating func look(at time: Instant?, or other: Instant? = nil) {
+        self.nextSurvey = [self.nextSurvey, time, other].compactMap(\.self).min()
+    }
+
+    /// What the trials of one survey share.
+    private struct Trials {
+        let plan: Plan
+        let snapshot: ClusterSnapshot
+        let view: ClusterView
+        var kept: ClusterSnapshot?
+
+        var planner: ReplacementPlanner {
+            ReplacementPlanner(
+                interruptions: self.view.configuration.interruptions, configuration: self.view.lookingAhead)
+        }
+
+        func node(_ name: NodeName) -> NodeState? { self.snapshot.nodeIndex(of: name).map { self.snapshot.nodes[$0] } }
+
+        mutating func settled() -> ClusterSnapshot {
+            let settled = self.kept ?? MoveTrials.settled(self.plan, self.snapshot, closing: [], self.view)
+            self.kept = settled
+            return settled
+        }
+    }
+}

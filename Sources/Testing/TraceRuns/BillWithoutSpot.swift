@@ -1,0 +1,29 @@
+import Dispatch
+import SchedulingModel
+import Synchronization
+import TraceReplay
+
+/// Replays the jobs without the pools' spot offerings, on another thread.
+final class BillWithoutSpot: Sendable {
+    private let group = DispatchGroup()
+    private let bill = Mutex<Bill?>(nil)
+
+    init(_ original: JobReplay.Setup) {
+        var (setup, pools) = (original, original.cluster.pools)
+        for index in pools.indices { pools[index].offerings.removeAll { $0.key.capacityType == .spot } }
+        guard pools != setup.cluster.pools, pools.contains(where: { !$0.offerings.isEmpty }) else { return }
+        setup.cluster = JobCluster(
+            nodeCount: setup.cluster.nodeCount, gpusPerNode: setup.cluster.gpusPerNode, pools: pools)
+        DispatchQueue.global().async(group: self.group) { [setup] in
+            var replay = JobReplay(setup)
+            let bill = (try? replay.run()).map { Bill($0, machines: replay.machines, on: setup.cluster) }
+            self.bill.withLock { $0 = bill }
+        }
+    }
+
+    /// Nil if the pools have no spot offering, or if a job would never start without one.
+    func wait() -> Bill? {
+        self.group.wait()
+        return self.bill.withLock { $0 }
+    }
+}

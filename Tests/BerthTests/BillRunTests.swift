@@ -1,0 +1,85 @@
+import CommandIO
+import Foundation
+import Testing
+import TraceRuns
+
+@Suite("berth simulate jobs with pools")
+struct BillRunTests {
+    /// - Parameter capacity: The spot machines of the only zone in each hour. Nil: no traces.
+    private func replay(
+        _ jobs: String, capacity: [Int]?, trace: String = "Z0.json", pool: String = ""
+    ) throws -> (response: CommandResponse, machines: [[String]], runs: [[String]]) {
+        let folder = FileManager.default.temporaryDirectory.appendingPathComponent("bill-\(UUID())").path
+        try FileManager.default.createDirectory(atPath: "\(folder)/spot", withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(atPath: folder) }
+        let settings = """
+            apiVersion: berth.dev/v1alpha1
+            kind: BerthConfiguration
+            pools:
+              - name: gpus
+                instanceTypes: [box]
+                zones: [z0]
+                bootSeconds: 300
+                machineTypes: [{name: box, cpu: 96, memoryMiB: 1048576, deviceCount: 8}]
+                prices:
+                  - {instanceType: box, capacityType: spot, usdPerHour: 8}
+                  - {instanceType: box, capacityType: on-demand, usdPerHour: 22}
+                \(pool)
+            """
+        let files = [
+            "berth.yaml": settings, "jobs.csv": "submit_s,duration_s,gpus\n" + jobs,
+            "spot/\(trace)": #"{"metadata": {"gap_seconds": 3600}, "data": \#(capacity ?? [])}"#,
+        ]
+        for (name, text) in files { try text.write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8) }
+        var run = JobsRun(jobsFile: "\(folder)/jobs.csv", nodeCount: nil)
+        (run.configurationFile, run.ledgerFile) = ("\(folder)/berth.yaml", "\(folder)/ledger.csv")
+        run.spotFolder = capacity.map { _ in "\(folder)/spot" }
+        let response = run.respond()
+        let ledger = (try? String(contentsOfFile: "\(folder)/ledger.csv", encoding: .utf8)) ?? ""
+        let rows = ledger.split(whereSeparator: \.isNewline).map { $0.split(separator: ",").map(String.init) }
+        return (response, rows.filter { $0[0] == "machine" }, rows.filter { $0[0] == "run" })
+    }
+
+    @Test("without traces spot never runs out, and the bill stands beside the one without spot")
+    func calm() throws {
+        let (response, machines, runs) = try self.replay("0,36000,16\n", capacity: nil)
+        #expect(machines.map(\.last) == ["z0 spot", "z0 spot"])
+        #expect(runs.count == 1)
+        #expect(
+            response.standardOutput.contains("cost 163 USD, 63.64 % less than without spot"),
+            "\(response.standardOutput)")
+    }
+
+    @Test("a gang falls back to on demand, moves once when spot returns, and the old machines go")
+    func returns() throws {
+        let (_, machines, runs) = try self.replay("0,21600,16\n", capacity: [0] + Array(repeating: 2, count: 9))
+        #expect(machines.map(\.last) == ["z0 on-demand", "z0 on-demand", "z0 spot", "z0 spot"])
+        #expect(runs.map(\.last) == ["0 1", "2 3"])
+        let (end, start, gone) = try #require(
+            runs.count == 2 ? (Int(runs[0][3])!, Int(runs[1][2])!, Int(machines[1][3])!) : nil)
+        #expect(start - end < 5)
+        #expect(gone - end < 60)
+    }
+
+    @Test("a gang gets as many spot machines as its zone has")
+    func part() throws {
+        let (_, machines, runs) = try self.replay("0,28800,32\n", capacity: [3])
+        #expect(machines.count { $0.last == "z0 spot" } == 3)
+        #expect(machines.count == 7)
+        #expect(runs.count == 2)
+    }
+
+    @Test("a job that loses its machine goes on from its last checkpoint")
+    func interrupted() throws {
+        let (_, _, runs) = try self.replay("0,5400,8\n", capacity: [1, 0, 0, 0])
+        #expect(runs.map { Int($0[3])! - Int($0[2])! }.last == 5400 - 1800 + 300)
+    }
+
+    @Test("a missing trace, and pools that can never run a job, are named")
+    func refusals() throws {
+        let missing = try self.replay("0,60,1\n", capacity: [1], trace: "other.json").response
+        #expect(missing.status == .badInput && missing.standardError.contains("no file z0.json"))
+        let poor = try self.replay("0,60,1\n", capacity: nil, pool: "maxUSDPerHour: 1").response
+        #expect(poor.status == .badInput && poor.standardError.contains("no nodes for job 0"))
+    }
+}

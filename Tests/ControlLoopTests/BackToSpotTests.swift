@@ -1,0 +1,143 @@
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Work returns to spot")
+struct BackToSpotTests {
+    private typealias Moves = ConsolidationTests
+
+    private static let gang = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
+    private static let claim = LaunchClaim(
+        token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 2, sinceMillis: 999_990_000,
+        phase: .launched, machines: ["m1", "m2"].map { .init(id: MachineID($0), phase: .joined) }, version: 5)
+
+    private static func member(
+        _ rank: Int, version: UInt64 = 1, _ edit: (inout PodState) -> Void = { _ in }
+    ) -> ObservedPod {
+        Moves.pod("g-\(rank)", 8, on: "m\(rank + 1)", group: "g", version: version, change: edit)
+    }
+
+    /// A gang on two on-demand nodes.
+    private static func world(
+        pool: NodePool = CapacityWorld.pool(), _ edit: (inout PodState) -> Void = { _ in }
+    ) -> CapacityWorld {
+        CapacityWorld(
+            nodes: ["m1", "m2"].map { CapacityWorld.node($0) }, pods: [0, 1].map { self.member($0, edit) },
+            groups: [self.gang],
+            pool: pool, claims: [self.claim],
+            machines: self.claim.machines.map { .init(id: $0.id, offering: CapacityWorld.onDemand, token: "t-old") })
+    }
+
+    private static func launch(_ world: inout CapacityWorld, joining names: [String] = ["s1", "s2"]) {
+        world.write()
+        world.launch(.launched([MachineID("s1"), MachineID("s2")]))
+        world.write()
+        for name in names { world.join(name) }
+        world.write()
+        world.pass(1000)
+    }
+
+    @Test("a gang's new nodes are kept for it, and it moves as a whole after a notice when all are there")
+    func whole() {
+        var world = Self.world()
+        #expect(world.briefs == ["record t-1 2 in a launching []"])
+        Self.launch(&world, joining: ["s1"])
+        world.apply(.podChanged(Moves.pod("other", 1, on: nil)))
+        world.pass(1000)
+        #expect(world.actions.isEmpty)
+        #expect(world.briefs == ["record t-2 1 in a launching []"])
+        world.asked = []
+        world.join("s2")
+        world.write()
+        world.pass(1000)
+        #expect(world.briefs.count { $0.hasPrefix("mark g-") } == 2)
+        #expect(world.briefs.count { $0.hasSuffix("berth.dev/interruption") } == 2)
+        world.pass(80_000)
+        #expect(world.actions.isEmpty)
+        world.pass(10_000)
+        #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m1"])
+    }
+
+    enum Change: CaseIterable { case reclaimed, protected }
+
+    @Test(
+        "the gang stays if a new node is reclaimed, or a pod is protected, during the notice",
+        arguments: Change.allCases)
+    func calledOff(change: Change) {
+        var world = Self.world()
+        Self.launch(&world)
+        #expect(world.briefs.contains("taint m2 berth.dev/interruption"))
+        switch change {
+        case .reclaimed: world.apply(.noticed(InterruptionNotice(machine: MachineID("s2"), atMillis: 1_000_121_000)))
+        case .protected: world.apply(.podChanged(Self.member(1, version: 2) { $0.refusesDisruption = true }))
+        }
+        world.pass(100_000)
+        #expect(Moves.evicted(world).isEmpty)
+    }
+
+    @Test("a new process finishes the move from the claims and the taints")
+    func restart() {
+        var new = LaunchClaim(
+            token: "t-new", pool: "gpus", offering: CapacityWorld.spot, count: 2, sinceMillis: 999_990_000,
+            phase: .launched,
+            machines: ["s1", "s2"].map { .init(id: MachineID($0), phase: .joined) }, version: 6)
+        new.replaces = NodeName("m1")
+        let taint = Taint(key: Taint.interruptionKey, value: "replaced-1000100", effect: .noSchedule)
+        var world = CapacityWorld(
+            nodes: ["m1", "m2"].map { CapacityWorld.node($0, taints: [taint]) }
+                + ["s1", "s2"].map { CapacityWorld.node($0) },
+            pods: [0, 1].map { Self.member($0) }, groups: [Self.gang], claims: [Self.claim, new],
+            machines: [Self.claim, new].flatMap { claim in
+                claim.machines.map { .init(id: $0.id, offering: claim.offering, token: claim.token) }
+            })
+        world.pass(70_000)
+        #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m1"])
+        #expect(!world.briefs.contains { $0.contains("launching") || $0.hasPrefix("taint") })
+    }
+
+    enum Obstacle: CaseIterable { case annotation, young, endsSoon, deadline, whenEmpty, nodeLimit, spendLimit }
+
+    @Test("nothing is bought for a gang that must stay, or whose move would not pay", arguments: Obstacle.allCases)
+    func stays(obstacle: Obstacle) {
+        var pool = CapacityWorld.pool(maxNodes: obstacle == .nodeLimit ? 3 : 10)
+        pool.movesPods = obstacle != .whenEmpty
+        if obstacle == .spendLimit { pool.spendLimits = [SpendLimit(.pool, maxPerHourMicroUSD: 7_500_000)] }
+        let world = Self.world(pool: pool) { pod in
+            pod.refusesDisruption = obstacle == .annotation
+            if obstacle == .young { pod.runTime.startSeconds = 1_000_000 - 900 }
+            if obstacle == .endsSoon { pod.runTime.stopSeconds = 1_000_000 + 1200 }
+            if obstacle == .deadline { pod.deadline = WorkDeadline(finishBySeconds: 1_003_700, runSeconds: 3600) }
+        }
+        #expect(world.briefs.isEmpty)
+    }
+
+    @Test("a young gang returns when it has run long enough, without any event")
+    func ages() {
+        var world = Self.world { $0.runTime.startSeconds = 1_000_000 - 900 }
+        while world.briefs.isEmpty, let next = world.loop.nextDeadlineMillis, next < 3_600_000 {
+            world.pass(next - world.now)
+        }
+        #expect(world.briefs == ["record t-1 2 in a launching []"])
+    }
+
+    @Test("a stored memory of a stormy market keeps the gang where it is")
+    func stormy() {
+        var world = Self.world { $0.runTime.startSeconds = 1_000_000 - 900 }
+        let evidence = MarketEvidence(hours: 10, machineHours: 20, shortages: 40)
+        let memory = MarketMemory([.init(pool: "gpus", key: CapacityWorld.spot): evidence], atSeconds: 1_000_000)
+        world.loop.receive(market: .read(memory), atMillis: 0)
+        for _ in 0..<12 { world.pass(600_000) }
+        #expect(world.briefs.isEmpty)
+    }
+
+    @Test("evidence counts half after a day, and a machine adds its hours")
+    func fading() throws {
+        let spot = NodeOffering.ID(pool: "gpus", key: CapacityWorld.spot)
+        var memory = MarketMemory([spot: MarketEvidence(shortages: 8)], atSeconds: 1000)
+        memory.advance(toSeconds: 1000 + 86_400, holding: [spot: 2])
+        let evidence = try #require(memory.evidence[spot])
+        #expect(abs(evidence.shortages - 4) < 0.01)
+        #expect(abs(evidence.machineHours - 34.6) < 0.1)
+    }
+}
