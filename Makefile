@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-bill bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -64,6 +64,9 @@ bench-latency: build ## time from creation to binding beside a real kube-schedul
 
 bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
 	@Scripts/bench_jobs.py .build/release/berth $(LISTS) $(ARGS)
+
+bench-bill: build ## price the job lists in LISTS=folder on the spot traces in TRACES=folder
+	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)
 
 bench-openb-small: build ## replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
 	@Scripts/bench_openb_small.py .build/release/berth $(TRACES)
