@@ -26,7 +26,7 @@ extension ClusterView {
         return Dictionary((own + members).map { ($0.state.key, $0) }) { $1 }.sorted { $0.key < $1.key }.map(\.value)
     }
 
-    /// The nodes in pools that move pods, if some offering has a lower price. The dearest come first.
+    /// The bought nodes whose price is above that of some offering. The most expensive come first.
     var nodesWithCheaperOfferings: [NodeName] {
         let cheapest = self.templates.pools.lazy.flatMap(\.offerings).map(\.pricePerHourMicroUSD).min() ?? .max
         let dear = self.launches.all.map(\.claim).filter { self.price(of: $0) > cheapest }.flatMap { claim in
@@ -35,10 +35,10 @@ extension ClusterView {
         return dear.sorted(by: <).map(\.1)
     }
 
-    /// The work on nodes that restart together. Of these nodes, the bought ones with the highest price are replaced. Nil if
-    /// one of those must stay, or if something else already happens to the nodes.
-    func workload(on names: [NodeName]) -> ReplacementPlanner.Workload? {
-        let nodes = names.compactMap { self.nodes[$0] }
+    /// The work that restarts with the node. The bought nodes with the capacity type of the most expensive one are
+    /// replaced, this node first. Nil if one of those must stay, or if something else already happens to the nodes.
+    func workload(on first: NodeName) -> ReplacementPlanner.Workload? {
+        let nodes = ([first] + self.nodesRestarting(with: first).filter { $0 != first }).compactMap { self.nodes[$0] }
         let claims = nodes.map(self.claim)
         let dearest = claims.compactMap(\.self).max { self.price(of: $0) < self.price(of: $1) }
         var workload = ReplacementPlanner.Workload(bought: [], pods: [])
@@ -93,9 +93,7 @@ extension ClusterView {
 
     /// The work that a launch was bought for, with as many nodes to replace as the launch can.
     func workload(replacedBy claim: LaunchClaim) -> ReplacementPlanner.Workload? {
-        guard let first = claim.replaces,
-            let workload = self.workload(on: [first] + self.nodesRestarting(with: first).filter { $0 != first })
-        else { return nil }
+        guard let workload = claim.replaces.flatMap(self.workload(on:)) else { return nil }
         let isWhole =
             claim.minCount == claim.count && claim.offering.instanceType != workload.bought[0].offering.key.instanceType
         return isWhole ? workload : workload.replacing(max(1, claim.machines.count { $0.phase != .leaving }))
@@ -118,25 +116,4 @@ extension ClusterView {
         }
         return isReady && self.mayMove(self.podsRestarting(on: noticed).filter { !self.isLeaving($0) }.map(\.state))
     }
-}
-
-extension InterruptedNodes.Notice {
-    /// The source of the notice for a node that Berth replaces by a cheaper one.
-    static let replacementSource = "replacement"
-    /// The length of that notice. Programs that run on spot are made for it.
-    static let replacementMillis: Int64 = 120_000
-
-    /// Whether a cheaper node is the only reason for the notice.
-    var isForReplacement: Bool { self.sources == [Self.replacementSource] }
-}
-
-extension Taint {
-    static let replacementPrefix = "replaced-"
-
-    /// The interruption taint of a node that Berth replaces. Its value lets the next leader know the reason.
-    static func replacement(atSeconds seconds: Int64) -> Taint {
-        Taint(key: Self.interruptionKey, value: "\(Self.replacementPrefix)\(seconds)", effect: .noSchedule)
-    }
-
-    var isOfReplacement: Bool { self.key == Self.interruptionKey && self.value.hasPrefix(Self.replacementPrefix) }
 }

@@ -76,7 +76,7 @@ struct Replacements: Sendable {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
             guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil,
-                let workload = view.workload(on: [first] + nodes.filter { $0 != first })
+                let workload = view.workload(on: first)
             else { continue }
             if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
                 self.look(at: ripe)
@@ -84,6 +84,7 @@ struct Replacements: Sendable {
             }
             let offers = planner.offers(for: workload, pools: pools, atSeconds: view.wallSeconds)
             guard !offers.isEmpty else {
+                // Look again if the move will pay within half the period over which savings are counted.
                 let later = view.wallSeconds + view.configuration.restMillis / 2000
                 let isYoung = !planner.offers(for: workload, pools: pools, atSeconds: later).isEmpty
                 self.look(at: isYoung ? view.now + Self.lookMillis : nil, or: unblocked)
