@@ -108,8 +108,8 @@ struct AvailableOfferings {
 
     /// How many more machines of the offering may be bought.
     func headroom(of offering: Int) -> Int {
-        let reserved = self.offerings[offering].supplyLimit.map { max(0, $0 - self.taken[offering, default: 0]) }
-        return min(self.countWithinLimits(of: offering), reserved ?? .max)
+        let supply = self.offerings[offering].supplyLimit.map { max(0, $0 - self.taken[offering, default: 0]) }
+        return min(self.countWithinLimits(of: offering), supply ?? .max)
     }
 
     /// How many more machines of the offering its pool may have.

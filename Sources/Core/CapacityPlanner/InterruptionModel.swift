@@ -12,8 +12,8 @@ public struct InterruptionModel: Hashable, Sendable {
     /// The expected cost per hour of `count` nodes, in millionths of a dollar. If the nodes work together, all of them
     /// lose their work when one is interrupted.
     ///
-    /// The formula is price · count · (1 + *n* · interruptions per hour · (`lostWorkHours` + `restartHours`)), where
-    /// *n* is `count` if the nodes work together and 1 otherwise.
+    /// The formula is price · count · (1 + *r* · (`lostWorkHours` + `restartHours`)). *r* is how often per hour any of the
+    /// nodes is interrupted if they work together, and otherwise how often one is.
     public func expectedCostPerHour(_ offering: NodeOffering, count: Int, together: Bool) -> Double {
         let price = Double(offering.pricePerHourMicroUSD) * Double(count)
         let rate = offering.interruptionsPerHour(ofAnyOf: together ? count : 1)

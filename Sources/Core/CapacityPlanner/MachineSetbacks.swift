@@ -2,9 +2,8 @@ public import SchedulingModel
 
 /// Offerings whose machines were reclaimed by the cloud or never became usable nodes.
 ///
-/// Each such failure (a setback) excludes the offering from all purchases for a while, longer each time. For
-/// `savingSeconds` the offering is also not bought as a cheaper replacement for a node: a machine that is lost within
-/// that time saves less than moving the pods costs.
+/// Each such failure (a setback) excludes the offering from all purchases for a while, longer each time. An offering
+/// whose last machine did not start is `broken` for `savingSeconds`.
 public struct MachineSetbacks: Sendable {
     /// The period over which savings are counted. Setbacks are forgotten after this time. Losing a machine that ran at
     /// least this long restarts the count of setbacks.
@@ -68,7 +67,8 @@ public struct MachineSetbacks: Sendable {
         self.keys { now < $0.untilSeconds && $0.count >= leastCount }
     }
 
-    /// Offerings that consolidation must not buy now as a cheaper replacement for a node.
+    /// Offerings that have had a setback within `savingSeconds`, other than the loss of a machine that had run that long.
+    /// It is kept for programs that use it. The controller goes by the learned rate of interruptions instead.
     public func notForSavings(atSeconds now: Int64) -> Set<OfferingKey> { self.keys { now < $0.notForSavingsUntil } }
 
     /// Offerings whose last machine did not start. Other offerings are tried first.

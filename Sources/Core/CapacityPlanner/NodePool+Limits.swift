@@ -8,7 +8,7 @@ extension NodePool {
         }
     }
 
-    /// Like `countWithinLimits`, but at most what the offering's capacity reservation still holds.
+    /// Like `countWithinLimits`, but at most the offering's `supplyLimit`.
     package func availableCount(of offering: NodeOffering) -> Int {
         min(self.countWithinLimits(offering), offering.supplyLimit ?? .max)
     }
@@ -42,7 +42,7 @@ extension [NodePool] {
         }
     }
 
-    /// Counts machines towards all limits, and towards their capacity reservation.
+    /// Counts machines towards all limits, and towards their offering's `supplyLimit`.
     package mutating func add(_ count: Int, of offering: NodeOffering, toPoolAt position: Int) {
         self.add(count, with: offering.capacity, toPoolAt: position)
         self.charge(count, atPrice: offering.pricePerHourMicroUSD, toPoolAt: position)

@@ -39,7 +39,7 @@ public struct ControlLoop: Sendable {
     /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
     var awaitingNewNodes: [PodKey: Instant] = [:]
     /// When these pods last stopped waiting because no node was on its way.
-    var newNodeGraceEnd = Instant.min
+    var lastNewNodeGraceEnd = Instant.min
     /// When the first of them stops waiting although no event may come.
     var newNodeGraceDeadline: Instant?
     var launches: NodeLaunches

@@ -32,8 +32,8 @@ extension ControlLoop {
     mutating func noteNewNodes(_ decision: CapacityDecision, _ now: Instant) {
         let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: now).seconds)
         let served = Set(decision.newNodes.keys).union(decision.startingNodes.keys)
-        let mayEnd = served.isEmpty && now >= self.newNodeGraceEnd + Self.newNodeGraceMillis
-        if mayEnd, !self.awaitingNewNodes.isEmpty { self.newNodeGraceEnd = now }
+        let mayEnd = served.isEmpty && now >= self.lastNewNodeGraceEnd + Self.newNodeGraceMillis
+        if mayEnd, !self.awaitingNewNodes.isEmpty { self.lastNewNodeGraceEnd = now }
         var pods = mayEnd ? [:] : self.awaitingNewNodes.filter { now < $0.value + Self.newNodeGraceMillis }
         for pod in served { pods[pod] = now }
         pods = pods.filter { key, _ in
