@@ -61,6 +61,15 @@ struct AuditorActionTests {
         return auditor.finding
     }
 
+    @Test("a gang that moves to cheaper machines in part")
+    func replacedInPart() {
+        let replica = Self.replica([Self.pod("a", on: Self.n0, gang: 2), Self.pod("b", on: Self.n1, gang: 2)])
+        let part = Self.finding(Self.evictions(["a": .replaced(Self.n0)]), by: replica)
+        #expect(part == "gang ml/gang is moved without ml/b at 1")
+        let whole = Self.evictions(["a": .replaced(Self.n0), "b": .replaced(Self.n0)])
+        #expect(Self.finding(whole, by: replica) == nil)
+    }
+
     // MARK: Releases
 
     @Test("a node given away while a released pod may still hold it", arguments: [(599_000, true), (601_000, false)])

@@ -194,6 +194,39 @@ struct AuditorEndTests {
         #expect(world.auditor.finding == "t raises the price of gpus to 7, above 6, at 1")
     }
 
+    /// A machine with a pod, and an unused one of the same kind that was bought to replace it.
+    private static func replacing() -> (world: ChaosWorld, claim: LaunchClaim) {
+        var world = ChaosWorld(seed: 1, options: ChaosOptions())
+        world.cloud = SimulatedCloud(pools: [Self.pool()])
+        world.cloud.setCapacity(2, of: Self.spot)
+        for token in ["t", "u"] { _ = world.cloud.make(Self.spot, of: "gpus", token: token, atMillis: 0) }
+        var claim = Self.claim(["m1"], token: "u")
+        claim.replaces = NodeName("m0")
+        _ = world.store.record(claim)
+        (world.leaseHolder, world.replicas) = (0, [SimulatedReplica(seed: 1, seesWhole: true)])
+        world.replicas[0].isAlive = true
+        return (world, claim)
+    }
+
+    @Test("a replacement that saves nothing")
+    func noSaving() {
+        let (world, claim) = Self.replacing()
+        var auditor = Auditor()
+        auditor.checkSaving(of: claim, world)
+        #expect(auditor.finding?.contains("saves nothing") == true)
+    }
+
+    @Test("a replacement that stands unused beside the old machine")
+    func doublePayment() {
+        var (world, auditor) = (Self.replacing().world, Auditor())
+        auditor.replacementTokens = ["u"]
+        for (step, isFinding) in [(0, false), (Auditor.doublePaymentMillis, false), (1, true)] {
+            world.now += step
+            auditor.checkDoublePayment(world)
+            #expect((auditor.finding?.contains("both paid for") == true) == isFinding)
+        }
+    }
+
     @Test("a taint that cluster-autoscaler would copy")
     func copiedTaint() {
         var world = ChaosWorld(seed: 1, options: ChaosOptions())

@@ -43,15 +43,6 @@ extension Auditor {
         self.checkRoom(for: keys, besides: node, of: replica, atMillis: now)
     }
 
-    /// Checks that no protected pod is evicted for a cheaper node.
-    private mutating func checkReplacements(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
-        for case .evict(let target, .replaced(let node)) in actions.map(\.kind) where !replica.hasEvicted(target.uid) {
-            if replica.loop.pod(target.key)?.state.refusesDisruption == true {
-                self.report("\(target.key) is moved off \(node) against its mark at \(now)")
-            }
-        }
-    }
-
     /// Checks that all moved pods fit on the other nodes, assuming that no other pod is added or removed.
     private mutating func checkRoom(
         for moved: Set<PodKey>, besides node: NodeName, of replica: SimulatedReplica, atMillis now: Int64

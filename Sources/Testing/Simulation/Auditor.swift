@@ -17,6 +17,10 @@ struct Auditor {
     var longestClaimMillis: Int64 = 0
     /// The number of nodes whose pods were moved away.
     var emptiedCount = 0
+    /// Tokens of the launches that replace a machine.
+    var replacementTokens: Set<String> = []
+    /// Since when the machines of each such launch have been unused beside the old one.
+    var paidTwiceSince: [String: Int64] = [:]
     /// The number of filter calls that the extender answered.
     var questionCount = 0
     /// Tokens of the launch claims that a client other than Berth has removed.

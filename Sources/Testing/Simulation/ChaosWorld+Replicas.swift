@@ -100,6 +100,9 @@ extension ChaosWorld {
         if !poolActions.isEmpty {
             self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
             self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)
+            for case .record(let claim) in poolActions.map(\.kind) where claim.version == 0 {
+                self.auditor.checkSaving(of: claim, self)
+            }
             self.auditor.checkRepairs(poolActions, of: self.replicas[index], atMillis: self.now)
             self.auditor.checkRefusals(
                 poolActions, from: "\(index).\(self.replicas[index].generation)", atMillis: time, self)

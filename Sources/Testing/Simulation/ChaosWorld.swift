@@ -158,6 +158,7 @@ struct ChaosWorld {
             self.wakeAutoscaler()
             self.auditor.checkWaitingClaims(self)
             self.auditor.checkStandIns(self)
+            self.auditor.checkDoublePayment(self)
             if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
             if self.hasQueue { self.auditor.checkQueue(self) }
             if self.kubelets.occur { self.auditor.checkIdleHolders(self) }
