@@ -5,6 +5,7 @@ import FakeKubernetesAPI
 import Foundation
 import KubernetesAPI
 import KubernetesClient
+import PlanReport
 import SchedulingModel
 import Testing
 
@@ -50,8 +51,14 @@ struct MonthlySpendingTests {
         }
         try await client.addPodGroup("pair", minMember: 1)
         try await client.addGatedMember("a")
-        try await run(limitMicroUSD: 1_000_000_000) { _ in
+        try await run(limitMicroUSD: 1_000_000_000) { controller in
             try await eventually("a second write of the record") { await recorded("spentMicroUSD") > 0 }
+            try await client.addPodGroup("news", minMember: 1)
+            try await eventually("the plan has the savings") { await controller.report?.savings != nil }
+            let text = controller.metrics.text()
+            for name in ["if_on_demand", "idle", "repeated"] {
+                #expect(text.contains("\nberth_spend_\(name)_usd_total"))
+            }
         }
         // This limit would pay for an hour of two machines, if nothing had been spent.
         let price = await recorded("perHourMicroUSD")

@@ -21,8 +21,6 @@ final class ClusterObserver {
     private var poolFindingCount = 0
     /// The pools that the loop was last given.
     private(set) var declaredPools: [NodePool] = []
-    /// What is left of `capacity.maxUSDPerMonth`; nil without that limit. It is 0 until the record has been read.
-    private var monthLeftMicroUSD: Int64?
     /// Pods whose condition says that they are pending, whether or not that is still true.
     private(set) var reportedAsPending: Set<PodKey> = []
     /// The conditions by which Berth has reported trouble on pods, whether or not that is still true.
@@ -32,7 +30,6 @@ final class ClusterObserver {
         self.configuration = configuration
         self.buysNodes = buysNodes
         self.isDryRun = isDryRun
-        if buysNodes, configuration.capacity.maxPerMonthMicroUSD != nil { self.monthLeftMicroUSD = 0 }
         self.importer = IncrementalImporter(configuration: configuration)
         self.podReader = ObservedPodReader(configuration: configuration)
     }
@@ -127,14 +124,6 @@ final class ClusterObserver {
         return self.topology.map { [.poolsChanged(self.pools($0))] } ?? []
     }
 
-    /// Takes what is left for the month, and returns the event for the loop. A change of the pools discards the survey
-    /// in progress, so a decrease of less than 1 % is left for later.
-    func use(monthLeftMicroUSD left: Int64) -> [Event] {
-        guard let known = self.monthLeftMicroUSD, left > known || known - left > known / 100 else { return [] }
-        self.monthLeftMicroUSD = left
-        return self.topology.map { [.poolsChanged(self.pools($0))] } ?? []
-    }
-
     var autoscaledPools: Set<String> { Set(self.declaredPools.filter(\.reusesLeavingNodes).map(\.name)) }
 
     /// Stops buying: from now on the loop has no pools.
@@ -153,12 +142,6 @@ final class ClusterObserver {
         ).pools()
         self.poolFindingCount = built.findings.count
         self.declaredPools = self.isDryRun ? built.pools : built.pools.filter { bought.contains($0.name) }
-        if let left = self.monthLeftMicroUSD {
-            for index in self.declaredPools.indices {
-                self.declaredPools[index].spendLimits.removeAll { $0.scope == .month }
-                self.declaredPools[index].spendLimits.append(SpendLimit(.month, maxPerHourMicroUSD: left))
-            }
-        }
         return self.declaredPools
     }
 }

@@ -15,11 +15,12 @@ extension Controller {
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
         let (configuration, isDryRun, earlier) = (self.configuration, self.options.isDryRun, self.report)
+        let savings = self.spending.savings
         let report = await self.analysisThread.run { [published] in
             metrics.show(published.plan)
             metrics.showQueue(of: published.plan, atSeconds: published.wallSeconds)
             var report = PlanReport(published, settings: settings)
-            report.queued = queued
+            (report.queued, report.savings) = (queued, savings.spentUSD > 0 ? savings : nil)
             if isDryRun { report.estimatePacking(settings, after: earlier) }
             report.warnOfUngatedClaims(configuration) { cache.object(.pods, $0) }
             return report
@@ -31,7 +32,7 @@ extension Controller {
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }
         self.noteShortfalls(published, report)
         self.loop.explainRequests(
-            in: published, pools: self.buysNodes ? self.observer.declaredPools : [], atMillis: self.nowMillis,
+            in: published, pools: self.buysNodes ? self.loop.declaredPools : [], atMillis: self.nowMillis,
             by: report.confined.sentence)
         if self.requestPath != nil { self.sleepUntilDeadline() }
         self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))

@@ -92,6 +92,9 @@ public actor Controller {
         loop.worksInBackground = onPlan == nil
         loop.isDryRun = options.isDryRun
         loop.bookingTimes = options.bookingTimes
+        if options.capacity != nil, !options.isDryRun {
+            loop.spendingIntervalMillis = Int64(options.spendingInterval.inSeconds * 1000)
+        }
         self.loop = ControlLoop(configuration: loop)
     }
 
@@ -138,7 +141,6 @@ public actor Controller {
         for path in paths { self.metrics.add(.selfCheckDifferences, [path.plural], by: 0) }
         await withDiscardingTaskGroup { group in
             for path in paths { group.addTask { await self.follow(path) } }
-            group.addTask { await self.followMonthlySpending() }
             if !self.options.isDryRun {
                 self.metrics.set(.leader, to: 0)
                 group.addTask {
@@ -162,8 +164,8 @@ public actor Controller {
         self.takeover?.cancel()
         let running =
             Array(self.running.values) + Array(self.runningPoolActions.values)
-            + [self.reporting.round, self.cleaning, self.health.round, self.health.storeCall, self.spending.marketCall]
-            .compactMap(\.self)
+            + [self.reporting.round, self.cleaning, self.health.round, self.health.storeCall].compactMap(\.self)
+            + [self.spending.marketCall, self.spending.recordCall].compactMap(\.self)
         let deadline = Task { [fence = self.election.fence] in
             await fence.waitUntilClosed()
             for task in running { task.cancel() }
@@ -383,6 +385,7 @@ public actor Controller {
         self.perform(output.cleanups)
         self.perform(output.faultStoreCall)
         self.perform(market: output.marketStoreCall)
+        self.perform(spending: output.spendingStoreCall)
         self.settleSpending()
         self.count(output.machineEvents)
         self.report(output.leftOverNodes)

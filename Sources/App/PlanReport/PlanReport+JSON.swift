@@ -22,6 +22,7 @@ extension PlanReport {
         ]
         members += self.queuedMembers
         members += self.queueMembers
+        if let savings { members.append(.init("savings", savings.value)) }
         if let packing { members.append(.init("packing", packing.value)) }
         let openings = self.openings()
         if !openings.isEmpty { members.append(.init("openings", .array(openings))) }

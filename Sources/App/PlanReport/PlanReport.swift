@@ -16,6 +16,8 @@ public struct PlanReport: Sendable {
     package var queued: [AdmissionAnswer] = []
     /// Nil if packing the running pods would free no node, or if that was not tried.
     package var packing: PackingGain?
+    /// Nil unless a controller has paid for machines.
+    package var savings: Savings?
     /// Nil if no pool is configured.
     public var purchases: PurchaseReport?
     /// Nodes that are bought or about to be bought, by the pod that they are for.

@@ -44,6 +44,9 @@ public struct ControlLoop: Sendable {
     var newNodeGraceDeadline: Instant?
     var launches: NodeLaunches
     var marketStore = RecordStore<MarketMemory>()
+    var monthlyLimit: MonthlyLimit
+    /// Nil without a limit for the month, or without a record that makes sense.
+    package internal(set) var spentThisMonthMicroUSD: Int64?
     var taintWrites = TaintWrites()
     var checkpointMarks = CheckpointMarks()
     // The parts that decide about capacity. Each reads a `ClusterView`, and returns commands or proposals.
@@ -77,6 +80,7 @@ public struct ControlLoop: Sendable {
         self.decisions = PodDecisions(configuration)
         self.bookings = Bookings(times: configuration.bookingTimes)
         self.launches = NodeLaunches(configuration)
+        self.monthlyLimit = MonthlyLimit(configuration)
         self.gathering = GatheringGroups(patienceMillis: configuration.gatheringMillis)
         self.recovery = GangRecovery(configuration)
     }
@@ -104,6 +108,7 @@ public struct ControlLoop: Sendable {
         }
         for case let due? in [
             self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline, self.marketDeadline,
+            self.monthlyLimit.deadline,
         ] {
             deadlines.append(max(due, self.now))
         }
@@ -161,6 +166,7 @@ public struct ControlLoop: Sendable {
         }
         self.stepCapacity(now)
         self.storeMarket(now)
+        self.readSpending(now)
         self.scheduleCycle(now)
     }
 
@@ -181,9 +187,7 @@ public struct ControlLoop: Sendable {
         switch event {
         case .observed(let cluster): guard self.replaceAll(by: self.judging(cluster, now), now) else { return }
         case .topologyChanged(let topology): self.cluster.take(topology)
-        case .poolsChanged(let pools):
-            guard self.templates.declared != pools else { return }
-            self.templates.declare(pools)
+        case .poolsChanged(let pools): guard self.declare(pools) else { return }
         case .nodeChanged(let node): guard self.see(node, now) else { return }
         case .nodeRemoved(let name):
             if let node = self.nodes[name] { self.health.remove(node, now) }

@@ -96,6 +96,9 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// The waiting pods that cannot reserve nodes. Nil if each pod's mechanism says so; `berth plan` passes none.
     package var foreignPods: Set<PodKey>?
 
+    /// How often the month's spending is recorded, if the pools have a limit for it. Nil if the caller stores no record.
+    package var spendingIntervalMillis: Int64?
+
     package var bookingTimes = BookingTimes()
 
     public init() {}

@@ -11,6 +11,8 @@ package struct Output: Sendable {
     package var faultStoreCall: StoreCall<FaultMemory>?
     /// The same for what Berth has learned about spot markets.
     package var marketStoreCall: StoreCall<MarketMemory>?
+    /// The same for the month's spending. With `spendingIntervalMillis`, nothing is bought without an answer.
+    package var spendingStoreCall: StoreCall<MonthlySpending?>?
     /// Audit records of the actions that `PublishedPlan.decisions` does not have: releases that waited for nominations,
     /// and all decisions of a loop that works in the background.
     package var decisionRecords: [DecisionRecord] = []

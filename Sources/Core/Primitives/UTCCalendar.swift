@@ -26,6 +26,12 @@ package enum UTCCalendar {
         return "\(date.joined(separator: "-"))T\(time.joined(separator: ":"))Z"
     }
 
+    /// The first second of the month in which this time lies.
+    package static func monthStart(atSeconds seconds: Int64) -> Int64 {
+        let days = self.divide(seconds, by: 86_400).quotient
+        return (days - self.date(daysSince1970: days).day + 1) * 86_400
+    }
+
     private static func date(daysSince1970 days: Int64) -> (year: Int64, month: Int64, day: Int64) {
         let (era, dayOfEra) = self.divide(days + self.daysBefore1970, by: self.daysPerEra)
         let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365

@@ -1,53 +1,52 @@
-import ClusterImport
 import ControlLoop
-import FoundationEssentials
 import KubernetesAPI
 import KubernetesClient
 import SchedulingModel
 
 /// The limits in dollars: the month's record, and what the limits hold back.
 extension Controller {
-    /// Keeps the month's record until the task is cancelled. Returns at once without `capacity.maxUSDPerMonth`.
-    func followMonthlySpending() async {
-        guard self.buysNodes, let limit = self.configuration.capacity.maxPerMonthMicroUSD else { return }
-        repeat {
-            do throws(KubernetesError) {
-                let spent = try await self.recordSpending(limit: limit)
+    func perform(spending call: StoreCall<MonthlySpending?>?) {
+        guard let call, !self.isStopping else { return }
+        self.spending.recordCall = Task {
+            let result = await self.result(ofSpending: call)
+            guard !self.isStopping else { return }
+            self.loop.receive(spending: result, atMillis: self.nowMillis)
+            if let spent = self.loop.spentThisMonthMicroUSD {
                 self.metrics.set(.spentThisMonth, to: Double(spent) / 1e6)
-            } catch {
-                self.journal.log(.warning, "the month's spending cannot be recorded", [("problem", "\(error)")])
             }
-        } while (try? await Task.sleep(for: self.options.spendingInterval)) != nil
+            self.apply(.tick)
+        }
     }
 
-    /// Reads the record and passes the rest of the limit to the loop. The leader also writes the record.
-    ///
-    /// - Returns: The month's cost so far.
-    private func recordSpending(limit: Int64) async throws(KubernetesError) -> Int64 {
-        let namespace = self.options.leaseNamespace
-        let stored = RecordObject(namespace: namespace, name: MonthlySpending.name, label: MonthlySpending.label)
-        let object = try await stored.read(with: self.client)
-        let now = Int64(Date().timeIntervalSince1970)
-        guard var record = object.map({ MonthlySpending($0.value) }) ?? MonthlySpending(atSeconds: now) else {
+    private func result(ofSpending call: StoreCall<MonthlySpending?>) async -> StoreResult<MonthlySpending?> {
+        let stored = RecordObject(
+            namespace: self.options.leaseNamespace, name: MonthlySpending.name, label: MonthlySpending.label)
+        do throws(KubernetesError) {
+            if case .write(let record?) = call {
+                // The write fails if somebody has changed the record since it was read.
+                let client = self.client.fenced(by: self.election.fence)
+                try await stored.write(record.data, replacing: self.spending.record, with: client)
+                return .written
+            }
+            self.spending.record = try await stored.read(with: self.client)
+        } catch {
+            self.journal.log(.warning, "the month's spending cannot be recorded", [("problem", "\(error)")])
+            return .failed
+        }
+        let now = (self.loop.configuration.epochMillis + self.nowMillis) / 1000
+        let record = self.spending.record.map { MonthlySpending($0.value) } ?? MonthlySpending(atSeconds: now)
+        if record == nil {
             self.journal.log(
                 .warning, "nothing is bought: the month's record is unreadable; correct or delete it",
-                [("configMap", "\(namespace)/\(MonthlySpending.name)")])
-            self.apply(self.observer.use(monthLeftMicroUSD: 0))
-            return limit
+                [("configMap", "\(stored.namespace)/\(stored.name)")])
         }
-        let rate = self.loop.heldMachines.reduce(Int64(0)) { $0.addingSaturated($1.pricePerHourMicroUSD) }
-        record.advance(toSeconds: now, perHourMicroUSD: rate)
-        self.apply(self.observer.use(monthLeftMicroUSD: max(0, limit - record.spentMicroUSD)))
-        // The machines are known only once the launch claims have been listed.
-        guard self.loop.isLeader, self.accepted != nil else { return record.spentMicroUSD }
-        try await stored.write(record.data, replacing: object, with: self.client.fenced(by: self.election.fence))
-        return record.spentMicroUSD
+        return .read(record)
     }
 
     /// Sets the metrics of the limits, and of the pods that they hold back.
     func noteSpendLimits(_ published: PublishedPlan) {
         var limits: [[String]: Double] = [:]
-        for pool in self.observer.declaredPools {
+        for pool in self.loop.declaredPools {
             for limit in pool.spendLimits {
                 let labels = [limit.scope.rawValue, limit.scope == .pool ? pool.name : ""]
                 limits[labels] = Double(limit.maxPerHourMicroUSD) / 1e6

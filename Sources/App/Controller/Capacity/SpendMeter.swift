@@ -1,4 +1,6 @@
 import ControlLoop
+import KubernetesAPI
+import PlanReport
 import SchedulingModel
 
 /// Adds up the cost of bought machines as price multiplied by time. A machine counts from the provider's response to
@@ -15,6 +17,10 @@ struct SpendMeter {
     var evicted: Set<PodTarget> = []
     var marketCall: Task<Void, Never>?
     var marketProblem: String?
+    var recordCall: Task<Void, Never>?
+    /// The ConfigMap with the month's spending, as last read.
+    var record: ManifestObject?
+    var savings = Savings()
 
     struct Spent {
         var machines: HeldMachines
@@ -50,8 +56,12 @@ extension Controller {
     public func settleSpending() {
         guard self.buysNodes else { return }
         let held = self.loop.heldMachines
-        self.metrics.add(.spentIdle, by: self.spending.idleUSD(until: self.nowMillis))
+        let idle = self.spending.idleUSD(until: self.nowMillis)
+        self.metrics.add(.spentIdle, by: idle)
+        self.spending.savings.idleUSD += idle
         for spent in self.spending.settle(self.nowMillis, holding: held) {
+            self.spending.savings.spentUSD += spent.usd
+            self.spending.savings.onDemandUSD += spent.onDemandUSD
             self.metrics.add(.spent, Self.labels(spent.machines), by: spent.usd)
             self.metrics.add(.spentOnDemand, Self.labels(spent.machines), by: spent.onDemandUSD)
             self.metrics.add(.machineTime, Self.labels(spent.machines), by: spent.seconds)
@@ -73,6 +83,7 @@ extension Controller {
             target.version = 0
             if self.spending.evicted.insert(target).inserted {
                 self.metrics.add(.spentRepeated, by: Double(cost) / 1e6)
+                self.spending.savings.repeatedUSD += Double(cost) / 1e6
             }
         }
     }

@@ -9,9 +9,8 @@ extension ControlLoop {
         var isNews =
             !before.hasSynced || self.nodes != before.nodes || self.groups != before.groups
             || self.topology != before.topology || self.budgets != cluster.budgets
-            || self.templates.declared != cluster.pools
         for name in before.nodes.keys where self.nodes[name] == nil { self.noteNodeGone(name, now) }
-        if self.templates.declared != cluster.pools { self.templates.declare(cluster.pools) }
+        if self.declare(cluster.pools) { isNews = true }
         self.launches.replaceClaims(by: cluster.claims, self.poolView, &self.outbox)
         self.take(cluster.budgets, now)
         let listed = Dictionary(cluster.pods.map { ($0.state.key, $0) }) { $1 }

@@ -1,0 +1,38 @@
+package import SchedulingModel
+
+/// Keeps the record of the month's spending, and the pools' limits that follow from it.
+extension ControlLoop {
+    /// The configured pools, with what is left of the month's limit.
+    package var declaredPools: [NodePool] { self.templates.declared }
+
+    /// Takes the result of `Output.spendingStoreCall`. A record that makes no sense is read as nil.
+    package mutating func receive(spending result: StoreResult<MonthlySpending?>, atMillis time: Int64) {
+        self.advanceClock(toMillis: time)
+        self.monthlyLimit.finishCall(self.now)
+        guard case .read(var record) = result else { return }
+        let rate = self.heldMachines.reduce(Int64(0)) { $0.addingSaturated($1.pricePerHourMicroUSD) }
+        record?.advance(toSeconds: self.configuration.wallTime(at: self.now).seconds, perHourMicroUSD: rate)
+        self.spentThisMonthMicroUSD = record?.spentMicroUSD
+        self.monthlyLimit.deduct(record?.spentMicroUSD ?? .max)
+        if self.declare(self.monthlyLimit.configured) { self.outbox.requestCycle() }
+        // Only the leader knows the machines.
+        guard self.isLeader, let record else { return }
+        self.monthlyLimit.beginCall()
+        self.outbox.ask(spending: .write(record))
+    }
+
+    /// - Returns: Whether the pools have changed.
+    mutating func declare(_ configured: [NodePool]) -> Bool {
+        self.monthlyLimit.configured = configured
+        let pools = self.monthlyLimit.pools
+        guard self.templates.declared != pools else { return false }
+        self.templates.declare(pools)
+        return true
+    }
+
+    mutating func readSpending(_ now: Instant) {
+        guard let due = self.monthlyLimit.deadline, due <= now else { return }
+        self.monthlyLimit.beginCall()
+        self.outbox.ask(spending: .read)
+    }
+}

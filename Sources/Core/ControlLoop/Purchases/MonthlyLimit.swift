@@ -1,0 +1,50 @@
+import SchedulingModel
+
+/// Lowers the pools' limit for the month by what has been spent.
+///
+/// The record is read before each write, so that an operator can correct or delete it. Nothing is bought before the first
+/// read, or while the record makes no sense.
+struct MonthlyLimit: Sendable {
+    /// The pools with the whole limit.
+    var configured: [NodePool] = []
+    /// The sum by which the limit is lowered.
+    private var deductedMicroUSD = Int64.max
+    private var nextRead = Instant.min
+    private var isBusy = false
+    /// Nil if nobody keeps a record. The whole limit is then left.
+    private let intervalMillis: Int64?
+
+    init(_ configuration: ControlLoopConfiguration) { self.intervalMillis = configuration.spendingIntervalMillis }
+
+    private var limitMicroUSD: Int64? {
+        guard self.intervalMillis != nil else { return nil }
+        return self.configured.lazy.flatMap(\.spendLimits).first { $0.scope == .month }?.maxPerHourMicroUSD
+    }
+
+    /// The pools with what is left for the month.
+    var pools: [NodePool] {
+        guard let limit = self.limitMicroUSD else { return self.configured }
+        return self.configured.map { pool in
+            var pool = pool
+            for index in pool.spendLimits.indices where pool.spendLimits[index].scope == .month {
+                pool.spendLimits[index].maxPerHourMicroUSD = max(0, limit - self.deductedMicroUSD)
+            }
+            return pool
+        }
+    }
+
+    /// When the record is read next; nil without a limit, or while a call is in progress.
+    var deadline: Instant? { self.isBusy || self.limitMicroUSD == nil ? nil : self.nextRead }
+
+    mutating func beginCall() { self.isBusy = true }
+
+    mutating func finishCall(_ now: Instant) {
+        (self.isBusy, self.nextRead) = (false, now + (self.intervalMillis ?? 0))
+    }
+
+    /// A change of the pools discards the survey in progress, so a decrease of less than 1 % is left for later.
+    mutating func deduct(_ spent: Int64) {
+        let left = max(0, (self.limitMicroUSD ?? 0) - self.deductedMicroUSD)
+        if spent < self.deductedMicroUSD || spent - self.deductedMicroUSD > left / 100 { self.deductedMicroUSD = spent }
+    }
+}
