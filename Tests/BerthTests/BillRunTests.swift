@@ -75,6 +75,14 @@ struct BillRunTests {
         #expect(runs.map { Int($0[3])! - Int($0[2])! }.last == 5400 - 1800 + 300)
     }
 
+    @Test("purchases stop when the month's money is spent, and go on in the next month")
+    func month() throws {
+        let limit = "\ncapacity: {maxUSDPerMonth: 20}"
+        let (_, _, runs) = try self.replay("2570000,7200,8\n2584400,600,8\n", capacity: nil, pool: limit)
+        // The replay begins on 2 January.
+        #expect(runs.map { Int($0[2])! / 86_400 } == [29, 30])
+    }
+
     @Test("a missing trace, and pools that can never run a job, are named")
     func refusals() throws {
         let missing = try self.replay("0,60,1\n", capacity: [1], trace: "other.json").response

@@ -57,9 +57,6 @@ package struct JobsRun {
             warnings += "warning: a replay of faults buys no nodes, and ignores the pools\n"
             (pools, findings) = ([], [])
         }
-        if !pools.isEmpty, settings.capacity.maxPerMonthMicroUSD != nil {
-            warnings += "warning: the replay does not count the spending against capacity.maxUSDPerMonth\n"
-        }
         for finding in findings { warnings += "\(finding)\n" }
         let largest = JobCluster.largestMachine(of: pools)?.deviceCount
         if largest == nil, !pools.isEmpty, self.nodeCount == nil {

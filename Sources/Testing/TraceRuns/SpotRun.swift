@@ -28,20 +28,20 @@ package struct SpotRun: Sendable {
     package func respond() -> CommandResponse {
         do {
             let markets = try SpotTraceFolder(path: self.folder).markets()
-            let figures = markets.map { ($0.name, self.figures(of: $0)) }
+            let figures = try markets.map { ($0.name, try self.figures(of: $0)) }
             let report = SpotReport(policy: self.policy.rawValue, seed: self.seed, figures: figures)
             return CommandResponse(
                 standardOutput: self.output == .json ? report.json : report.table, status: .success)
         } catch {
-            return .failed(.badInput, ["error: \(error)"])
+            return TraceFile.response(to: error)
         }
     }
 
-    private func figures(of market: SpotMarket) -> SpotFigures {
+    private func figures(of market: SpotMarket) throws(JobReplayFault) -> SpotFigures {
         let jobs = SpotJob.drawn(for: market, seed: self.seed)
         let zones = market.zones.count
         switch self.policy {
-        case .berth: return Self.run(market, jobs, self.terms, BerthSpotPolicy(zoneCount: zones))
+        case .berth: return try ControllerSpotReplay(market: market, jobs: jobs, terms: self.terms).run()
         case .greedy: return Self.run(market, jobs, self.terms, GreedySpotPolicy(zoneCount: zones))
         case .perGroupBackoff: return Self.run(market, jobs, self.terms, GroupBackoffSpotPolicy(zoneCount: zones))
         case .offeringCache: return Self.run(market, jobs, self.terms, OfferingCacheSpotPolicy(zoneCount: zones))

@@ -8,6 +8,7 @@ package struct BoughtMachine: Hashable, Sendable {
     package let offering: NodeOffering
     package let launchSeconds: Int64
     package internal(set) var endSeconds = Int64.max
+    var isReclaimed = false
 
     package var gpuCount: Int { self.offering.template.devicePools.first?.deviceCount ?? 0 }
 }
@@ -17,8 +18,6 @@ package struct BoughtMachine: Hashable, Sendable {
 /// On-demand machines never run out. Each zone with a trace holds as many spot machines as the trace says, and reclaims
 /// the newest ones first.
 struct ReplayCloud {
-    static let noticeSeconds: Int64 = 120
-
     private struct Running {
         let token: String
         let usableSeconds: Int64
@@ -28,7 +27,9 @@ struct ReplayCloud {
 
     private let pools: [NodePool]
     private let capacities: [String: SpotCapacity]
+    private let noticeSeconds: Int64
     private let firstNumber: Int
+    private(set) var launchCount = 0
     private(set) var machines: [BoughtMachine] = []
     /// By the position in `machines`.
     private var running: [Int: Running] = [:]
@@ -37,7 +38,8 @@ struct ReplayCloud {
     /// - Parameters:
     ///   - capacities: By zone. Spot never runs out in other zones.
     ///   - firstNumber: The number of the first bought node.
-    init(pools: [NodePool], capacities: [String: SpotCapacity], firstNumber: Int) {
+    init(pools: [NodePool], capacities: [String: SpotCapacity], noticeSeconds: Int64, firstNumber: Int) {
+        self.noticeSeconds = noticeSeconds
         self.pools = pools
         self.capacities = capacities
         self.firstNumber = firstNumber
@@ -70,7 +72,7 @@ struct ReplayCloud {
         self.running.compactMap { position, running -> Int64? in
             let machine = self.machines[position]
             let capacity = machine.offering.key.capacityType == .spot ? self.capacities[machine.offering.key.zone] : nil
-            let notice = capacity.map { $0.nextTick(afterSeconds: now + Self.noticeSeconds) - Self.noticeSeconds }
+            let notice = capacity.map { $0.nextTick(afterSeconds: now + self.noticeSeconds) - self.noticeSeconds }
             return [running.hasJoined ? nil : running.usableSeconds, machine.endSeconds, notice].compactMap(\.self)
                 .filter { $0 < .max }.min()
         }.min()
@@ -87,11 +89,12 @@ struct ReplayCloud {
                 events.append(.nodeChanged(running.node))
             }
         }
-        let end = now + Self.noticeSeconds
+        let end = now + self.noticeSeconds
         for (zone, capacity) in self.capacities.sorted(by: { $0.key < $1.key }) {
             let staying = self.spotMachines(in: zone).filter { self.machines[$0].endSeconds == .max }
             for position in staying.dropFirst(capacity.count(during: end...end)) {
-                self.machines[position].endSeconds = end
+                (self.machines[position].endSeconds, self.machines[position].isReclaimed) = (end, true)
+                guard self.noticeSeconds > 0 else { continue }
                 let millis = (JobReplay.epochSeconds + end) * 1000
                 events.append(.noticed(InterruptionNotice(machine: self.id(position), atMillis: millis)))
             }
@@ -121,7 +124,9 @@ struct ReplayCloud {
             claim.version = self.version
             (result, changes) = (.recorded(version: claim.version), [.claimChanged(claim)])
         case .forget(let claim): changes = [.claimRemoved(token: claim.token)]
-        case .launch(let claim): result = self.launch(claim, atSeconds: now)
+        case .launch(let claim):
+            self.launchCount += 1
+            result = self.launch(claim, atSeconds: now)
         case .delete(_, let machines):
             for position in machines.compactMap({ self.position(of: $0.rawValue) }) {
                 changes += self.end(position, atSeconds: now)
@@ -167,7 +172,7 @@ struct ReplayCloud {
         let held = self.spotMachines(in: offering.zone)
         return min(
             capacity.count(during: now...now) - held.count,
-            capacity.count(during: now...now + Self.noticeSeconds) - held.count { self.machines[$0].endSeconds == .max }
+            capacity.count(during: now...now + self.noticeSeconds) - held.count { self.machines[$0].endSeconds == .max }
         )
     }
 }

@@ -46,7 +46,7 @@ package struct JobCluster: Sendable {
 
     private static let rackLabel = "berth.dev/rack"
 
-    private static let zoneLabel = "topology.kubernetes.io/zone"
+    static let zoneLabel = "topology.kubernetes.io/zone"
 
     /// The topology of a cluster with pools. Its own nodes make one more zone.
     package static let zoneTopology = Topology(levels: [TopologyLevel(name: "zone", labelKey: Self.zoneLabel)])

@@ -7,6 +7,8 @@ package struct Job: Hashable, Sendable {
     package var submitSeconds: Int64
     package var durationSeconds: Int64
     package var gpus: Int
+    /// When the job must have ended.
+    var deadlineSeconds: Int64?
 
     package init(
         name: String, team: String = "", user: String = "", submitSeconds: Int64, durationSeconds: Int64, gpus: Int

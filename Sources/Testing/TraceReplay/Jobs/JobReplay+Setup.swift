@@ -1,6 +1,22 @@
 package import ControlLoop
 
 extension JobReplay {
+    /// How a job on bought nodes saves its work.
+    struct Checkpoints: Sendable {
+        var intervalSeconds: Int64 = 1800
+        /// The time that a job needs to go on from a checkpoint.
+        var loadSeconds: Int64 = 300
+        /// The work that is lost if the job has been told of its end. Nil if jobs ignore that.
+        var noticeLossSeconds: Int64?
+
+        /// The part of a run's work that the next run need not repeat.
+        func saved(of seconds: Int64, afterNotice: Bool) -> Int64 {
+            let regular = seconds / self.intervalSeconds * self.intervalSeconds
+            guard afterNotice, let loss = self.noticeLossSeconds else { return regular }
+            return max(regular, seconds - loss)
+        }
+    }
+
     /// What is replayed, and how.
     package struct Setup: Sendable {
         /// In the order of submission. The cluster can run each of them.
@@ -15,6 +31,9 @@ extension JobReplay {
         package var outages: [NodeOutage] = []
         /// By zone. Spot never runs out in other zones.
         package var spotCapacities: [String: SpotCapacity] = [:]
+        /// How long before its end a spot machine gets a notice; 0 for none.
+        var noticeSeconds: Int64 = 120
+        var checkpoints = Checkpoints()
         /// The time between analyses unless a node has just failed or returned.
         package var calmSecondsBetweenAnalyses = JobReplay.secondsBetweenAnalyses
 

@@ -16,9 +16,6 @@ package struct JobReplay {
     static let epochSeconds: Int64 = 86_400
     /// If nothing runs or arrives for this long, the jobs that wait will never start.
     private static let patienceSeconds: Int64 = 30 * 86_400
-    /// With pools, a job saves its work at this interval, and needs `loadSeconds` to go on from there.
-    private static let checkpointSeconds: Int64 = 1800
-    private static let loadSeconds: Int64 = 300
     /// How long after the last job machines may go by themselves. The pools keep the others for good.
     private static let closingSeconds: Int64 = 3600
 
@@ -30,6 +27,8 @@ package struct JobReplay {
         var seconds: Int64
         /// Since when the other members have waited for the successor of a lost one.
         var stalledSinceSeconds: Int64?
+        /// Whether the loop has told a pod to write a checkpoint.
+        var hasNotice = false
     }
 
     private let cluster: JobCluster
@@ -38,7 +37,9 @@ package struct JobReplay {
     private let calmSecondsBetweenAnalyses: Int64
     /// Until when analyses follow each other at the usual pace.
     private var hurriesUntilSeconds = Int64.min
+    private let checkpoints: Checkpoints
     private var loop: ControlLoop
+    private var spending: MonthlySpending?
     private var cloud: ReplayCloud?
     private var outcomes: [JobOutcome]
     private var attempts: [Int: Attempt] = [:]
@@ -65,17 +66,20 @@ package struct JobReplay {
         // The trace's faults are all true, however many there are at once.
         configuration.health.faultLimitPercent = 100
         configuration.epochMillis = Self.epochSeconds * 1000
+        configuration.spendingIntervalMillis = 30_000
         // Fixes and bounds are only shown, and change no decision.
         (configuration.planner.searchesFixes, configuration.planner.provesBound) = (false, false)
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
         self.asksForSpares = setup.asksForSpares
         self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
+        self.checkpoints = setup.checkpoints
         self.loop = ControlLoop(configuration: configuration)
         self.outcomes = jobs.map(JobOutcome.init)
         if !cluster.pools.isEmpty {
             self.cloud = ReplayCloud(
-                pools: cluster.pools, capacities: setup.spotCapacities, firstNumber: cluster.nodeCount)
+                pools: cluster.pools, capacities: setup.spotCapacities, noticeSeconds: setup.noticeSeconds,
+                firstNumber: cluster.nodeCount)
         }
         self.now = jobs.first?.submitSeconds ?? 0
         self.healthChanges =
@@ -92,6 +96,8 @@ package struct JobReplay {
 
     /// In the order of their numbers.
     package var machines: [BoughtMachine] { self.cloud?.machines ?? [] }
+
+    var launchCount: Int { self.cloud?.launchCount ?? 0 }
 
     /// - Parameter onProgress: Called again and again with the number of jobs that have ended.
     /// - Returns: One outcome per job, in their order.
@@ -146,7 +152,13 @@ package struct JobReplay {
             if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
             let output = self.loop.step(exchange(&self.events, with: []), atMillis: millis)
             for action in output.actions { try self.perform(action) }
-            for action in output.poolActions { self.show(self.cloud?.perform(action, atSeconds: self.now) ?? []) }
+            for action in output.poolActions {
+                if case .mark(let pod, _) = action.kind, let job = self.jobByPod[pod.key] {
+                    self.attempts[job]?.hasNotice = true
+                }
+                self.show(self.cloud?.perform(action, atSeconds: self.now) ?? [])
+            }
+            if let call = output.spendingStoreCall { self.store(call) }
             self.noteEstimates()
             guard self.events.isEmpty, self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { continue }
             let isCalm = self.hurriesUntilSeconds <= self.now
@@ -156,6 +168,14 @@ package struct JobReplay {
             if let request = self.loop.takeAnalysisRequest(atMillis: millis) { self.loop.receive(request.run()) }
             self.events.append(.tick)
         } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= millis
+    }
+
+    private mutating func store(_ call: StoreCall<MonthlySpending?>) {
+        var result = StoreResult.read(
+            Optional(self.spending ?? MonthlySpending(atSeconds: Self.epochSeconds + self.now)))
+        if case .write(let record) = call { (self.spending, result) = (record, .written) }
+        self.loop.receive(spending: result, atMillis: self.now * 1000)
+        self.events.append(.tick)
     }
 
     /// Passes on the cloud's events. A job that still has a pod on a removed node starts again.
@@ -283,6 +303,14 @@ package struct JobReplay {
             createdAt: Self.epochSeconds + self.now)
         if self.asksForSpares, self.outcomes[job].job.isLarge { group?.spareNodes = 1 }
         for rank in states.indices where self.declaresRunTimes { states[rank].runTime.estimateSeconds = seconds }
+        if let deadline = self.outcomes[job].job.deadlineSeconds {
+            // A template's annotations do not change with the job's progress.
+            let work = self.outcomes[job].job.durationSeconds
+            for rank in states.indices {
+                states[rank].deadline = WorkDeadline(finishBySeconds: Self.epochSeconds + deadline, runSeconds: work)
+                states[rank].runTime.estimateSeconds = work
+            }
+        }
         if self.cloud != nil { self.cluster.prepareForPools(&group, &states, named: "job-\(JobCluster.padded(job))") }
         let pods = states.map { state in
             var pod = ObservedPod(state: state, uid: state.key.name, version: self.version, mechanism: .binding)
@@ -323,9 +351,10 @@ package struct JobReplay {
         let last = self.outcomes[job].runs.count - 1
         self.outcomes[job].runs[last].endSeconds = self.now
         guard self.cloud == nil else {
-            let loaded = last == 0 ? 0 : Self.loadSeconds
-            let saved = max(0, seconds - left - loaded) / Self.checkpointSeconds * Self.checkpointSeconds
-            self.attempts[job]?.seconds = seconds - loaded - saved + Self.loadSeconds
+            let loaded = last == 0 ? 0 : self.checkpoints.loadSeconds
+            let saved = self.checkpoints.saved(
+                of: max(0, seconds - left - loaded), afterNotice: self.attempts[job]?.hasNotice == true)
+            self.attempts[job]?.seconds = seconds - loaded - saved + self.checkpoints.loadSeconds
             return
         }
         let costs = self.loop.configuration.interruptions

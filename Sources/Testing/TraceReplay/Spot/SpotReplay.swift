@@ -44,7 +44,7 @@ public struct SpotReplay<Policy: SpotPolicy> {
                 next += 1
             }
             self.takeBack(tick)
-            for index in self.order { self.prepare(index, tick) }
+            for index in self.gangs.indices { self.prepare(index, tick) }
             for index in self.gangs.indices { self.work(index) }
             self.gangs.removeAll { $0.doneSeconds >= $0.job.workSeconds }
         }
@@ -72,25 +72,11 @@ public struct SpotReplay<Policy: SpotPolicy> {
                 if self.gangs[newest].nodes.isEmpty { self.gangs[newest].zone = nil }
             }
         }
-        for gang in self.gangs.indices where tick > 0 {
-            guard let zone = self.gangs[gang].zone, !interrupted.contains(gang) else { continue }
-            self.policy.held(in: zone, seconds: self.market.secondsPerTick, interrupted: false)
-        }
     }
 
     private mutating func interrupt(_ index: Int) {
-        guard let zone = self.gangs[index].zone else { return }
-        self.policy.held(in: zone, seconds: self.market.secondsPerTick, interrupted: true)
         self.figures.interruptions += 1
         guard self.gangs[index].isWhole else { return }
-        if self.policy.checkpointsOnNotice && self.terms.givesNotice {
-            let kept = self.gangs[index].doneSeconds - self.terms.noticeCheckpointSeconds
-            self.gangs[index].savedSeconds = max(self.gangs[index].savedSeconds, kept)
-        }
-        self.fallBackToCheckpoint(index)
-    }
-
-    private mutating func fallBackToCheckpoint(_ index: Int) {
         let lost = self.gangs[index].doneSeconds - self.gangs[index].savedSeconds
         self.figures.lostGPUSeconds += lost * self.gpus(index)
         self.gangs[index].doneSeconds = self.gangs[index].savedSeconds
@@ -101,9 +87,8 @@ public struct SpotReplay<Policy: SpotPolicy> {
     // MARK: Launches
 
     private mutating func prepare(_ index: Int, _ tick: Int) {
-        if self.gangs[index].isOnDemand { return self.returnToSpot(index, tick) }
-        let reserve = self.policy.weighsDeadlines ? self.interruptionSeconds(index) : 0
-        if self.spareSeconds(index) <= reserve { return self.goOnDemand(index) }
+        guard !self.gangs[index].isOnDemand else { return }
+        if self.spareSeconds(index) <= 0 { return self.goOnDemand(index) }
         guard !self.gangs[index].isWhole else { return }
         if let zone = self.gangs[index].zone {
             self.complete(index, in: zone, tick)
@@ -116,44 +101,13 @@ public struct SpotReplay<Policy: SpotPolicy> {
             self.complete(index, in: zone, tick)
             if self.gangs[index].zone != nil { return }
         }
-        if self.policy.weighsDeadlines { self.takeOver(index, tick) }
-    }
-
-    /// How much more spare time another gang must have before its nodes are taken, as a multiple of the time that an
-    /// interruption costs.
-    private static var takeOverMargin: Int64 { 4 }
-
-    /// Takes the nodes of gangs with much more spare time. Those gangs write a checkpoint and then wait.
-    ///
-    /// Gangs stop only if their nodes and the zone's free nodes together are enough, so no gang stops for a launch that
-    /// would fail.
-    private mutating func takeOver(_ index: Int, _ tick: Int) {
-        let need = self.gangs[index].job.nodeCount
-        let limit = self.spareSeconds(index) + Self.takeOverMargin * self.interruptionSeconds(index)
-        for zone in self.policy.zones(atSeconds: self.now) {
-            let holders = self.gangs.indices.filter { self.gangs[$0].zone == zone && self.spareSeconds($0) > limit }
-                .sorted { (self.spareSeconds($1), $0) < (self.spareSeconds($0), $1) }
-            guard !holders.isEmpty else { continue }
-            self.figures.launchCalls += 1
-            var (victims, found) = ([Int](), max(0, self.free(zone, tick)))
-            for holder in holders where found < need {
-                victims.append(holder)
-                found += self.gangs[holder].nodes.count
-            }
-            guard found >= need else { continue }
-            for victim in victims {
-                self.gangs[victim].savedSeconds = self.gangs[victim].doneSeconds
-                self.release(victim)
-            }
-            return self.complete(index, in: zone, tick)
-        }
     }
 
     /// Requests the missing nodes.
     private mutating func complete(_ index: Int, in zone: Int, _ tick: Int) {
         let missing = self.gangs[index].job.nodeCount - self.gangs[index].nodes.count
         let free = max(0, self.free(zone, tick))
-        let given = self.policy.launchesWhole ? (free >= missing ? missing : 0) : min(free, missing)
+        let given = min(free, missing)
         self.figures.launchCalls += 1
         self.policy.launched(in: zone, asked: missing, given: given, atSeconds: self.now)
         guard given > 0 else { return }
@@ -179,12 +133,6 @@ public struct SpotReplay<Policy: SpotPolicy> {
         self.gangs[index].partialSince = nil
     }
 
-    /// The order in which gangs get nodes: by arrival, or least spare time first if the policy weighs deadlines.
-    private var order: [Int] {
-        guard self.policy.weighsDeadlines else { return Array(self.gangs.indices) }
-        return self.gangs.indices.map { ($0, self.spareSeconds($0)) }.sorted { ($0.1, $0.0) < ($1.1, $1.0) }.map(\.0)
-    }
-
     /// The seconds left before the deadline if the remaining work ran on demand from the next tick. Work since the last
     /// checkpoint counts as done if the gang is complete.
     private func spareSeconds(_ index: Int) -> Int64 {
@@ -192,28 +140,6 @@ public struct SpotReplay<Policy: SpotPolicy> {
         let done = gang.isWhole ? gang.doneSeconds : gang.savedSeconds
         let needed = gang.job.workSeconds - done + self.startDelay(index) + self.market.secondsPerTick
         return gang.job.deadlineSeconds - self.now - needed
-    }
-
-    /// The time that one more interruption on spot nodes may cost.
-    private func interruptionSeconds(_ index: Int) -> Int64 {
-        let isTold = self.policy.checkpointsOnNotice && self.terms.givesNotice
-        let lost = isTold ? self.terms.noticeCheckpointSeconds : self.terms.checkpointSeconds
-        return self.terms.bootSeconds + self.terms.restartSeconds + lost + self.market.secondsPerTick
-    }
-
-    /// Moves a gang back to spot nodes if a zone can hold all of it and an interruption would not make it late.
-    private mutating func returnToSpot(_ index: Int, _ tick: Int) {
-        guard self.policy.weighsDeadlines, self.spareSeconds(index) > self.interruptionSeconds(index) else { return }
-        // Stay on demand if the remaining work is too short to justify a restart.
-        guard self.gangs[index].job.workSeconds - self.gangs[index].doneSeconds > 2 * self.startDelay(index) else {
-            return
-        }
-        for zone in self.policy.zones(atSeconds: self.now)
-        where self.free(zone, tick) >= self.gangs[index].job.nodeCount {
-            self.gangs[index].savedSeconds = self.gangs[index].doneSeconds
-            self.gangs[index].isOnDemand = false
-            return self.complete(index, in: zone, tick)
-        }
     }
 
     private mutating func goOnDemand(_ index: Int) {
