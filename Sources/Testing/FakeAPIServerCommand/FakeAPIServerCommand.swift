@@ -8,7 +8,7 @@ import KubernetesAPI
 import Services
 import Synchronization
 
-/// A Kubernetes API server with its state in memory, for demos and tests. `docs/reference/fake-apiserver.md` lists
+/// A Kubernetes API server with its state in memory, for demos and tests. `docs/designs/fake-apiserver.md` lists
 /// what it supports.
 @main
 struct FakeAPIServerCommand: AsyncParsableCommand {

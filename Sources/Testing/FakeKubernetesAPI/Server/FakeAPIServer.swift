@@ -5,7 +5,7 @@ public import KubernetesAPI
 /// or clock of its own.
 ///
 /// The same sequence of requests, with the same clock readings and seed, gives identical responses.
-/// `docs/reference/fake-apiserver.md` lists what is supported. Everything else returns 501.
+/// `docs/designs/fake-apiserver.md` lists what is supported. Everything else returns 501.
 public struct FakeAPIServer: Sendable {
     /// The result of a request.
     public enum Reply: Sendable {
