@@ -123,7 +123,7 @@ let package = Package(
             // The page's files are part of the executable, which is installed as one file.
             resources: [
                 "page.html", "page.css", "text.js", "cluster.js", "layout.js", "marks.js", "pen.js", "node.js",
-                "staircase.js", "map.js", "headline.js", "list.js", "page.js",
+                "staircase.js", "map.js", "teams.js", "headline.js", "queue.js", "list.js", "trouble.js", "page.js",
             ].map { .embedInCode("Page/\($0)") }),
         module("AuditLog", on: .app, imports: ["Digests", "KubernetesAPI"]),
         module("PrometheusClient", on: .app, imports: ["HTTPTransport", "KubernetesAPI"]),

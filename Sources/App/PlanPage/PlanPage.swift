@@ -21,7 +21,8 @@ public enum PlanPage {
     private static let script = [
         PackageResources.text_js, PackageResources.cluster_js, PackageResources.layout_js, PackageResources.marks_js,
         PackageResources.pen_js, PackageResources.node_js, PackageResources.staircase_js, PackageResources.map_js,
-        PackageResources.headline_js, PackageResources.list_js, PackageResources.page_js,
+        PackageResources.teams_js, PackageResources.headline_js, PackageResources.queue_js, PackageResources.list_js,
+        PackageResources.trouble_js, PackageResources.page_js,
     ].map(Self.text).joined(separator: "\n")
 
     private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }

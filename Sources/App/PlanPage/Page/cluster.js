@@ -16,13 +16,14 @@ class Cluster {
       const unhealthy = this.nodesByName.get(node);
       if (!unhealthy) continue;
       unhealthy.health = `${inWords(state).toLowerCase()}: ${cause}`;
+      unhealthy.isBroken = state !== 'Maintenance';
       if (state !== 'Degraded') unhealthy.closed = inWords(state).toLowerCase();
     }
     for (const { name, nodes } of plan.reservations ?? []) {
       for (const reserved of nodes.map(node => this.nodesByName.get(node))) if (reserved) reserved.reservedFor = name;
     }
-    // Each waiting gang and single pod, by name.
-    this.queue = new Map((plan.queue ?? []).map(entry => [entry.name, entry]));
+    // Each waiting gang and single pod, by name. `order` is its index in the queue.
+    this.queue = new Map((plan.queue ?? []).map((entry, order) => [entry.name, { ...entry, order }]));
     this.groupsByName = new Map(plan.groups.map(group => [group.name, group]));
     // For each pending pod, the nodes on which its fix would let it run.
     this.openedNodes = new Map((plan.openings ?? []).flatMap(({ pods, nodes }) => pods.map(pod => [pod, nodes])));
@@ -69,6 +70,7 @@ class Cluster {
     const read = {
       ...pod,
       name: pod.pod,
+      team: pod.pod.split('/')[0],
       index,
       node,
       cells,
@@ -134,14 +136,16 @@ class Cluster {
 }
 
 /**
- * Waiting pods, most GPUs first. A gang is one item; so are all pods of a workload that wait for the same reason.
+ * Waiting pods, in the order of the queue. A gang is one item, and so is a pod with a position in the queue. Other pods
+ * are one item if they belong to one workload and wait for the same reason.
  */
 function waitingItems(cluster) {
   const items = new Map();
   for (const entry of cluster.plan.pending) {
     const workload = entry.group ?? `${entry.namespace}/${workloadName(entry.pod)}`;
-    const key = entry.group ?? [workload, entry.reason, entry.fix?.kind ?? 'NoFix'].join(' ');
     const pod = `${entry.namespace}/${entry.pod}`;
+    const key =
+      entry.group ?? (cluster.queue.get(pod)?.position ? pod : [workload, entry.reason, entry.fix?.kind ?? 'NoFix'].join(' '));
     if (!items.has(key))
       items.set(key, { key, workload, entry, pods: [], gpus: 0, gpusEach: cluster.waitingGPUs.get(pod) ?? 0 });
     const item = items.get(key);
@@ -158,7 +162,11 @@ function waitingItems(cluster) {
     item.turn = (item.entry.group ? [item.entry.group] : item.pods)
       .map(name => cluster.queue.get(name))
       .filter(Boolean)
-      .sort((a, b) => (a.position ?? Infinity) - (b.position ?? Infinity) || 0)[0];
+      .sort((a, b) => a.order - b.order)[0];
+    item.isQueued = Boolean(item.turn?.position);
+    item.waitsForTurn = item.isQueued && !obstacleText(item.turn) && item.turn.start.reason !== 'DoesNotFit';
+    // More nodes would help all work that waits for its turn, so that is no advice for one workload.
+    item.fix = item.waitsForTurn && item.entry.fix?.kind === 'AddNodes' ? null : item.entry.fix;
     // If other pods free capacity, that may be enough for only one of these pods.
     item.fixIsForOne =
       !item.entry.group &&
@@ -168,7 +176,8 @@ function waitingItems(cluster) {
       purchase => purchase.group === item.workload || purchase.pods.some(pod => pods.has(pod)),
     );
   }
-  return [...items.values()].sort((a, b) => b.gpus - a.gpus || (a.name < b.name ? -1 : 1));
+  const order = item => item.turn?.order ?? cluster.queue.size;
+  return [...items.values()].sort((a, b) => order(a) - order(b) || b.gpus - a.gpus || (a.name < b.name ? -1 : 1));
 }
 
 /** Pods that this plan starts, grouped by gang or workload, most GPUs first. */

@@ -1,7 +1,8 @@
 // Shows the GPU allocation as one sentence and a stacked bar (the strip). The strip is also the legend of the map.
 
-function drawHeadline(cluster, headline, strip) {
-  const { summary, purchases = [], bill, packing } = cluster.plan;
+/** @param page its `colouredTeams` divide the GPUs in use. */
+function drawHeadline(page, headline, strip) {
+  const { summary, purchases = [], bill } = page.cluster.plan;
   const { gpusAllocatable: total, gpusAllocatedBefore: inUse, gpusAllocatedAfter: after } = summary;
   const starting = Math.max(0, after - inUse);
   const closed = summary.closedGPUs;
@@ -14,7 +15,7 @@ function drawHeadline(cluster, headline, strip) {
   );
   headline.replaceChildren(
     `${number(inUse)} of ${count(total, 'GPU')} ${inUse === 1 ? 'is' : 'are'} in use. `,
-    element('span', {}, outlook({ starting, free, useless, waiting: summary.pendingPods }) + packingGain(packing)),
+    element('span', {}, outlook({ starting, free, useless, waiting: summary.pendingPods })),
   );
 
   const outline = 'border:1px solid var(--free-line);';
@@ -23,17 +24,30 @@ function drawHeadline(cluster, headline, strip) {
   const price = bill ? ` for ${dollars(bill.pricePerHourUSD)} an hour` : '';
   drawStrip(strip, {
     segments: [
-      [inUse, 'background:var(--used)', `${number(inUse)} in use`],
+      ...usedSegments(page, inUse),
       [starting, 'background:var(--plan)', `${number(starting)} start with this plan`, 'color:var(--plan);font-weight:600'],
       [closed, struck, `${number(closed)} free on unavailable nodes`],
       [free - useless, outline, `${number(free - useless)} free`],
-      [useless, hatched, `${number(useless)} fit no waiting pod`],
+      [useless, hatched, `${number(useless)} free that no waiting pod can use`],
       [bought, 'border:1.5px dashed var(--plan)', `${number(bought)} to buy${price}`, 'color:var(--plan)'],
     ].filter(([size]) => size > 0),
     total: total + bought,
     wanted,
     wantedFrom: after + closed,
   });
+}
+
+/** One segment for each coloured team, whose label selects it, and one for the other GPUs in use. */
+function usedSegments(page, inUse) {
+  const { colouredTeams: teams, selection } = page;
+  const rest = Math.round(teams.reduce((rest, team) => rest - team.gpus, inUse));
+  const segments = teams.map(({ name, gpus, colour }) => {
+    const isSelected = selection?.kind === 'team' && selection.name === name;
+    const onclick = () => page.select(isSelected ? null : { kind: 'team', name });
+    const attributes = { type: 'button', 'data-key': `team ${name}`, 'aria-pressed': String(isSelected), onclick };
+    return [gpus, `background:var(--team-${colour})`, element('button', attributes, `${gpus < 0.5 ? '<1' : number(gpus)} ${name}`)];
+  });
+  return [...segments, [rest, 'background:var(--used)', `${number(rest)} ${teams.length ? 'other teams' : 'in use'}`]];
 }
 
 /** What the plan does with the unused GPUs. */
@@ -46,51 +60,83 @@ function outlook({ starting, free, useless, waiting }) {
   return `${free ? number(free) : 'None'} ${free === 1 ? 'is' : 'are'} free${waiting ? `; ${waits.replace('still ', '')}` : ''}.`;
 }
 
-/** What the running pods would need if Berth had placed them; empty if that would free no node. */
-function packingGain(packing) {
-  if (!packing) return '';
-  const { nodesInUse, nodesNeeded, freedPricePerHourUSD: price } = packing;
-  const cost = price == null ? '' : `; the others cost ${dollars(price)} an hour`;
-  return ` Packed, the running pods would need ${number(nodesNeeded)} of their ${number(nodesInUse)} nodes${cost}.`;
+/** Shows what bought nodes have saved, and what packing would gain, if the plan says so. */
+function drawGains({ savings, packing }, container) {
+  const lines = [savings && savingsText(savings), packing && packingText(packing)].filter(Boolean);
+  container.replaceChildren(...lines.map(line => element('p', {}, line)));
 }
 
-/** Draws the segments to scale with labels below. If the labels do not fit, they become a list with colour samples. */
+function savingsText({ spentUSD, onDemandUSD, idleUSD, repeatedUSD }) {
+  const money = value => (value >= 100 ? `$${number(value)}` : dollars(value));
+  const isCent = value => Math.abs(value) >= 0.005;
+  const saved = onDemandUSD - spentUSD;
+  const parts = [
+    isCent(idleUSD) && `${money(idleUSD)} on idle nodes`,
+    isCent(repeatedUSD) && `${money(repeatedUSD)} on repeated work`,
+  ].filter(Boolean);
+  return [
+    `Spent ${money(spentUSD)} since this controller started${parts.length ? ` (${parts.join(', ')})` : ''}: `,
+    isCent(saved)
+      ? element('strong', {}, `${money(Math.abs(saved))} ${saved > 0 ? 'less' : 'more'} than on demand`)
+      : 'the same as on demand',
+    '.',
+  ];
+}
+
+function packingText({ nodesInUse, nodesNeeded, freedPricePerHourUSD: price }) {
+  const cost = price == null ? '' : `, worth ${dollars(price)} an hour`;
+  return `Packing the running pods would free ${number(nodesInUse - nodesNeeded)} of their ${number(nodesInUse)} nodes${cost}.`;
+}
+
+/**
+ * Draws the segments to scale with labels below. If a label would not be under its segment, or the waiting demand would
+ * take most of the width, the labels become a list with colour samples.
+ */
 function drawStrip(strip, { segments, total, wanted, wantedFrom }) {
-  strip.replaceChildren();
-  strip.classList.remove('listed');
+  strip.className = wanted > 0 ? 'with-demand' : '';
+  const labels = segments.map(([, , text, textLook]) => element('div', { class: 'text', style: textLook ?? '' }, text));
+  refill(strip, labels);
   const width = strip.clientWidth;
-  const unit = width / Math.max(1, total, wantedFrom + wanted);
+  const extent = Math.max(1, total, wantedFrom + wanted);
+  const lefts = extent > 2 * total ? null : labelPositions(segments, labels, width / extent, width);
+  const unit = width / (lefts ? extent : Math.max(1, total));
   let start = 0;
-  const labels = segments.map(([size, look, text, textLook = '']) => {
-    const left = start * unit;
+  for (const [size, look] of segments) {
     const length = Math.max(2, size * unit - 2);
-    strip.append(
-      element('div', { style: `left:${left}px;width:${length}px;top:0;height:24px;border-radius:3px;${look}` }),
-    );
+    const left = Math.min(start * unit, width - length);
+    strip.append(element('div', { class: 'bar', style: `left:${left}px;width:${length}px;${look}` }));
     start += size;
-    const label = element('div', { class: 'text', style: `top:27px;${textLook}` }, text);
-    strip.append(label);
-    return { left, label, width: label.offsetWidth, look };
-  });
-  const gap = 14;
-  let end = width + gap;
-  // First from the right, so that the last label ends inside the window, then from the left.
-  for (const label of labels.slice().reverse()) {
-    label.left = Math.min(label.left, end - gap - label.width);
-    end = label.left;
   }
   const wantedText = `${count(wanted, 'GPU')} requested by waiting pods`;
-  if (end < 0) {
-    strip.classList.add('listed');
-    for (const { label, look } of labels) {
-      label.style.top = '';
-      label.prepend(element('i', { style: look }));
-    }
-    if (wanted > 0) strip.append(element('div', { class: 'text', style: 'color:var(--need)' }, element('i', { class: 'wanted' }), wantedText));
+  if (lefts) {
+    labels.forEach((label, index) => {
+      label.style.left = `${lefts[index]}px`;
+    });
+    if (wanted > 0) dimensionLine(strip, width, wantedFrom * unit, wanted * unit, wantedText);
     return;
   }
-  for (const { label, left } of labels) label.style.left = `${left}px`;
-  if (wanted > 0) dimensionLine(strip, width, wantedFrom * unit, wanted * unit, wantedText);
+  strip.className = 'listed';
+  labels.forEach((label, index) => label.prepend(element('i', { class: 'sample', style: segments[index][1] })));
+  if (wanted > 0) strip.append(element('div', { class: 'text needs' }, wantedText));
+}
+
+/** The left edge of each label. Null if labels would overlap. */
+function labelPositions(segments, labels, unit, width) {
+  const gap = 14;
+  const lefts = [];
+  let start = 0;
+  let end = -gap;
+  for (const [index, [size]] of segments.entries()) {
+    const labelWidth = labels[index].offsetWidth + 1;
+    const isLast = index === segments.length - 1;
+    // The last label may be wider than its segment, and then ends with the strip.
+    const left = isLast ? Math.min(start * unit, width - labelWidth) : start * unit;
+    if (left < end + gap) return null;
+    lefts.push(left);
+    start += size;
+    end = left + labelWidth;
+  }
+  return lefts;
 }
 
 /**
@@ -113,64 +159,4 @@ function dimensionLine(strip, width, x, length, text) {
   const beside = x + length + label.offsetWidth <= width ? x + length : x - label.offsetWidth;
   const left = isShort ? beside : x + (length - label.offsetWidth) / 2;
   label.style.left = `${Math.min(width - label.offsetWidth, Math.max(0, left))}px`;
-}
-
-/** Shows warnings that concern the whole plan, at the top of the page. */
-function drawWarnings({ warnings = [] }, list) {
-  list.hidden = !warnings.length;
-  list.replaceChildren(
-    ...warnings.map(({ code, message }) => element('li', {}, element('b', {}, inWords(code)), `: ${message}`)),
-  );
-}
-
-/** The most nodes with one cause, and the most gangs, that the list of broken things names. */
-const BROKEN_NAMED = 8;
-
-/**
- * Lists the gangs that broken nodes affect, idle GPUs, the kubelets' refusals, and the unhealthy nodes by cause. A node's
- * name selects it on the map.
- */
-function drawBroken(cluster, list, select) {
-  const { impairedGangs = [], unhealthyNodes = [], idleHolders = [], refusals = [] } = cluster.plan;
-  // Drawing the same list again would take the focus from its buttons.
-  if (list.drawnPlan === cluster.plan) return;
-  list.drawnPlan = cluster.plan;
-  const link = node =>
-    cluster.nodesByName.has(node)
-      ? element('button', { type: 'button', onclick: () => select({ kind: 'cell', node, cell: 0 }) }, node)
-      : node;
-  const more = items => (items.length > BROKEN_NAMED ? ` and ${number(items.length - BROKEN_NAMED)} more` : null);
-  const gangs = impairedGangs
-    .slice()
-    .sort((a, b) => (b.reason === 'GangStalled') - (a.reason === 'GangStalled') || b.heldGPUs - a.heldGPUs)
-    .map(({ reason, message, fix }) => element('li', {}, element('b', {}, inWords(reason)), `: ${message}. Fix: ${fix}`));
-  const alike = new Map();
-  for (const entry of unhealthyNodes) {
-    const key = `${entry.state} ${entry.cause}`;
-    if (!alike.has(key)) alike.set(key, []);
-    alike.get(key).push(entry);
-  }
-  const order = ['Unreachable', 'Faulty', 'NotReady', 'Maintenance', 'Degraded'];
-  const nodes = [...alike.values()]
-    .sort(([a], [b]) => order.indexOf(a.state) - order.indexOf(b.state))
-    .map(entries =>
-      element(
-        'li',
-        {},
-        element('b', {}, inWords(entries[0].state)),
-        ': ',
-        entries.slice(0, BROKEN_NAMED).map(({ node }, index) => [index ? ', ' : null, link(node)]),
-        more(entries),
-        ` — ${entries[0].cause}`,
-      ),
-    );
-  const item = (title, text) => element('li', {}, element('b', {}, title), `: ${text}`);
-  const idle = idleHolders.map(({ message, fix }) => item('Idle GPUs', `${message}. Fix: ${fix}`));
-  const refused = refusals.map(({ message }) => item('Refused pods', message));
-  const first = (items, noun) => [
-    ...items.slice(0, BROKEN_NAMED),
-    ...(more(items) ? [element('li', {}, `…${more(items)} ${noun}`)] : []),
-  ];
-  list.replaceChildren(...first(gangs, 'gangs'), ...first(idle, 'workloads'), ...first(refused, 'refusals'), ...nodes);
-  list.hidden = !list.children.length;
 }

@@ -1,4 +1,4 @@
-// The list beside the map: waiting pods with reasons and fixes, and starting pods.
+// The list beside the map: the queue, other waiting pods with reasons and fixes, and starting pods.
 
 const REASONS = {
   InsufficientGPUs: 'No node has enough free GPUs',
@@ -42,8 +42,6 @@ const NODES_BY_REASON = {
   NUMAMisaligned: 'with the free GPUs on different NUMA nodes',
   UnsuitableGPUs: 'without suitable GPUs',
 };
-/** Turns `TooManyPods` into "Too many pods". */
-const inWords = code => code.replace(/([a-z])([A-Z])/g, (_, end, start) => `${end} ${start.toLowerCase()}`);
 
 const isBytes = resource => resource === 'memory' || /storage|hugepages/.test(resource);
 function amount(resource, value) {
@@ -104,18 +102,6 @@ const itemFixText = ({ entry, pods, fixIsForOne }) =>
     ? 'Wait for its turn'
     : `${fixText(entry.fix)}${fixIsForOne ? ` for one of ${number(pods.length)}` : ''}`;
 
-/** The workload's place in the queue, and when it starts. */
-function turnText({ position, ahead, waitingSince, reservedNodes, start }) {
-  if (!position) return [];
-  const since = waitingSince ? ` Waiting since ${clock(Date.parse(waitingSince) / 1000)}.` : '';
-  const reserved = reservedNodes.length ? ` It has reserved ${count(reservedNodes.length, 'node')}.` : '';
-  return [
-    element('h3', {}, 'When it starts'),
-    element('p', {}, element('strong', {}, start.message.replace(/^./, letter => letter.toUpperCase())), '.'),
-    element('p', {}, `Position ${number(position)}${ahead.length ? `, behind ${ahead.at(-1)}` : ''}.${since}${reserved}`),
-  ];
-}
-
 /** The part of the fix that its short form and the map do not show. */
 function fixRemark(fix) {
   const { kind, message, takesPlannedRoom } = fix;
@@ -136,6 +122,12 @@ const purchaseText = ({ purchases, pods }) => {
   return `Buy ${count(nodes, 'node')}, ${price} an hour${others ? `, shared with ${count(others, 'other pod')}` : ''}`;
 };
 
+/** What Berth buys for the item; null if nothing. */
+function newNodeText(item) {
+  const text = item.purchases.length ? purchaseText(item) : item.entry.newNode && `New node: ${item.entry.newNode}`;
+  return text ? element('span', { class: 'plans' }, text) : null;
+}
+
 /** A small drawing of the workload: one row per pod, pale for pods that do not fit. */
 function glyph(rows, columns, fittingRows, colour) {
   const canvas = element('canvas', { 'aria-hidden': 'true' });
@@ -150,18 +142,22 @@ function glyph(rows, columns, fittingRows, colour) {
   return canvas;
 }
 
-/** The number of search results shown at first, and added by each click on "more". */
+/** The number of rows of the queue or a search that are shown at first, and added by each click on "more". */
 const RESULTS_SHOWN = 50;
+
+/** The number of rows of the queue that are shown at first if other waiting work follows, which may need a fix. */
+const SHORT_QUEUE = 8;
+
+const moreText = left => `Show ${number(Math.min(left, RESULTS_SHOWN))} more${left > RESULTS_SHOWN ? ` of ${number(left)}` : ''}`;
 
 class ListView {
   /** @param select called with the new selection after a click. */
   constructor(container, select) {
-    Object.assign(this, { container, select, searched: null, resultsShown: RESULTS_SHOWN, open: new Map() });
+    Object.assign(this, { container, select, searched: null, resultsShown: RESULTS_SHOWN, moreQueued: 0, open: new Map() });
   }
 
   draw(page) {
-    const { cluster, waiting, selection, changes } = page;
-    const focused = document.activeElement?.dataset?.key;
+    const { cluster, selection, changes } = page;
     const sections = [];
     if (selection?.kind === 'search') sections.push(this.#found(cluster, selection.text));
     if (changes.length) {
@@ -179,29 +175,23 @@ class ListView {
         ),
       );
     }
-    sections.push(this.#waiting(page), this.#starting(page), this.#queued(page));
-    this.container.replaceChildren(...sections.filter(Boolean));
-    if (focused) [...this.container.querySelectorAll('[data-key]')].find(button => button.dataset.key === focused)?.focus();
+    refill(this.container, [...sections, this.#queue(page), this.#waiting(page), this.#starting(page), this.#inKueue(page)]);
   }
 
-  #item({ key, icon, name, lines, isOpen, choose, detail, aside }) {
+  #item({ key, icon, name, lines, isOpen, choose, detail, aside, look = '' }) {
     const button = element(
       'button',
       {
         type: 'button',
-        class: `item${aside ? ' compact' : ''}`,
+        class: `item ${look}`,
         'aria-expanded': String(isOpen),
         'data-key': key,
         onclick: () => this.select(isOpen ? null : choose),
       },
       icon,
-      element(
-        'span',
-        {},
-        element('b', { title: name }, name),
-        lines.map(line => element('small', {}, line)),
-      ),
-      aside ? element('small', {}, aside) : null,
+      element('b', { title: name }, name),
+      aside ? element('small', { class: 'aside' }, aside) : null,
+      lines.filter(Boolean).map(line => element('small', {}, line)),
     );
     return [button, isOpen ? element('div', { class: 'detail' }, detail()) : null];
   }
@@ -209,7 +199,7 @@ class ListView {
   // MARK: Kueue
 
   /** Workloads in Kueue's queues, with its decision and its own reason. */
-  #queued({ cluster }) {
+  #inKueue({ cluster }) {
     const entries = cluster.plan.queued ?? [];
     if (!entries.length) return null;
     return element(
@@ -234,26 +224,69 @@ class ListView {
     );
   }
 
+  // MARK: The queue
+
+  /** Workloads that have a position in the queue, in its order. */
+  #queue(page) {
+    const items = page.waiting.filter(item => item.isQueued);
+    if (!items.length) return null;
+    const limit = this.moreQueued + (items.length < page.waiting.length ? SHORT_QUEUE : RESULTS_SHOWN);
+    const shown = items.filter((item, index) => index < limit || this.#isSelected(page, item));
+    const left = items.length - shown.length;
+    const showMore = () => {
+      this.moreQueued += RESULTS_SHOWN;
+      this.draw(page);
+      this.container.querySelectorAll('#queue .item')[limit]?.focus();
+    };
+    return element(
+      'section',
+      { id: 'queue' },
+      element(
+        'h2',
+        {},
+        'Queue ',
+        element('span', {}, count(items.length, 'workload')),
+        element('span', { class: 'aside' }, 'likely start'),
+      ),
+      shown.map(item => this.#queuedItem(page, item)),
+      left ? element('button', { type: 'button', class: 'more', 'data-key': 'more', onclick: showMore }, moreText(left)) : null,
+    );
+  }
+
+  #queuedItem(page, item) {
+    const { turn } = item;
+    const obstacle = obstacleText(turn);
+    return this.#item({
+      key: `waiting ${item.key}`,
+      look: 'turn',
+      name: item.name,
+      isOpen: this.#isSelected(page, item),
+      choose: { kind: 'waiting', key: item.key },
+      icon: element('span', { class: 'position' }, number(turn.position)),
+      aside: startText(turn),
+      lines: [turnFacts(turn), newNodeText(item) ?? (obstacle && element('span', { class: 'needs' }, obstacle))],
+      detail: () => [...turnDetail(turn), ...this.#waitingDetail(page, item)],
+    });
+  }
+
   // MARK: Waiting
 
+  /** Work without a position in the queue: it waits for a change or a new node, and not for its turn. */
   #waiting(page) {
-    const { waiting, cluster, colours } = page;
+    const waiting = page.waiting.filter(item => !item.isQueued);
+    const hasQueue = waiting.length < page.waiting.length;
+    if (hasQueue && !waiting.length) return null;
     const podCount = waiting.reduce((sum, item) => sum + item.pods.length, 0);
     const section = element(
       'section',
-      {},
-      element('h2', {}, 'Waiting ', element('span', {}, podCount ? count(podCount, 'pod') : 'nothing')),
+      { id: 'waiting' },
+      element('h2', {}, hasQueue ? 'Also waiting ' : 'Waiting ', element('span', {}, podCount ? count(podCount, 'pod') : 'nothing')),
     );
     if (waiting.length <= 8) {
       section.append(...waiting.flatMap(item => this.#waitingItem(page, item, false)).filter(Boolean));
       return section;
     }
-    const byReason = Map.groupBy
-      ? Map.groupBy(waiting, item => item.entry.reason)
-      : waiting.reduce(
-          (map, item) => map.set(item.entry.reason, [...(map.get(item.entry.reason) ?? []), item]),
-          new Map(),
-        );
+    const byReason = groupBy(waiting, item => item.entry.reason);
     const total = (items, figure) => items.reduce((sum, item) => sum + figure(item), 0);
     [...byReason]
       .sort(([, a], [, b]) => total(b, item => item.gpus) - total(a, item => item.gpus))
@@ -293,11 +326,10 @@ class ListView {
 
   #waitingItem(page, item, isCompact) {
     const [best] = item.entry.evidence.domains;
-    const { newNode } = item.entry;
-    const text = item.purchases.length ? purchaseText(item) : newNode ? `New node: ${newNode}` : itemFixText(item);
-    const help = item.purchases.length || newNode ? element('span', { class: 'plans' }, text) : text;
+    const help = newNodeText(item) ?? element('span', {}, itemFixText(item));
+    const reason = element('span', { class: 'needs' }, obstacleText(item.turn) ?? reasonText(item));
     // On one line if both texts fit.
-    const isOneLine = isCompact && item.name.length + text.length <= 34;
+    const isOneLine = isCompact && item.name.length + help.textContent.length <= 34;
     return this.#item({
       key: `waiting ${item.key}`,
       name: item.name,
@@ -309,33 +341,44 @@ class ListView {
         best ? best.fittingMembers : 0,
         page.colours.need,
       ),
-      lines: isOneLine ? [] : isCompact ? [help] : [element('span', { class: 'needs' }, reasonText(item)), help],
-      aside: isOneLine ? help : null,
+      lines: isOneLine ? [] : isCompact ? [help] : [reason, help],
+      aside: isOneLine ? help : item.turn && waitText(item.turn),
+      look: isOneLine ? 'compact' : '',
       detail: () => this.#waitingDetail(page, item),
     });
   }
 
-  #waitingDetail(page, item) {
-    const { entry, purchases, pods } = item;
-    const { evidence, fix } = entry;
-    const lines = [];
-    const short = evidence.shortfalls.filter(shortfall => shortfall.requested > shortfall.bestFree);
+  /** Why no node takes the pods now. */
+  #evidence(page, item) {
+    const { evidence, message } = item.entry;
     const [best] = evidence.domains;
-    if (short.length) lines.push(this.#shortfalls(short, best));
-    lines.push(element('p', {}, entry.message));
-    if (entry.idleHolders) lines.push(element('p', {}, `In its way: ${entry.idleHolders}`));
-    if (best?.fittingMembers && page.cluster.plan.summary.placedPods)
-      lines.push(element('p', {}, 'Counted when this gang was planned. Workloads planned later may use these GPUs.'));
+    if (item.waitsForTurn) return [element('p', {}, `Now: ${reasonText(item).replace(/^./, letter => letter.toLowerCase())}.`)];
+    // If some members fit, the figures assume that those members are placed, and would contradict the map.
+    if (best?.fittingMembers) {
+      const later = 'Counted when this gang was planned. Workloads planned later may use these GPUs.';
+      return [element('p', {}, message), page.cluster.plan.summary.placedPods ? element('p', {}, later) : null];
+    }
+    const short = evidence.shortfalls.filter(shortfall => shortfall.requested > shortfall.bestFree);
     const byReason = Object.entries(evidence.nodesByReason)
       .slice(0, 3)
       .map(
         ([code, nodes], index) =>
           `${index ? number(nodes) : count(nodes, 'node')} ${NODES_BY_REASON[code] ?? inWords(code).toLowerCase()}`,
       );
-    // If some members fit, the node counts assume that those members are placed, and would contradict the map.
-    if (byReason.length && !best?.fittingMembers) lines.push(element('p', {}, `${byReason.join(', ')}.`));
-    if (item.turn) lines.push(...turnText(item.turn));
-    lines.push(element('h3', {}, 'What would help'));
+    return [
+      short.length ? this.#shortfalls(short) : null,
+      element('p', {}, message),
+      byReason.length ? element('p', {}, `${byReason.join(', ')}.`) : null,
+    ];
+  }
+
+  #waitingDetail(page, item) {
+    const { entry, purchases, pods, fix, waitsForTurn } = item;
+    const lines = this.#evidence(page, item);
+    if (!item.isQueued && obstacleText(item.turn)) lines.push(element('p', {}, `The start is ${item.turn.start.message}.`));
+    if (entry.idleHolders) lines.push(element('p', {}, `In its way: ${entry.idleHolders}`));
+    if (!waitsForTurn || purchases.length || entry.newNode) lines.push(element('h3', {}, 'What would help'));
+    else if (fix) lines.push(element('h3', {}, 'To start sooner'));
     for (const purchase of purchases) {
       const onDemand =
         purchase.onDemandPricePerHourUSD == null ? '' : ` (on demand ${dollars(purchase.onDemandPricePerHourUSD)})`;
@@ -351,7 +394,8 @@ class ListView {
     if (entry.newNode && !purchases.length) {
       lines.push(element('p', {}, element('strong', {}, 'Nothing to do'), `: a new node is on its way, ${entry.newNode}.`));
     } else if (!fix) {
-      if (!purchases.length) lines.push(element('p', {}, 'No single change was found that would help.'));
+      const text = waitsForTurn ? 'Nothing to do: it waits for its turn.' : 'No single change was found that would help.';
+      if (!purchases.length) lines.push(element('p', {}, text));
     } else {
       lines.push(
         element('p', {}, purchases.length ? 'Or: ' : null, element('strong', {}, itemFixText(item)), fixRemark(fix)),
@@ -381,15 +425,14 @@ class ListView {
     return lines;
   }
 
-  #shortfalls(short, best) {
-    const subject = best?.fittingMembers ? `Pod ${best.fittingMembers + 1} of ${best.neededMembers}` : 'Each pod';
+  #shortfalls(short) {
     return element(
       'table',
       {},
       element(
         'tr',
         {},
-        [subject, 'requests', 'most free', 'largest node'].map(title => element('th', { scope: 'col' }, title)),
+        ['Each pod', 'requests', 'most free', 'largest node'].map(title => element('th', { scope: 'col' }, title)),
       ),
       short.map(({ resource, requested, bestFree, largestAllocatable }) =>
         element(
@@ -421,11 +464,9 @@ class ListView {
     nodes.forEach((node, index) => {
       pen.text(node.name, 0, index * 46 + 8, 284, colours.inkQuiet);
       const cellWidth = (284 - node.width + 1) / node.width;
-      new NodePainter(pen, colours, marks, { cellWidth, cellHeight: 24, cellGap: 1, named: true }).draw(
-        node,
-        0,
-        index * 46 + 17,
-      );
+      const painter = new NodePainter(pen, colours, marks, { cellWidth, cellHeight: 24, cellGap: 1, named: true });
+      painter.drawCells(node, 0, index * 46 + 17);
+      painter.drawState(node, 0, index * 46 + 17);
     });
     return canvas;
   }
@@ -480,8 +521,9 @@ class ListView {
     const waiting = waitingItems(cluster).filter(item =>
       `${item.name} ${item.pods.join(' ')}`.toLowerCase().includes(text.trim().toLowerCase()),
     );
+    const waits = ({ isQueued, turn }) => (isQueued ? `position ${number(turn.position)}, likely start ${startText(turn)}` : 'waits');
     const results = [
-      ...waiting.map(item => [item.name, 'waits', { kind: 'waiting', key: item.key }]),
+      ...waiting.map(item => [item.name, waits(item), { kind: 'waiting', key: item.key }]),
       ...pods.map(pod => [
         pod.name,
         `${pod.starts ? 'starts' : 'runs'} on ${pod.node.name}`,
@@ -489,7 +531,7 @@ class ListView {
       ]),
       ...nodes.map(node => [
         node.name,
-        node.closed ?? `${node.freeCount} of ${node.cells.length} free`,
+        node.health ?? node.closed ?? `${node.freeCount} of ${node.cells.length} free`,
         { kind: 'cell', node: node.name, cell: 0 },
       ]),
     ];
@@ -510,7 +552,7 @@ class ListView {
     const addMore = () => {
       const left = results.length - this.resultsShown;
       if (left <= 0) return;
-      const more = element('button', { type: 'button', class: 'more' }, `Show ${number(Math.min(left, RESULTS_SHOWN))} more of ${number(left)}`);
+      const more = element('button', { type: 'button', class: 'more' }, moreText(left));
       more.addEventListener('click', () => {
         const rows = results.slice(this.resultsShown, this.resultsShown + RESULTS_SHOWN).map(row);
         this.resultsShown += RESULTS_SHOWN;

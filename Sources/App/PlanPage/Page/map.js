@@ -4,27 +4,25 @@
 const FOOTER_HEIGHT = 24;
 
 /** On narrow screens, the height in pixels of the chart for one model and zone, including its caption. */
-const SHAPE_HEIGHT = 92;
+const SHAPE_HEIGHT = 112;
 
 /** The whole map: rows, captions, the ring of a gang, arrows, and the note beside a GPU. */
 class MapView {
-  constructor(container, canvas, spoken) {
-    Object.assign(this, { container, canvas, spoken, layout: null });
+  constructor(container, canvas, footer, spoken) {
+    Object.assign(this, { container, canvas, footer, spoken, layout: null });
   }
 
   /**
    * @param shown null for everything, or `{ model, zone }`.
-   * @param show called with the new value of `shown` when a caption is clicked.
-   * @param clear called when the selection is to be dropped.
+   * @param actions `show` is called with the new value of `shown` when a caption is clicked, `clear` when the
+   *   selection is to be dropped, and `showTrouble` when the broken nodes are to be shown.
    */
-  draw(cluster, marks, shown, show, clear) {
+  draw(cluster, marks, colours, shown, { show, clear, showTrouble }) {
     const frame = this.container.parentElement;
     const isPhone = window.innerWidth <= 760;
     const width = Math.max(240, frame.clientWidth - 32);
     const height = isPhone ? window.innerHeight - 120 : frame.clientHeight - 20 - FOOTER_HEIGHT;
-    this.colours = new Palette();
-    this.cluster = cluster;
-    this.marks = marks;
+    Object.assign(this, { cluster, marks, colours, showTrouble });
     this.container.querySelectorAll('.label, #note').forEach(label => label.remove());
     // A phone scrolls; a larger window shows everything at once.
     const lookHeight = isPhone ? height * 3 : height;
@@ -41,12 +39,12 @@ class MapView {
     if (this.isCloseUp) [this.layout, this.isAggregate] = [closeUp, false];
     const shapesHeight = this.layout.isNarrow ? this.#shapeCount() * SHAPE_HEIGHT : height;
     const drawnHeight = Math.max(40, this.isAggregate ? shapesHeight : this.layout.height);
-    this.pen = new Pen(this.canvas, width, drawnHeight + FOOTER_HEIGHT);
+    refill(this.footer, [...this.#legend(), element('span', {}, this.#hiddenNodes(marked.size, shown, show, clear))]);
+    this.pen = new Pen(this.canvas, width, drawnHeight);
     if (!this.layout.isNarrow) this.#zoneLabels();
     this.shapes = [];
     if (this.isAggregate) this.#staircases(height, show);
     else this.#rows(show);
-    this.#label(0, drawnHeight + 4, ...this.#footer(marked.size, shown, show, clear));
     this.canvas.setAttribute(
       'aria-label',
       `${count(cluster.nodes.length, 'node')} with GPUs. ${
@@ -57,12 +55,25 @@ class MapView {
     );
   }
 
+  /** Explains the marks on the rows that are drawn. */
+  #legend() {
+    const nodes = this.isAggregate ? [] : this.layout.rows.map(row => row.node).filter(Boolean);
+    return [
+      ['reserved', nodes.filter(node => node.reservedFor), 'reserved'],
+      ['broken', nodes.filter(node => node.isBroken), 'broken'],
+      ['broken', nodes.filter(node => node.health && !node.isBroken), 'in maintenance'],
+      ['cordoned', nodes.filter(node => node.closed && !node.health), 'cordoned'],
+    ]
+      .filter(([, marked]) => marked.length)
+      .map(([mark, marked, state]) => element('span', {}, sample(mark), `${count(marked.length, 'node')} ${state}`));
+  }
+
   /** Says which nodes are hidden. */
-  #footer(markedCount, shown, show, clear) {
+  #hiddenNodes(markedCount, shown, show, clear) {
     const showAll = onclick => element('button', { type: 'button', onclick }, element('b', {}, 'Show all'));
     if (this.isCloseUp) {
       const nodes = markedCount === 1 ? 'the node' : `the ${number(markedCount)} nodes`;
-      return [`Only ${nodes} of the selection. `, showAll(clear)];
+      return [`Only ${nodes} ${this.marks.isTrouble ? 'in trouble' : 'of the selection'}. `, showAll(clear)];
     }
     if (shown) {
       const name = [shown.model, shown.zone && `in ${shown.zone}`].filter(Boolean).join(' ');
@@ -78,7 +89,8 @@ class MapView {
   }
 
   #label(x, y, ...content) {
-    const label = element('div', { class: 'label', style: `left:${x}px;top:${y}px` }, ...content);
+    const style = `left:${x}px;top:${y}px;max-width:${this.layout.width - x}px`;
+    const label = element('div', { class: 'label', style }, ...content);
     this.container.append(label);
     return label;
   }
@@ -92,7 +104,8 @@ class MapView {
           sum + (row.node && !row.node.closed && (row.node.zone ?? '') === zone.name ? row.node.freeCount : 0),
         0,
       );
-      this.#label(zone.x, 0, element('b', {}, zone.name || 'no zone'), ` ${number(free)} free${this.isCloseUp ? ' on these nodes' : ''}`);
+      const label = this.#label(zone.x, 0, element('b', {}, zone.name || 'no zone'), this.isCloseUp ? null : ` ${number(free)} free`);
+      label.style.maxWidth = `${zone.width + 24}px`;
     }
   }
 
@@ -144,8 +157,9 @@ class MapView {
           layout.nameWidth - 8,
           colours.inkQuiet,
         );
-      painter.draw(row.node, row.x, row.y, this.#continuesGang(layout.rows[index - 1], row));
+      painter.drawCells(row.node, row.x, row.y, this.#continuesGang(layout.rows[index - 1], row));
     });
+    for (const row of layout.rows) if (row.node) painter.drawState(row.node, row.x, row.y);
     this.rowByNode = new Map(layout.rows.filter(row => row.node).map(row => [row.node, row]));
     marks.moves.forEach(([pod, target]) => this.#arrow(pod, target));
     if (marks.ring) this.#ring(marks.ring);
@@ -169,6 +183,7 @@ class MapView {
         lower &&
         upper.workload === lower.workload &&
         above.block === row.block &&
+        this.marks.nodes.has(above.node) === this.marks.nodes.has(row.node) &&
         row.y - above.y - this.layout.cellHeight <= 4.5,
     );
   }
@@ -329,8 +344,9 @@ class MapView {
     );
     const note = element('div', { id: 'note' }, cellText(row.node, cell));
     note.style.left = `${Math.max(0, Math.min(layout.width - 270, x - 20))}px`;
-    note.style.top = `${row.y + layout.cellHeight + 8}px`;
     this.container.append(note);
+    const [above, below] = [row.y - 8 - note.offsetHeight, row.y + layout.cellHeight + 8];
+    note.style.top = `${below + note.offsetHeight > layout.height && above >= 0 ? above : below}px`;
     this.spoken.textContent = [...note.children].map(line => line.textContent).join('. ');
   }
 
@@ -343,7 +359,7 @@ class MapView {
   /** Draws one shape for each model and zone: nodes next to each other, fullest first; the height is the GPUs in use. */
   #staircases(height, show) {
     const { layout } = this;
-    const bandHeight = (height - 40) / Math.max(1, layout.bands.length);
+    const bandHeight = (height - 26) / Math.max(1, layout.bands.length);
     const nodesByShape = new Map();
     for (const { node } of layout.rows) {
       if (!node) continue;
@@ -359,8 +375,8 @@ class MapView {
         const nodes = nodesByShape.get(JSON.stringify([band.model, zone.name]));
         if (!nodes) continue;
         const frame = layout.isNarrow
-          ? { x: 0, y: line * SHAPE_HEIGHT + 20, width: layout.width, height: SHAPE_HEIGHT - 36 }
-          : { x: zone.x, y, width: zone.width - 8, height: bandHeight - 38 };
+          ? { x: 0, y: line * SHAPE_HEIGHT + 20, width: layout.width, height: SHAPE_HEIGHT - 56 }
+          : { x: zone.x, y, width: zone.width - 8, height: Math.max(8, bandHeight - 44) };
         this.#shape(band.model, zone.name, nodes, frame, show);
         line++;
       }
@@ -376,25 +392,37 @@ class MapView {
   }
 
   #shape(model, zone, nodes, frame, show) {
-    const closed = drawStaircase(this, nodes, frame.x, frame.y, frame.width, frame.height);
+    drawStaircase(this, nodes, frame.x, frame.y, frame.width, frame.height);
     const empty = nodes.filter(node => !node.closed && node.freeCount === node.cells.length).length;
-    const closedText = closed ? `${number(closed)} unavailable` : '';
+    const [broken, closed, reserved] = [
+      [node => node.isBroken, 'broken'],
+      [node => node.closed && !node.isBroken, 'unavailable'],
+      [node => node.reservedFor, 'reserved'],
+    ].map(([isSo, state]) => (nodes.some(isSo) ? `${number(nodes.filter(isSo).length)} ${state}` : null));
     const where = [model, zone].filter(Boolean).join(', ');
     this.shapes.push({
       ...frame,
       model,
       zone,
-      text: [`${where}: ${count(nodes.length, 'node')}`, `${number(empty)} empty`, closedText].filter(Boolean).join(', '),
+      text: [`${where}: ${count(nodes.length, 'node')}`, `${number(empty)} empty`, broken, closed, reserved].filter(Boolean).join(', '),
     });
     const button = element(
       'button',
       { type: 'button', onclick: () => show({ model, zone }) },
       element('b', { style: 'font-size:12px' }, this.layout.isNarrow ? where : `${number(empty)} empty`),
       this.layout.isNarrow ? ` ${number(empty)} of ${count(nodes.length, 'node')} empty` : ` of ${count(nodes.length, 'node')}`,
-      closedText && !this.layout.isNarrow ? `, ${closedText}` : null,
     );
-    const label = this.#label(frame.x, this.layout.isNarrow ? frame.y - 19 : frame.y + frame.height + 2, button);
-    label.style.maxWidth = `${frame.width + 8}px`;
+    const states = [
+      broken && element('button', { type: 'button', class: 'needs', onclick: this.showTrouble }, sample('broken'), broken),
+      reserved && element('span', { class: 'plans' }, reserved),
+      closed,
+    ].filter(Boolean);
+    const below = frame.y + frame.height + 3;
+    const labels = [
+      this.#label(frame.x, this.layout.isNarrow ? frame.y - 19 : below, button),
+      this.#label(frame.x, this.layout.isNarrow ? below : below + 17, states.map((state, index) => [index ? ', ' : null, state])),
+    ];
+    for (const label of labels) label.style.maxWidth = `${frame.width + 8}px`;
   }
 
   #shapeOf({ model, zone }) {

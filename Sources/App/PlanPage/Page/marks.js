@@ -2,9 +2,10 @@
 
 /**
  * @param selection null, or `{ kind: 'work', name }`, `{ kind: 'waiting', key }`, `{ kind: 'cell', node, cell }`,
- *   `{ kind: 'shape', model, zone }` or `{ kind: 'search', text }`.
+ *   `{ kind: 'shape', model, zone }`, `{ kind: 'team', name }` or `{ kind: 'search', text }`.
+ * @param showsTrouble whether to highlight the nodes that are not healthy, unless pods are selected.
  */
-function marksFor(selection, cluster, waiting) {
+function marksFor(selection, cluster, waiting, showsTrouble) {
   const marks = {
     fades: false,
     pods: new Set(),
@@ -18,7 +19,13 @@ function marksFor(selection, cluster, waiting) {
     cell: null,
     nodes: new Set(),
     purchases: new Set(),
+    team: null,
+    isTrouble: false,
   };
+  if (showsTrouble && (!selection || selection.kind === 'cell')) {
+    marks.nodes = new Set(cluster.nodes.filter(node => node.health));
+    marks.fades = marks.isTrouble = marks.nodes.size > 0;
+  }
   if (!selection) return marks;
   if (selection.kind === 'cell')
     return { ...marks, cell: selection, cellNode: cluster.nodesByName.get(selection.node) };
@@ -29,6 +36,8 @@ function marksFor(selection, cluster, waiting) {
     pods.forEach(pod => marks.pods.add(pod));
     if (pods.length > 1 && pods[0].group)
       marks.ring = pods.sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0) || a.index - b.index);
+  } else if (selection.kind === 'team') {
+    marks.team = selection.name;
   } else if (selection.kind === 'search') {
     const found = searchCluster(cluster, selection.text);
     found.pods.forEach(pod => marks.pods.add(pod));
@@ -41,7 +50,8 @@ function marksFor(selection, cluster, waiting) {
 }
 
 function markWaiting(marks, item, cluster) {
-  const { fix, evidence } = item.entry;
+  const { fix } = item;
+  const { evidence } = item.entry;
   const nodes = names => (names ?? []).map(name => cluster.nodesByName.get(name)).filter(Boolean);
   // Members of the gang that are already running.
   for (const pod of cluster.pods) if (pod.group && pod.group === item.entry.group) marks.pods.add(pod);
@@ -65,6 +75,12 @@ function markWaiting(marks, item, cluster) {
     marks.fittingText = 'would fit with the change';
   }
   nodes(item.turn?.reservedNodes).forEach(node => marks.nodes.add(node));
+  if (item.waitsForTurn) {
+    // The workload whose end it waits for.
+    const { after } = item.turn.start;
+    for (const pod of cluster.pods) if (after && (pod.workload === after || pod.name === after)) marks.pods.add(pod);
+    return;
+  }
   // Otherwise highlight the node type to add, or the node that comes closest.
   if (!marks.fitting.size && !marks.removed.size && !marks.nodes.size) nodes([fix?.like ?? evidence.bestNode]).forEach(node => marks.nodes.add(node));
 }

@@ -4,16 +4,17 @@
 class NodePainter {
   constructor(pen, colours, marks, { cellWidth, cellHeight, cellGap, named }) {
     Object.assign(this, { pen, colours, marks, cellWidth, cellHeight, cellGap, named });
+    // For each hatched node, the names to draw on top of the hatching.
+    this.coveredNames = new Map();
   }
 
   isEmphasised(pod) {
-    return !this.marks.fades || this.marks.pods.has(pod) || this.marks.nodes.has(pod.node);
+    const { fades, pods, nodes, team } = this.marks;
+    return !fades || pods.has(pod) || nodes.has(pod.node) || team === pod.team;
   }
 
   /** @param continues whether the row above belongs to the same gang and is connected to this one. */
-  draw(node, x, y, continues = false) {
-    const { pen, colours, marks, cellHeight } = this;
-    const rowWidth = node.width * (this.cellWidth + this.cellGap) - this.cellGap;
+  drawCells(node, x, y, continues = false) {
     for (let index = 0; index < node.cells.length; ) {
       const cell = node.cells[index];
       const left = x + cell.start * (this.cellWidth + this.cellGap);
@@ -38,6 +39,12 @@ class NodePainter {
         index = last + 1;
       }
     }
+  }
+
+  /** Draws the node's state. Call it after the cells of all rows, because a gang's body overlaps the row above. */
+  drawState(node, x, y) {
+    const { pen, colours, marks, cellHeight } = this;
+    const rowWidth = node.width * (this.cellWidth + this.cellGap) - this.cellGap;
     if (marks.fitting.has(node)) this.#freeCapacity(node, x, y, rowWidth);
     if (node.closed && !node.health) {
       const { context } = pen;
@@ -48,12 +55,34 @@ class NodePainter {
       context.lineTo(x + rowWidth + 1, y + cellHeight / 2);
       context.stroke();
     }
-    if (node.health) {
-      if (node.closed) pen.hatch(x, y, rowWidth, cellHeight, colours.need);
-      pen.box(x - 1, y - 1, rowWidth + 2, cellHeight + 2, { line: colours.need });
+    if (node.health) this.#unhealthy(node, x, y, rowWidth);
+    if (node.reservedFor) this.#reserved(node, x + rowWidth, y);
+    if (marks.nodes.has(node) && !marks.isTrouble) pen.box(x - 2, y - 2, rowWidth + 4, cellHeight + 4, { line: colours.ink });
+  }
+
+  /** An orange frame, hatched if the node gets no new pods. A row without names is filled, or it could not be found. */
+  #unhealthy(node, x, y, width) {
+    const { pen, colours, marks, cellHeight, named } = this;
+    const isLit =
+      !marks.fades || marks.nodes.has(node) || node.cells.some(cell => cell.holders.some(pod => this.isEmphasised(pod)));
+    const orange = isLit ? colours.need : colours.faded(colours.need, 0.4);
+    if (!named && node.isBroken) return pen.box(x - 1, y - 1, width + 2, cellHeight + 2, { fill: orange });
+    if (node.closed) {
+      pen.hatch(x, y, width, cellHeight, orange);
+      for (const { text, left, room, ink, colour } of this.coveredNames.get(node) ?? []) {
+        pen.box(left - 2, y + cellHeight / 2 - 7, Math.min(room, pen.measure(text)) + 4, 14, { fill: colour });
+        pen.text(text, left, y + cellHeight / 2, room, ink);
+      }
     }
-    if (node.reservedFor) pen.box(x - 1, y - 1, rowWidth + 2, cellHeight + 2, { line: colours.plan, dash: [4, 3] });
-    if (marks.nodes.has(node)) pen.box(x - 2, y - 2, rowWidth + 4, cellHeight + 4, { line: colours.ink });
+    for (const inset of [-1, 0]) pen.box(x + inset, y + inset, width - 2 * inset, cellHeight - 2 * inset, { line: orange });
+  }
+
+  /** A blue corner, with a gap that sets it off from a blue pod. */
+  #reserved(node, right, y) {
+    const { pen, colours, marks } = this;
+    const size = Math.min(12, this.cellHeight);
+    pen.corner(right, y, size + 2, colours.page);
+    pen.corner(right, y, size, marks.fades && !marks.nodes.has(node) ? colours.faded(colours.plan) : colours.plan);
   }
 
   /** Marks free GPUs that a waiting pod could use, or the whole row if all GPUs are shared. */
@@ -101,7 +130,7 @@ class NodePainter {
     const slots = Math.max(cell.slotCount, cell.holders.length);
     const slotWidth = (width - 4) / slots;
     cell.holders.forEach((pod, index) => {
-      const colour = marks.removed.has(pod) ? colours.need : pod.starts ? colours.plan : colours.used;
+      const colour = marks.removed.has(pod) ? colours.need : colours.ofPod(pod);
       const isLit = this.isEmphasised(pod) || marks.removed.has(pod);
       pen.context.fillStyle = isLit ? colour : colours.faded(colour);
       pen.context.fillRect(
@@ -131,7 +160,7 @@ class NodePainter {
       return;
     }
     const isLit = this.isEmphasised(pod);
-    const base = pod.starts ? colours.plan : colours.used;
+    const base = colours.ofPod(pod);
     const colour = isLit ? base : colours.faded(base);
     if (continues) {
       const overlap = named ? 7 : 3.5;
@@ -150,12 +179,17 @@ class NodePainter {
         : colours.usedInk
       : Palette.mix(colours.inkQuiet, colours.page, 0.75);
     const fillsNode = pod.group && pod.rank != null && pod.cells.length === pod.node.cells.length;
+    const { node } = pod;
+    const write = (text, left, room) => {
+      if (!node.health || !node.closed || !named) return pen.text(text, left, middle, room, ink);
+      this.coveredNames.set(node, [...(this.coveredNames.get(node) ?? []), { text, left, room, ink, colour }]);
+    };
     if (fillsNode && !marks.ring) {
-      pen.text(String(pod.rank), x + 8, middle, 22, ink);
-      if (!continues) pen.text(lastPart(pod.workload), x + 30, middle, width - 40, ink);
+      write(String(pod.rank), x + 8, 22);
+      if (!continues) write(lastPart(pod.workload), x + 30, width - 40);
     } else {
       const inset = width < 60 ? 5 : 8;
-      pen.text(name, x + inset, middle, width - inset - 4, ink);
+      write(name, x + inset, width - inset - 4);
     }
   }
 }

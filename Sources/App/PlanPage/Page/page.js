@@ -7,10 +7,13 @@ class Page {
     this.selection = selectionFromAddress();
     this.shown = null;
     this.changes = [];
-    this.map = new MapView(byID('map'), byID('canvas'), byID('spoken'));
+    this.showsTeams = this.selection?.kind === 'team';
+    this.showsTrouble = false;
+    this.map = new MapView(byID('map'), byID('canvas'), byID('footer'), byID('spoken'));
     this.list = new ListView(byID('list'), selection => this.select(selection));
     this.take(source);
     this.#listen();
+    this.#scrollToSelection();
     if (source.refresh) this.#follow(source.refresh, source.version);
   }
 
@@ -19,13 +22,15 @@ class Page {
     const before = this.cluster;
     this.cluster = new Cluster(source);
     this.waiting = waitingItems(this.cluster);
+    this.teams = largestTeams(this.cluster, this.teams);
     if (this.selection?.kind === 'waiting' && !this.waiting.some(item => item.key === this.selection.key)) {
       // The selected pods now wait for another reason, or no longer wait. Keep their workload selected if it exists.
       const [name] = this.selection.key.split(' ');
-      const item = this.waiting.find(item => item.workload === name);
-      const hasNode = this.cluster.pods.some(pod => pod.workload === name);
-      this.selection = item ? { kind: 'waiting', key: item.key } : hasNode ? { kind: 'work', name } : null;
+      const item = this.waiting.find(item => item.workload === name || item.pods.includes(name));
+      const pod = this.cluster.pods.find(pod => pod.workload === name || pod.name === name);
+      this.selection = item ? { kind: 'waiting', key: item.key } : pod ? { kind: 'work', name: pod.workload } : null;
     }
+    if (this.selection?.kind === 'team' && !this.teams.some(team => team.name === this.selection.name)) this.selection = null;
     const changes = before ? changesBetween(before, this.cluster) : [];
     if (changes.length) this.changes = changes;
     byID('title').textContent = source.title ?? '';
@@ -44,9 +49,22 @@ class Page {
       selection ? `#${new URLSearchParams(selection)}` : location.pathname + location.search,
     );
     if (selection?.kind === 'cell') this.#bringIntoView(this.cluster.nodesByName.get(selection.node));
-    if (selection?.kind === 'waiting')
-      byID('spoken').textContent = this.waiting.find(item => item.key === selection.key)?.entry.message ?? '';
+    // The list of trouble, or the map on a small screen, would hide the results.
+    if (selection?.kind === 'search') {
+      this.showsTrouble = false;
+      if (window.innerWidth <= 760) showView('list');
+    }
+    const item = selection?.kind === 'waiting' && this.waiting.find(item => item.key === selection.key);
+    if (item) byID('spoken').textContent = item.waitsForTurn ? turnSentences(item.turn).join(' ') : item.entry.message;
     this.draw();
+    this.#scrollToSelection();
+  }
+
+  /** Opens or closes the list of what is wrong. While it is open, the map highlights the nodes in trouble. */
+  showTrouble(isOpen) {
+    this.showsTrouble = isOpen;
+    if (isOpen) this.shown = null;
+    this.select(null);
   }
 
   /** @param shown the `model` and `zone` whose nodes are drawn; null for all. */
@@ -57,23 +75,41 @@ class Page {
   }
 
   draw() {
-    this.colours = new Palette();
-    this.marks = marksFor(this.selection, this.cluster, this.waiting);
-    drawWarnings(this.cluster.plan, byID('warnings'));
-    drawBroken(this.cluster, byID('broken'), selection => this.select(selection));
-    drawHeadline(this.cluster, byID('headline'), byID('strip'));
+    this.colouredTeams = this.showsTeams ? this.teams : [];
+    this.colours = new Palette(this.colouredTeams);
+    byID('by-team').setAttribute('aria-pressed', String(this.showsTeams));
+    this.#drawTrouble();
+    this.marks = marksFor(this.selection, this.cluster, this.waiting, this.showsTrouble);
+    drawHeadline(this, byID('headline'), byID('strip'));
+    drawGains(this.cluster.plan, byID('gains'));
     // The positions of captions depend on the width of the visible map.
     if (byID('map').offsetParent) {
-      this.map.draw(
-        this.cluster,
-        this.marks,
-        this.shown,
-        shown => this.show(shown),
-        () => this.select(null),
-      );
+      this.map.draw(this.cluster, this.marks, this.colours, this.shown, {
+        show: shown => this.show(shown),
+        clear: () => this.showTrouble(false),
+        showTrouble: () => this.showTrouble(true),
+      });
     }
     this.layout = this.map.layout ?? { named: false };
     this.list.draw(this);
+  }
+
+  #drawTrouble() {
+    const text = troubleText(this.cluster.plan);
+    if (!text) this.showsTrouble = false;
+    const [line, list] = [byID('trouble-line'), byID('trouble')];
+    Object.assign(line, { hidden: !text, textContent: text, title: text });
+    line.setAttribute('aria-expanded', String(this.showsTrouble));
+    list.hidden = !this.showsTrouble;
+    // Drawing the same list again would drop the text that a user has selected to copy.
+    if (this.troublePlan === this.cluster.plan) return;
+    this.troublePlan = this.cluster.plan;
+    refill(list, troubleSections(this.cluster, selection => this.select(selection)));
+  }
+
+  #scrollToSelection() {
+    for (const shown of document.querySelectorAll('#note, .detail, .item[aria-expanded="true"]'))
+      shown.scrollIntoView({ block: 'nearest' });
   }
 
   /** Makes sure that the node's GPUs are drawn: large clusters show them for one model and zone at a time. */
@@ -109,6 +145,7 @@ class Page {
       if (event.key === 'Escape') {
         search.value = '';
         if (this.selection) this.select(null);
+        else if (this.showsTrouble) this.showTrouble(false);
         else this.show(null);
       } else if (event.key === '/' && document.activeElement !== search) {
         event.preventDefault();
@@ -119,6 +156,12 @@ class Page {
     window.addEventListener('resize', () => {
       cancelAnimationFrame(frame);
       frame = requestAnimationFrame(() => this.draw());
+    });
+    byID('trouble-line').addEventListener('click', () => this.showTrouble(!this.showsTrouble));
+    byID('by-team').addEventListener('click', () => {
+      this.showsTeams = !this.showsTeams;
+      if (this.selection?.kind === 'team') this.select(null);
+      else this.draw();
     });
     byID('theme').addEventListener('click', () => {
       setTheme(document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark');
@@ -161,9 +204,14 @@ class Page {
 /** The selection in the address of a link: `#kind=waiting&key=ml/trainer`. */
 function selectionFromAddress() {
   const named = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  const isComplete = { work: named.name, waiting: named.key, cell: named.node, shape: named.model, search: named.text }[
-    named.kind
-  ];
+  const isComplete = {
+    work: named.name,
+    team: named.name,
+    waiting: named.key,
+    cell: named.node,
+    shape: named.model,
+    search: named.text,
+  }[named.kind];
   return isComplete ? { ...named, ...(named.kind === 'cell' ? { cell: Number(named.cell) || 0 } : {}) } : null;
 }
 

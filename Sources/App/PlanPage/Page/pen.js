@@ -4,7 +4,8 @@ const FONT = 'Inter, system-ui, sans-serif';
 
 /** The colours of the style sheet and mixtures of them. Transparency would show stripes where shapes overlap. */
 class Palette {
-  constructor() {
+  /** @param teams the teams that get a colour of their own. */
+  constructor(teams) {
     const style = getComputedStyle(document.documentElement);
     for (const name of [
       'page',
@@ -18,11 +19,19 @@ class Palette {
       'plan',
       'plan-ink',
       'need',
-      'need-ink',
       'fits',
     ]) {
       this[name.replace(/-(\w)/g, (_, letter) => letter.toUpperCase())] = style.getPropertyValue(`--${name}`).trim();
     }
+    this.teams = new Map(teams.map(({ name, colour }) => [name, style.getPropertyValue(`--team-${colour}`).trim()]));
+  }
+
+  ofTeam(name) {
+    return this.teams.get(name) ?? this.used;
+  }
+
+  ofPod(pod) {
+    return pod.starts ? this.plan : this.ofTeam(pod.team);
   }
 
   static mix(colour, other, share) {
@@ -76,6 +85,17 @@ class Pen {
       context.stroke();
       context.setLineDash([]);
     }
+  }
+
+  /** Fills the upper right corner of a box, whose right edge is at `right`. */
+  corner(right, y, size, colour) {
+    const { context } = this;
+    context.fillStyle = colour;
+    context.beginPath();
+    context.moveTo(right - size, y);
+    context.lineTo(right, y);
+    context.lineTo(right, y + size);
+    context.fill();
   }
 
   hatch(x, y, width, height, colour) {

@@ -6,6 +6,26 @@ const count = (value, noun) => `${number(value)} ${noun}${Math.round(value) === 
 const dollars = value => `$${value.toLocaleString('en-US', { minimumFractionDigits: 2, maximumFractionDigits: 2 })}`;
 const lastPart = name => name.slice(name.lastIndexOf('/') + 1);
 
+/** Turns `TooManyPods` into "Too many pods". */
+const inWords = code => code.replace(/([a-z])([A-Z])/g, (_, end, start) => `${end} ${start.toLowerCase()}`);
+
+/** As `berth queue` prints durations: `5m`, `3h`, `2d`. */
+function duration(seconds) {
+  const [unit, letter] = seconds < 7200 ? [60, 'm'] : seconds < 172800 ? [3600, 'h'] : [86400, 'd'];
+  return `${number(Math.floor(seconds / unit))}${letter}`;
+}
+
+/** A map from each key to its items, in their order. */
+function groupBy(items, keyOf) {
+  const groups = new Map();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key).push(item);
+  }
+  return groups;
+}
+
 /** Creates an element with attributes, listeners (`onclick`) and children. Null children are skipped. */
 function element(tag, attributes = {}, ...children) {
   const made = document.createElement(tag);
@@ -17,6 +37,17 @@ function element(tag, attributes = {}, ...children) {
   made.append(...children.flat(3).filter(child => child != null));
   return made;
 }
+
+/** Replaces the children. The focus stays on the element with the same `data-key`. */
+function refill(container, children) {
+  const focused = container.contains(document.activeElement) && document.activeElement.dataset.key;
+  container.replaceChildren(...children.filter(Boolean));
+  if (!focused) return;
+  [...container.querySelectorAll('[data-key]')].find(made => made.dataset.key === focused)?.focus({ preventScroll: true });
+}
+
+/** A small copy of a mark on the map: `reserved`, `broken` or `cordoned`. */
+const sample = mark => element('i', { class: `sample ${mark}` });
 
 /** Names up to this length are not shortened. */
 const WHOLE_NAME = 16;
