@@ -1,10 +1,13 @@
 """Uses the controller's page as a person does: picks a gang, reads why a pod waits, sees a placement arrive.
+Then reads the page that `berth plan` writes for a cluster with a queue and a broken node.
 
 usage: page.py BIN [FOLDER]
 
 FOLDER gets a screenshot of each of three sizes.
 """
+import json
 import pathlib
+import subprocess
 import sys
 import tempfile
 
@@ -26,6 +29,11 @@ def pod(name, gpus, **metadata):
     }
 
 
+def gang(name):
+    """The metadata of a member of a gang of two."""
+    return {"labels": {"berth.dev/pod-group": name}, "annotations": {"berth.dev/min-member": "2"}}
+
+
 def expect(what, is_so):
     if not is_so:
         sys.exit(f"e2e: not so: {what}")
@@ -37,10 +45,9 @@ def item(name):
     return f"[...document.querySelectorAll('#list button')].find(button => button.textContent.includes('{name}'))"
 
 
-def play(stage, browser, pictures):
+def play(stage, browser):
     for member in range(2):
-        gang = {"labels": {"berth.dev/pod-group": "trainer"}, "annotations": {"berth.dev/min-member": "2"}}
-        stage.call("POST", PODS, pod(f"trainer-{member}", 8, **gang))
+        stage.call("POST", PODS, pod(f"trainer-{member}", 8, **gang("trainer")))
     stage.call("POST", PODS, pod("too-large", 16))
     browser.open(stage.pages + "/")
     running = "berth.cluster.pods.filter(pod => pod.workload === 'default/trainer' && !pod.starts)"
@@ -68,15 +75,125 @@ def play(stage, browser, pictures):
     browser.wait_for("a new pod arrives on the map", "!!berth.cluster.podsByName.get('default/arrives')")
     expect("what changed is listed", browser.wait_for("changes", "document.querySelector('.changes')?.innerText"))
 
-    browser.value(f"berth.take({{...JSON.parse(document.getElementById('document').textContent), title: {HOSTILE!r}}})")
+    for member in range(2):
+        stage.call("POST", PODS, pod(f"next-{member}", 8, **gang("next")))
+    browser.wait_for("a gang enters the queue", "document.getElementById('queue')?.innerText.includes('default/next')")
+    print("e2e: a gang that waits for its turn is in the queue", flush=True)
+
+
+def troubled_cluster():
+    """Four nodes, of which one is faulty. Each of the others has 1 free GPU. The oldest waiting pod is the smallest."""
+    objects = []
+    for index, team in enumerate(["vision", "vision", "speech", "speech"]):
+        name, resources = f"gpu-{index}", {"cpu": "64", "memory": "512Gi", "pods": "110", "nvidia.com/gpu": "8"}
+        conditions = [{"type": kind, "status": "True"} for kind in ["Ready", *["XIDErrors"] * (index == 3)]]
+        status = {"capacity": resources, "allocatable": resources, "conditions": conditions}
+        objects.append({"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}, "status": status})
+        running = pod(f"runs-{index}", 7, namespace=team, annotations={"berth.dev/run-time": f"{20 + index}h"})
+        running["spec"] = {"nodeName": name, "containers": running["spec"]["containers"]}
+        objects.append(running | {"status": {"phase": "Running", "startTime": "2026-12-01T00:00:00Z"}})
+    objects.append(pod("oldest", 4, namespace="speech", creationTimestamp="2026-11-30T02:00:00Z"))
+    objects.append(pod("a-long-name-" * 5 + "0", 8, namespace="vision", creationTimestamp="2026-12-01T07:30:00Z"))
+    return {"apiVersion": "v1", "kind": "List", "items": objects}
+
+
+def text(browser, selector):
+    return browser.value(f"document.querySelector({selector!r}).innerText")
+
+
+def click(browser, selector):
+    browser.value(f"document.querySelector({selector!r}).click()")
+
+
+def edit(browser, statements=""):
+    """Shows the page's own document, after the statements have changed `source`."""
+    source = "JSON.parse(document.getElementById('document').textContent)"
+    browser.value(f"{{ const source = {source}; {statements}; berth.take(source); }}")
+
+
+def has_colour(browser, name):
+    """Whether a pixel of the map has this colour of the style sheet."""
+    return browser.value(f"""{{
+        const colour = getComputedStyle(document.documentElement).getPropertyValue('--{name}').trim();
+        const [red, green, blue] = colour.match(/\\w\\w/g).map(digits => parseInt(digits, 16));
+        const canvas = document.getElementById('canvas');
+        const image = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+        new Uint32Array(image.data.buffer).includes(new Uint32Array(new Uint8Array([red, green, blue, 255]).buffer)[0]);
+    }}""")
+
+
+def read_queue(browser):
+    first, second = browser.value("[...document.querySelectorAll('#queue .item')].map(row => row.innerText)")
+    expect("the list is in the order of the queue", "speech/oldest" in first and "a-long-name" in second)
+    expect("a row has the wait and the likely start", "waited 30h" in first and "in about" in first)
+    expect("a reserved node is marked", "1 node reserved" in first and has_colour(browser, "plan"))
+    click(browser, "#queue .item:last-of-type")
+    detail = text(browser, ".detail")
+    expect("a queued pod says who is ahead", "behind speech/oldest" in detail)
+    expect("work that waits for its turn is not told to add nodes", "Add " not in text(browser, "#list"))
+    browser.press("Escape")
+    expect("unusable GPUs can be counted", "3 free that no waiting pod can use" in text(browser, "#strip"))
+
+
+def read_trouble(browser):
+    is_one_line = text(browser, "#trouble-line") == "1 node broken" and "XIDErrors" not in text(browser, "body")
+    expect("trouble is one line", is_one_line)
+    edit(browser, """for (let index = 4; index < 2000; index++)
+        source.cluster.nodes.push({...source.cluster.nodes[0], name: `gpu-${index}`, zone: `zone-${index % 3}`})""")
+    expect("a broken node is marked among 2,000", "1 broken" in text(browser, "#map") and has_colour(browser, "need"))
+    click(browser, "#trouble-line")
+    drawn = browser.value("berth.map.layout.rows.map(row => row.node.name)")
+    expect("the line opens a list of causes", "XIDErrors" in text(browser, "body"))
+    expect("the map then shows the broken node", drawn == ["gpu-3"])
+    browser.press("Escape")
+    edit(browser)
+
+
+def read_teams_and_savings(browser):
+    was_grey = not has_colour(browser, "team-0")
+    click(browser, "#by-team")
+    is_coloured = has_colour(browser, "team-0") and has_colour(browser, "team-1")
+    expect("the map can be coloured by team", was_grey and is_coloured and "14 vision" in text(browser, "#strip"))
+    was_silent = "on demand" not in text(browser, "header")
+    edit(browser, "source.plan.savings = {spentUSD: 400, onDemandUSD: 1000, idleUSD: 30, repeatedUSD: 0}")
+    expect("a saving is shown if there is one", was_silent and "$600 less than on demand" in text(browser, "header"))
+
+
+def check_text_and_edges(browser, pictures):
+    edit(browser, f"""const hostile = {HOSTILE!r};
+        source.title = source.plan.unhealthyNodes[0].cause = source.plan.queue[0].start.message = hostile;
+        source.cluster.pods[0].pod = `${{hostile}}/pod`""")
+    click(browser, "#queue .item")
     expect("names stay text", browser.value("!document.querySelector('img') && document.title.includes('<img')"))
+    overflows = """berth.draw(), [...document.querySelectorAll('html, nav, header, main, aside, #trouble')]
+        .some(part => part.scrollWidth > part.clientWidth)"""
     for name, width, height in (("desktop", 1440, 900), ("laptop", 1100, 700), ("phone", 390, 844)):
         browser.resize(width, height)
-        wide = browser.value("new Promise(done => setTimeout(() => done(document.documentElement.scrollWidth), 200))")
-        expect(f"nothing is cut off at {width} pixels", wide <= width)
+        browser.wait_for("the new size", f"innerWidth === {width}")
         if pictures:
+            browser.value("berth.draw()")
             browser.screenshot(pictures / f"{name}.png")
-    expect("no script failed", not browser.problems or sys.exit("\n".join(browser.problems)))
+        found = []
+        for button in ("[data-show=list]", "#trouble-line", "[data-show=map]", "#trouble-line"):
+            click(browser, button)
+            found.append(browser.value(overflows))
+        expect(f"nothing is cut off at {width} pixels", not any(found))
+
+
+def read_plan(binaries, folder, browser, pictures):
+    """No controller changes this page, so the checks need not wait."""
+    cluster, page = folder / "cluster.json", folder / "plan.html"
+    cluster.write_text(json.dumps(troubled_cluster()))
+    command = [binaries / "berth", "plan", "-f", cluster, "--at", "2026-12-01T08:00:00Z", "-o", "html"]
+    plan = subprocess.run(command, stdout=subprocess.PIPE)
+    expect("the plan has waiting pods", plan.returncode == 3)
+    page.write_bytes(plan.stdout)
+    browser.call("Page.navigate", url=page.as_uri())
+    browser.wait_for("the plan's page", "location.protocol === 'file:' && !!window.berth")
+    read_queue(browser)
+    read_trouble(browser)
+    read_teams_and_savings(browser)
+    check_text_and_edges(browser, pictures)
 
 
 def main():
@@ -89,7 +206,9 @@ def main():
         browser = None
         try:
             browser = Browser(1440, 900)
-            play(stage, browser, pictures)
+            play(stage, browser)
+            read_plan(binaries, pathlib.Path(folder), browser, pictures)
+            expect("no script failed", not browser.problems or sys.exit("\n".join(browser.problems)))
         finally:
             if browser:
                 browser.close()
