@@ -93,12 +93,7 @@ extension WorkloadChange {
     private var addsPods: Bool { !self.createdPods(besides: self.decodedPods).isEmpty }
 
     private func createdPods(besides existing: [Pod]) -> [Pod] {
-        let directory = ObjectDirectory()
-        if let key = ObjectKey(self.workload) { _ = directory.put(self.workload, key) }
-        return WorkloadExpansion(
-            of: self.workload.planNamespace, in: directory, existingPods: existing,
-            podLimit: WorkloadExpansion.maximumPodsPerObject
-        ).pods
+        WorkloadExpansion.pods(of: self.workload, besides: existing)
     }
 
     private var decodedPods: [Pod] {

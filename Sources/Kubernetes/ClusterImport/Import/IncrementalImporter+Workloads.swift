@@ -3,43 +3,59 @@ import SchedulingModel
 
 /// Adds the pods that workloads have not created yet, so that they count as members of their gangs.
 extension IncrementalImporter {
-    /// The pods and findings of one namespace.
-    struct Expansion {
-        var pods: Set<String> = []
-        var findings: [Finding] = []
-        var isCut = false
+    var expansionFindings: [Finding] { self.expansions.values.flatMap { $0.findings.values.joined() } }
+
+    /// Takes a change of any object of a namespace.
+    func noteDeclaration(_ object: ManifestObject?, _ key: ObjectKey) {
+        self.staleNamespaces.insert(key.namespace)
+        if key.kind == .autoscaler { self.expansions[key.namespace]?.markAllStale() }
+        guard key.kind.workload != nil else { return }
+        let expansion = self.expansions[key.namespace] ?? WorkloadExpansion(of: key.namespace, in: self.objects)
+        self.expansions[key.namespace] = expansion
+        expansion.put(object.flatMap(WorkloadObject.init), at: key, &self.workloadDependencies)
+            .forEach(self.markWorkloadsStale)
     }
 
-    var expansionFindings: [Finding] { self.expansions.values.flatMap(\.findings) }
+    func notePod(at key: PodKey, replacing old: Pod?, by new: Pod?) {
+        guard let expansion = self.expansions[key.namespace] else { return }
+        self.staleNamespaces.insert(key.namespace)
+        expansion.replace(old, by: new, at: key).forEach(self.markWorkloadsStale)
+    }
+
+    func markWorkloadsStale(dependingOn dependency: Dependency) {
+        for entry in self.workloadDependencies.dependents(of: dependency) {
+            self.expansions[entry.key.namespace]?.markStale(entry.key)
+            self.staleNamespaces.insert(entry.key.namespace)
+        }
+    }
 
     func expandWorkloads() {
         guard !self.staleNamespaces.isEmpty else { return }
-        self.expandWorkloads(in: self.staleNamespaces)
-        self.staleNamespaces = []
+        self.expandWorkloads(in: exchange(&self.staleNamespaces, with: []))
         // If the pod limit for all workloads is exceeded, expand all namespaces again, so that the result does not
         // depend on which namespace changed first.
         if self.expansions.values.contains(where: \.isCut) { self.expandWorkloads(in: Set(self.expansions.keys)) }
     }
 
     private func expandWorkloads(in namespaces: Set<String>) {
-        let others = self.expansions.filter { !namespaces.contains($0.key) }
-        var podLimit = others.values.reduce(self.maximumExpandedPods) { $0 - $1.pods.count }
+        var podLimit = self.expansions.reduce(self.maximumExpandedPods) {
+            $0 - (namespaces.contains($1.key) ? 0 : $1.value.podNames.count)
+        }
         for namespace in namespaces.sorted() {
-            let existing = self.pods[namespace] ?? [:]
-            let (made, dependencies) = self.objects.recordingDependencies {
-                WorkloadExpansion(
-                    of: namespace, in: self.objects,
-                    existingPods: existing.values.filter { $0.object != nil }.compactMap(\.wire), podLimit: podLimit)
-            }
-            self.expansionDependencies[namespace] = dependencies.isEmpty ? nil : dependencies
-            podLimit -= made.pods.count
-            self.take(made, in: namespace)
+            guard let expansion = self.expansions[namespace] else { continue }
+            let made = expansion.expand(
+                besides: { self.pods[namespace]?.values.compactMap { $0.object == nil ? nil : $0.wire } ?? [] },
+                pod: { [unowned self] in self.existingPod(namespace, $0) }, podLimit: podLimit,
+                &self.workloadDependencies)
+            podLimit -= made.count
+            self.take(made, from: expansion, in: namespace)
+            if expansion.isEmpty { self.expansions[namespace] = nil }
         }
     }
 
-    private func take(_ made: WorkloadExpansion, in namespace: String) {
+    private func take(_ made: [Pod], from expansion: WorkloadExpansion, in namespace: String) {
         var names: Set<String> = []
-        for wire in made.pods {
+        for wire in made {
             let pod = self.pod(wire.key)
             guard pod.object == nil else { continue }
             names.insert(pod.key.name)
@@ -48,13 +64,11 @@ extension IncrementalImporter {
                 self.markStale(pod)
             }
         }
-        for name in self.expansions[namespace]?.pods ?? [] where !names.contains(name) {
+        for name in expansion.podNames where !names.contains(name) {
             guard let pod = self.pods[namespace]?[name], pod.object == nil else { continue }
             pod.wire = nil
             self.markStale(pod)
         }
-        let isNothing = names.isEmpty && made.findings.isEmpty
-        self.expansions[namespace] =
-            isNothing ? nil : Expansion(pods: names, findings: made.findings, isCut: made.isCut)
+        expansion.podNames = names
     }
 }

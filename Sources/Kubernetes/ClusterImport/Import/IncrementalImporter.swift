@@ -8,7 +8,7 @@ import SchedulingModel
 ///     let changes = importer.take(changed, removed: gone)    // later calls: only what changed
 ///
 /// The result after any changes equals a fresh import of the same objects. `ClusterImporter` uses this class too, so
-/// there is only one import path. A node, pod or gang is imported again only if its object changed, or an object that
+/// there is only one import path. A node, pod, workload or gang is imported again only if its object changed, or an object that
 /// it depends on (`DependencyTracker`). So the cost of a change does not grow with the cluster.
 ///
 /// Not safe for concurrent use.
@@ -37,10 +37,9 @@ public final class IncrementalImporter {
     /// UIDs of the pods that were removed since the last call.
     private var removedUIDs: [PodKey: String] = [:]
 
-    /// The pods that controllers would create, by namespace. Namespaces without any are left out.
-    var expansions: [String: Expansion] = [:]
-    /// What the workloads of each namespace looked up when they were last expanded.
-    var expansionDependencies: [String: [Dependency]] = [:]
+    /// By namespace. Namespaces without workloads are left out.
+    var expansions: [String: WorkloadExpansion] = [:]
+    var workloadDependencies = DependencyTracker<WorkloadExpansion.Entry>()
     var staleNamespaces: Set<String> = []
     /// Namespaces whose new pods were checked against quotas.
     var reviewedNamespaces: Set<String> = []
@@ -79,8 +78,8 @@ public final class IncrementalImporter {
     /// - Parameters:
     ///   - changed: New objects, and new versions of known ones; each object once.
     ///   - removed: Deleted objects, in their last version.
-    /// - Complexity: O(*k* log *k*) for *k* changed objects and their dependents. Namespaces with workloads are read as
-    ///   a whole.
+    /// - Complexity: O(*k* log *k*) for *k* changed objects and their dependents. Workloads that lack pods are expanded
+    ///   again after each change in their namespace.
     public func take(_ changed: [ManifestObject], removed: [ManifestObject] = []) -> ClusterChanges {
         var changes = ClusterChanges()
         self.update(changed, removed: removed, &changes)
@@ -154,14 +153,9 @@ public final class IncrementalImporter {
             if key.kind.subject == .devices {
                 self.devices.note(key)
             } else if !key.kind.isClusterWide {
-                self.staleNamespaces.insert(key.namespace)
+                self.noteDeclaration(object, key)
             }
-            // Workloads also refer to objects of other namespaces, but only to those that are read from files.
-            if key.kind.subject != .devices, key.kind.isClusterWide || !key.kind.isWatched {
-                for (namespace, used) in self.expansionDependencies where used.contains(where: dependencies.contains) {
-                    self.staleNamespaces.insert(namespace)
-                }
-            }
+            dependencies.forEach(self.markWorkloadsStale)
         }
         // The empty list only marks the budgets as changed. `update` fills them in after all objects are stored.
         if key.kind == .budget { changes.budgets = [] }
@@ -274,12 +268,12 @@ public final class IncrementalImporter {
         self.devices.noteUses(of: before)
         self.devices.noteUses(of: pod.wire)
         if before?.metadata != pod.wire?.metadata || before?.phase != pod.wire?.phase {
-            self.staleNamespaces.insert(key.namespace)
+            self.notePod(at: pod.key, replacing: before, by: pod.wire)
         }
     }
 
     /// The pod as it exists in the cluster; nil for a pod that its controller has yet to create.
-    private func existingPod(_ namespace: String, _ name: String) -> Pod? {
+    func existingPod(_ namespace: String, _ name: String) -> Pod? {
         self.pods[namespace]?[name].flatMap { $0.object == nil ? nil : $0.wire }
     }
 

@@ -61,7 +61,8 @@ final class ObjectDirectory {
     }
 
     func note(_ dependency: Dependency) {
-        if !(self.noted?.contains(dependency) ?? true) { self.noted?.append(dependency) }
+        // A long list may repeat a dependency, because a search of all of it would take too long.
+        if !(self.noted?.suffix(32).contains(dependency) ?? true) { self.noted?.append(dependency) }
     }
 
     func node(_ name: String) -> ImportedNode? {
@@ -215,6 +216,10 @@ final class ObjectDirectory {
     /// All objects of the namespace except pods, in no particular order.
     func declarations(in namespace: String) -> [ManifestObject] {
         self.entries.values.flatMap { $0[namespace].map { $0.values.map(\.object) } ?? [] }
+    }
+
+    func declarations(of kind: ObjectKind, in namespace: String) -> [ManifestObject] {
+        self.entries[kind]?[namespace]?.values.map(\.object) ?? []
     }
 
     // MARK: Changing

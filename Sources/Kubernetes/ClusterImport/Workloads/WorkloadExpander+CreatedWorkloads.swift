@@ -9,7 +9,7 @@ extension WorkloadExpander {
         _ kind: ObjectKind, version: String, named name: String, metadata own: JSONTree? = nil, spec: JSONTree,
         createdBy creator: WorkloadObject
     ) {
-        guard !self.present.contains(WorkloadID(namespace: creator.namespace, kind: kind.name, name: name)) else {
+        guard !self.workloads.contains(WorkloadID(namespace: creator.namespace, kind: kind.name, name: name)) else {
             return
         }
         var metadata = (JSONTree(creator.object.value)["metadata"] ?? [:]).mergedByName(own)
@@ -26,7 +26,7 @@ extension WorkloadExpander {
     }
 
     /// Whether the input has pods of the workload, according to `WorkloadRule.podOwners`.
-    func hasPods(_ workload: WorkloadObject) -> Bool { self.existing.owners.contains(workload.id) }
+    func hasPods(_ workload: WorkloadObject) -> Bool { self.existing.hasPods(ownedBy: workload.id) }
 
     mutating func report(
         _ severity: Finding.Severity, _ workload: WorkloadObject, field: String?, found: String, expected: String

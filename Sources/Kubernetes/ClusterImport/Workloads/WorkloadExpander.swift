@@ -4,44 +4,30 @@ import SchedulingModel
 /// Collects the pods that the workloads of one namespace still lack.
 struct WorkloadExpander {
     let existing: ExistingPods
-    /// For objects that workloads refer to. The namespace is expanded again if an object that was looked up changes.
+    let workloads: ExistingWorkloads
+    /// For objects that workloads refer to. A workload is expanded again if an object that it looked up changes.
     let objects: ObjectDirectory
-    /// All workload objects of the input.
-    let present: Set<WorkloadID>
-    /// The workload objects of the input, by the controller that they name.
-    let children: [WorkloadID: [WorkloadID]]
-    /// Volume claims of the input. A StatefulSet's pods use existing claims and create missing ones.
-    let claims: Set<PodKey>
     /// The `minReplicas` of each HorizontalPodAutoscaler, by the workload that it scales.
     let minimums: [WorkloadID: Int]
     /// The maximum number of pods to add for all workloads of this namespace.
     private let podLimit: Int
-    private let security: PodSecurity?
     private var quota: ObjectQuota
     private(set) var pods: [Pod] = []
     /// Whether a workload was left out only because other workloads have used up `podLimit`.
     private(set) var isCut = false
     var findings: [Finding] = []
-    private var taken: Set<PodKey>
+    private var taken: Set<PodKey> = []
 
     init(
-        namespace: String, objects: ObjectDirectory, existing: ExistingPods, workloads: [WorkloadObject],
-        claims: Set<PodKey>, minimums: [WorkloadID: Int], quotas: [ResourceQuota], podLimit: Int
+        objects: ObjectDirectory, existing: ExistingPods, workloads: ExistingWorkloads, minimums: [WorkloadID: Int],
+        quotas: [ResourceQuota], podLimit: Int
     ) {
         self.objects = objects
-        self.security = PodSecurity(objects.read(.namespace, "", namespace))
         self.quota = ObjectQuota(quotas)
         self.minimums = minimums
         self.existing = existing
+        self.workloads = workloads
         self.podLimit = podLimit
-        self.claims = claims
-        self.taken = existing.keys
-        self.present = Set(workloads.map(\.id))
-        var children: [WorkloadID: [WorkloadID]] = [:]
-        for workload in workloads {
-            if let controller = workload.controller { children[controller, default: []].append(workload.id) }
-        }
-        self.children = children
     }
 
     mutating func expand(_ workload: WorkloadObject) {
@@ -58,8 +44,9 @@ struct WorkloadExpander {
                 self.pods[index].setAnnotations([QueuedJobs.mark: "\(mark) \(index)"])
             }
         }
+        let security = PodSecurity(self.objects.read(.namespace, "", workload.namespace))
         let refusal =
-            workload.object.refusal ?? self.security?.refusal(of: workload.object) ?? workload.object.replicaFailure
+            workload.object.refusal ?? security?.refusal(of: workload.object) ?? workload.object.replicaFailure
             ?? self.quota.admit(workload)
         for index in first..<self.pods.count {
             self.pods[index].refusal = refusal ?? self.quota.admit(claimsOf: self.pods[index])
@@ -79,7 +66,7 @@ struct WorkloadExpander {
 
     /// Whether the controller of this workload is in the input, and its rule plans this workload's pods.
     private func isPlannedByController(_ workload: WorkloadObject) -> Bool {
-        guard let controller = workload.controller, self.present.contains(controller) else { return false }
+        guard let controller = workload.controller, self.workloads.contains(controller) else { return false }
         let kinds = WorkloadObject.kindsByName[controller.kind] ?? []
         return kinds.contains { $0.workload?.plansPodsOf.contains(workload.kind) ?? false }
     }
@@ -108,7 +95,7 @@ struct WorkloadExpander {
     /// because most controllers append random letters.
     mutating func add(_ pod: Pod) {
         let namespace = pod.metadata.planNamespace
-        guard !self.existing.keys.contains(PodKey(namespace: namespace, name: pod.metadata.name)) else { return }
+        guard !self.existing.contains(PodKey(namespace: namespace, name: pod.metadata.name)) else { return }
         var pod = pod
         if self.taken.contains(PodKey(namespace: namespace, name: pod.metadata.name)) {
             var next = 0
@@ -123,7 +110,8 @@ struct WorkloadExpander {
         while true {
             let name = "\(prefix)-\(next)"
             next += 1
-            if !self.taken.contains(PodKey(namespace: namespace, name: name)) { return name }
+            let key = PodKey(namespace: namespace, name: name)
+            if !self.taken.contains(key), !self.existing.contains(key) { return name }
         }
     }
 }

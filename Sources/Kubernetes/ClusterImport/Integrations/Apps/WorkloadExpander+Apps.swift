@@ -18,7 +18,7 @@ extension WorkloadExpander {
                 .error, workload, field: "spec.strategy.rollingUpdate", found: "0 for maxSurge and maxUnavailable",
                 expected: "more than 0 for one of them; no pods are planned for it")
         }
-        let known = (self.children[workload.id] ?? []).filter { $0.kind == "ReplicaSet" }
+        let known = self.workloads.children(of: workload.id).filter { $0.kind == "ReplicaSet" }
         let named = self.existing.replicaSets(ofDeployment: workload.name, in: workload.namespace)
         let made = Set(known).union(named).flatMap { self.existing.pods(madeBy: $0) }
         self.fill(deployment, of: workload, made: made)
@@ -34,7 +34,9 @@ extension WorkloadExpander {
             controllerOf: isOfFormerKind ? "v1" : "apps/v1",
             kind: isOfFormerKind ? "ReplicationController" : "ReplicaSet", name: workload.name, uid: set.metadata.uid)
         // `matchLabelKeys` uses this label to select pods of the same version.
-        let newest = made.max { ($0.metadata.creationSeconds ?? 0) < ($1.metadata.creationSeconds ?? 0) }
+        let newest = made.max {
+            ($0.metadata.creationSeconds ?? 0, $0.metadata.name) < ($1.metadata.creationSeconds ?? 0, $1.metadata.name)
+        }
         let hash = newest?.metadata.labels[AppsKeys.templateHash] ?? "\(workload.name.prefix(40))-new"
         var next = 0
         for _ in 0..<missing {
@@ -59,7 +61,9 @@ extension WorkloadExpander {
         else { return }
         let group = self.kueueGroup(of: set, workload)
         for ordinal in set.startOrdinal..<set.startOrdinal.addingSaturated(replicas) {
-            var pod = set.pod(ordinal: ordinal, claims: self.claims)
+            guard !self.existing.contains(PodKey(namespace: workload.namespace, name: "\(workload.name)-\(ordinal)"))
+            else { continue }
+            var pod = set.pod(ordinal: ordinal, among: self.objects)
             if let group {
                 pod.setLabels([KueueKeys.podGroup: group])
                 pod.setAnnotations([KueueKeys.totalCount: "\(replicas)"])
@@ -87,7 +91,8 @@ extension ManifestObject {
 }
 
 extension StatefulSet {
-    fileprivate func pod(ordinal: Int, claims: Set<PodKey>) -> Pod {
+    /// The pod uses the volume claims that exist, and creates the others.
+    fileprivate func pod(ordinal: Int, among objects: ObjectDirectory) -> Pod {
         let name = "\(self.metadata.name)-\(ordinal)"
         let owner = OwnerReference(
             controllerOf: "apps/v1", kind: "StatefulSet", name: self.metadata.name, uid: self.metadata.uid)
@@ -99,7 +104,7 @@ extension StatefulSet {
             pod.spec.volumes.append(
                 Volume(
                     name: volume, source: .persistentVolumeClaim(name: claim.name),
-                    claimTemplate: claims.contains(claim) ? nil : template))
+                    claimTemplate: objects.entry(.volumeClaim, claim.namespace, claim.name) == nil ? template : nil))
         }
         return pod
     }

@@ -3,7 +3,7 @@ import KubernetesAPI
 extension WorkloadExpander {
     /// Adds the pods of a LeaderWorkerSet for each role of each slice, unless the set has started.
     mutating func expandDisaggregatedSet(_ workload: WorkloadObject) {
-        guard self.children[workload.id] == nil, !self.hasPods(workload),
+        guard self.workloads.children(of: workload.id).isEmpty, !self.hasPods(workload),
             let set = workload.object.read(DisaggregatedSet.self, into: &self.findings),
             self.admits(set.sliceCount.multipliedSaturated(by: set.podsPerSlice), of: workload, field: "spec.slices")
         else { return }

@@ -14,7 +14,7 @@ extension WorkloadExpander {
             for index in 0..<replicated.replicas {
                 let job = set.job(of: replicated, index: index)
                 let id = WorkloadID(namespace: workload.namespace, kind: "Job", name: job.metadata.name)
-                if !self.present.contains(id) {
+                if !self.workloads.contains(id) {
                     self.expand(
                         job, of: workload, labels: set.labels(of: replicated, index: index, globalIndex: globalIndex))
                 }

@@ -88,7 +88,7 @@ extension WorkloadExpander {
             }
             return false
         }
-        return self.children[workload.id] == nil && !self.hasPods(workload)
+        return self.workloads.children(of: workload.id).isEmpty && !self.hasPods(workload)
     }
 
     /// Reports an object that a service takes its defaults from, and that is not in the input. That is an error if the

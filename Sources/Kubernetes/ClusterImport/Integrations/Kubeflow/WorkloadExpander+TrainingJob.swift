@@ -21,7 +21,7 @@ extension WorkloadExpander {
         guard replicas.isLauncher else { return true }
         let launcherJob = WorkloadID(
             namespace: workload.namespace, kind: "Job", name: "\(workload.name)-launcher")
-        return !self.present.contains(launcherJob)
+        return !self.workloads.contains(launcherJob)
             && self.existing.pods(madeBy: launcherJob).isEmpty
     }
 }

@@ -5,7 +5,7 @@ extension WorkloadExpander {
     /// in the input.
     mutating func expandTrainJob(_ workload: WorkloadObject) {
         let jobSet = WorkloadID(namespace: workload.namespace, kind: "JobSet", name: workload.name)
-        guard !self.present.contains(jobSet), !workload.object.isSuspended,
+        guard !self.workloads.contains(jobSet), !workload.object.isSuspended,
             let job = workload.object.read(TrainJob.self, into: &self.findings), !job.isFinished
         else { return }
         let kind: ObjectKind = job.runtimeKind == "TrainingRuntime" ? .trainingRuntime : .clusterTrainingRuntime

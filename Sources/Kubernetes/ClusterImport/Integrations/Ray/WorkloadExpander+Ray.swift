@@ -9,7 +9,7 @@ extension WorkloadExpander {
     /// Adds the pods of the Ray cluster that the object will create. Adds none if that cluster is in the input, and only
     /// the submitter if the object uses an existing one.
     mutating func expandRayClusterOwner(_ workload: WorkloadObject) {
-        let clusters = (self.children[workload.id] ?? []).filter { $0.kind == "RayCluster" }
+        let clusters = self.workloads.children(of: workload.id).filter { $0.kind == "RayCluster" }
         guard clusters.isEmpty, let owner = workload.object.read(RayClusterOwner.self, into: &self.findings),
             !owner.isSuspended, !owner.isFinished
         else { return }
