@@ -59,9 +59,17 @@ struct ChaosTests {
             (941_001_153, "two pods without a node kept each other's shared claim allocated"),
             (712_345_683, "a label that had returned to the pool's only node was not expected on the next"),
             (1_226_000_249, "a restart forgot that a machine which had never joined might get a successor"),
+            (868, "a released member was bound beside a reservation although its gang was below its minimum"),
         ])
     func onceFailed(seed: UInt64, why: String) {
         #expect(
             ChaosRun.run(seed: seed).finding == nil, "\(why): berth simulate chaos --seeds 1 --from \(seed) --trace")
+    }
+
+    @Test("no reservation waits for the end of a pod that has only a reservation itself", .allSeedsOnly)
+    func awaitsReservedPod() {
+        var options = ChaosOptions()
+        options.hasEverything = true
+        #expect(ChaosRun.run(seed: 133, options: options).finding == nil)
     }
 }

@@ -138,8 +138,9 @@ struct ChaosWorld {
     mutating func run() -> String? {
         self.build()
         var stepCount = 0
-        // Berth limits its repairs per hour, and a small cluster with a pool can reach that limit.
-        let extraMillis = self.kubelets.memoryMillis + (self.options.hasEverything ? 4 * 3_600_000 : 0)
+        // Berth limits its repairs per hour, and remembers repeated faults and announced expiries for an hour.
+        let remembers = self.hasBrokenHardware || self.neighbour != nil
+        let extraMillis = self.kubelets.memoryMillis + (remembers ? 4 * 3_600_000 : 0)
         while let next = self.queue.popNext() {
             if case .wake(let replica, _) = next.step, self.deadline(of: replica) == nil {
                 // The loop has no deadline any more. A new deadline schedules its own `wake` step.

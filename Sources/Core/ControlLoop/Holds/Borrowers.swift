@@ -60,6 +60,7 @@ extension ControlLoop {
         return pod.isPinnedByUs && !self.isLeaving(pod) && self.decisions[key] == nil
             && !self.decisions.isLeftAlone(key, now) && self.holdsPinnedNode(pod, now) && self.isOpen(node, for: pod)
             && !self.closedNodes().contains(node) && self.hasCapacity(node, for: pod)
+            && self.incompleteGangs(among: Set([self.gangs.gang(of: pod.state)].compactMap(\.self))).isEmpty
     }
 }
 

@@ -67,7 +67,7 @@ extension PlanningCycle {
     }
 
     private func isWaiting(_ pod: Int) -> Bool {
-        self.snapshot.pods[pod].node == nil && self.state.node(of: pod) == nil
+        self.snapshot.pods[pod].node == nil && (self.state.node(of: pod) == nil || self.reservations.pods.contains(pod))
     }
 
     /// Whether the unit may reserve however many others have: it is urgent, or has a reservation already.
