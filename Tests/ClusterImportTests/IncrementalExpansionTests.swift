@@ -47,7 +47,7 @@ struct IncrementalExpansionTests {
         }
     }
 
-    @Test("after any changes the pods equal those of a fresh import", arguments: Array(1...6) as [UInt64])
+    @Test("after any changes the pods equal those of a fresh import", arguments: Array(1...8) as [UInt64])
     func equalsFreshImport(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         var all: [String: ManifestObject] = [:]
@@ -76,6 +76,7 @@ struct IncrementalExpansionTests {
         _ = importer.take(Self.objects((jobs + [pod("a"), pod("b")]).joined(separator: "\n---\n")))
         let changes = importer.take([], removed: Self.objects(pod("a")))
         #expect(changes.pods.map(\.state.key.name) == ["a-0"])
-        #expect(importer.expansions["default"]?.expandedCount == 3)
+        _ = importer.take([], removed: Self.objects(pod("b")))
+        #expect(importer.expansions["default"]?.expandedCount == 4)
     }
 }

@@ -34,12 +34,14 @@ extension IncrementalImporter {
         self.expandWorkloads(in: exchange(&self.staleNamespaces, with: []))
         // If the pod limit for all workloads is exceeded, expand all namespaces again, so that the result does not
         // depend on which namespace changed first.
-        if self.expansions.values.contains(where: \.isCut) { self.expandWorkloads(in: Set(self.expansions.keys)) }
+        guard self.expansions.values.contains(where: \.isCut) else { return }
+        for expansion in self.expansions.values { expansion.noteCompetition() }
+        self.expandWorkloads(in: Set(self.expansions.keys))
     }
 
     private func expandWorkloads(in namespaces: Set<String>) {
         var podLimit = self.expansions.reduce(self.maximumExpandedPods) {
-            $0 - (namespaces.contains($1.key) ? 0 : $1.value.podNames.count)
+            $0 - (namespaces.contains($1.key) ? 0 : $1.value.podCount)
         }
         for namespace in namespaces.sorted() {
             guard let expansion = self.expansions[namespace] else { continue }
@@ -47,28 +49,18 @@ extension IncrementalImporter {
                 besides: { self.pods[namespace]?.values.compactMap { $0.object == nil ? nil : $0.wire } ?? [] },
                 pod: { [unowned self] in self.existingPod(namespace, $0) }, podLimit: podLimit,
                 &self.workloadDependencies)
-            podLimit -= made.count
-            self.take(made, from: expansion, in: namespace)
+            podLimit -= expansion.podCount
+            for wire in made.pods { self.setExpanded(wire, at: wire.key) }
+            for name in made.dropped { self.setExpanded(nil, at: PodKey(namespace: namespace, name: name)) }
             if expansion.isEmpty { self.expansions[namespace] = nil }
         }
     }
 
-    private func take(_ made: [Pod], from expansion: WorkloadExpansion, in namespace: String) {
-        var names: Set<String> = []
-        for wire in made {
-            let pod = self.pod(wire.key)
-            guard pod.object == nil else { continue }
-            names.insert(pod.key.name)
-            if pod.wire != wire {
-                pod.wire = wire
-                self.markStale(pod)
-            }
-        }
-        for name in expansion.podNames where !names.contains(name) {
-            guard let pod = self.pods[namespace]?[name], pod.object == nil else { continue }
-            pod.wire = nil
-            self.markStale(pod)
-        }
-        expansion.podNames = names
+    private func setExpanded(_ wire: Pod?, at key: PodKey) {
+        guard let pod = wire == nil ? self.pods[key.namespace]?[key.name] : self.pod(key), pod.object == nil,
+            pod.wire != wire
+        else { return }
+        pod.wire = wire
+        self.markStale(pod)
     }
 }

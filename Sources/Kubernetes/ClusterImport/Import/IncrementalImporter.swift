@@ -78,8 +78,7 @@ public final class IncrementalImporter {
     /// - Parameters:
     ///   - changed: New objects, and new versions of known ones; each object once.
     ///   - removed: Deleted objects, in their last version.
-    /// - Complexity: O(*k* log *k*) for *k* changed objects and their dependents. Workloads that lack pods are expanded
-    ///   again after each change in their namespace.
+    /// - Complexity: O(*k* log *k*) for *k* changed objects and their dependents.
     public func take(_ changed: [ManifestObject], removed: [ManifestObject] = []) -> ClusterChanges {
         var changes = ClusterChanges()
         self.update(changed, removed: removed, &changes)
@@ -261,13 +260,14 @@ public final class IncrementalImporter {
     private func putPod(_ object: ManifestObject?, _ key: ObjectKey) {
         let pod = self.pod(PodKey(namespace: key.namespace, name: key.name))
         let before = pod.object == nil ? nil : pod.wire
+        let isNewOrGone = pod.object == nil || object == nil
         pod.object = object
         pod.readFindings = []
         pod.wire = object.flatMap { $0.read(Pod.self, into: &pod.readFindings) }
         self.markStale(pod)
         self.devices.noteUses(of: before)
         self.devices.noteUses(of: pod.wire)
-        if before?.metadata != pod.wire?.metadata || before?.phase != pod.wire?.phase {
+        if isNewOrGone || before?.metadata != pod.wire?.metadata || before?.phase != pod.wire?.phase {
             self.notePod(at: pod.key, replacing: before, by: pod.wire)
         }
     }

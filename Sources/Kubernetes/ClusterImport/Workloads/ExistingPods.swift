@@ -67,7 +67,7 @@ struct ExistingPods {
         return self.names[relation] ?? []
     }
 
-    /// Only a name that is in use is a dependency. A workload that lacks a pod is expanded after every change anyway.
+    /// Only a name that is in use is a dependency. `WorkloadExpansion` knows who has taken a free one.
     func contains(_ key: PodKey) -> Bool {
         guard self.pod(key.name) != nil else { return false }
         self.objects.note(Dependency(key))

@@ -16,7 +16,12 @@ struct WorkloadExpander {
     /// Whether a workload was left out only because other workloads have used up `podLimit`.
     private(set) var isCut = false
     var findings: [Finding] = []
-    private var taken: Set<PodKey> = []
+    /// Whether a workload wanted a name that another one had taken.
+    private(set) var hasSharedNames = false
+    /// The position of each added pod in `pods`.
+    private var taken: [PodKey: Int] = [:]
+    /// The position of the present workload's first pod.
+    private var first = 0
 
     init(
         objects: ObjectDirectory, existing: ExistingPods, workloads: ExistingWorkloads, minimums: [WorkloadID: Int],
@@ -35,6 +40,7 @@ struct WorkloadExpander {
             !self.isPlannedByController(workload)
         else { return }
         let first = self.pods.count
+        self.first = first
         workload.rule.expand(&self, workload)
         guard first < self.pods.count else { return }
         self.reportUnusedAccelerators(of: workload, self.pods[first...])
@@ -97,21 +103,27 @@ struct WorkloadExpander {
         let namespace = pod.metadata.planNamespace
         guard !self.existing.contains(PodKey(namespace: namespace, name: pod.metadata.name)) else { return }
         var pod = pod
-        if self.taken.contains(PodKey(namespace: namespace, name: pod.metadata.name)) {
+        if self.isTaken(PodKey(namespace: namespace, name: pod.metadata.name)) {
             var next = 0
             pod.metadata.name = self.freeName(pod.metadata.name, in: namespace, next: &next)
         }
-        self.taken.insert(PodKey(namespace: namespace, name: pod.metadata.name))
+        self.taken[PodKey(namespace: namespace, name: pod.metadata.name)] = self.pods.count
         self.pods.append(pod)
     }
 
+    private mutating func isTaken(_ key: PodKey) -> Bool {
+        guard let position = self.taken[key] else { return false }
+        if position < self.first { self.hasSharedNames = true }
+        return true
+    }
+
     /// The first unused name `<prefix>-<n>` with `n` at least `next`. Sets `next` to `n + 1`.
-    func freeName(_ prefix: String, in namespace: String, next: inout Int) -> String {
+    mutating func freeName(_ prefix: String, in namespace: String, next: inout Int) -> String {
         while true {
             let name = "\(prefix)-\(next)"
             next += 1
             let key = PodKey(namespace: namespace, name: name)
-            if !self.taken.contains(key), !self.existing.contains(key) { return name }
+            if !self.isTaken(key), !self.existing.contains(key) { return name }
         }
     }
 }
