@@ -2,8 +2,8 @@
 """Measures the time from a pod's creation to its binding, for the controller and for kube-scheduler, side by side.
 
 It starts the etcd, kube-apiserver and kube-scheduler in KUBERNETES_BIN or on PATH, on loopback. The nodes of the openb
-trace are half full. Pods of the trace's mix arrive ten a second, and as many running pods are deleted. The controller
-has its default settings.
+trace are half full. Each running pod belongs to a Job or a Deployment, all in one namespace. Pods of the trace's mix
+arrive ten a second, and as many running pods are deleted. The controller has its default settings.
 
   openb    the trace's 1,213 nodes; a request for a part of a GPU counts as a whole one. Also a gang of 64
   shared   the same with parts of GPUs, which kube-scheduler does not know
@@ -114,6 +114,30 @@ class Cluster:
         return running
 
 
+def give_owners(plane: RealPlane, pods: list[Object]) -> None:
+    """Creates a Job for every second pod, and a Deployment for ten of the others. No controller runs for them."""
+    def own(api: str, kind: str, name: str, spec: Object, members: list[Object]) -> Object:
+        for member in members:
+            member["metadata"]["ownerReferences"] = [
+                {"apiVersion": api, "kind": kind, "name": name, "uid": name, "controller": True}]
+        return {"metadata": {"name": name}, "spec": spec}
+
+    jobs, sets, deployments = [], [], []
+    for number, one in enumerate(pods[::2]):
+        template = {"spec": {"containers": one["spec"]["containers"], "restartPolicy": "Never"}}
+        jobs.append(own("batch/v1", "Job", f"job-{number}", {"template": template}, [one]))
+    replicas = pods[1::2]
+    for first in range(0, len(replicas), 10):
+        name, members = f"service-{first}", replicas[first:first + 10]
+        template = {"metadata": {"labels": {"service": name}}, "spec": {"containers": members[0]["spec"]["containers"]}}
+        spec = {"replicas": len(members), "selector": {"matchLabels": {"service": name}}, "template": template}
+        sets.append(own("apps/v1", "ReplicaSet", f"{name}-a", spec, members))
+        deployments.append(own("apps/v1", "Deployment", name, spec, sets[-1:]))
+    for group, plural, objects in (("batch", "jobs", jobs), ("apps", "replicasets", sets),
+                                   ("apps", "deployments", deployments)):
+        in_parallel(plane, "POST", f"/apis/{group}/v1/namespaces/default/{plural}", objects)
+
+
 def waiting_gangs() -> list[Object]:
     """Racks have two nodes. A gang of 3 or 4 nodes fits in none, and neither do 2 members with more CPU than a node."""
     chance, pods = random.Random(2), []
@@ -139,6 +163,7 @@ class Run:
         self.options, self.name, self.plane = options, name, plane
         self.cluster = Cluster(options.traces, name)
         in_parallel(plane, "POST", "/api/v1/nodes", self.cluster.nodes)
+        give_owners(plane, self.cluster.running)
         in_parallel(plane, "POST", PODS, self.cluster.running + (waiting_gangs() if name == "backlog" else []))
         self.leaving = iter([one["metadata"]["name"] for one in self.cluster.running])
 
