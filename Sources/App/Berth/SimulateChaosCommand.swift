@@ -10,7 +10,7 @@ struct SimulateChaosCommand: ParsableCommand {
             "Runs the control loop in small simulated clusters with injected faults, and checks its guarantees.",
         discussion: """
             Each seed is a separate cluster with a virtual clock. For a seed that breaks a rule, the command that
-            replays it is printed. docs/reference/simulation.md lists the faults and the rules.
+            replays it is printed. docs/designs/simulation.md lists the faults and the rules.
 
               berth simulate chaos --seeds 1000 --from 1
 

@@ -96,6 +96,7 @@ extension Metrics {
         self.set(.gpus, ["allocatable"], to: Double(plan.summary.acceleratorsAllocatable))
         self.set(.gpus, ["allocated"], to: Double(plan.summary.acceleratorsAllocatedBefore))
         self.set(.gpus, ["fragmented"], to: plan.summary.fragmentedAccelerators)
+        self.set(.gpus, ["unusable"], to: Double(plan.summary.unusableAccelerators))
         self.set(.nodes, to: Double(plan.summary.nodeCount))
     }
 }

@@ -153,7 +153,8 @@ extension Metrics.Family {
         "Time from a pod's creation until Berth releases or binds it")
     static let gpus = Self(
         "berth_gpus", .gauge, labels: ["state"],
-        "GPUs of the cluster: allocatable, allocated, fragmented (free, but the demand cannot use them)")
+        "GPUs of the cluster: allocatable, allocated, unusable (free, but no waiting pod fits), fragmented (an estimate for typical pods)"
+    )
     static let nodes = Self("berth_nodes", .gauge, "Nodes in the newest snapshot")
     static let leader = Self("berth_leader", .gauge, "1 on the replica that leads")
     static let synced = Self("berth_synced", .gauge, "1 once all watched resources have been listed")
