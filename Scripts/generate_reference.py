@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Writes the reference of the commands from the program's own help, and that of the chart from values.yaml.
 
+It also writes the part of the chart's values.schema.json that describes the configuration, as the controller reads it.
+
 usage: generate_reference.py [--check] BERTH
 
-With --check nothing is written, and the exit code is 1 if a page is out of date.
+With --check nothing is written, and the exit code is 1 if a file is out of date.
 """
 
 import argparse
@@ -16,6 +18,8 @@ import sys
 import textwrap
 from collections.abc import Iterator
 from typing import Any
+
+from configuration_schema import configuration_schema
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 REFERENCE = ROOT / "docs" / "reference"
@@ -97,9 +101,31 @@ def chart_page() -> list[str]:
     rows = value_rows((CHART / "values.yaml").read_text(), json.loads((CHART / "values.schema.json").read_text()))
     return [
         "# Values of the Helm chart",
-        "The chart is in `charts/berth`, and refuses unknown values. [Install Berth](../guides/install.md) uses it.",
+        "[The chart](../guides/install.md) refuses unknown values, and mistakes in `configuration`. It misses a few,\n"
+        "such as a duration that is too long: `berth plan --config` finds those.",
         "\n".join(["| value | default | meaning |", "|---|---|---|", *rows]),
     ]
+
+
+def folded(value: Any, indent: str) -> str:
+    """JSON with a line for each member of an object that is too long for one line."""
+    text = json.dumps(value)
+    if len(text) <= 200 or not isinstance(value, dict) or "anyOf" in value:
+        return text
+    members = [f"{indent}  {json.dumps(key)}: {folded(member, indent + '  ')}" for key, member in value.items()]
+    return "{\n" + ",\n".join(members) + f"\n{indent}}}"
+
+
+def values_schema(berth: str) -> str:
+    """The chart's schema with new `definitions`, which are its last member."""
+    by_hand, key, _ = (CHART / "values.schema.json").read_text().partition('\n  "definitions": ')
+    comment = "Written by Scripts/generate_reference.py. Do not edit."
+    definitions = {"configuration": {"$comment": comment} | configuration_schema(berth)}
+    return by_hand + key + folded(definitions, "  ") + "\n}\n"
+
+
+def page(blocks: list[str]) -> str:
+    return "\n\n".join(["<!-- Written by Scripts/generate_reference.py. Do not edit. -->", *blocks]) + "\n"
 
 
 def main() -> int:
@@ -108,12 +134,16 @@ def main() -> int:
     parser.add_argument("berth", help="the built program")
     arguments = parser.parse_args()
     is_stale = False
-    for name, blocks in (("commands.md", commands_page(arguments.berth)), ("chart-values.md", chart_page())):
-        page = REFERENCE / name
-        text = "\n\n".join(["<!-- Written by Scripts/generate_reference.py. Do not edit. -->", *blocks]) + "\n"
+    files = {
+        REFERENCE / "commands.md": page(commands_page(arguments.berth)),
+        REFERENCE / "chart-values.md": page(chart_page()),
+        CHART / "values.schema.json": values_schema(arguments.berth),
+    }
+    for file, text in files.items():
+        name = file.name
         if not arguments.check:
-            page.write_text(text)
-        elif (found := page.read_text()) != text:
+            file.write_text(text)
+        elif (found := file.read_text()) != text:
             is_stale = True
             sys.stderr.writelines(
                 difflib.unified_diff(found.splitlines(True), text.splitlines(True), name, "expected", n=0)

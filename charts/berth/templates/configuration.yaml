@@ -1,3 +1,4 @@
+{{- include "berth.checkConfiguration" .Values.configuration -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
