@@ -1,21 +1,25 @@
 # Scripts/generate_reference.py makes docs/reference/chart-values.md from this file, so every value has a comment.
 
 image:
-  # The controller's image. None is published yet: `make package` builds one.
+  # `make package` builds the image.
   repository: berth
   # Empty selects the chart's `appVersion`.
   tag: ""
+  # `sha256:…`. Overrides the tag.
+  digest: ""
   # `Always`, `IfNotPresent` or `Never`.
   pullPolicy: IfNotPresent
-# Secrets for a private registry, as in a pod: `[{name: SECRET}]`.
+# As in a pod.
 imagePullSecrets: []
 
-# Every replica watches and plans, one acts.
-replicas: 2
-
-# Plan and explain, and write nothing. Start with true: the notes after `helm install` say what to turn on next. The default is false because an
-# upgrade of an earlier release must not stop its controller.
+# Plan and explain, and write nothing.
 dryRun: false
+# Berth places every new pod that requests or claims an accelerator, see docs/guides/pack-gpus.md. No effect in a dry run.
+packGPUs: false
+# The namespaces of `packGPUs`. Empty selects all.
+packNamespaces: []
+# Namespaces that `packGPUs` leaves out, besides kube-system and Berth's own.
+packExcludedNamespaces: []
 
 # The content of `berth.yaml`, see docs/reference/configuration.md. A change restarts the controller.
 configuration:
@@ -23,61 +27,71 @@ configuration:
   kind: BerthConfiguration
   schedulerNames: [default-scheduler, berth, berth-extended]
 
-extender:
-  # Serves kube-scheduler's extender calls on port 8443, see docs/guides/use-the-extender.md.
-  enabled: false
-  # Secret with `tls.crt`, `tls.key`, and the `ca.crt` that signs the clients' certificates. Empty serves plain HTTP.
-  tlsSecret: ""
-
-# Adds Berth's gate to every new pod that requests or claims an accelerator, so that Berth packs them, see docs/guides/pack-gpus.md. Has no effect
-# in a dry run.
-packGPUs: false
-# The namespaces of `packGPUs`. Empty selects all.
-packNamespaces: []
-# Namespaces that `packGPUs` leaves out, besides kube-system and Berth's own.
-packExcludedNamespaces: []
-# Adds Berth's gate only to members of gangs that request an accelerator, in all namespaces but those two. Has no effect in a dry run.
-holdGangs: false
-
-# Rights to buy nodes for pools of the configuration that name a provider, see docs/guides/first-bought-node.md.
-buyNodes: false
-# Rights to grow and shrink MachineDeployments and MachinePools, for pools with `provider: {clusterAPI: …}`.
-clusterAPI: false
-# Rights to allocate devices to claims, for drivers in `ownedDeviceDrivers` of the configuration.
-allocateDevices: false
-# Rights to create and delete Karpenter's NodeClaims, for pools with `provider: {nodeClaims: …}`.
-nodeClaims: false
-# Rights to create and delete ProvisioningRequests, for pools with `provider: {provisioningRequests: …}`.
-provisioningRequests: false
-
-# The AdmissionCheck `berth`, with which Kueue starts a workload only when it fits or its nodes are bought, the rights to answer it, and Berth's gate
-# for the GPU pods that it admits. Needs Kueue, see docs/guides/use-with-kueue.md.
+# Kueue starts a workload only when it fits or its nodes are bought, see docs/guides/use-with-kueue.md.
 kueue: false
 
-# A ServiceMonitor for the Prometheus operator, see docs/guides/monitor.md.
+# A ServiceMonitor, see docs/guides/monitor.md.
 serviceMonitor: false
-# Labels of the ServiceMonitor and the PrometheusRule. Prometheus takes only the objects that its selectors match, for kube-prometheus-stack those
-# with `release: NAME`.
-monitoringLabels: {}
-# Alert rules for the Prometheus operator, see docs/reference/metrics.md.
+# Alert rules for the Prometheus operator.
 prometheusRule: false
-# A ConfigMap with a dashboard, for Grafana's sidecar.
+# Labels by which Prometheus selects both, for kube-prometheus-stack `release: NAME`.
+monitoringLabels: {}
+# A dashboard for Grafana's sidecar.
 dashboard: false
-# Who may read the page, `/plan` and `/explain`, see docs/reference/controller.md. `authorized`: `kubectl port-forward`, and tokens that may list the
-# pods. `open`: every pod. `auto`: `authorized`, except that `helm upgrade` leaves an open release open.
+
+# Who may read the pages. `authorized`: `kubectl port-forward`, and tokens that may list pods. `open`: every pod. `auto`: `authorized`, but
+# `helm upgrade` leaves an open release open.
 pageAccess: auto
-# A NetworkPolicy that limits the controller's incoming and outgoing connections.
+# Limits the controller's connections.
 networkPolicy: true
-# The ports of the API server, behind its Service, that the network policy lets through.
+# Outgoing ports that the policy allows: those of the API server, behind its Service.
 apiServerPorts: [443, 6443, 8443, 16443]
 
-# `berth` is a class that the chart brings. `system-cluster-critical` needs a ResourceQuota outside kube-system on some clusters (GKE).
+# Every replica watches and plans, one acts.
+replicas: 2
+# The chart creates the class `berth`.
 priorityClassName: berth
-# Requests and limits of the controller's container.
+# As in a container.
 resources:
   requests: {cpu: 500m, memory: 512Mi}
   limits: {memory: 2Gi}
-# The node selector of the controller's pods.
+# As in a pod.
 nodeSelector: {}
-# The tolerations of the controller's pods.
+# As in a pod.
 tolerations: []
+# As in a pod.
+affinity: {}
+# Labels of all pods.
+podLabels: {}
+# Annotations of the controller's pods.
+podAnnotations: {}
+# Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns.
+podSecurityContext: {}
+serviceAccount:
+  # For example `eks.amazonaws.com/role-arn`.
+  annotations: {}
+# As in a container. The network policy allows the port of a proxy given as `value`.
+env: []
+# More volumes, such as Prometheus's CA.
+extraVolumes: []
+# Their mounts in the controller.
+extraVolumeMounts: []
+
+# Rights to buy nodes. `auto`: if a pool has a provider, or `pools` is `auto`. `true` and `false` override that, as in the next four.
+buyNodes: auto
+# Rights on Karpenter's NodeClaims.
+nodeClaims: auto
+# Rights on ProvisioningRequests.
+provisioningRequests: auto
+# Rights on MachineDeployments and MachinePools.
+clusterAPI: auto
+# Rights to allocate the devices of `ownedDeviceDrivers`.
+allocateDevices: auto
+
+# Like `packGPUs`, but only for gangs, see docs/guides/advanced-placement.md.
+holdGangs: false
+extender:
+  # Serves kube-scheduler's extender calls on port 8443.
+  enabled: false
+  # Secret with `tls.crt`, `tls.key`, and the clients' `ca.crt`. Empty serves plain HTTP.
+  tlsSecret: ""

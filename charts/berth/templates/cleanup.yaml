@@ -7,7 +7,7 @@ annotations:
   helm.sh/hook: post-delete
   helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
 {{- end }}
-{{- if not .Values.dryRun }}
+{{- if and (not .Values.dryRun) (include "berth.runsHooks" .) }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -86,7 +86,7 @@ spec:
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: berth-cleanup
+        {{- include "berth.podLabels" (list . "berth-cleanup") | nindent 8 }}
     spec:
       restartPolicy: Never
       serviceAccountName: berth-cleanup
@@ -102,15 +102,16 @@ spec:
       tolerations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+      {{- with (.Values.affinity).nodeAffinity }}
+      affinity:
+        nodeAffinity:
+          {{- toYaml . | nindent 10 }}
+      {{- end }}
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
+        {{- include "berth.podSecurityContext" . | nindent 8 }}
       containers:
         - name: cleanup
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: {{ include "berth.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - cleanup

@@ -14,9 +14,10 @@ spec:
   template:
     metadata:
       annotations:
-        checksum/configuration: {{ toYaml .Values.configuration | sha256sum }}
+        {{- $checksum := dict "checksum/configuration" (toYaml .Values.configuration | sha256sum) }}
+        {{- merge $checksum (.Values.podAnnotations | default dict) | toYaml | nindent 8 }}
       labels:
-        app.kubernetes.io/name: berth
+        {{- include "berth.podLabels" (list . "berth") | nindent 8 }}
     spec:
       serviceAccountName: berth
       {{- with .Values.priorityClassName }}
@@ -35,15 +36,15 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       terminationGracePeriodSeconds: 30
+      {{- with .Values.affinity }}
+      affinity:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
+        {{- include "berth.podSecurityContext" . | nindent 8 }}
       containers:
         - name: controller
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+          image: {{ include "berth.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - controller
@@ -65,6 +66,10 @@ spec:
             {{- if .Values.dryRun }}
             - --dry-run
             {{- end }}
+          {{- with .Values.env }}
+          env:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - name: http
               containerPort: 8080
@@ -102,6 +107,9 @@ spec:
               mountPath: /etc/berth-extender
               readOnly: true
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: configuration
           configMap:
@@ -110,6 +118,9 @@ spec:
         - name: extender-tls
           secret:
             secretName: {{ .Values.extender.tlsSecret }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       topologySpreadConstraints:
         - maxSkew: 1

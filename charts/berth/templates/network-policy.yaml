@@ -32,6 +32,25 @@ spec:
           protocol: UDP
         - port: 53
           protocol: TCP
+    {{- if .Capabilities.APIVersions.Has "security.openshift.io/v1" }}
+    # OpenShift's DNS pods listen on another port than their Service.
+    - to:
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: openshift-dns
+      ports:
+        - port: 5353
+          protocol: UDP
+        - port: 5353
+          protocol: TCP
+    {{- end }}
+    {{- range .Values.env }}
+    {{- if and .value (has (lower .name) (list "http_proxy" "https_proxy" "all_proxy")) }}
+    # The proxy. Without a port, libcurl uses 1080, or 443 for an https:// proxy.
+    - ports:
+        - port: {{ regexFind ":[0-9]+/?$" .value | trimAll ":/" | default (ternary 443 1080 (hasPrefix "https:" .value)) }}
+    {{- end }}
+    {{- end }}
     {{- with .Values.configuration.prometheus }}
     # Prometheus inside the cluster: the port of its address, and those on which its pods usually listen.
     {{- $port := regexFind ":[0-9]+" (regexReplaceAll "^[A-Za-z]+://([^/@]*@)?" (.url | default "") "") | trimPrefix ":" | default "80" | int }}
@@ -42,7 +61,7 @@ spec:
         - port: {{ . }}
         {{- end }}
     {{- end }}
-    {{- if and .Values.buyNodes .Values.configuration.aws }}
+    {{- if and .Values.configuration.aws (include "berth.rights" . | fromJson).buyNodes }}
     # AWS's credentials: EKS Pod Identity (.23) and the instance metadata service (.254).
     - to:
         - ipBlock: {cidr: 169.254.170.23/32}

@@ -1,5 +1,6 @@
-{{- /* The roles and bindings in _rbac.yaml. A dry run gets only their verbs that read. */ -}}
-{{- $text := include (print .Template.BasePath "/_rbac.yaml") . }}
+{{- /* The roles and bindings in _rbac.yaml, whose values are those of berth.rights. A dry run gets only their verbs that read. */ -}}
+{{- $context := dict "Release" .Release "Values" (include "berth.rights" . | fromJson) }}
+{{- $text := include (print .Template.BasePath "/_rbac.yaml") $context }}
 {{- if .Values.dryRun }}
 {{- range splitList "\n---\n" $text }}
 {{- $object := fromYaml . }}

@@ -1,3 +1,4 @@
+{{- if include "berth.runsHooks" . }}
 # `helm test`: the controller answers from its newest plan, which knows this pod.
 apiVersion: v1
 kind: Pod
@@ -5,7 +6,7 @@ metadata:
   name: berth-test
   namespace: {{ .Release.Namespace }}
   labels:
-    app.kubernetes.io/name: berth-test
+    {{- include "berth.podLabels" (list . "berth-test") | nindent 4 }}
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -26,15 +27,16 @@ spec:
   {{- end }}
   # The controller answers only a token that may list pods.
   serviceAccountName: berth
+  {{- with (.Values.affinity).nodeAffinity }}
+  affinity:
+    nodeAffinity:
+      {{- toYaml . | nindent 6 }}
+  {{- end }}
   securityContext:
-    runAsNonRoot: true
-    runAsUser: 65532
-    runAsGroup: 65532
-    seccompProfile:
-      type: RuntimeDefault
+    {{- include "berth.podSecurityContext" . | nindent 4 }}
   containers:
     - name: explain
-      image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+      image: {{ include "berth.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       # 3: explained, and other pods of the cluster are pending.
       command: [sh, -c, "berth explain {{ .Release.Namespace }}/berth-test --controller=http://berth:8080 || [ $? -eq 3 ]"]
@@ -46,3 +48,4 @@ spec:
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+{{- end }}

@@ -1,0 +1,27 @@
+{{- /* What the chart's pods have in common. `helm upgrade --reuse-values` from an earlier release brings none of the newer values. */}}
+
+{{- define "berth.image" -}}
+{{- if .Values.image.digest }}{{ .Values.image.repository }}@{{ .Values.image.digest }}
+{{- else }}{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+{{- end }}
+{{- end }}
+
+{{- /* Takes a list of the chart's context and the pod's name label, which `podLabels` cannot replace. */}}
+{{- define "berth.podLabels" -}}
+{{ merge (dict "app.kubernetes.io/name" (last .)) ((first .).Values.podLabels | default dict) | toYaml }}
+{{- end }}
+
+{{- /* No user: the image has a numeric one, and OpenShift assigns its own. */}}
+{{- define "berth.podSecurityContext" -}}
+{{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- range $key, $value := .Values.podSecurityContext }}{{ $_ := set $context $key $value }}{{ end }}
+{{- toYaml $context }}
+{{- end }}
+
+{{- /*
+"true" if Helm will run the hooks. `helm template` has no cluster to look up, and kubectl would start a printed hook at once. Whoever may grant the
+controller's role may list namespaces.
+*/}}
+{{- define "berth.runsHooks" -}}
+{{- if lookup "v1" "Namespace" "" "" }}true{{ end }}
+{{- end }}
