@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Checks every manifest and example against Kubernetes' own schemas, and what no schema says: each right is granted once, schedulers may write
-# their Leases, priority classes exist and are admitted everywhere, and Jobs survive evictions.
+# their Leases, priority classes exist and are admitted everywhere, the controller has no fixed user, and Jobs survive evictions.
 # Installs kubernetes-validate and PyYAML from PyPI into a folder of its own.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -56,6 +56,8 @@ for path, document in objects:
     used = template.get("priorityClassName")
     if document["kind"] == "Deployment" and used not in classes:
         fail(path, document, f"priority class {used} is not among the manifests; GKE refuses the system- classes here")
+    if document["metadata"]["name"] == "berth" and "runAsUser" in template.get("securityContext", {}):
+        fail(path, document, "it has a fixed user, which OpenShift refuses")
     for text in (document.get("data") or {}).values():
         configuration = yaml.safe_load(text) or {}
         if configuration.get("kind") != "KubeSchedulerConfiguration":
