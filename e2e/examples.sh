@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does what docs/guides/use-the-extender.md and first-gang.md say, as a new user would, against fake-apiserver: the chart is installed, the examples are applied, the certificates
+# Does what docs/guides/advanced-placement.md and first-gang.md say, as a new user would, against fake-apiserver: the chart is installed, the examples are applied, the certificates
 # are made, and the pods get their nodes. The helm of this script is the SDK from PyPI, which is the same code as the command.
 # Takes kubectl from PATH, or else from the Debian package kubernetes-client.
 # Usage: examples.sh BIN, the folder with the built `berth` and `fake-apiserver`
@@ -35,6 +35,8 @@ has_node() { [ -n "$(kubectl get pod "$1" -o 'jsonpath={.spec.nodeName}')" ]; }
 processes+=($!)
 until_true "the API server is up" test -s "$KUBECONFIG"
 
+"$venv/bin/python" e2e/chart_values.py "$bin/berth"
+
 # helm install berth charts/berth -n berth-system --create-namespace --set …
 "$venv/bin/python" - <<'PYTHON'
 import os
@@ -50,8 +52,8 @@ with helm.Config(namespace="berth-system", kubeconfig_path=os.environ["KUBECONFI
 # This API server calls no webhook, so that of holdGangs is only rendered and read.
 import yaml
 
-with helm.Chart.load("charts/berth") as chart:
-    texts = chart.render({"holdGangs": True, "buyNodes": True, "clusterAPI": True, "nodeClaims": True, "provisioningRequests": True, "serviceMonitor": True,
+with helm.Chart.load("charts/berth") as chart, helm.Config(kubeconfig_path=os.environ["KUBECONFIG"]) as helm_config:
+    texts = helm_config.render(chart, {"holdGangs": True, "buyNodes": True, "clusterAPI": True, "nodeClaims": True, "provisioningRequests": True, "serviceMonitor": True,
                           "apiServerPorts": None, "tolerations": [{"operator": "Exists"}]}, name="berth", namespace="berth-system")
 texts = [text for name, text in texts.items() if name.endswith(".yaml")]
 objects = [o for text in texts for o in yaml.safe_load_all(text) if o]
@@ -60,7 +62,7 @@ assert "MutatingWebhookConfiguration" in kinds and "PriorityClass" in kinds, kin
 test = next(o for o in objects if o["metadata"].get("annotations", {}).get("helm.sh/hook") == "test")
 assert test["spec"]["tolerations"], test
 # An upgrade with --reuse-values brings no apiServerPorts.
-assert {"port": 443} in next(o for o in objects if o["kind"] == "NetworkPolicy")["spec"]["egress"][0]["ports"]
+assert {"port": 443} in next(o for o in objects if (o["kind"], o["metadata"]["name"]) == ("NetworkPolicy", "berth"))["spec"]["egress"][0]["ports"]
 with open(f"{os.environ['HOME']}/test-pod.yaml", "w") as file:
     yaml.safe_dump(test, file)
 with open(f"{os.environ['HOME']}/helm-test", "w") as file:
