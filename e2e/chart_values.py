@@ -163,22 +163,24 @@ class Checks:
 
     def derived_rights(self) -> None:
         providers = {"buyNodes", "nodeClaims", "clusterAPI", "provisioningRequests"}
+        buy = {"buyNodes": True}
         cases: list[tuple[Json, Json, set[str]]] = [
             ({}, {}, set()),
             (pools(), {}, set()),
-            (pools(NODE_CLAIMS), {}, {"buyNodes", "nodeClaims"}),
-            (pools(None, CLUSTER_API, REQUESTS), {}, providers - {"nodeClaims"}),
-            (pools(FLEET) | AWS, {}, {"buyNodes"}),
-            ({"pools": "auto"}, {}, providers),
+            (pools(NODE_CLAIMS), {}, set()),
+            (pools(NODE_CLAIMS), buy, {"buyNodes", "nodeClaims"}),
+            (pools(None, CLUSTER_API, REQUESTS), buy, providers - {"nodeClaims"}),
+            (pools(FLEET) | AWS, buy, {"buyNodes"}),
+            ({"pools": "auto"}, buy, providers),
             ({"pools": "auto"}, {"buyNodes": True, "clusterAPI": False}, providers - {"clusterAPI"}),
             ({"pools": "auto"}, {"buyNodes": False}, set()),
             ({"ownedDeviceDrivers": ["gpu.example.com"]}, {}, {"allocateDevices"}),
             ({}, dict.fromkeys(RIGHTS, True), set(RIGHTS))]
         wrong = [case for case in cases if rights(self.render({"configuration": case[0], **case[1]})) != case[2]]
         self.check("rights follow from the configuration, unless a value overrides them", not wrong, wrong)
-        policy = self.render({"configuration": pools(FLEET) | AWS})["NetworkPolicy/berth"]
+        policy = self.render({"configuration": pools(FLEET) | AWS} | buy)["NetworkPolicy/berth"]
         self.check("so does the way to AWS's credentials", "ipBlock" in json.dumps(policy))
-        objects = self.render({"configuration": {"pools": "auto", "ownedDeviceDrivers": ["a"]}, "dryRun": True})
+        objects = self.render({"configuration": {"pools": "auto", "ownedDeviceDrivers": ["a"]}, "dryRun": True} | buy)
         verbs = {verb for role in RIGHTS.values() for rule in objects.get(f"ClusterRole/{role}", {}).get("rules", [])
                  for verb in rule["verbs"]}
         self.check("a dry run gets only those that read", verbs and verbs <= {"get", "list", "watch"}, verbs)
@@ -253,8 +255,7 @@ class Checks:
             self.check("the notes name the value that does", "needs rights" in notes["berth/templates/NOTES.txt"])
             bought = {"buyNodes", "nodeClaims"}
             self.check("buyNodes brings the provider's rights", upgrade(values | {"buyNodes": True}) == bought)
-            self.check("they stay without it", upgrade(values, reset_values=True) == bought)
-            more = {"configuration": pools(NODE_CLAIMS, CLUSTER_API)}
+            more = {"configuration": pools(NODE_CLAIMS, CLUSTER_API), "buyNodes": True}
             self.check("a new provider brings its own", upgrade(values | more) == bought | {"clusterAPI"})
         finally:
             self.cluster.uninstall("berth")

@@ -77,9 +77,9 @@ extraVolumes: []
 # Their mounts in the controller.
 extraVolumeMounts: []
 
-# Rights to buy nodes. `auto`: if a pool has a provider, or `pools` is `auto`. `true` and `false` override that, as in the next four.
-buyNodes: auto
-# Rights on Karpenter's NodeClaims.
+# Lets Berth buy nodes for the pools of `configuration`.
+buyNodes: false
+# Rights on Karpenter's NodeClaims. `auto` follows from the configuration; `true` and `false` override that, as in the next three.
 nodeClaims: auto
 # Rights on ProvisioningRequests.
 provisioningRequests: auto
