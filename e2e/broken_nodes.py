@@ -119,7 +119,7 @@ class BrokenNodePlays(Story):
 
         reduced = self.nodes_of(gang)[0]
         self.set_status(reduced, {"allocatable": {"nvidia.com/gpu": "7"}})
-        self.expect("the Job hears of the lost GPU", lambda: "1 of its 8" in self.notes("GangOnFaultyNode", gang))
+        self.expect("the Job hears of the lost GPU", lambda: "device of 8" in self.notes("GangOnFaultyNode", gang))
         self.end([gang])
         small = self.job("small", 2, gpus=2, cpu=8, seconds=None)
         self.expect("a small gang runs", lambda: self.is_running(small))

@@ -165,7 +165,7 @@ class Plays:
         expect("the dry run says that one node would do", lambda: {"nodesInUse": 4, "nodesNeeded": 1}.items()
                <= self.release.plan().get("packing", {}).items())
         text = self.berth("plan").stdout
-        check("so does berth plan, with the price", "would need 1 of their 4 nodes; the others cost" in text, text)
+        check("so does berth plan, with the price", "would need 1 of their 4 nodes, which saves" in text, text)
         self.end_workloads()
 
     def claim_devices(self, rounds: int = 4) -> None:

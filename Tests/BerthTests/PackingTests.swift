@@ -40,7 +40,7 @@ struct PackingTests {
         let objects = (0..<5).map { Self.node($0, labels: type) } + (0..<4).map { Self.running(on: $0) }
         #expect(
             Self.plan(objects, Manifest.table).contains(
-                "would need 1 of their 4 nodes; the others cost 165.12 USD per hour"))
+                "would need 1 of their 4 nodes, which saves 165.12 USD per hour"))
         #expect(Self.plan(objects).contains(#""nodesNeeded": 1"#))
     }
 

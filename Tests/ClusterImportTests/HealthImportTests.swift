@@ -58,7 +58,7 @@ struct HealthImportTests {
     func lostDevice() throws {
         let health = try Self.health(gpus: 7)
         #expect(health.state == .degraded)
-        #expect(health.report?.text == "1 of its 8 nvidia.com/gpu as unhealthy")
+        #expect(health.report?.text == "1 unhealthy device of 8 (nvidia.com/gpu)")
     }
 
     @Test("an agent's reason is kept, without control characters")

@@ -19,8 +19,8 @@ package struct PackingGain: Hashable, Sendable {
 
     var text: String {
         let price =
-            self.freedPricePerHourMicroUSD.map { "; the others cost \(PurchaseReport.text($0)) USD per hour" } ?? ""
-        return "packed as with the chart's packGPUs, the running GPU pods would need \(self.neededNodeCount) of "
+            self.freedPricePerHourMicroUSD.map { ", which saves \(PurchaseReport.text($0)) USD per hour" } ?? ""
+        return "with packGPUs, the running GPU pods would need \(self.neededNodeCount) of "
             + "their \(self.nodeCountInUse) nodes\(price)"
     }
 

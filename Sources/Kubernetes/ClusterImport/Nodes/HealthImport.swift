@@ -27,7 +27,8 @@ struct HealthImport {
             if let kind = self.labels.kind(of: key, value) { reports.append(Self.report(kind, key, "\(key)=\(value)")) }
         }
         for (name, amounts) in node.reducedResources where ResourceName(name).isAccelerator {
-            let text = "\(amounts.capacity - amounts.allocatable) of its \(amounts.capacity) \(name) as unhealthy"
+            let lost = amounts.capacity - amounts.allocatable
+            let text = "\(lost) unhealthy \(lost == 1 ? "device" : "devices") of \(amounts.capacity) (\(name))"
             reports.append(Self.report(.lostDevices, name, text))
         }
         // This also happens while a device plugin restarts, so it is no proof of a fault.

@@ -107,7 +107,7 @@ struct FoundNodeGroup {
         var pool = FoundPool(settings, source: "\(platform.title) \(name)")
         pool.mostNodes = mostNodes
         if settings.provider == nil {
-            pool.notes.append("Berth cannot buy nodes for this group; plans only show which nodes would help")
+            pool.notes.append("Berth cannot buy nodes for this group, so add them yourself or with its autoscaler")
         }
         return pool
     }

@@ -87,7 +87,7 @@ public struct FoundPool: Hashable, Sendable {
         let notes = Set(used.flatMap(\.notes)).sorted().map { "; \($0)" }.prefix(2).joined()
         return InputDoubt(
             .foundPools,
-            "nodes are bought from \(InputDoubt.list(Set(used.map(\.source)).sorted()))\(prices)\(notes); to change this, edit the berth.yaml that berth pools prints"
+            "the new nodes in this plan are from \(InputDoubt.list(Set(used.map(\.source)).sorted()))\(prices)\(notes); to change this, edit the berth.yaml that berth pools prints"
         )
     }
 
