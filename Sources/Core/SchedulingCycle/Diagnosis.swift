@@ -64,7 +64,7 @@ struct Diagnosis {
         guard !self.snapshot.nodes.isEmpty else { return Explanation(reason: .noNodes) }
         var evidence = Evidence()
         for (answer, count) in zip(rejections.answers, rejections.nodeCounts) {
-            if let first = answer.first { evidence.nodesByReason[first.code, default: 0] += count }
+            if let code = ReasonFunnel.countedCode(of: answer) { evidence.nodesByReason[code, default: 0] += count }
         }
         let funnel = ReasonFunnel(rejections: rejections)
         let (reason, candidates) = funnel.dominant()

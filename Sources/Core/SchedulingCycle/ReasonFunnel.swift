@@ -34,6 +34,13 @@ struct ReasonFunnel {
         return (.searchLimitReached, candidates)
     }
 
+    /// The code under which a node with these reasons is counted: that of the first, except that a lack of devices
+    /// comes before a lack of other resources.
+    static func countedCode(of reasons: [RejectionReason]) -> ReasonCode? {
+        guard case .insufficient? = reasons.first else { return reasons.first?.code }
+        return (reasons.first { $0.isAboutDevices || $0.deviceShortage != nil } ?? reasons[0]).code
+    }
+
     /// If some nodes cannot reach the devices of an allocated claim, returns the answers of the nodes that can, or all
     /// answers if no node can. Otherwise nil.
     private func holdersOfClaim() -> [Int]? {

@@ -245,7 +245,8 @@ public struct Evidence: Hashable, Sendable {
         }
     }
 
-    /// The number of rejected nodes for each reason. A node counts only for the first check that it fails.
+    /// The number of rejected nodes for each reason. A node counts only for the first check that it fails. Devices
+    /// are checked before other resources.
     public var nodesByReason: [ReasonCode: Int]
     /// The node that is closest to a fit. `bestNodeReasons` lists all reasons why this node rejects the pod.
     public var bestNode: NodeName?
