@@ -18,7 +18,7 @@ struct LiveDemoTests {
         #expect(ending.output.contains("llm-1   berth.dev/checkpoint-by: 2"))
         #expect(ending.output.contains("rank 1 never left"))
         #expect(ending.output.contains("0 machines in north, 0 in south, and no claim left"))
-        #expect(ending.output.contains("fits 3 of 4 waiting members"))
+        #expect(ending.output.contains("3 of 4 members fit"))
         #expect(ending.output.contains("all four run"))
         #expect(ending.output.contains("distinct cards, for the job's own sake"))
         #expect(ending.output.contains("the sweep kept its 2 members"))

@@ -145,7 +145,8 @@ struct PageAccessTests {
     @Test(
         "a reader of one namespace learns the owners of the workloads ahead, and not their names",
         arguments: [
-            ("/explain/ml/p", "reserved for a workload of web, which"), ("/explain/ml/p", "behind 1 workload of web"),
+            ("/explain/ml/p", "reserved for a workload of web, which"),
+            ("/explain/ml/p", "ahead     1 workload of web"),
             ("/queue.json?namespace=ml", "ml/g"),
         ])
     func namesAhead(target: String, words: String) async throws {

@@ -69,7 +69,7 @@ struct QueueRunTests {
         #expect(
             text.contains("NodesReserved\n  the free capacity of n1 is reserved for a/large, which has waited too long")
         )
-        #expect(text.contains("position  2, behind a/large"))
+        #expect(text.contains("position  2\n") && text.contains("ahead     a/large"))
     }
 
     @Test("a Job is explained although it is suspended, or its pods have Kueue's gate", arguments: ["a/", "job/"])

@@ -40,7 +40,8 @@ struct QueueControllerTests {
             }
             let message = try await cluster.condition("berth.dev/Placed", of: "small")?["message"]?.string ?? ""
             #expect(message.contains("reserved for a workload of web") && !message.contains("secret"), "\(message)")
-            #expect(message.contains("Position in the queue: 2, behind 1 workload of web"), "\(message)")
+            let lead = "Waits for its turn. Position in the queue: 2, behind 1 workload of web. Waiting since"
+            #expect(message.hasPrefix(lead), "\(message)")
             let metrics = controller.metrics.text()
             for line in [
                 "berth_reserved_nodes 1.0", #"berth_queue_workloads{start="latest"} 1.0"#,
@@ -53,6 +54,28 @@ struct QueueControllerTests {
                 let metrics = controller.metrics.text()
                 return metrics.contains("berth_reserved_nodes 0.0") && !metrics.contains(#"seconds{namespace="web"}"#)
             }
+        }
+    }
+
+    @Test("a Job gets the event of its waiting pod, which asks for no nodes")
+    func eventOfJob() async throws {
+        let cluster = Cluster()
+        try await cluster.addNode("n1")
+        try await cluster.addPod("runs", gpus: 8) { $0[path: ["spec", "nodeName"]] = "n1" }
+        try await cluster.addPod("j-0", gpus: 8, scheduler: "berth") { pod in
+            pod[path: ["metadata", "ownerReferences"]] = [
+                ["apiVersion": "batch/v1", "kind": "Job", "name": "j", "uid": "u", "controller": .boolean(true)]
+            ]
+        }
+        func notes(_ kind: String) async throws -> [String] {
+            try await cluster.client.list(ClusterEvent.path("default")).objects.map { JSONTree($0.value) }
+                .filter { $0["regarding"]?["kind"]?.string == kind }.compactMap { $0["note"]?.string }
+        }
+        try await cluster.withController(cluster.controller()) {
+            // The Job's event is written first.
+            try await eventually("the pod has its event") { try await !notes("Pod").isEmpty }
+            let note = try await notes("Job").first ?? ""
+            #expect(note.hasPrefix("Pod j-0: Waits for its turn") && !note.contains("empty node"), "\(note)")
         }
     }
 

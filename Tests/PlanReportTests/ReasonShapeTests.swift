@@ -128,6 +128,12 @@ struct ReasonShapeTests {
         #expect(report.explanation(of: .pod(report.plan.pending[0].pod)).contains(detail))
     }
 
+    @Test("a long text loses whole clauses")
+    func longClauses() {
+        let text = ReasonText.shortened("cause" + String(repeating: "; node n reports a fault of some kind", count: 9))
+        #expect(text.hasSuffix("of some kind … (see berth explain)"), "\(text)")
+    }
+
     @Test("long selectors lose their beginning before anything else is cut")
     func longSelector() {
         let report = World(name: "H100").report(.insufficientDeviceCapacity)

@@ -20,11 +20,17 @@ extension PlanReport {
         return warnings + lines
     }
 
+    /// The first lines of an explanation. For work that waits for its turn they say when it starts.
+    private func heading(_ title: String, waiting pod: PodKey?, _ style: TableStyle) -> [String] {
+        guard let pod, self.waitsForTurn(pod) else { return [style.heading(title)] }
+        return [style.heading("\(title) waits for its turn")] + self.queueLines(for: pod) + [""]
+    }
+
     // MARK: One pod
 
     private func explainPod(_ key: PodKey, _ style: TableStyle) -> [String] {
         guard let pod = self.pod(key) else { return ["pod \(key): not in the input"] }
-        var lines = [style.heading("Pod \(key)")] + self.request(of: pod)
+        var lines = self.heading("Pod \(key)", waiting: key, style) + self.request(of: pod)
         lines.append("")
         if let assignment = self.plan.assignments.first(where: { $0.pod == key }) {
             lines.append(style.good("Placed") + " on \(assignment.node)")
@@ -87,15 +93,16 @@ extension PlanReport {
 
     private func why(_ pending: PendingPod, _ style: TableStyle) -> [String] {
         let message = self.reasons.wholeMessage(
-            for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)))
+            for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)),
+            waitsForTurn: self.waitsForTurn(pending.pod))
         var lines = ["\(style.warning("Pending")): \(pending.reason.rawValue)", "  \(message)"]
         let evidence = pending.evidence
-        if !evidence.nodesByReason.isEmpty {
+        if !evidence.nodesByReason.isEmpty, !pending.hasFiguresOfTrial {
             var columns = AlignedColumns()
             for (reason, count) in Self.inOrder(evidence.nodesByReason) { columns.add(String(count), reason.rawValue) }
             lines += ["", "Nodes by the first check that they fail"] + columns.lines(indentation: 2)
         }
-        if let best = evidence.bestNode {
+        if let best = evidence.bestNode, !pending.hasFiguresOfTrial {
             lines += ["", "On the best node, \(best)"]
             lines += evidence.bestNodeReasons.map { "  \(self.reasons.sentence(for: $0))" }
         }
@@ -105,6 +112,8 @@ extension PlanReport {
             lines += ["", "\(style.good("Planned on a node that is starting")): \(node)"]
         } else if let node = self.newNodes[pending.pod] {
             lines += ["", "\(style.good("Planned on a new node")): \(node)"]
+        } else if self.needsOnlyToWait(pending) {
+            lines += ["", "Nothing to do: it starts when its turn comes"]
         } else if let fix = pending.fix {
             lines += ["", "\(style.good("Fix")) (\(fix.kindName))"]
             lines.append("  \(self.reasons.fixMessage(pending) ?? "")")
@@ -115,7 +124,8 @@ extension PlanReport {
             lines += ["", "Purchase (\(unserved.reason.rawValue))"]
             lines += self.whyNotBought(pending).map { ["  \($0)"] } ?? ["  No node is bought for it: none would help"]
         }
-        return lines + self.queueLines(for: pending.pod)
+        let queue = self.waitsForTurn(pending.pod) ? [] : self.queueLines(for: pending.pod)
+        return lines + (queue.isEmpty ? [] : ["", "In the queue"] + queue)
     }
 
     private func domainTable(_ evidence: Evidence) -> [String] {
@@ -135,10 +145,10 @@ extension PlanReport {
 
     private func explainGroup(_ key: PodGroupKey, _ style: TableStyle) -> [String] {
         guard let group = self.snapshot.group(key) else { return ["group \(key): not in the input"] }
-        var lines = [style.heading("Gang \(key)")] + self.declaration(of: group)
         // Show a member with a reason of its own, not one that only waits for the others.
         let waiting = self.plan.pending.filter { $0.group == key }
         let dominant = waiting.first { $0.reason != .siblingsUnplaced } ?? waiting.first
+        var lines = self.heading("Gang \(key)", waiting: dominant?.pod, style) + self.declaration(of: group)
         let shown = dominant.map {
             ["", "Shown for \($0.pod), one of \(AmountText.count(waiting.count, "pending member")):"]
                 + self.why($0, style)

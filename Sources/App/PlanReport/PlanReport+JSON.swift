@@ -178,7 +178,9 @@ extension PlanReport {
     private static func thousandths(_ value: Double) -> Double { (value * 1000).rounded() / 1000 }
 
     func message(for pending: PendingPod) -> String {
-        self.reasons.message(for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)))
+        self.reasons.message(
+            for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)),
+            waitsForTurn: self.waitsForTurn(pending.pod))
     }
 }
 

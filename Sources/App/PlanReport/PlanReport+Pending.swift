@@ -10,6 +10,7 @@ extension PlanReport {
         var purchase: String?
         var fix: String?
         var makesRoomForOne: Bool
+        var waitsForTurn: Bool
     }
 
     /// The pending members of one gang, or the pending pods without a gang of one namespace that have one answer.
@@ -69,7 +70,8 @@ extension PlanReport {
             reason: pending.reason, message: self.message(for: pending),
             idleHolders: self.idleText(for: pending),
             purchase: self.whyNotBought(pending),
-            fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false)
+            fix: self.wayOut(of: pending), makesRoomForOne: pending.fix?.makesRoom ?? false,
+            waitsForTurn: self.waitsForTurn(pending.pod))
         if case .changeRollout? = pending.fix, self.newNodes[pending.pod] != nil {
             answer.purchase = "A node is bought for it, because an old pod runs in a pool, which keeps no spare nodes"
         }
@@ -80,12 +82,23 @@ extension PlanReport {
         return answer
     }
 
+    /// The place in the queue of the first of the entries' workloads.
+    private func turnText(of equals: [Entry]) -> String? {
+        let positions = equals.flatMap { entry in
+            entry.parts[0].pods.compactMap { self.queuePositions[PodKey(namespace: entry.namespace, name: $0)] }
+        }
+        return positions.min().map { first in
+            (positions.allSatisfy { $0 == first } ? "waits for its turn: " : "wait for their turn; the first: ")
+                + self.turnSummary(of: self.plan.queue[first])
+        }
+    }
+
     /// - Parameter equals: One entry, or several equal gangs.
     private func lines(of equals: [Entry], _ style: TableStyle) -> [String] {
         let entry = equals[0]
         var lines: [String] = []
         var shownFix: String?
-        for (answer, pods) in entry.parts {
+        for (index, (answer, pods)) in entry.parts.enumerated() {
             let who =
                 if equals.count > 1 {
                     Self.names(ofGangs: equals.compactMap(\.gang)) + ": \(AmountText.count(pods.count, "pod")) each"
@@ -94,7 +107,12 @@ extension PlanReport {
                 } else {
                     "\(entry.namespace)/\(NameFolding.text(pods))"
                 }
-            lines.append("  \(who)  \(style.warning(answer.reason.rawValue)): \(answer.message)")
+            let reason = "\(style.warning(answer.reason.rawValue)): \(answer.message)"
+            if index == 0, answer.waitsForTurn, let turn = self.turnText(of: equals) {
+                lines += ["  \(who)  \(turn)", "      \(reason)"]
+            } else {
+                lines.append("  \(who)  \(reason)")
+            }
             if let holders = answer.idleHolders { lines.append("      " + style.quiet("in its way: ") + holders) }
             if let purchase = answer.purchase { lines.append("      " + purchase) }
             guard let fix = answer.fix, fix != shownFix else { continue }

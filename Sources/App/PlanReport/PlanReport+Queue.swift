@@ -52,6 +52,15 @@ extension PlanReport {
         return .unknown(.limitReached)
     }
 
+    /// Whether the pod's workload is submitted, has a position, and starts on the present nodes when others end.
+    package func waitsForTurn(_ pod: PodKey) -> Bool {
+        guard let entry = self.queueEntry(of: pod), entry.position != nil, entry.waitingSinceSeconds != nil else {
+            return false
+        }
+        guard case .unknown(let obstacle) = self.start(of: entry) else { return true }
+        return [.noRunTimes, .awaitsTermination].contains(obstacle)
+    }
+
     /// The workload whose end the entry waits for last.
     private func awaitedText(of entry: QueueEntry) -> String? {
         guard let key = entry.awaitedPod else { return nil }
@@ -74,16 +83,15 @@ extension PlanReport {
         entry.waitingSinceSeconds.map { WaitText.rounded(self.atSeconds.subtractingSaturated($0)) }
     }
 
-    /// `3, behind a/x and b/y`. Nil for a workload without a position.
-    private func positionText(of entry: QueueEntry) -> String? {
-        guard let position = entry.position else { return nil }
-        guard position > 1 else { return "1" }
+    /// `a/x and b/y`. Nil if no workload is ahead.
+    private func aheadText(of entry: QueueEntry) -> String? {
+        guard let position = entry.position, position > 1 else { return nil }
         let (names, hidden) = self.ahead(of: entry)
         let others = position - 1 - entry.ahead.count
         let counts = Set(hidden).sorted().map { owner in
             "\(AmountText.count(hidden.count { $0 == owner }, "workload")) of \(owner)"
         }
-        return "\(position), behind " + AmountText.list(names + counts + (others > 0 ? ["\(others) more"] : []))
+        return AmountText.list(names + counts + (others > 0 ? ["\(others) more"] : []))
     }
 
     /// The nearest workloads ahead: the names of those that the reader may see, and the owners of the others.
@@ -106,29 +114,38 @@ extension PlanReport {
 
     // MARK: Text
 
-    /// Sentences for the pod's condition, with times that stay true. Nil if the pod does not wait for its turn.
-    package func queueSentences(for pod: PodKey) -> String? {
-        guard let entry = self.queueEntry(of: pod), let position = self.positionText(of: entry) else { return nil }
-        let start = self.start(of: entry)
-        guard start != .unknown(.awaitsNewNode) else { return nil }
-        return [
-            entry.waitingSinceSeconds.map { "Waiting since \(WaitText.time($0))" },
-            "Position in the queue: \(position)",
-            (self.reservedText(of: entry) ?? Self.refusalText(of: entry)).map { "Reserved: \($0)" },
-            "Expected start: \(self.startText(of: entry, atSeconds: nil))",
-        ].compactMap(\.self).joined(separator: ". ")
+    /// - Parameter now: Nil for a text that is read later.
+    private func turn(of entry: QueueEntry, atSeconds now: Int64?) -> TurnText {
+        TurnText(
+            position: entry.position, ahead: self.aheadText(of: entry), waitingSinceSeconds: entry.waitingSinceSeconds,
+            reserved: self.reservedText(of: entry) ?? Self.refusalText(of: entry),
+            start: self.startText(of: entry, atSeconds: now))
+    }
+
+    /// The message of the pod's condition, with times that stay true. It begins with the queue if the pod waits for
+    /// its turn, and otherwise with the reason.
+    package func conditionMessage(for pending: PendingPod) -> String {
+        let reason = self.sentence(for: pending)
+        guard let entry = self.queueEntry(of: pending.pod), entry.position != nil,
+            self.start(of: entry) != .unknown(.awaitsNewNode)
+        else { return reason }
+        return self.turn(of: entry, atSeconds: nil).message(reason: reason, leads: self.waitsForTurn(pending.pod))
+    }
+
+    /// `position 2, behind a/x; starts in about 3h, within 9h (estimate)`.
+    func turnSummary(of entry: QueueEntry) -> String {
+        let start = self.startText(of: entry, atSeconds: self.atSeconds)
+        let isKnown = if case .unknown = self.start(of: entry) { false } else { true }
+        return "position \(entry.position ?? 0)" + (self.aheadText(of: entry).map { ", behind \($0)" } ?? "")
+            + (isKnown ? "; starts " : "; start ") + start
     }
 
     /// The part of an explanation that says when the pod starts.
     func queueLines(for pod: PodKey) -> [String] {
         guard let entry = self.queueEntry(of: pod) else { return [] }
-        var columns = AlignedColumns()
+        var columns = self.turn(of: entry, atSeconds: self.atSeconds).columns(atSeconds: self.atSeconds)
         columns.add("owner", entry.owner)
-        if let waited = self.waitedSeconds(entry) { columns.add("waited", WaitText.duration(waited)) }
-        if let position = self.positionText(of: entry) { columns.add("position", position) }
-        if let nodes = self.reservedText(of: entry) ?? Self.refusalText(of: entry) { columns.add("reserved", nodes) }
-        columns.add("start", self.startText(of: entry, atSeconds: self.atSeconds))
-        return ["", "In the queue"] + columns.lines(indentation: 2)
+        return columns.lines(indentation: 2)
     }
 
     /// The workloads that have an expected start or a reservation. Those that are not submitted yet are always shown,

@@ -4,9 +4,8 @@ extension PlanReport {
     /// One or more sentences about why a pod is pending and what helps: the reason code, the evidence, and either the
     /// node that is bought for it or the smallest fix.
     public func sentence(for pending: PendingPod) -> String {
-        let gang = pending.group.flatMap { self.placement(of: $0) }
         let reason =
-            "\(pending.reason.rawValue): \(self.reasons.message(for: self.readable(pending), in: gang))"
+            "\(pending.reason.rawValue): \(self.message(for: pending))"
             + (self.idleText(for: pending).map { ". In its way: \($0)" } ?? "")
         if let node = self.startingNodes[pending.pod] { return "\(reason). Planned on node \(node), which is starting" }
         if let node = self.newNodes[pending.pod] { return "\(reason). Planned on a new node: \(node)" }
@@ -20,7 +19,7 @@ extension PlanReport {
             return
                 "\(reason). \(self.text(of: shortfall, pending)). Berth tries again \(when) the pool or its DaemonSets change"
         }
-        let fix = self.reasons.fixMessage(pending).map { ". Fix: \($0)" } ?? ""
+        let fix = self.wayOut(of: pending).map { ". Fix: \($0)" } ?? ""
         guard let obstacle = self.purchases?.unserved(pending.pod)?.obstacle else { return reason + fix }
         // The fix would be one more node, which cannot be bought.
         if case .addNodes? = pending.fix { return "\(reason). \(obstacle)" }
@@ -32,7 +31,14 @@ extension PlanReport {
         if let node = self.startingNodes[pending.pod] {
             return "wait until node \(node) is ready; it is still starting"
         }
-        return self.reasons.fixMessage(pending)
+        return self.needsOnlyToWait(pending) ? nil : self.reasons.fixMessage(pending)
+    }
+
+    /// Whether the pod waits for its turn, and nothing short of more nodes would start it sooner.
+    func needsOnlyToWait(_ pending: PendingPod) -> Bool {
+        guard self.waitsForTurn(pending.pod) else { return false }
+        if case .addNodes? = pending.fix { return true }
+        return pending.fix == nil
     }
 
     func messageWithShortfall(_ pending: PendingPod) -> String {

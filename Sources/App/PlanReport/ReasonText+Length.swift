@@ -6,7 +6,7 @@ extension ReasonText {
     private static let cutMark = " … (see berth explain)"
 
     /// The text within `lengthLimit`. A longer one loses the beginnings of its quoted expressions, and then its last
-    /// words. The cause comes first, so it stays.
+    /// clauses or words. The cause comes first, so it stays.
     static func shortened(_ text: String) -> String {
         guard text.utf8.count > Self.lengthLimit, text.count > Self.lengthLimit else { return text }
         // The end of a selector has the attribute and the value.
@@ -17,6 +17,7 @@ extension ReasonText {
         let text = parts.joined(separator: "`")
         guard text.count > Self.lengthLimit else { return text }
         let kept = text.prefix(Self.lengthLimit - Self.cutMark.count)
+        if let clause = kept.ranges(of: "; ").last { return String(kept[..<clause.lowerBound]) + Self.cutMark }
         // Without a space near the end, a long name is cut.
         let end = kept.suffix(Self.quoteLimit).lastIndex(of: " ") ?? kept.endIndex
         return String(kept[..<end]) + Self.cutMark

@@ -101,15 +101,20 @@ struct ReasonText: Sendable {
 
     /// Why a pod is pending, in at most `lengthLimit` characters.
     ///
-    /// - Parameter gang: The result for the pod's top-level group; nil if it is in none.
-    func message(for pending: PendingPod, in gang: GroupPlacement?) -> String {
-        Self.shortened(self.wholeMessage(for: pending, in: gang))
+    /// - Parameters:
+    ///   - gang: The result for the pod's top-level group; nil if it is in none.
+    ///   - waitsForTurn: Whether the pod starts when others end. Broken nodes are then named only if their repair is
+    ///     the fix.
+    func message(for pending: PendingPod, in gang: GroupPlacement?, waitsForTurn: Bool = false) -> String {
+        Self.shortened(self.wholeMessage(for: pending, in: gang, waitsForTurn: waitsForTurn))
     }
 
     /// The message at any length: the cause first, and the least important detail last.
-    func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?) -> String {
-        let hardware = self.brokenHardware(pending) + (pending.reason == .kubeletRefused ? "" : self.refusals(pending))
-        var (cause, details) = (self.reasonAlone(pending, in: gang), hardware)
+    func wholeMessage(for pending: PendingPod, in gang: GroupPlacement?, waitsForTurn: Bool = false) -> String {
+        let refusals = pending.reason == .kubeletRefused ? "" : self.refusals(pending)
+        let hardware = self.brokenHardware(pending) + refusals
+        let partial = self.partialFit(pending, in: gang)
+        var (cause, details) = (partial ?? self.reasonAlone(pending, in: gang), waitsForTurn ? refusals : hardware)
         // If repairs would let the pod start, the shortage is only a consequence.
         if case .relaxConstraint(let code, _)? = pending.fix, [.nodeUnhealthy, .kubeletRefused].contains(code),
             pending.reason != code, !hardware.isEmpty
@@ -117,7 +122,8 @@ struct ReasonText: Sendable {
             (cause, details) = (String(hardware.trimmingPrefix("; ")), "; on the other nodes: \(cause)")
         }
         return Self.rolloutCause(pending) + cause + details + self.probation(pending) + self.spare(pending)
-            + self.stuckPod(inTheWayOf: pending) + self.gangShortage(pending) + self.protection(pending)
+            + self.stuckPod(inTheWayOf: pending) + (partial == nil ? self.gangShortage(pending) : "")
+            + self.protection(pending)
     }
 
     /// A prefix for a pod that lacks capacity only because the old pods of its own workload hold it.
@@ -240,7 +246,7 @@ struct ReasonText: Sendable {
             + "the largest allocates \(text(shortfall.largestAllocatable))"
     }
 
-    private static func code(of resource: ResourceName) -> ReasonCode {
+    static func code(of resource: ResourceName) -> ReasonCode {
         RejectionReason.insufficient(resource: resource, requested: 0, free: 0, allocatable: 0).code
     }
 
@@ -303,7 +309,10 @@ struct ReasonText: Sendable {
                 + "no other \(level) fits the gang"
         }
         let hasCards = best.freeAccelerators >= best.neededAccelerators
-        let other = evidence.shortfalls.first.map { "; for the next one, \(Self.sentence(for: $0))" }
+        let other = evidence.shortfalls.first.map {
+            best.fittingMembers > 0
+                ? "; the next lacks \($0.resource)" : "; for the next one, \(Self.sentence(for: $0))"
+        }
         let cards =
             best.neededAccelerators > 0
             ? ", \(best.freeAccelerators) GPUs free, \(best.neededAccelerators) needed" : ""
@@ -349,7 +358,7 @@ struct ReasonText: Sendable {
     }
 
     /// `levelName` for sentences.
-    private func noun(for domain: TopologyDomain) -> String {
+    func noun(for domain: TopologyDomain) -> String {
         self.levelName(of: domain) == Self.wholeCluster
             ? Self.wholeCluster : self.snapshot.topology.noun(for: domain.axis)
     }

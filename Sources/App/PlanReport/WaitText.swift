@@ -38,6 +38,17 @@ enum WaitText {
         }
     }
 
+    /// A text of `start` that was written to be read later, with durations in place of the estimated times after `now`.
+    static func relative(_ start: String, atSeconds now: Int64, seconds: (String) -> Int64?) -> String {
+        start.split(separator: ", ").map { part in
+            let time = part.split(separator: " ").compactMap { seconds(String($0)) }.first
+            guard let time, time > now else { return String(part) }
+            if part.hasPrefix("at about ") { return "in about \(Self.duration(Self.nearest(time - now)))" }
+            return part.hasSuffix("(estimate)")
+                ? "within \(Self.duration(time - now, up: true)) (estimate)" : String(part)
+        }.joined(separator: ", ")
+    }
+
     static func time(_ seconds: Int64) -> String { UTCCalendar.text(secondsSince1970: seconds) }
 
     private static func words(for obstacle: ExpectedStart.Obstacle) -> String {

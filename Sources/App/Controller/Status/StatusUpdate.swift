@@ -14,6 +14,16 @@ struct StatusUpdate: Sendable {
     let text: String
     /// Whether the pod fits on no offering of the pools in `berth.yaml`, so that another autoscaler may have to help.
     var isForOtherPools = false
+    /// Whether the pod's Job gets the event too.
+    var isForJob = false
+
+    /// The reference to the object that controls the pod, if that is a Job of any project.
+    var job: JSONValue? {
+        guard self.object.kind == "Pod" else { return nil }
+        return self.object.value["metadata"]?["ownerReferences"]?.elements.first {
+            $0["controller"]?.boolean == true && $0["kind"]?.string?.hasSuffix("Job") == true
+        }
+    }
 
     init(_ subject: StatusSubject, isPlaced: Bool = false, reason: String, text: String) {
         self.path = subject.path

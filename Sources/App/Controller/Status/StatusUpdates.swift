@@ -58,7 +58,19 @@ struct StatusUpdates {
         }
         self.released = stillSaying
         self.pace.end()
+        Self.markOnePerJob(&updates)
         return updates
+    }
+
+    /// A Job's own status says `Running` while its pods wait, so it gets the event of one of them. That is, if
+    /// possible, a pending pod with a reason of its own.
+    private static func markOnePerJob(_ updates: inout [StatusUpdate]) {
+        func rank(_ index: Int) -> Int {
+            updates[index].isPlaced ? 2 : updates[index].reason == ReasonCode.siblingsUnplaced.rawValue ? 1 : 0
+        }
+        let pods = updates.indices.compactMap { index in updates[index].job?["uid"]?.string.map { ($0, index) } }
+        let chosen = Dictionary(pods) { rank($1) < rank($0) ? $1 : $0 }
+        for index in chosen.values { updates[index].isForJob = true }
     }
 
     /// The plan's gangs, and those whose members all had nodes before the plan. A cycle usually places a gang before an
@@ -111,8 +123,7 @@ struct StatusUpdates {
             start: report.queueEntry(of: pending.pod).map { (expected: $0.start, atSeconds: report.atSeconds) },
             at: now)
         guard isDue else { return }
-        let report = report.confined
-        let text = report.sentence(for: pending) + (report.queueSentences(for: pending.pod).map { ". \($0)" } ?? "")
+        let text = report.confined.conditionMessage(for: pending)
         var update = StatusUpdate(subject, reason: pending.reason.rawValue, text: text)
         update.isForOtherPools = report.isForOtherPools(pending.pod)
         updates.append(update)

@@ -34,6 +34,13 @@ struct StatusWriter: Sendable {
         } else if update.path.apiVersion.hasPrefix(Self.kubernetes + "/") {
             try await self.client.patch(status, .apply, self.groupStatus(update, text), isForced: true)
         }
+        if update.isForJob, let job = update.job {
+            let event = ClusterEvent(
+                apiVersion: job["apiVersion"]?.string ?? "", kind: job["kind"]?.string ?? "",
+                namespace: update.path.namespace ?? "", name: job["name"]?.string ?? "", uid: job["uid"]?.string ?? "",
+                reason: update.reason, note: "Pod \(update.path.name ?? ""): \(text)", isWarning: !update.isPlaced)
+            try await event.create(with: self.client, at: self.timestamp(), by: self.instance)
+        }
         let event = ClusterEvent(
             apiVersion: update.object.apiVersion, kind: update.object.kind, namespace: update.path.namespace ?? "",
             name: update.path.name ?? "", uid: update.object.uid, reason: update.reason, note: text,
