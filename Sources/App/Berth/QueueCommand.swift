@@ -10,7 +10,8 @@ struct QueueCommand: AsyncParsableCommand {
         commandName: "queue",
         abstract: "Lists the waiting workloads: their position, their reserved nodes, and when they will start.",
         discussion: """
-            Asks a running controller about its newest plan, or makes its own plan, as berth plan does.
+            Asks a running controller about its newest plan, or makes its own plan, as berth plan does. \
+            If you may list only the pods of your namespace, it shows what the controller has reported on them.
 
               berth queue
               berth queue -n ml -o json

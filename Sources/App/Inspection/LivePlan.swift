@@ -50,9 +50,7 @@ package struct LivePlan {
         do throws(KubernetesError) {
             read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
         } catch {
-            guard error.status?.code == 403, let name = self.run.request.explain,
-                let reported = await ReportedStatus.respond(
-                    about: name, in: self.run.request.explainNamespace ?? "default", client)
+            guard error.status?.code == 403, let reported = await ReportedStatus.respond(to: self.run.request, client)
             else { throw error }
             return reported
         }
@@ -97,7 +95,7 @@ package struct LivePlan {
 
     /// Adds to the pools what their Cluster API node groups report about their machines, as the controller does. Cloud
     /// providers are not queried, because that needs credentials.
-    private static func completing(
+    static func completing(
         _ configuration: BerthConfiguration, from client: KubernetesClient
     ) async -> (configuration: BerthConfiguration, problems: [String]) {
         var asked = configuration

@@ -17,6 +17,7 @@ package struct PlanRun: Sendable {
         /// The name of a pod or group to explain, in a form that `PlanReport.subjects(called:in:)` accepts.
         var explain: String?
         /// The namespace in which to look for `explain` if that name has no namespace; nil for all namespaces.
+        /// The queue falls back to it if the user may not read the whole cluster.
         var explainNamespace: String?
         /// The name of the cluster.
         var title: String?
