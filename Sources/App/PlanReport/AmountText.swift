@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// Formats amounts as in Kubernetes: cores or `m`, binary units for bytes, plain numbers for devices.
-enum AmountText {
+package enum AmountText {
     /// - Parameter amount: In the resource's unit: thousandths of a core, bytes, devices.
     static func amount(_ amount: Int64, of resource: ResourceName) -> String {
         if resource == .cpu { return Self.cores(millis: amount) }
@@ -68,12 +68,14 @@ enum AmountText {
     }
 
     /// `1 node`, `3 nodes`.
-    static func count(_ count: Int, _ noun: String) -> String { count == 1 ? "1 \(noun)" : "\(count) \(noun)s" }
+    package static func count(_ count: Int, _ noun: String) -> String {
+        count == 1 ? "1 \(noun)" : "\(count) \(noun)s"
+    }
 
     /// Joins the items: `a`, `a and b`, or `a, b and 3 more`.
     ///
     /// - Parameter limit: The largest number of items to name.
-    static func list(_ items: [String], limit: Int = 4) -> String {
+    package static func list(_ items: [String], limit: Int = 4) -> String {
         guard items.count > 1 else { return items.first ?? "nothing" }
         if items.count <= limit {
             return items.dropLast().joined(separator: ", ") + " and " + items[items.count - 1]

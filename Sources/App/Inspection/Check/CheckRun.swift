@@ -1,0 +1,97 @@
+import ClusterImport
+import ClusterReading
+package import CommandIO
+import KubernetesAPI
+import KubernetesClient
+import PrometheusClient
+
+/// Runs `berth check`: tests an installation and its cluster. It stores nothing in the cluster.
+package struct CheckRun {
+    private let namespace: String
+    private let trialNamespace: String?
+    private let configurationFile: String?
+    private let output: OutputFormat
+    private let atSeconds: Int64
+    /// Waits until a leader must have renewed its lease, which it does every two seconds.
+    var waitForRenewal: () async -> Void = { try? await Task.sleep(for: .seconds(5)) }
+    var connect: PrometheusCheck.Connect = { settings, hasCredentials in
+        try hasCredentials ? settings.client() : settings.client(variables: [:])
+    }
+
+    package init(
+        namespace: String, trialNamespace: String? = nil, configurationFile: String? = nil,
+        output: OutputFormat = .table, atSeconds: Int64
+    ) {
+        self.namespace = namespace
+        self.trialNamespace = trialNamespace
+        self.configurationFile = configurationFile
+        self.output = output
+        self.atSeconds = atSeconds
+    }
+
+    package func respond(kubeconfig: String?, context: String?) async -> CommandResponse {
+        do throws(KubernetesError) {
+            return try await self.respond(
+                from: try ClusterAccess.find(kubeconfig: kubeconfig, context: context).client())
+        } catch {
+            return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
+        }
+    }
+
+    func respond(from client: KubernetesClient) async throws(KubernetesError) -> CommandResponse {
+        let file: InputFile?
+        do throws(InputError) {
+            file = try self.configurationFile.map { path throws(InputError) in try InputFile(readingFrom: path) }
+        } catch { return .failed(.badInput, ["error: \(error)"]) }
+        let results = try await self.results(file, client)
+        return CommandResponse(
+            standardOutput: self.output == .json ? results.json : results.table,
+            status: results.problemCount == 0 ? .success : .problemsFound)
+    }
+
+    private func results(_ file: InputFile?, _ client: KubernetesClient) async throws(KubernetesError) -> [CheckResult]
+    {
+        guard let installation = try await Installation(in: self.namespace, configuration: file, client) else {
+            let outcome = CheckResult.Outcome(
+                "NotInstalled", "the namespace \(self.namespace) has no Deployment berth",
+                remedy: "install Berth, or name its namespace with --namespace")
+            return [CheckResult(name: "controller", outcome: outcome)]
+        }
+        let served = try await PlanningResources(servedBy: client)
+        let nodes = try await NodeChecks(installation.configuration, served, client)
+        let pools = await PoolCheck(installation.configuration, nodes, client)
+        let rights = RightsCheck(installation: installation, pools: pools.settings, served: served)
+        let gate = GateCheck(installation: installation, trialNamespace: self.trialNamespace, served: served)
+        let prometheus = PrometheusCheck(
+            settings: installation.configuration.prometheus, isFromUser: file != nil, connect: self.connect)
+        func result(
+            _ name: String, _ check: () async throws(KubernetesError) -> CheckResult.Outcome
+        ) async -> CheckResult {
+            do throws(KubernetesError) { return CheckResult(name: name, outcome: try await check()) } catch {
+                return CheckResult(name: name, outcome: .failed([.init(notChecked: error)]))
+            }
+        }
+        return [
+            CheckResult(name: "controller", outcome: installation.outcome),
+            await result("rights") { () throws(KubernetesError) in try await rights.outcome(client) },
+            await result("leader") { () throws(KubernetesError) in
+                try await installation.leaderOutcome(client, waitForRenewal: self.waitForRenewal)
+            },
+            await result("gate") { () throws(KubernetesError) in try await gate.outcome(client) },
+            CheckResult(name: "devices", outcome: nodes.deviceOutcome(hasPools: !pools.settings.isEmpty)),
+            CheckResult(name: "topology", outcome: nodes.topologyOutcome),
+            CheckResult(name: "pools", outcome: pools.outcome),
+            CheckResult(name: "prometheus", outcome: await prometheus.outcome(atSeconds: self.atSeconds)),
+        ]
+    }
+}
+
+extension KubernetesClient {
+    /// Nil if the object does not exist.
+    func existing(_ path: ResourcePath) async throws(KubernetesError) -> JSONTree? {
+        do { return JSONTree(try await self.get(path).root) } catch {
+            guard error.status?.code == 404 else { throw error }
+            return nil
+        }
+    }
+}

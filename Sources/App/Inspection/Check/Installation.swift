@@ -1,0 +1,76 @@
+import ClusterImport
+import CommandIO
+import KubernetesAPI
+import KubernetesClient
+import PlanReport
+
+/// The controller as the chart or the manifests install it: the Deployment and the ConfigMap `berth`.
+struct Installation {
+    static let leaseName = "berth-controller"
+
+    let namespace: String
+    let serviceAccount: String
+    let configuration: BerthConfiguration
+    private let findings: [Finding]
+    private let arguments: [String]
+    private let readyCount: Int
+
+    var isDryRun: Bool { self.arguments.contains("--dry-run") }
+    var servesWebhook: Bool { self.arguments.contains { $0.hasPrefix("--webhook-listen") } }
+
+    /// Nil if the namespace has no such Deployment.
+    ///
+    /// - Parameter file: Takes the place of the ConfigMap.
+    init?(
+        in namespace: String, configuration file: InputFile?, _ client: KubernetesClient
+    ) async throws(KubernetesError) {
+        func path(_ apiVersion: String, _ plural: String) -> ResourcePath {
+            ResourcePath(apiVersion: apiVersion, plural: plural, namespace: namespace, name: "berth")
+        }
+        guard let deployment = try await client.existing(path("apps/v1", "deployments")) else { return nil }
+        var bytes = file?.bytes
+        if bytes == nil {
+            let stored = try await client.existing(path("v1", "configmaps"))
+            bytes = stored?[path: ["data", "berth.yaml"]]?.string.map { Array($0.utf8) }
+        }
+        let read = BerthConfiguration.read(bytes ?? [], file: file?.name ?? "berth.yaml")
+        let pod = deployment[path: ["spec", "template", "spec"]]
+        self.namespace = namespace
+        self.serviceAccount = pod?["serviceAccountName"]?.string ?? "default"
+        (self.configuration, self.findings) = (read.configuration, read.findings)
+        let controller = pod?["containers"]?.elements.first { $0["args"]?.elements.first == "controller" }
+        self.arguments = controller?["args"]?.elements.compactMap(\.string) ?? []
+        self.readyCount = Int(clamping: deployment[path: ["status", "readyReplicas"]]?.integer ?? 0)
+    }
+
+    private var readLog: String { "read kubectl -n \(self.namespace) logs deployment/berth" }
+
+    /// Whether the configuration is valid and a replica is ready.
+    var outcome: CheckResult.Outcome {
+        var problems = self.findings.map {
+            CheckResult.Problem("InvalidConfiguration", "\($0)", remedy: "correct berth.yaml (chart: configuration)")
+        }
+        if self.readyCount == 0 {
+            let remedy = "see kubectl -n \(self.namespace) describe pods, and \(self.readLog)"
+            problems.append(.init("NotReady", "no replica of the controller is ready", remedy: remedy))
+        }
+        let mode = self.isDryRun ? "; a dry run, which places nothing (chart: dryRun)" : ""
+        return .init(problems, otherwise: "\(AmountText.count(self.readyCount, "replica")) ready\(mode)")
+    }
+
+    /// Whether a replica renews the lease. Reads it twice, so that the clocks need not agree.
+    func leaderOutcome(
+        _ client: KubernetesClient, waitForRenewal: () async -> Void
+    ) async throws(KubernetesError) -> CheckResult.Outcome {
+        guard !self.isDryRun else { return .passed("a dry run needs none") }
+        let path = ResourcePath(
+            apiVersion: "coordination.k8s.io/v1", plural: "leases", namespace: self.namespace, name: Self.leaseName)
+        let before = try await client.existing(path)?["spec"]
+        await waitForRenewal()
+        let after = try await client.existing(path)?["spec"]
+        if let holder = after?["holderIdentity"]?.string, !holder.isEmpty, after != before { return .passed(holder) }
+        return .init(
+            "NoLeader", "no replica renews the lease \(Self.leaseName), so gated pods wait",
+            remedy: "correct the problems above, or \(self.readLog); a new leader takes 15 seconds")
+    }
+}
