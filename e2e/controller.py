@@ -182,6 +182,9 @@ def story(server):
         server.call("POST", PODS, pod(name, 8, priority_class="urgent"))
     wait_for("lower priority gives way", lambda: is_gone("bound") or is_gone("gated"))
     wait_for("urgent work runs", lambda: state("urgent")["spec"].get("nodeName") and state("urgent-too")["spec"].get("nodeName"))
+    node = server.call("GET", f"/api/v1/nodes/{state('urgent')['spec']['nodeName']}")
+    node["status"]["conditions"].append({"type": "AcceleratedHardwareReady", "status": "False", "reason": "XID79"})
+    server.call("PUT", f"/api/v1/nodes/{node['metadata']['name']}/status", node)
 
 
 def check(server, pages, rights, log):
