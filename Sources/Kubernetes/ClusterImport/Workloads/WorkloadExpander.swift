@@ -47,7 +47,7 @@ struct WorkloadExpander {
         for amend in Integration.podAmendments { amend(&self.pods[first...], workload, self.existing) }
         if let mark = workload.object.queueMark {
             for index in first..<self.pods.count {
-                self.pods[index].setAnnotations([QueuedJobs.mark: "\(mark) \(index)"])
+                self.pods[index].setAnnotations([QueuedJobs.mark: "\(mark) \(index - first)"])
             }
         }
         let security = PodSecurity(self.objects.read(.namespace, "", workload.namespace))

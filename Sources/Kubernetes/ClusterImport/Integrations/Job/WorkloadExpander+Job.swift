@@ -22,7 +22,7 @@ extension WorkloadExpander {
         guard self.admits(missing, of: workload, field: "spec.parallelism") else { return }
         // The missing pods join the PodGroup that Kubernetes has created for the others.
         var job = job
-        if let group = made.lazy.compactMap(\.spec.schedulingGroupName).first {
+        if let group = made.lazy.compactMap(\.spec.schedulingGroupName).min() {
             job.spec.template.spec.schedulingGroupName = group
         }
         if job.spec.isIndexed {
