@@ -45,8 +45,6 @@ public struct ControlLoop: Sendable {
     var launches: NodeLaunches
     var marketStore = RecordStore<MarketMemory>()
     var monthlyLimit: MonthlyLimit
-    /// Nil without a limit for the month, or without a record that makes sense.
-    package internal(set) var spentThisMonthMicroUSD: Int64?
     var taintWrites = TaintWrites()
     var checkpointMarks = CheckpointMarks()
     // The parts that decide about capacity. Each reads a `ClusterView`, and returns commands or proposals.

@@ -5,19 +5,20 @@ extension ControlLoop {
     /// The configured pools, with what is left of the month's limit.
     package var declaredPools: [NodePool] { self.templates.declared }
 
+    /// Nil without a limit for the month, or without a record that makes sense.
+    package var spentThisMonthMicroUSD: Int64? { self.monthlyLimit.record?.spentMicroUSD }
+
     /// Takes the result of `Output.spendingStoreCall`. A record that makes no sense is read as nil.
     package mutating func receive(spending result: StoreResult<MonthlySpending?>, atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         self.monthlyLimit.finishCall(self.now)
-        guard case .read(var record) = result else { return }
         let rate = self.heldMachines.reduce(Int64(0)) { $0.addingSaturated($1.pricePerHourMicroUSD) }
-        record?.advance(toSeconds: self.configuration.wallTime(at: self.now).seconds, perHourMicroUSD: rate)
-        self.spentThisMonthMicroUSD = record?.spentMicroUSD
-        self.monthlyLimit.deduct(record?.spentMicroUSD ?? .max)
+        self.monthlyLimit.take(
+            result, perHourMicroUSD: rate, atSeconds: self.configuration.wallTime(at: self.now).seconds)
         if self.declare(self.monthlyLimit.configured) { self.outbox.requestCycle() }
         // Only the leader knows the machines.
-        guard self.isLeader, let record else { return }
-        self.monthlyLimit.beginCall()
+        guard case .read = result, self.isLeader, let record = self.monthlyLimit.record else { return }
+        self.monthlyLimit.beginWrite()
         self.outbox.ask(spending: .write(record))
     }
 

@@ -7,6 +7,9 @@ import SchedulingModel
 struct MonthlyLimit: Sendable {
     /// The pools with the whole limit.
     var configured: [NodePool] = []
+    private(set) var record: MonthlySpending?
+    /// Whether the last write has not succeeded. `record` then knows more than the stored one.
+    private var isUnstored = false
     /// The sum by which the limit is lowered.
     private var deductedMicroUSD = Int64.max
     private var nextRead = Instant.min
@@ -38,12 +41,29 @@ struct MonthlyLimit: Sendable {
 
     mutating func beginCall() { self.isBusy = true }
 
+    mutating func beginWrite() { (self.isBusy, self.isUnstored) = (true, true) }
+
     mutating func finishCall(_ now: Instant) {
         (self.isBusy, self.nextRead) = (false, now + (self.intervalMillis ?? 0))
     }
 
+    /// Counts on even if the call has failed.
+    mutating func take(_ result: StoreResult<MonthlySpending?>, perHourMicroUSD rate: Int64, atSeconds now: Int64) {
+        self.record?.advance(toSeconds: now, perHourMicroUSD: rate)
+        switch result {
+        case .written: self.isUnstored = false
+        case .failed: break
+        case .read(var stored):
+            stored?.advance(toSeconds: now, perHourMicroUSD: rate)
+            if !self.isUnstored || stored?.spentMicroUSD ?? .max > self.record?.spentMicroUSD ?? -1 {
+                self.record = stored
+            }
+        }
+        self.deduct(self.record?.spentMicroUSD ?? .max)
+    }
+
     /// A change of the pools discards the survey in progress, so a decrease of less than 1 % is left for later.
-    mutating func deduct(_ spent: Int64) {
+    private mutating func deduct(_ spent: Int64) {
         let left = max(0, (self.limitMicroUSD ?? 0) - self.deductedMicroUSD)
         if spent < self.deductedMicroUSD || spent - self.deductedMicroUSD > left / 100 { self.deductedMicroUSD = spent }
     }

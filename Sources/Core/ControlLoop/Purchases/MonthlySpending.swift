@@ -17,7 +17,7 @@ package struct MonthlySpending: Hashable, Sendable {
 
     /// Adds the time since the record was made, at the higher of the recorded and the current price.
     package mutating func advance(toSeconds now: Int64, perHourMicroUSD rate: Int64) {
-        guard now >= self.atSeconds else { return }
+        self.atSeconds = min(self.atSeconds, now)
         let monthStart = UTCCalendar.monthStart(atSeconds: now)
         if self.atSeconds < monthStart { (self.spentMicroUSD, self.atSeconds) = (0, monthStart) }
         let cost = Double(max(rate, self.perHourMicroUSD)) * Double(now - self.atSeconds) / 3600

@@ -1,0 +1,49 @@
+import ControlLoop
+import SchedulingModel
+import Testing
+
+@Suite("The month's limit in the loop")
+struct MonthlyLimitTests {
+    private static let start: Int64 = 86_400
+
+    /// A leader that may spend 100 USD in the month.
+    private static func loop() -> ControlLoop {
+        var configuration = ControlLoopConfiguration()
+        (configuration.spendingIntervalMillis, configuration.epochMillis) = (30_000, Self.start * 1000)
+        var pool = CapacityWorld.pool()
+        pool.spendLimits = [SpendLimit(.month, maxPerHourMicroUSD: 100_000_000)]
+        var loop = ControlLoop(configuration: configuration)
+        _ = loop.step([.leadershipGained, .observed(ObservedCluster(nodes: [], pools: [pool]))], atMillis: 0)
+        return loop
+    }
+
+    private static func left(_ loop: ControlLoop) -> Int64? {
+        loop.declaredPools.first?.spendLimits.first?.maxPerHourMicroUSD
+    }
+
+    @Test("nothing is left before the first read, or while the record makes no sense")
+    func unknown() {
+        var loop = Self.loop()
+        #expect(Self.left(loop) == 0)
+        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start, spentMicroUSD: 40_000_000)), atMillis: 0)
+        #expect(Self.left(loop) == 60_000_000)
+        loop.receive(spending: .read(nil), atMillis: 30_000)
+        #expect(Self.left(loop) == 0)
+    }
+
+    @Test("a lower sum counts only if the last write has succeeded", arguments: [false, true])
+    func lowerSum(isWritten: Bool) {
+        var loop = Self.loop()
+        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start, spentMicroUSD: 40_000_000)), atMillis: 0)
+        loop.receive(spending: isWritten ? .written : .failed, atMillis: 0)
+        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start + 30)), atMillis: 30_000)
+        #expect(Self.left(loop) == (isWritten ? 100_000_000 : 60_000_000))
+    }
+
+    @Test("a record from the future does not stop the count")
+    func future() {
+        var record = MonthlySpending(atSeconds: 4_000_000_000)
+        for hour: Int64 in 0...1 { record.advance(toSeconds: Self.start + hour * 3600, perHourMicroUSD: 10) }
+        #expect(record.spentMicroUSD == 10)
+    }
+}
