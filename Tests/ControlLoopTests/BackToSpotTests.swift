@@ -59,7 +59,7 @@ struct BackToSpotTests {
         #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m1"])
     }
 
-    enum Change: CaseIterable { case reclaimed, protected }
+    enum Change: CaseIterable { case reclaimed, protected, protectedNode }
 
     @Test(
         "the gang stays if a new node is reclaimed, or a pod is protected, during the notice",
@@ -71,13 +71,17 @@ struct BackToSpotTests {
         switch change {
         case .reclaimed: world.apply(.noticed(InterruptionNotice(machine: MachineID("s2"), atMillis: 1_000_121_000)))
         case .protected: world.apply(.podChanged(Self.member(1, version: 2) { $0.refusesDisruption = true }))
+        case .protectedNode:
+            var node = CapacityWorld.node("m2")
+            node.refusesDisruption = true
+            world.apply(.nodeChanged(node))
         }
         world.pass(100_000)
         #expect(Moves.evicted(world).isEmpty)
     }
 
-    @Test("a new process finishes the move from the claims and the taints")
-    func restart() {
+    @Test("a new process finishes the move from the claims and the taints", arguments: [[0, 1], [1]])
+    func restart(ranks: [Int]) {
         var new = LaunchClaim(
             token: "t-new", pool: "gpus", offering: CapacityWorld.spot, count: 2, sinceMillis: 999_990_000,
             phase: .launched,
@@ -87,13 +91,23 @@ struct BackToSpotTests {
         var world = CapacityWorld(
             nodes: ["m1", "m2"].map { CapacityWorld.node($0, taints: [taint]) }
                 + ["s1", "s2"].map { CapacityWorld.node($0) },
-            pods: [0, 1].map { Self.member($0) }, groups: [Self.gang], claims: [Self.claim, new],
+            pods: ranks.map { Self.member($0) }, groups: [Self.gang], claims: [Self.claim, new],
             machines: [Self.claim, new].flatMap { claim in
                 claim.machines.map { .init(id: $0.id, offering: claim.offering, token: claim.token) }
             })
         world.pass(70_000)
-        #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m1"])
-        #expect(!world.briefs.contains { $0.contains("launching") || $0.hasPrefix("taint") })
+        #expect(Moves.evicted(world) == ranks.map { "g-\($0) off m\(ranks[0] + 1)" })
+        #expect(!world.briefs.contains { $0.contains("launching") || $0.hasPrefix("taint m2") })
+    }
+
+    @Test("pods that are no gang share their budget, so only one of them gets a new node", arguments: [1, 2])
+    func sharedBudget(allowed: Int) {
+        var world = Self.world { ($0.group, $0.runTime.startSeconds) = (nil, 1_000_000 - 900) }
+        let budget = DisruptionBudget(
+            namespace: "ml", name: "b", selector: LabelSelector([]), disruptionsAllowed: allowed)
+        world.apply(.budgetsChanged([budget]))
+        world.pass(3_600_000)
+        #expect(world.briefs.count { $0.contains("launching") } == allowed)
     }
 
     enum Obstacle: CaseIterable { case annotation, young, endsSoon, deadline, whenEmpty, nodeLimit, spendLimit }

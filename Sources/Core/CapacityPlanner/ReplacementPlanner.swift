@@ -66,7 +66,7 @@ public struct ReplacementPlanner: Sendable {
     ///   - node: A node with pods.
     ///   - offering: The offering from which the node was bought.
     ///   - blocked: Offerings that are in back-off.
-    ///   - now: Seconds since 1970. Urgent pods are not moved to spot.
+    ///   - now: Seconds since 1970. Urgent pods are not moved.
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
     public func replacement(
         of node: ConsolidationPlanner.OwnedNode, boughtAs offering: NodeOffering, in snapshot: ClusterSnapshot,
@@ -87,23 +87,28 @@ public struct ReplacementPlanner: Sendable {
     // MARK: Prices
 
     /// The purchases within the pools' limits whose savings justify the move, cheapest first. Those that replace
-    /// only a part of a gang's nodes come last.
+    /// only a part of a gang's nodes come last. Work that has no time for a restart gets none.
+    ///
+    /// - Parameter leaving: The number of other nodes that each pool is about to lose.
     package func offers(
-        for workload: Workload, pools: [NodePool], atSeconds now: Int64
+        for workload: Workload, pools: [NodePool], leaving: [String: Int] = [:], atSeconds now: Int64
     ) -> [Offer] {
         let own = pools.filter { pool in workload.bought.contains { $0.node.pool == pool.name } }
         guard let least = own.map(\.priority).max() else { return [] }
         let short = own.filter { pool in
-            pool.nodeCount - workload.bought.count { $0.node.pool == pool.name } < pool.minNodes
+            pool.nodeCount - leaving[pool.name, default: 0] - workload.bought.count { $0.node.pool == pool.name }
+                < pool.minNodes
         }
-        let isUrgent = DeadlineTerms(of: workload.pods, interruptions: self.interruptions, atSeconds: now) == .urgent
+        guard DeadlineTerms(of: workload.pods, interruptions: self.interruptions, atSeconds: now) != .urgent else {
+            return []
+        }
         let (zones, hours) = (Set(workload.staying.values), self.remainingHours(of: workload, atSeconds: now))
         let end = now.addingSaturated(Int64(self.savingHours * 3600))
         var (offers, parts): ([(offer: Offer, cost: Double)], [Offer]) = ([], [])
         for pool in pools where pool.priority >= least && short.allSatisfy({ $0.name == pool.name }) {
             for offering in pool.offerings
             where !offering.isBlocked && offering.template.slice == nil && offering.endSeconds ?? .max > end
-                && !(isUrgent && offering.key.capacityType == .spot) && zones.isSubset(of: [offering.key.zone])
+                && zones.isSubset(of: [offering.key.zone])
             {
                 let (count, available) = (
                     Self.count(of: offering, for: workload), min(pool.headroom, pool.availableCount(of: offering))

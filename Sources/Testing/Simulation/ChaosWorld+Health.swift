@@ -129,12 +129,10 @@ extension ChaosWorld {
         self.apply(.tick, to: index)
     }
 
-    /// The replica's next deadline. A run does not wait for the day on which a repaired node's risk falls.
+    /// The replica's next deadline. A run does not wait for the day on which the risk of a node or a market falls.
     func deadline(of index: Int) -> Int64? {
         let horizon = self.now + self.replicas[index].clockOffset + 12 * 3_600_000
-        return self.replicas[index].loop.nextDeadlineMillis.flatMap {
-            (self.hasBrokenHardware || self.kubelets.occur) && $0 > horizon ? nil : $0
-        }
+        return self.replicas[index].loop.nextDeadlineMillis.flatMap { $0 > horizon ? nil : $0 }
     }
 }
 

@@ -170,7 +170,7 @@ extension PodLocations {
 
 extension ClusterView {
     /// Whether members of the gang have nodes, but fewer than its minimum.
-    fileprivate func isBelowMinimum(_ gang: PodGroupKey) -> Bool {
+    func isBelowMinimum(_ gang: PodGroupKey) -> Bool {
         let placed = self.stayingMembers(of: gang).filter { self.place(of: $0) != nil }.map(\.state)
         return !GangStatus(self.gangs.groups(of: gang), members: placed).incompleteTopGroups.isEmpty
     }

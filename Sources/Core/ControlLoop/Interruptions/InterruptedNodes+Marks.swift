@@ -22,22 +22,25 @@ extension InterruptedNodes {
             guard let name = view.place(of: pod), let group = pod.state.group else { continue }
             gangs[group, default: [:]][name] = .max
         }
+        func mark(_ name: NodeName) -> CheckpointMark {
+            let evictMillis = self.notices[name]?.evictMillis
+            var mark = CheckpointMark(
+                node: name, byMillis: (evictMillis ?? pausing[name]).map { view.configuration.wallTime(at: $0).millis },
+                comesBack: evictMillis == nil && pausing[name] != nil)
+            mark.fault = self.fault(on: name, view.cluster)
+            mark.isForReplacement = self.notices[name]?.isForReplacement == true
+            return mark
+        }
+        func isEarlier(_ one: CheckpointMark, _ other: CheckpointMark) -> Bool {
+            (one.byMillis ?? .max, one.node) < (other.byMillis ?? .max, other.node)
+        }
+        let marks = gangs.mapValues { $0.map { (mark: mark($0), until: $1) }.sorted { isEarlier($0.mark, $1.mark) } }
         var commands: [Command] = []
         for pod in affected + gangs.keys.flatMap(view.cluster.members)
         where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
-            var nodes = (pod.state.group.flatMap { gangs[$0] } ?? [:]).filter { pod.state.creationSeconds <= $0.value }
-            if let name = pod.state.node, names.contains(name) { nodes[name] = .max }
-            let marks = nodes.keys.map { name in
-                let evictMillis = self.notices[name]?.evictMillis
-                var mark = CheckpointMark(
-                    node: name,
-                    byMillis: (evictMillis ?? pausing[name]).map { view.configuration.wallTime(at: $0).millis },
-                    comesBack: evictMillis == nil && pausing[name] != nil)
-                mark.fault = self.fault(on: name, view.cluster)
-                mark.isForReplacement = self.notices[name]?.isForReplacement == true
-                return mark
-            }
-            if let first = marks.min(by: { ($0.byMillis ?? .max, $0.node) < ($1.byMillis ?? .max, $1.node) }) {
+            let ofGang = pod.state.group.flatMap { marks[$0] }?.first { pod.state.creationSeconds <= $0.until }?.mark
+            let own = pod.state.node.flatMap { names.contains($0) ? mark($0) : nil }
+            if let first = [ofGang, own].compactMap(\.self).min(by: isEarlier) {
                 commands.append(.mark(pod.target, first))
             }
         }

@@ -75,7 +75,7 @@ struct Interruptions: Sendable {
         for (name, notice) in self.nodes.notices.sorted(by: { $0.key < $1.key }) {
             self.endIfUnused(name, notice, view)
             guard !self.liftIfOver(name, notice, view), notice.evictMillis <= view.now else { continue }
-            if notice.isForReplacement, !notice.isEvicting, !view.mayFinishReplacement(of: name) {
+            if notice.isForReplacement, !view.mayFinishReplacement(of: name, after: evicted) {
                 self.record(name, notice, .lifted, view)
                 self.lift(name)
                 continue

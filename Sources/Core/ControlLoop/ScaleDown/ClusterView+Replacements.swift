@@ -71,24 +71,21 @@ extension ClusterView {
     }
 
     /// Whether all these pods run, and may be evicted together.
-    func mayMove(_ pods: [PodState]) -> Bool {
-        let keys = pods.map(\.key)
+    ///
+    /// - Parameter others: Pods that go first. They use up the same budgets and retries of Jobs.
+    func mayMove(_ pods: [PodState], after others: some Sequence<PodKey> = []) -> Bool {
+        let namespaces = Set(pods.map(\.key.namespace))
+        let keys = others.filter { namespaces.contains($0.namespace) }.sorted() + pods.map(\.key)
         return pods.allSatisfy { pod in
             var state = pod
             if self.pods[pod.key]?.isPinnedByUs == true { state.dropPin() }
             return pod.node != nil && !pod.isTerminating && !MoveTrials.mustNotMove(state, self)
-        } && self.budgetsAllow(keys) && !self.areReplaced(keys).contains(false)
+        } && self.budgetsAllow(keys) && !self.areReplaced(keys).suffix(pods.count).contains(false)
     }
 
-    /// Whether the pools' disruption budgets allow replacing the workload's nodes.
-    ///
-    /// - Parameter busy: Nodes whose replacements have been bought.
-    func isWithinBudgets(_ workload: ReplacementPlanner.Workload, besides busy: Set<NodeName>) -> Bool {
-        guard self.templates.pools.contains(where: { !$0.disruptionBudgets.isEmpty }) else { return true }
-        let pools = workload.bought.map(\.node.pool) + busy.compactMap { self.nodes[$0].flatMap(self.claim)?.pool }
-        let budgets = self.scaleDownLimits.nodeBudgets
-        return workload.bought.allSatisfy { own in pools.count { $0 == own.node.pool } <= budgets[own.node.pool] ?? .max
-        }
+    /// How many more nodes the pools' disruption budgets allow to be replaced. Pools without a budget are left out.
+    var nodeBudgets: [String: Int] {
+        self.templates.pools.contains { !$0.disruptionBudgets.isEmpty } ? self.scaleDownLimits.nodeBudgets : [:]
     }
 
     /// The work that a launch was bought for, with as many nodes to replace as the launch can.
@@ -106,14 +103,29 @@ extension ClusterView {
         return areUsable && nodes.count >= claim.minCount ? nodes : nil
     }
 
-    /// Whether the replacement of a node with Berth's own notice is still there, and its pods may still move.
-    func mayFinishReplacement(of name: NodeName) -> Bool {
+    /// Whether the pods of a node with Berth's own notice may go: their replacement is still there, and nothing protects
+    /// them. A gang that has begun to leave does not need its replacement for that.
+    ///
+    /// - Parameter evicted: Pods whose eviction the view does not show yet.
+    func mayFinishReplacement(of name: NodeName, after evicted: Set<PodKey>) -> Bool {
+        let stays = { (pod: ObservedPod) in !self.isLeaving(pod) && !evicted.contains(pod.state.key) }
+        let own = self.workPods(on: name).filter(stays)
+        guard !own.isEmpty else { return true }
         let nodes = self.nodesRestarting(with: name)
         let noticed = nodes.filter { self.interrupted.notices[$0]?.isForReplacement == true }
         let isReady = self.launches.all.map(\.claim).contains { claim in
             claim.replaces.map(nodes.contains) == true
                 && self.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, noticed.count)
         }
-        return isReady && self.mayMove(self.podsRestarting(on: noticed).filter { !self.isLeaving($0) }.map(\.state))
+        return (isReady || own.compactMap { self.gangs.gang(of: $0.state) }.contains(where: self.isBelowMinimum))
+            && !noticed.contains { self.nodes[$0]?.refusesDisruption == true }
+            && self.mayMove(self.podsRestarting(on: noticed).filter(stays).map(\.state), after: evicted)
+    }
+}
+
+extension ReplacementPlanner.Workload {
+    /// - Parameter budgets: See `ClusterView.nodeBudgets`.
+    func isWithin(_ budgets: [String: Int]) -> Bool {
+        budgets.allSatisfy { pool, budget in self.bought.count { $0.node.pool == pool } <= max(0, budget) }
     }
 }

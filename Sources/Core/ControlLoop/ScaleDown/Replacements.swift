@@ -20,6 +20,8 @@ struct Replacements: Sendable {
     private static let lookMillis: Int64 = 300_000
     /// The pause after a trial in which the pods did not fit.
     private static let pauseMillis: Int64 = 600_000
+    /// When a move that interruptions make too expensive is looked at again. Their evidence then counts half.
+    private static let fadeMillis: Int64 = 86_400_000
     /// So many workloads may move at once, or one for every ten bought nodes.
     private static let concurrentCount = 8
 
@@ -50,7 +52,7 @@ struct Replacements: Sendable {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
             let workload = view.workload(replacedBy: claim),
-            view.mayMove(workload.pods), view.isWithinBudgets(workload, besides: [])
+            view.mayMove(workload.pods), workload.isWithin(view.nodeBudgets)
         else { return nil }
         guard
             let places = try trials.planner.places(
@@ -71,26 +73,31 @@ struct Replacements: Sendable {
         let blocked = view.launches.backoff.blocked(atSeconds: view.now.seconds)
             .union(view.launches.backoff.broken(atSeconds: view.now.seconds))
         var pools = view.countedPools.blocking(blocked)
-        var (proposals, seen, busy, trialCount) = ([Proposal](), Set<NodeName>(), busy, 0)
+        var (proposals, seen, trialCount) = ([Proposal](), Set<NodeName>(), 0)
+        var going = Departures(view)
+        going.add(busy.sorted(), view)
         for first in view.nodesWithCheaperOfferings where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
-            guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil,
-                let workload = view.workload(on: first)
+            // The change that has caused this survey may let the next trial pass.
+            self.look(at: self.pauseEnds[first])
+            guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, let workload = view.workload(on: first)
             else { continue }
             if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
                 self.look(at: ripe)
                 continue
             }
-            let offers = planner.offers(for: workload, pools: pools, atSeconds: view.wallSeconds)
+            let offers = planner.offers(for: workload, pools: pools, leaving: going.counts, atSeconds: view.wallSeconds)
             guard !offers.isEmpty else {
                 // Look again if the move will pay within half the period over which savings are counted.
                 let later = view.wallSeconds + view.configuration.restMillis / 2000
-                let isYoung = !planner.offers(for: workload, pools: pools, atSeconds: later).isEmpty
+                let isYoung = !planner.offers(for: workload, pools: pools, leaving: going.counts, atSeconds: later)
+                    .isEmpty
                 self.look(at: isYoung ? view.now + Self.lookMillis : nil, or: unblocked)
+                if !view.launches.market.evidence.isEmpty { self.look(at: view.now + Self.fadeMillis) }
                 continue
             }
-            guard view.mayMove(workload.pods), view.isWithinBudgets(workload, besides: busy) else { continue }
+            guard workload.isWithin(going.budgets), view.mayMove(workload.pods, after: going.pods) else { continue }
             guard trialCount < Self.trialsPerSurvey, proposals.count < limit else {
                 if proposals.count < limit { self.look(at: view.now + view.configuration.settleMillis) }
                 break
@@ -105,13 +112,32 @@ struct Replacements: Sendable {
             proposals.append(
                 .buyReplacement(of: first, offer.offering.id, count: (offer.minCount ?? offer.count)...offer.count))
             pools.add(offer.count, of: offer.offering, toPoolAt: pool)
-            busy.formUnion(nodes)
+            going.add(nodes, view)
         }
         return proposals
     }
 
     private mutating func look(at time: Instant?, or other: Instant? = nil) {
         self.nextSurvey = [self.nextSurvey, time, other].compactMap(\.self).min()
+    }
+
+    /// The nodes and pods that other replacements will take away.
+    private struct Departures {
+        var pods: Set<PodKey> = []
+        /// By pool: the nodes that will go, and how many more may.
+        var counts: [String: Int]
+        var budgets: [String: Int]
+
+        init(_ view: ClusterView) { (self.counts, self.budgets) = (view.leavingCounts, view.nodeBudgets) }
+
+        mutating func add(_ nodes: [NodeName], _ view: ClusterView) {
+            self.pods.formUnion(view.podsRestarting(on: nodes).filter { !view.isLeaving($0) }.map(\.state.key))
+            for name in nodes {
+                guard let pool = view.nodes[name].flatMap(view.claim)?.pool else { continue }
+                self.budgets[pool]? -= 1
+                if view.interrupted.notices[name] == nil { self.counts[pool, default: 0] += 1 }
+            }
+        }
     }
 
     /// What the trials of one survey share.

@@ -117,7 +117,7 @@ struct ClusterView: PodLocations {
     }
 
     /// Machines per pool that are being scaled down or reclaimed.
-    private var leavingCounts: [String: Int] {
+    var leavingCounts: [String: Int] {
         let closed = self.closedNodes()
         var counts: [String: Int] = [:]
         for launch in self.launches.all {
