@@ -85,7 +85,7 @@ struct TimestampCursor {
         while self.peek == 0x20 || self.peek == 0x22 || self.peek == 0x40 { self.position += 1 }
         guard let hour = self.number() else { return nil }
         if hour.digits == 6 { return self.compactTime(hour.value) }
-        guard self.next() == 0x3A, let minute = self.number(), minute.value < 60 else { return nil }
+        guard hour.value < 24, self.next() == 0x3A, let minute = self.number(), minute.value < 60 else { return nil }
         var seconds = hour.value * 3600 + minute.value * 60
         if self.peek == 0x3A {
             self.position += 1
@@ -102,7 +102,7 @@ struct TimestampCursor {
             }
         }
         while self.peek == 0x20 { self.position += 1 }
-        guard hour.value < 24, let half = self.halfOfDay(hour.value), let offset = self.zone() else { return nil }
+        guard let half = self.halfOfDay(hour.value), let offset = self.zone() else { return nil }
         return seconds + half - offset
     }
 
