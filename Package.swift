@@ -196,7 +196,10 @@ let package = Package(
             ]),
         module(
             "TraceReplay", on: .testing,
-            imports: ["CapacityPlanner", "ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel"]),
+            imports: [
+                "CapacityPlanner", "ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel",
+                "ServingAdvisor",
+            ]),
         module(
             "TraceRuns", on: .testing,
             imports: [

@@ -71,6 +71,26 @@ struct JobsRunTests {
         #expect(bad.status == .badInput && bad.standardError.contains("[0].event_time -1"))
     }
 
+    @Test("Philly's log is read, with a warning for each kind of job that is left out")
+    func philly() throws {
+        let attempt = #"{"start_time": "2017-10-07 01:00:00", "end_time": END, "detail": [{"gpus": ["gpu0", "gpu1"]}]}"#
+        let attempts = [#""2017-10-07 02:00:00""#, "null"].map { attempt.replacing("END", with: $0) } + [""]
+        let jobs = attempts.enumerated().map {
+            #"{"jobid": "a\#($0)", "user": "ann", "submitted_time": "2017-10-07 00:59:00", "attempts": [\#($1)]}"#
+        }
+        let (response, schedule) = try Self.respond(Array("[\(jobs.joined(separator: ",\n"))]".utf8), nodes: 1)
+        #expect(schedule == "job,start,nodes\na0,0,0\n" && response.standardOutput.contains("  2-8      1"))
+        #expect(
+            response.standardError
+                == "warning: jobs that never started are left out: 1\nwarning: jobs without an end are left out: 1\n")
+    }
+
+    @Test("an export without GPUs says what was left out")
+    func noGPUs() throws {
+        let list = "JobID|Submit|Elapsed|AllocTRES\n1|2026-03-01T08:00:00|00:01:00|cpu=4\n"
+        #expect(try Self.respond(Array(list.utf8), nodes: 1).response.standardError.contains("jobs without GPUs: 1"))
+    }
+
     @Test("a schedule never overwrites the list, however its path is written")
     func overwriting() throws {
         let (folder, name) = (FileManager.default.temporaryDirectory.path, "jobs-\(UUID())")

@@ -21,7 +21,8 @@ struct SimulateJobsCommand: ParsableCommand {
             """)
 
     @Option(
-        help: "The jobs: a table with submit_s, duration_s and gpus, and optionally job, user and team. Plain or gzip.",
+        help:
+            "The jobs: a table with submit_s, duration_s and gpus, or another format of docs/reference/job-replay.md.",
         completion: .file())
     var jobs: String
 

@@ -36,7 +36,8 @@ package struct JobsRun {
             let settings = try BerthConfiguration.read(at: self.configurationFile) { warnings += $0 }
             let cluster = try self.cluster(settings, &warnings)
             if let problem = self.usageProblem(cluster) { return .failed(.usage, ["error: \(problem)"]) }
-            let list = try JobList(file: self.jobsFile, text: TraceFile.text(at: self.jobsFile))
+            let text = try TraceFile.text(at: self.jobsFile)
+            let list = try JobList(file: self.jobsFile, text: PhillyLog.table(text, of: self.jobsFile) ?? text)
             var setup = JobReplay.Setup(
                 try self.runnableJobs(of: list, on: cluster, &warnings), on: cluster,
                 configuration: ControlLoopConfiguration(settings))
@@ -107,16 +108,22 @@ package struct JobsRun {
     ) throws(InputError) -> [Job] {
         let most = cluster.largestJobGPUs
         let jobs = list.jobs.filter { $0.gpus > 0 && $0.gpus <= most }
+        let leftOut = [
+            (list.textLineCount, "lines of text below a table"), (list.repeatedCount, "repeated rows"),
+            (list.neverStartedCount, "jobs that never started"), (list.withoutEndCount, "jobs without an end"),
+            (list.jobs.count { $0.gpus == 0 }, "jobs without GPUs"),
+            (list.jobs.count { $0.gpus > most }, "jobs that are larger than the cluster"),
+        ].filter { $0.0 > 0 }
         guard !jobs.isEmpty else {
+            let reasons = leftOut.map { "; \($1): \($0)" }.joined()
             throw InputError(
-                path: self.jobsFile, found: "no job that the cluster can run",
+                path: self.jobsFile, found: "no job that the cluster can run\(reasons)",
                 expected: "jobs with 1 to \(most) GPUs")
         }
-        let leftOut = [
-            (list.repeatedCount, "repeated rows"), (list.jobs.count { $0.gpus == 0 }, "jobs without GPUs"),
-            (list.jobs.count { $0.gpus > most }, "jobs that are larger than the cluster"),
-        ]
-        for (count, what) in leftOut where count > 0 { warnings += "warning: \(what) are left out: \(count)\n" }
+        for (count, what) in leftOut { warnings += "warning: \(what) are left out: \(count)\n" }
+        if list.countsProcessors {
+            warnings += "warning: the Standard Workload Format has no GPUs, so each processor counts as one\n"
+        }
         let perNode = cluster.gpusPerNode
         let roundedCount = jobs.count { $0.gpus > perNode && !$0.gpus.isMultiple(of: perNode) }
         if roundedCount > 0 { warnings += "warning: gangs are rounded up to whole nodes: \(roundedCount)\n" }

@@ -6,8 +6,8 @@ import Primitives
 /// seconds and with 12 to 13, 15 to 16 and 18 to 19 digits in smaller units, `16/Nov/2023:18:15:46 +0100` of web
 /// servers, and `11/16/2023 6:15:46 PM`, `Nov 16, 2023 @ 18:15:46`, `Thu, 16 Nov 2023 18:15:46 GMT` and
 /// `20231116T181546Z`. Times without a zone are UTC.
-struct TimestampParser {
-    enum Reading: Hashable {
+package struct TimestampParser {
+    package enum Reading: Hashable {
         /// Seconds since 1970, rounded down.
         case seconds(Int64)
         case ambiguousDate
@@ -19,6 +19,16 @@ struct TimestampParser {
     var timeUnit: TrafficOptions.TimeUnit?
     /// The fractional seconds of the time stamp that was read last.
     private(set) var fraction = 0.0
+
+    package init() {}
+
+    init(dateOrder: TrafficOptions.DateOrder?, timeUnit: TrafficOptions.TimeUnit?) {
+        (self.dateOrder, self.timeUnit) = (dateOrder, timeUnit)
+    }
+
+    package mutating func read(_ text: String) -> Reading {
+        Array(text.utf8).withUnsafeBufferPointer { self.read($0) }
+    }
 
     /// Parses one time stamp. Once a date is valid in only one order of day and month, that order applies to all
     /// further dates.

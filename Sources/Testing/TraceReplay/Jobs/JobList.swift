@@ -30,30 +30,61 @@ package struct Job: Hashable, Sendable {
     package var owner: String { [self.user, self.team].first { !$0.isEmpty } ?? "default" }
 }
 
-/// The jobs of a table with the columns `submit_s`, `duration_s` and `gpus`, and optionally `job`, `user` and `team`.
+/// The jobs of a file in the Standard Workload Format, or of tables with the columns that `JobColumns` knows.
 package struct JobList: Sendable {
     package static let jobLimit = 1_000_000
 
-    /// In the order of submission, and then of the table.
+    /// In the order of submission, and then of the file. If submissions are dates, the first is at second 0.
     package private(set) var jobs: [Job] = []
     /// The number of rows that repeat a named job, as in files that overlap. They are left out.
     package private(set) var repeatedCount = 0
+    /// These jobs are left out, because their duration is unknown.
+    package private(set) var neverStartedCount = 0
+    package private(set) var withoutEndCount = 0
+    /// The number of lines below a table that are not rows, such as a prompt.
+    package private(set) var textLineCount = 0
+    /// Whether the jobs' GPUs are processors in the file.
+    package let countsProcessors: Bool
 
     package init(file: String, text: String) throws(TraceError) {
-        let table = try TraceTable(file: file, text: text)
-        guard (1...Self.jobLimit).contains(table.rowCount) else {
-            throw TraceError(
-                file: file, line: 1, field: nil, found: "\(table.rowCount) jobs", expected: "1 to \(Self.jobLimit)")
+        var tables = try StandardWorkloadFormat.table(file: file, text: text).map { [$0] } ?? []
+        self.countsProcessors = !tables.isEmpty
+        if tables.isEmpty {
+            (tables, self.textLineCount) = try TraceTable.all(file: file, text: text, isHeader: JobColumns.isHeader)
         }
-        var seen: Set<Job> = []
-        for row in 0..<table.rowCount {
-            func text(_ column: String) -> String { (try? table.text(column, row: row)) ?? "" }
-            let job = Job(
-                name: text("job").isEmpty ? String(row) : text("job"), team: text("team"), user: text("user"),
-                submitSeconds: try table.seconds("submit_s", row: row),
-                durationSeconds: try table.seconds("duration_s", row: row), gpus: try table.number("gpus", row: row))
-            if seen.insert(job).inserted { self.jobs.append(job) } else { self.repeatedCount += 1 }
+        var (positions, hasDates) = ([Job: Int](), false)
+        for table in tables {
+            var rows = try JobRows(table)
+            for row in 0..<table.rowCount {
+                switch try rows.read(row) {
+                case .job(let job): self.add(job, hasID: rows.columns.hasIDs, positions: &positions)
+                case .step: break
+                case .neverStarted: self.neverStartedCount += 1
+                case .withoutEnd: self.withoutEndCount += 1
+                }
+            }
+            hasDates = hasDates || rows.hasDates
+        }
+        guard tables.contains(where: { $0.rowCount > 0 }), self.jobs.count <= Self.jobLimit else {
+            throw TraceError(
+                file: file, line: 1, field: nil, found: "\(self.jobs.count) jobs", expected: "1 to \(Self.jobLimit)")
         }
         self.jobs.sort { $0.submitSeconds < $1.submitSeconds }
+        guard hasDates, let first = self.jobs.first?.submitSeconds else { return }
+        for index in self.jobs.indices { self.jobs[index].submitSeconds -= first }
+    }
+
+    /// A job with an ID may have run on between two exports, so its longest duration counts.
+    private mutating func add(_ job: Job, hasID: Bool, positions: inout [Job: Int]) {
+        var job = job
+        if job.name.isEmpty { job.name = String(self.jobs.count + self.repeatedCount) }
+        var key = job
+        if hasID { key.durationSeconds = 0 }
+        guard let position = positions[key] else {
+            positions[key] = self.jobs.count
+            return self.jobs.append(job)
+        }
+        self.jobs[position].durationSeconds = max(self.jobs[position].durationSeconds, job.durationSeconds)
+        self.repeatedCount += 1
     }
 }

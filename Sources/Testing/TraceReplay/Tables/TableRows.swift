@@ -2,12 +2,20 @@
 ///
 /// The separator is a comma, semicolon, tab or vertical bar. A cell in quotes may contain separators, doubled quotes and
 /// line breaks. Empty rows, comments, Markdown's fences and rules, and Excel's `sep=` line are left out.
+///
+/// If the header has none of these separators, spaces separate the cells. A rule of dashes below such a header gives
+/// the columns fixed widths, so that cells may be empty.
 struct TableRows: Sequence, IteratorProtocol {
     struct Row {
         /// The line on which the row begins, from 1.
         let line: Int
         /// Without the spaces around them.
         let cells: [String]
+        /// Whether the row is a header that the caller knows.
+        var isHeader = false
+
+        /// Whether at least two cells begin with a digit, which tells a row of data from a title or a prompt.
+        var hasNumbers: Bool { self.cells.count { $0.first?.isNumber == true } >= 2 }
     }
 
     private let bytes: [UInt8]
@@ -15,13 +23,22 @@ struct TableRows: Sequence, IteratorProtocol {
     private var line = 1
     /// Nil until the first row is read.
     private var separator: UInt8?
+    /// The offsets of each column's bytes in a line. Empty unless the widths are fixed.
+    private var columns: [Range<Int>] = []
+    private let isHeader: (([String]) -> Bool)?
 
     private static let quote = UInt8(ascii: "\"")
+    private static let space = UInt8(ascii: " ")
     private static let lineFeed = UInt8(ascii: "\n")
     private static let byteOrderMark = Array("\u{feff}".utf8)
     private static let remarks = ["#", "```", "~~~", "sep=", "\"sep="].map { Array($0.utf8) }
 
-    init(_ text: String) { self.bytes = Array(text.utf8) }
+    /// - Parameter isHeader: Recognises a header on any line. The rows below it have its separator.
+    init(_ text: String, isHeader: (([String]) -> Bool)? = nil) {
+        // Web pages keep columns aligned with non-breaking spaces.
+        self.bytes = Array((text.utf8.contains(0xA0) ? text.replacing("\u{a0}", with: " ") : text).utf8)
+        self.isHeader = isHeader
+    }
 
     mutating func next() -> Row? {
         while self.position < self.bytes.count {
@@ -29,12 +46,23 @@ struct TableRows: Sequence, IteratorProtocol {
             if self.bytes[self.position...].starts(with: Self.byteOrderMark) { self.position += 3 }
             let text = self.bytes[self.position...].prefix { $0 != Self.lineFeed }
             guard !Self.isRemark(text) else {
+                if self.separator == Self.space, self.columns.isEmpty { self.columns = Self.columns(ofRule: text) }
                 (self.position, self.line) = (text.endIndex + 1, self.line + 1)
                 continue
             }
+            let isHeader = self.isKnownHeader(text)
+            if isHeader { (self.separator, self.columns) = (nil, []) }
             let separator = self.separator ?? Self.separator(of: text)
             self.separator = separator
-            let row = Row(line: self.line, cells: self.readCells(separator))
+            let line = self.line
+            let cells: [String]
+            if separator == Self.space {
+                cells = self.alignedCells(text)
+                (self.position, self.line) = (text.endIndex + 1, line + 1)
+            } else {
+                cells = self.readCells(separator)
+            }
+            let row = Row(line: line, cells: cells, isHeader: isHeader)
             if row.cells.contains(where: { !$0.isEmpty }) { return row }
         }
         return nil
@@ -42,13 +70,33 @@ struct TableRows: Sequence, IteratorProtocol {
 
     private static func isRemark(_ line: ArraySlice<UInt8>) -> Bool {
         let text = line.drop { $0 <= 0x20 }
-        return text.allSatisfy { $0 <= 0x20 || "-|:,;".utf8.contains($0) } || self.remarks.contains(where: text.starts)
+        return text.allSatisfy { $0 <= 0x20 || "-+|:,;".utf8.contains($0) } || self.remarks.contains(where: text.starts)
     }
 
     /// The most frequent separator of the header.
     private static func separator(of header: ArraySlice<UInt8>) -> UInt8 {
         let counts = ",;\t|".utf8.map { byte in (byte: byte, count: header.count { $0 == byte }) }
-        return counts.max { $0.count < $1.count }?.byte ?? UInt8(ascii: ",")
+        return counts.filter { $0.count > 0 }.max { $0.count < $1.count }?.byte ?? Self.space
+    }
+
+    private func isKnownHeader(_ line: ArraySlice<UInt8>) -> Bool {
+        guard let isHeader else { return false }
+        let row = Row(line: self.line, cells: line.split(separator: Self.separator(of: line)).map(Self.trimmed))
+        return !row.hasNumbers && isHeader(row.cells)
+    }
+
+    /// Empty unless the line is a rule such as `----- ---`.
+    private static func columns(ofRule line: ArraySlice<UInt8>) -> [Range<Int>] {
+        let runs = line.split { $0 <= 0x20 }
+        guard runs.count > 1, runs.joined().allSatisfy({ $0 == UInt8(ascii: "-") }) else { return [] }
+        return runs.map { $0.startIndex - line.startIndex..<$0.endIndex - line.startIndex }
+    }
+
+    /// A line that does not keep to the fixed widths is split at its spaces.
+    private func alignedCells(_ line: ArraySlice<UInt8>) -> [String] {
+        let isAligned = self.columns.allSatisfy { line.dropFirst($0.upperBound).first ?? 0 <= 0x20 }
+        guard isAligned, !self.columns.isEmpty else { return line.split { $0 <= 0x20 }.map(Self.trimmed) }
+        return self.columns.map { Self.trimmed(line.dropFirst($0.lowerBound).prefix($0.count)) }
     }
 
     private mutating func readCells(_ separator: UInt8) -> [String] {
@@ -69,16 +117,16 @@ struct TableRows: Sequence, IteratorProtocol {
             } else if !isQuoted, byte == Self.lineFeed {
                 break
             } else if !isQuoted, byte == separator {
-                cells.append(Self.trimmed(cell))
+                cells.append(Self.trimmed(cell[...]))
                 cell = []
             } else {
                 cell.append(byte)
             }
         }
-        return cells + [Self.trimmed(cell)]
+        return cells + [Self.trimmed(cell[...])]
     }
 
-    private static func trimmed(_ cell: [UInt8]) -> String {
+    private static func trimmed(_ cell: ArraySlice<UInt8>) -> String {
         var text = String(decoding: cell, as: UTF8.self).drop(while: \.isWhitespace)
         while text.last?.isWhitespace == true { text.removeLast() }
         return String(text)

@@ -13,6 +13,10 @@ struct TraceTable {
         guard let first = rows.next() else {
             throw TraceError(file: file, line: 1, field: nil, found: "an empty file", expected: "a header and rows")
         }
+        try self.init(file: file, header: first, rows: rows)
+    }
+
+    init(file: String, header first: TableRows.Row, rows: some Sequence<TableRows.Row>) throws(TraceError) {
         self.file = file
         self.header = TableRows.Row(line: first.line, cells: first.cells.map { $0.lowercased() })
         let width = first.cells.count
@@ -26,16 +30,44 @@ struct TraceTable {
         }
     }
 
+    /// The tables of joined files, each with its own header and separator. Titles above a header are left out.
+    ///
+    /// - Returns: The tables, and the number of lines without numbers that were left out at their ends. If no header
+    ///   with rows is recognised, the first row is the header.
+    static func all(
+        file: String, text: String, isHeader: @escaping ([String]) -> Bool
+    ) throws(TraceError) -> (tables: [TraceTable], textLineCount: Int) {
+        let rows = Array(TableRows(text, isHeader: isHeader))
+        let starts = rows.indices.filter { rows[$0].isHeader }
+        var (tables, textLineCount) = ([TraceTable](), 0)
+        if let stray = rows[..<(starts.first ?? 0)].first(where: { $0.hasNumbers && $0.cells.count > 2 }),
+            stray.cells.count == rows[starts[0]].cells.count
+        {
+            throw TraceError(file: file, line: stray.line, field: nil, found: "a row", expected: "a header above it")
+        }
+        for (start, end) in zip(starts, starts.dropFirst() + [rows.count]) {
+            guard let last = rows[start + 1..<end].lastIndex(where: \.hasNumbers) else { continue }
+            tables.append(try TraceTable(file: file, header: rows[start], rows: rows[start + 1...last]))
+            textLineCount += end - last - 1
+        }
+        return (tables.isEmpty ? [try TraceTable(file: file, text: text)] : tables, textLineCount)
+    }
+
+    var columns: [String] { self.header.cells }
+
     func hasColumn(_ name: String) -> Bool { self.header.cells.contains(name) }
 
     func text(_ name: String, row: Int) throws(TraceError) -> String {
         guard let column = self.header.cells.firstIndex(of: name) else {
-            throw TraceError(
-                file: self.file, line: self.header.line, field: name,
-                found: "columns \(self.header.cells.joined(separator: ", ").prefix(200))",
-                expected: "a column of this name")
+            throw self.missing(name, expected: "a column of this name")
         }
         return self.rows[row].cells[column]
+    }
+
+    func missing(_ name: String, expected: String) -> TraceError {
+        TraceError(
+            file: self.file, line: self.header.line, field: name,
+            found: "columns \(self.header.cells.joined(separator: ", ").prefix(200))", expected: expected)
     }
 
     /// Also reads `8.0` and `8,0`, as spreadsheets write whole numbers.
@@ -49,13 +81,15 @@ struct TraceTable {
         return number
     }
 
-    /// Rounded to whole seconds.
+    /// Reads seconds or `[D-]HH:MM:SS`, rounded to whole seconds.
     func seconds(_ name: String, row: Int) throws(TraceError) -> Int64 {
         let text = try self.text(name, row: row)
-        guard let seconds = Self.decimal(text), (0...Self.longestSeconds).contains(seconds) else {
+        guard let seconds = Self.decimal(text) ?? Self.clockSeconds(text), (0...Self.longestSeconds).contains(seconds)
+        else {
             throw self.error(
                 in: name, row: row, found: "'\(text.prefix(80))'",
-                expected: "seconds from 0 to \(Int64(Self.longestSeconds)), without a separator of thousands")
+                expected: "seconds from 0 to \(Int64(Self.longestSeconds)) without a separator of thousands, "
+                    + "or [D-]HH:MM:SS")
         }
         return Int64(seconds.rounded())
     }
@@ -65,7 +99,18 @@ struct TraceTable {
     }
 
     /// Enough for seconds since 1970, and too little for milliseconds.
-    private static let longestSeconds = 1e10
+    static let longestSeconds = 1e10
+
+    /// Also reads Python's `2 days, 1:00:00`. Nil for `10:30`, which may be hours or minutes.
+    private static func clockSeconds(_ text: String) -> Double? {
+        let parts = text.split(separator: ":", omittingEmptySubsequences: false)
+        guard parts.count == 3, text.first?.isNumber == true else { return nil }
+        let head = parts[0].split { "-, ".contains($0) }.filter { $0 != "day" && $0 != "days" }.map { UInt32($0) }
+        guard head.count <= 2, let hours = head.last ?? nil, let days = head.count == 2 ? head[0] : 0,
+            let minutes = UInt8(parts[1]), minutes < 60, let seconds = Double(parts[2]), (0..<60).contains(seconds)
+        else { return nil }
+        return Double(days) * 86_400 + Double(hours) * 3600 + Double(minutes) * 60 + seconds
+    }
 
     /// Nil for `1,234`, which may be a fraction or more than a thousand.
     private static func decimal(_ text: String) -> Double? {

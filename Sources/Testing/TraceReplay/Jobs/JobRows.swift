@@ -1,0 +1,121 @@
+import ServingAdvisor
+
+/// Reads the rows of one table as jobs.
+struct JobRows {
+    enum Reading {
+        case job(Job)
+        /// A part of a job that has a row of its own.
+        case step
+        case neverStarted
+        case withoutEnd
+    }
+
+    private static let noTimes: Set = ["", "none", "unknown", "null", "nat", "-1"]
+
+    let columns: JobColumns
+    /// Whether a submission that was read is a date.
+    private(set) var hasDates = false
+    private let table: TraceTable
+    private var dates = TimestampParser()
+    private var ids: Set<String> = []
+    private var lastSubmitSeconds: Int64 = 0
+
+    init(_ table: TraceTable) throws(TraceError) {
+        self.table = table
+        self.columns = try JobColumns(table)
+        for row in 0..<table.rowCount {
+            // Any row may be the one that shows whether the day or the month comes first.
+            for column in [self.columns.submit, self.columns.end] where self.text(column, row).utf8.count > 7 {
+                _ = self.dates.read(self.text(column, row))
+            }
+            if self.columns.hasIDs { self.ids.insert(self.text(self.columns.name, row)) }
+        }
+    }
+
+    /// Call this for each row in order. A job without a name has an empty one.
+    mutating func read(_ row: Int) throws(TraceError) -> Reading {
+        let (columns, name) = (self.columns, self.text(self.columns.name, row))
+        if let dot = name.firstIndex(of: "."), columns.hasResourceLists || self.ids.contains(String(name[..<dot])) {
+            return .step
+        }
+        let submit = try self.submitSeconds(row)
+        if self.lacksTime(columns.start, row) { return .neverStarted }
+        guard let duration = try self.durationSeconds(row) else { return .withoutEnd }
+        if columns.hasResourceLists, duration == 0 { return .neverStarted }
+        let gpus: Int
+        if columns.hasResourceLists {
+            gpus = try self.listedGPUs(row)
+        } else {
+            gpus = try self.table.number(columns.gpus, row: row)
+        }
+        return .job(
+            Job(
+                name: name, team: self.text(columns.team, row), user: self.text(columns.user, row),
+                submitSeconds: submit, durationSeconds: duration, gpus: gpus))
+    }
+
+    private func text(_ column: String?, _ row: Int) -> String {
+        column.flatMap { try? self.table.text($0, row: row) } ?? ""
+    }
+
+    private func error(in column: String, _ row: Int, expected: String) -> TraceError {
+        self.table.error(in: column, row: row, found: "'\(self.text(column, row).prefix(80))'", expected: expected)
+    }
+
+    // MARK: Times
+
+    /// False if the table has no such column.
+    private func lacksTime(_ column: String?, _ row: Int) -> Bool {
+        column != nil && Self.noTimes.contains(self.text(column, row).lowercased())
+    }
+
+    private mutating func submitSeconds(_ row: Int) throws(TraceError) -> Int64 {
+        guard !self.columns.hasIntervals else {
+            self.lastSubmitSeconds += try self.table.seconds(self.columns.submit, row: row)
+            return self.lastSubmitSeconds
+        }
+        let (seconds, isDate) = try self.time(self.columns.submit, row)
+        if isDate { self.hasDates = true }
+        return seconds
+    }
+
+    private mutating func durationSeconds(_ row: Int) throws(TraceError) -> Int64? {
+        if let duration = self.columns.duration { return try self.table.seconds(duration, row: row) }
+        guard let start = self.columns.start, let end = self.columns.end, !self.lacksTime(end, row) else { return nil }
+        let seconds = try self.time(end, row).seconds - self.time(start, row).seconds
+        guard (0...Int64(TraceTable.longestSeconds)).contains(seconds) else {
+            throw self.error(in: end, row, expected: "a time after the start")
+        }
+        return seconds
+    }
+
+    private mutating func time(_ column: String, _ row: Int) throws(TraceError) -> (seconds: Int64, isDate: Bool) {
+        if let seconds = try? self.table.seconds(column, row: row) { return (seconds, false) }
+        switch self.dates.read(self.text(column, row)) {
+        case .seconds(let seconds): return (seconds, true)
+        case .ambiguousDate:
+            throw self.error(in: column, row, expected: "a date whose day and month are certain, such as 2026-03-04")
+        case .ambiguousUnit, .unreadable:
+            throw self.error(in: column, row, expected: "seconds from 0, or a date such as 2026-03-04T10:00:00")
+        }
+    }
+
+    // MARK: Slurm's resources
+
+    /// Reads `cpu=8,gres/gpu:a100=2,gres/gpu=2`. Slurm lists the total, the count of each model, or both.
+    private func listedGPUs(_ row: Int) throws(TraceError) -> Int {
+        for case let column? in [self.columns.gpus, self.columns.name] where self.text(column, row).hasSuffix("+") {
+            throw self.error(in: column, row, expected: "a value that is not cut off: run sacct with --parsable2")
+        }
+        var (total, ofModels) = (Int?.none, 0)
+        for entry in self.text(self.columns.gpus, row).lowercased().split(separator: ",") {
+            let parts = entry.drop { $0 == " " }.split(separator: "=")
+            guard let name = parts.first, name == "gres/gpu" || name.hasPrefix("gres/gpu:") else { continue }
+            guard parts.count == 2, let count = UInt16(parts[1]) else {
+                throw self.error(in: self.columns.gpus, row, expected: "gres/gpu=N with a whole number")
+            }
+            if name == "gres/gpu" { total = Int(count) } else { ofModels += Int(count) }
+        }
+        return total ?? ofModels
+    }
+}
