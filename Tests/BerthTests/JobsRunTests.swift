@@ -41,6 +41,16 @@ struct JobsRunTests {
                 2 jobs on 1 × 8 GPUs: mean wait 0.25 h, longest wait 0.50 h, mean slowdown 1.50.
                 GPUs in use until the last submission: 100.00 %.
 
+                Beside kube-scheduler's default
+                                                    BERTH  KUBE-SCHEDULER
+                  mean wait, h                       0.25            0.25
+                  P95 wait, h                        0.50            0.50
+                  longest wait, h                    0.50            0.50
+                  GPU-hours idle while jobs waited      0               0
+                  gangs that started in part            0               0
+                  racks per gang                        -               -
+                  The model places pods one by one, oldest first, each on the emptiest node, and reserves nothing.
+
                 Waits by size, in hours
                   GPUS  JOBS  MEAN   P95  LONGEST  SLOWDOWN
                   1        1  0.50  0.50     0.50      2.00
@@ -89,6 +99,15 @@ struct JobsRunTests {
     func noGPUs() throws {
         let list = "JobID|Submit|Elapsed|AllocTRES\n1|2026-03-01T08:00:00|00:01:00|cpu=4\n"
         #expect(try Self.respond(Array(list.utf8), nodes: 1).response.standardError.contains("jobs without GPUs: 1"))
+    }
+
+    @Test("the same jobs are replayed under kube-scheduler, which spreads small jobs and starts a gang in part")
+    func baseline() throws {
+        let list = "submit_s,duration_s,gpus\n0,7200,1\n1,7199,1\n3600,3600,16\n"
+        let lines = try Self.respond(Array(list.utf8), nodes: 3).response.standardOutput.split(separator: "\n")
+        let rows = lines.map { $0.split(separator: " ").joined(separator: " ") }
+        #expect(rows.contains("mean wait, h 0.00 0.33") && rows.contains("gangs that started in part 0 1"))
+        #expect(rows.contains("GPU-hours idle while jobs waited 0 22") && rows.contains("racks per gang 1.00 1.00"))
     }
 
     @Test("a schedule never overwrites the list, however its path is written")

@@ -10,7 +10,7 @@ struct SimulateJobsCommand: ParsableCommand {
         discussion: """
             The nodes are equal, and eight make a rack. A job that is larger than a node is a gang of whole nodes. \
             Each user, or else each team, has a namespace of its own. If berth.yaml has pools, the loop buys \
-            nodes from them.
+            nodes from them. Otherwise a model of kube-scheduler replays the jobs too.
 
               berth audit -f berth.log -o jobs > jobs.csv
               berth simulate jobs --jobs jobs.csv --nodes 40
@@ -57,7 +57,7 @@ struct SimulateJobsCommand: ParsableCommand {
     @Option(help: "How many servers the trace of --faults covers, with those that never failed.")
     var servers: Int?
 
-    @Option(help: "Random seed. It selects the server of --faults for each node.")
+    @Option(help: "Random seed. It breaks kube-scheduler's ties, and selects each node's server in --faults.")
     var seed: UInt64 = 42
 
     @Option(name: .shortAndLong, help: "What to print.")
@@ -88,6 +88,7 @@ struct SimulateJobsCommand: ParsableCommand {
         run.scheduleFile = self.schedule
         run.declaresRunTimes = self.declaredRunTimes
         run.faults = self.faults.map { FaultTrials(file: $0, serverCount: self.servers, seed: self.seed) }
+        run.seed = self.seed
         run.output = self.output
         run.progress = { progress.show($0) }
         let response = run.respond()

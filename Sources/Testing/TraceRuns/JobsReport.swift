@@ -14,11 +14,14 @@ struct JobsReport {
     /// Nil if nodes are bought.
     private let use: ClusterUse?
     private let bill: BillReport?
+    /// Nil if nodes are bought.
+    private let baseline: BaselineReport?
     private let estimates: EstimateFigures?
     private let sizes: [Row]
     private let owners: [Row]
 
-    init(_ outcomes: [JobOutcome], on cluster: JobCluster, bill: BillReport? = nil) {
+    init(_ outcomes: [JobOutcome], on cluster: JobCluster, bill: BillReport?, seed: UInt64) {
+        self.baseline = bill == nil ? BaselineReport(outcomes, on: cluster, seed: seed) : nil
         self.bill = bill
         self.cluster = cluster
         self.total = JobFigures(outcomes)
@@ -44,6 +47,7 @@ struct JobsReport {
                     + "The likely start was off by a median of \(NumberText.number(estimates.medianErrorHours, 2)) h.")
         }
         lines += self.bill?.lines ?? []
+        lines += self.baseline?.lines ?? []
         lines += ["", "Waits by size, in hours"] + Self.lines("GPUS", self.sizes)
         lines += ["", "Waits by owner, in hours"] + Self.lines("OWNER", self.owners.prefix(Self.shownOwners))
         if self.owners.count > Self.shownOwners {
@@ -81,7 +85,8 @@ struct JobsReport {
             .init("sizes", .object(self.sizes.map { .init($0.name, .object($0.figures.reportedWaits)) })),
             .init("owners", .object(self.owners.map { .init($0.name, .object($0.figures.reportedWaits)) })),
         ]
-        return ReportValue.object(members + (self.bill?.members ?? [])).text(lineDepth: 2) + "\n"
+        let more = self.bill?.members ?? self.baseline.map { [$0.member] } ?? []
+        return ReportValue.object(members + more).text(lineDepth: 2) + "\n"
     }
 
     private static func value(of estimates: EstimateFigures) -> ReportValue {

@@ -22,6 +22,8 @@ package struct JobsRun {
     package var declaresRunTimes = false
     /// With faults there are several replays, and no schedule.
     package var faults: FaultTrials?
+    /// Selects among equal nodes in the model of kube-scheduler.
+    package var seed: UInt64 = 42
     package var output = OutputFormat.table
     package var progress: (String) -> Void = { _ in }
 
@@ -99,7 +101,7 @@ package struct JobsRun {
             ? nil
             : BillReport(
                 bill: Bill(outcomes, machines: machines, on: setup.cluster), onDemand: onDemand.wait())
-        let report = JobsReport(outcomes, on: setup.cluster, bill: bill)
+        let report = JobsReport(outcomes, on: setup.cluster, bill: bill, seed: self.seed)
         return self.output == .json ? report.json : report.table
     }
 

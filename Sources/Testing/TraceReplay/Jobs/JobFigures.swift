@@ -46,6 +46,8 @@ package struct ClusterUse: Hashable, Sendable {
     package private(set) var overall: Double?
     /// Nil if no job waited in that time.
     package private(set) var whileJobsWait: Double?
+    /// The GPU time without a running job while any job waited. This also counts after the last submission.
+    package private(set) var idleGPUHoursWhileJobsWait = 0.0
 
     package init(_ outcomes: [JobOutcome], gpuCount: Int) {
         var changes: [(seconds: Int64, gpus: Int, waiting: Int)] = []
@@ -62,6 +64,9 @@ package struct ClusterUse: Hashable, Sendable {
         var (all, backlog) = ((seconds: 0.0, gpuSeconds: 0.0), (seconds: 0.0, gpuSeconds: 0.0))
         for (change, next) in zip(changes, changes.dropFirst()) {
             (gpus, waiting) = (gpus + change.gpus, waiting + change.waiting)
+            if waiting > 0 {
+                self.idleGPUHoursWhileJobsWait += Double(next.seconds - change.seconds) * Double(gpuCount - gpus) / 3600
+            }
             let seconds = Double(max(0, min(next.seconds, last) - change.seconds))
             all = (all.seconds + seconds, all.gpuSeconds + seconds * Double(gpus))
             if waiting > 0 { backlog = (backlog.seconds + seconds, backlog.gpuSeconds + seconds * Double(gpus)) }

@@ -15,6 +15,8 @@ package struct JobOutcome: Hashable, Sendable {
     package internal(set) var interruptions = 0
     /// The GPU time that the other members held while they waited for the successor of a lost one.
     package internal(set) var idleGPUSeconds: Int64 = 0
+    /// Whether some of the job's pods held nodes before all could start.
+    package internal(set) var hasStartedInPart = false
     /// The first range in which the loop expected the first run to start. Nil if it gave none.
     package internal(set) var estimatedStart: ClosedRange<Int64>?
     /// The likely start that came with `estimatedStart`.

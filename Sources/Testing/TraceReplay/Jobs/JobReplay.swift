@@ -332,6 +332,9 @@ package struct JobReplay {
         let end = self.now + attempt.seconds
         let nodes = attempt.pods.compactMap { $0.state.node.flatMap { self.nodeByName[$0] } }
         self.outcomes[job].runs.append(JobOutcome.Run(startSeconds: self.now, endSeconds: end, nodes: nodes))
+        if attempt.pods.contains(where: { $0.state.runTime.startSeconds != Self.epochSeconds + self.now }) {
+            self.outcomes[job].hasStartedInPart = true
+        }
         self.endings.insert((end, job), at: self.endings.firstIndex { $0.seconds <= end } ?? self.endings.count)
     }
 
