@@ -74,6 +74,25 @@ struct AdviseRunTests {
         #expect(line.contains("matters") && line.contains("(misses the latency target)"))
     }
 
+    @Test(
+        "with a machine type, only serverless platforms with its GPU model are compared",
+        arguments: [("p4d.24xlarge", ["an A100"]), ("g6.xlarge", ["an L4"]), ("g5.xlarge", [])])
+    func ownMachine(machine: String, cards: [String]) async throws {
+        let workload = "{\(Self.given), gpuMemory: 8Gi, concurrency: 8, latencySeconds: 99, machine: \(machine)}"
+        let text = try await self.respond(Self.traffic, workload: workload, output: .wide).standardOutput
+        for card in ["a T4", "an L4", "an A100"] {
+            let isRefused = text.contains("with \(card): not possible, its GPU is not that of \(machine)")
+            #expect(isRefused != cards.contains(card), "\(card)")
+        }
+    }
+
+    @Test("an assumption that changes the bill is worth setting, also if the same option stays the best")
+    func costlyAssumption() async throws {
+        let workload = "{\(Self.given), gpus: 1, concurrency: 8, latencySeconds: 99, customDrivers: true}"
+        let text = try await self.respond(Self.traffic, workload: workload, output: .table).standardOutput
+        #expect(text.contains("Assumed, and worth setting: gpuMemory"), "\(text)")
+    }
+
     /// Values that need not be assumed, because each assumption is simulated twice more.
     private static let given = "secondsPerRequest: 0.1, cpu: 1, memory: 1Gi, startSeconds: 5, minReplicas: 1"
 

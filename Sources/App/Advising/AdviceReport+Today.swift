@@ -62,6 +62,13 @@ extension AdviceReport {
                     + (self.workload.given[.gpuMemory] == nil ? ", and that the model fits into 16 GiB" : "")
                     + (self.workload.machine == nil ? "; set --machine to compare only your own type." : "."))
         }
+        if let source = self.sources.last, source.title == self.traffic?.measuredBy,
+            source.values.contains(where: { $0.value == .gpuMemory })
+        {
+            lines.append(
+                "This assumes that a replica needs all the GPU memory that was in use. Servers such as vLLM take more "
+                    + "than they need; set --gpu-memory if you know the need.")
+        }
         let isConcurrencyRead = self.sources.last?.values.contains { $0.value == .concurrency } ?? false
         let concurrency = self.workload[.concurrency]
         if isConcurrencyRead, let running = self.traffic?.running, !running.hasQueues,

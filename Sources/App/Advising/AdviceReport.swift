@@ -176,6 +176,7 @@ struct AdviceReport {
         case .limit(let what, let unit, let needed, let most):
             "\(what): \(NumberText.number(needed, 0))\(unit.isEmpty ? "" : " \(unit)") needed, and the limit is \(NumberText.number(most, 0))"
         case .noGPU: "the platform has no GPUs"
+        case .otherGPU(let machine): "its GPU is not that of \(machine), on which the times were measured"
         case .noCustomDrivers: "the platform does not support custom drivers"
         case .sharedMachines: "its machines are shared with other customers"
         case .noPrice: "the catalogue has no price for it"
@@ -188,9 +189,9 @@ struct AdviceReport {
 
     // MARK: Assumptions
 
-    /// The assumed values, first those that change the recommendation if they are halved or doubled.
+    /// The assumed values, first those that change the recommendation or its bill if they are halved or doubled.
     private func assumptionLines(_ advice: Advice) -> [String] {
-        [(false, "Assumed, and worth setting"), (true, "Assumed, without effect on the choice")].compactMap {
+        [(false, "Assumed, and worth setting"), (true, "Assumed, with little effect")].compactMap {
             isStable, title in
             let values = advice.assumptions.filter { Self.isStable($0, advice) == isStable }
                 .map { "\($0.value.rawValue) \(NumberText.number($0.assumed, 3))" }
@@ -198,8 +199,13 @@ struct AdviceReport {
         }
     }
 
+    /// Whether the same option stays the best, with a bill that differs by at most a quarter.
     private static func isStable(_ assumption: Assumption, _ advice: Advice) -> Bool {
-        assumption.changes.allSatisfy { $0.option == advice.chosen?.name && $0.meetsLatency == advice.meetsLatency }
+        let dollars = advice.chosen?.figures?.dollarsPerMonth ?? 0
+        return assumption.changes.allSatisfy {
+            $0.option == advice.chosen?.name && $0.meetsLatency == advice.meetsLatency
+                && abs($0.dollarsPerMonth - dollars) <= dollars / 4
+        }
     }
 
     func sentence(_ assumption: Assumption, _ advice: Advice) -> String {

@@ -109,6 +109,9 @@ package struct AdviseRun {
             measured.append((.concurrency, concurrency))
         }
         measured.removeAll { given.given[$0.value] != nil }
+        if given.given[.gpus] == 0 || given.given[.gpuMemory] == 0 {
+            measured.removeAll { $0.value == .gpus || $0.value == .gpuMemory }
+        }
         for (value, amount) in measured { workload[value] = amount }
         let inProgress =
             rate * (workload[.secondsPerRequest] + workload[.secondsPerToken] * loaded.traffic.longestAnswer)

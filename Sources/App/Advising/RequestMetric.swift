@@ -114,7 +114,7 @@ package struct ServiceName: Hashable, CustomStringConvertible {
     package let namespace: String
     let name: String
 
-    /// Nil if the text is not a valid name. Valid names need no quoting in a query.
+    /// Nil if the text is not a valid name. Valid names need no quoting in a query's strings.
     package init?(_ text: String) {
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         let isName = { (part: Substring) in
@@ -133,7 +133,8 @@ package struct ServiceName: Hashable, CustomStringConvertible {
         #"NAME(-predictor)?(-default)?(-[0-9]{5}-deployment)?-([0-9]+|[a-z0-9]{5,10}-[a-z0-9]{5})"#
 
     func filled(into template: String) -> String {
-        template.replacing("PODS", with: Self.pods).replacing("NAMESPACE", with: self.namespace)
+        let pods = Self.pods.replacing("NAME", with: self.name.replacing(".", with: "[.]"))
+        return template.replacing("PODS", with: pods).replacing("NAMESPACE", with: self.namespace)
             .replacing("NAME", with: self.name)
     }
 }

@@ -33,6 +33,13 @@ struct ServiceMetrics {
         var values: [(value: Workload.Value, amount: Double)] = []
         if let perRequest { values.append((.secondsPerRequest, perRequest)) }
         if let perToken { values.append((.secondsPerToken, perToken)) }
+        let gpus = await self.gpus()
+        let amounts: [(Workload.Value, Double)] = [
+            (.gpus, Double(gpus?.countPerReplica ?? 0)), (.gpuMemory, gpus?.memoryMiB ?? 0),
+        ]
+        for (value, amount) in amounts where amount > 0 && value.range.contains(amount) {
+            values.append((value, amount))
+        }
 
         let replicas = await self.replicas()
         guard let peak = replicas.values.max(), peak >= 1, peak < 1e9 else { return (values, nil) }
@@ -48,7 +55,7 @@ struct ServiceMetrics {
             // Little's law: the requests in progress are their rate times their duration.
             running.busiestReplica = replicas.map { (rates[$0.key] ?? 0) * perRequest / max(1, $0.value) }.max()
         }
-        running.card = await self.card()
+        running.card = gpus?.model
         return (values, running)
     }
 
@@ -101,14 +108,28 @@ struct ServiceMetrics {
         return counts.flatMap(\.samples).reduce(into: [:]) { $0[$1.seconds] = $1.value }
     }
 
-    /// The GPU model that most replicas have had, according to dcgm-exporter.
-    private func card() async -> String? {
-        let series = ["", "exported_"].map { prefix in
-            let labels = self.service.filled(into: #"\#(prefix)namespace="NAMESPACE",\#(prefix)pod=~"PODS""#)
-            return "count_over_time(DCGM_FI_DEV_GPU_UTIL{\(labels)}[\(self.days)d])"
+    /// The GPUs of the pods that count the requests. If there are none, those of the pods with the service's name.
+    private func gpus() async -> ServiceGPUs? {
+        if self.metric.isOfReplicas {
+            let counters = self.over("count_over_time(", self.metric.name)
+            let pods = Set(await self.query("count by (pod, kubernetes_pod_name) (\(counters))").map(ServiceGPUs.pod))
+            let gpus = await self.gpus(matching: #"PREFIXnamespace="NAMESPACE""#) { !$0.isEmpty && pods.contains($0) }
+            if let gpus { return gpus }
         }
-        let models = await self.query(
-            "topk(1, sum by (modelName) (\(series.joined(separator: " or "))))")
-        return models.first?.labels["modelName"]
+        return await self.gpus(matching: #"PREFIXnamespace="NAMESPACE",PREFIXpod=~"PODS""#) { _ in true }
+    }
+
+    /// - Parameter matchers: `PREFIX` stands where Prometheus may have renamed a label of the exporter.
+    private func gpus(matching matchers: String, isReplica: (String) -> Bool) async -> ServiceGPUs? {
+        var found: [[PrometheusClient.Series]] = []
+        for (call, period) in [("max_over_time(", "[\(self.days)d]"), ("(", "")] {
+            let series = ["", "exported_"].map { prefix in
+                let labels = self.service.filled(into: matchers.replacing("PREFIX", with: prefix))
+                return "\(call)DCGM_FI_DEV_FB_USED{\(labels)}\(period))"
+            }
+            let all = await self.query("max by (\(ServiceGPUs.labels)) (\(series.joined(separator: " or ")))")
+            found.append(all.filter { isReplica(ServiceGPUs.pod(of: $0)) })
+        }
+        return ServiceGPUs(peaks: found[0], current: found[1])
     }
 }

@@ -2,6 +2,8 @@
 public enum Refusal: Hashable, Sendable {
     case limit(_ what: String, _ unit: String, needed: Double, most: Double)
     case noGPU
+    /// The request times were measured on this machine type, which has another GPU model.
+    case otherGPU(machine: String)
     case noCustomDrivers
     case sharedMachines
     case noPrice

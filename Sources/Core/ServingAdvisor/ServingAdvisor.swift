@@ -21,6 +21,9 @@ public struct ServingAdvisor: Sendable {
         workload.tokensPerRequest = traffic.tokensPerRequest
         let answers = traffic.tokenQuantiles
         workload.tokensOfLongAnswer = answers.isEmpty ? 0 : answers[answers.count * 995 / 1000]
+        workload.machineGPU =
+            pools.flatMap(\.offerings).first { $0.key.instanceType == workload.machine }?
+            .template.labels["nvidia.com/gpu.product"]
         self.workload = workload
         self.pools = pools
         self.seed = seed

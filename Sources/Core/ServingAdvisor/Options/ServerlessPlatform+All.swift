@@ -60,8 +60,8 @@ extension ServerlessPlatform {
                     name: "Cloud Run with an L4", cloud: .google,
                     billing: .wholeInstances(cpu: cpu, memory: gib, gpu: gpu),
                     requests: free, ready: .sameAsOthers,
-                    maxMemoryMiB: 32_768, maxCPU: 8, maxSeconds: 3600, gpuMemoryMiB: 24_576, minCPU: 4,
-                    minMemoryMiB: 16_384, maxConcurrency: 1000, idleSeconds: 900, startSeconds: 5))
+                    maxMemoryMiB: 32_768, maxCPU: 8, maxSeconds: 3600, gpuMemoryMiB: 24_576, gpuModel: "L4",
+                    minCPU: 4, minMemoryMiB: 16_384, maxConcurrency: 1000, idleSeconds: 900, startSeconds: 5))
         }
         platforms.append(
             ServerlessPlatform(
@@ -106,7 +106,7 @@ extension ServerlessPlatform {
                         billing: apps(name).map { .wholeInstances(cpu: cpu, memory: gib, gpu: $0) } ?? .unknown,
                         requests: apps("requests") ?? free, ready: .sameAsOthers,
                         maxMemoryMiB: memoryGiB * 1024, maxCPU: cores, maxSeconds: 240, gpuMemoryMiB: cardGiB * 1024,
-                        maxInstances: 1000, idleSeconds: 300))
+                        gpuModel: name.dropFirst("gpu-".count), maxInstances: 1000, idleSeconds: 300))
             }
         }
         return platforms

@@ -37,6 +37,8 @@ struct ServerlessPlatform: Sendable {
     var maxSeconds: Double?
     /// The memory of the instance's GPU; nil if it has none.
     var gpuMemoryMiB: Double?
+    /// The word for its GPU in the names of products, such as `L4`.
+    var gpuModel: Substring = ""
     /// The smallest amounts that can be bought.
     var minCPU = 0.0
     var minMemoryMiB = 0.0
@@ -70,6 +72,11 @@ struct ServerlessPlatform: Sendable {
         if workload.needsCustomDrivers { return .noCustomDrivers }
         if workload.needsGPU {
             guard let gpuMemoryMiB else { return .noGPU }
+            if let machine = workload.machine,
+                workload.machineGPU?.uppercased().split(separator: "-").contains(self.gpuModel) != true
+            {
+                return .otherGPU(machine: machine)
+            }
             if workload.gpuCount > 1 {
                 return .limit("GPUs per replica", "", needed: Double(workload.gpuCount), most: 1)
             }

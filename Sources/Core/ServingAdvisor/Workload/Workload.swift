@@ -42,8 +42,11 @@ public struct Workload: Hashable, Sendable {
     }
 
     public private(set) var given: [Value: Double] = [:]
-    /// The machine type on which the times were measured. Only nodes of this type are then considered.
+    /// The machine type on which the times were measured. Only nodes of this type, and serverless platforms with its
+    /// GPU model, are then considered.
     public var machine: String?
+    /// The GPU product of `machine`, such as `NVIDIA-A100-SXM4-40GB`; nil if unknown.
+    var machineGPU: String?
     /// Whether the service needs a kernel module, driver or device that only its own nodes can have.
     public var needsCustomDrivers = false
     /// Whether the service must not share machines with other customers of the cloud.
