@@ -39,12 +39,14 @@ public struct ClusterUsage: Hashable, Sendable {
         }
     }
 
-    /// A workload that holds GPUs and hardly uses them.
+    /// A workload that holds GPUs, and has hardly used them in the period or in the last hour.
     public struct Idler: Hashable, Sendable {
         public var row: Row
         /// The average number of GPUs that it holds.
         public var gpuCount: Double
         public var dollarsPerDay: Double?
+        /// It has not used any of its GPUs for at least this long. Nil if that is less than an hour, or unknown.
+        package var idleHours: Double?
     }
 
     public var hours: Double
@@ -56,10 +58,16 @@ public struct ClusterUsage: Hashable, Sendable {
     public var pools: [Row]
     /// Most expensive first.
     public var idlers: [Idler]
+    /// The names of the clusters whose GPUs are in the same Prometheus, and are left out.
+    package var otherClusters: [String]
+    /// The number of nodes that report GPUs now, and are not in the cluster. Their hours are included.
+    package var foreignNodeCount: Int
+    /// Whether pods hold GPUs, and no series names a pod.
+    package var lacksPodLabels: Bool
 
     /// A workload that uses its GPUs for less than this share of the time counts as idle.
     public static let idleShare = 0.05
-    /// A workload counts as idle only if it held GPUs for at least this share of the period.
+    /// The average of the period counts only if the workload held GPUs for at least this share of it.
     private static let leastHeldShare = 0.5
 
     /// - Parameters:
@@ -71,16 +79,23 @@ public struct ClusterUsage: Hashable, Sendable {
         _ devices: [DeviceUsage], in snapshot: ClusterSnapshot, hours: Double, poolName: (NodeState) -> String?,
         dollarsPerHour: (NodeState) -> Double?, dollarsPerCardHour: (String) -> Double? = { _ in nil }
     ) {
+        let scope = UsageScope(devices, in: snapshot)
+        let devices = scope.devices
         let hierarchy = GroupHierarchy(snapshot.groups)
         let cardsByNode = Dictionary(grouping: devices, by: \.node).mapValues { Set($0.map(\.card)).count }
         var (namespaces, workloads, pools): ([String: Row], [String: Row], [String: Row]) = ([:], [:], [:])
-        var running: [String: [String: Double]] = [:]
+        var running: [String: [DeviceUsage]] = [:]
         self.total = Row(name: "")
-        let located = devices.map { device in
-            let pod = device.pod.flatMap { key in snapshot.podIndex(of: key).map { snapshot.pods[$0] } }
-            let node =
-                pod?.node.flatMap { snapshot.nodeIndex(of: $0) }
-                ?? snapshot.nodeIndex(of: NodeName(device.node))
+        let pods = devices.map { $0.pod.flatMap(snapshot.podIndex(of:)).map { snapshot.pods[$0] } }
+        // Some exporters report their own pod's name as the host. A pod on one of its GPUs shows the node.
+        let nodeByHost = zip(devices, pods).reduce(into: [String: NodeName]()) { nodes, pair in
+            if let node = pair.1?.node, !pair.0.node.isEmpty, pair.0.recent?.isCurrent == true {
+                nodes[pair.0.node] = node
+            }
+        }
+        let located = zip(devices, pods).map { device, pod in
+            let names = [pod?.node, NodeName(device.node), nodeByHost[device.node]]
+            let node = names.compactMap { $0.flatMap(snapshot.nodeIndex(of:)) }.first
             let state = node.map { snapshot.nodes[$0] }
             let price = state.flatMap(dollarsPerHour).map { $0 / Double(max(1, cardsByNode[device.node] ?? 1)) }
             return (device: device, pod: pod, state: state, price: price)
@@ -107,18 +122,25 @@ public struct ClusterUsage: Hashable, Sendable {
             let name = pod.flatMap(hierarchy.gang(of:))?.description ?? "\(key)"
             workloads[name, default: Row(name: name)].add(device, dollarsPerHour: price, isEstimate: isEstimate)
             if let pod, pod.node != nil, !pod.isTerminating {
-                running[name, default: [:]][device.device] = device.share
+                running[name, default: []].append(device)
             }
         }
         self.hours = hours
+        self.otherClusters = scope.otherClusters
+        self.foreignNodeCount =
+            Set(located.filter { $0.state == nil && $0.device.recent?.isCurrent == true }.map(\.device.node)).count
+        self.lacksPodLabels = workloads.isEmpty && snapshot.pods.contains { $0.node != nil && $0.deviceCount > 0 }
         self.namespaces = namespaces.values.sorted { $0.name < $1.name }
         self.workloads = workloads.values.sorted { $0.name < $1.name }
         self.pools = pools.values.sorted { $0.name < $1.name }
         self.idlers = self.workloads.compactMap { row in
-            guard let held = running[row.name], row.use < Self.idleShare else { return nil }
-            let count = held.values.reduce(0, +)
-            guard row.hours >= Self.leastHeldShare * count * max(hours, 1) else { return nil }
-            return Idler(row: row, gpuCount: count, dollarsPerDay: row.dollars.map { $0 / row.hours * count * 24 })
+            guard let holding = running[row.name].map(Holding.init) else { return nil }
+            let (count, idleHours) = (holding.gpuCount, holding.idleHours.flatMap { $0 >= 1 ? $0 : nil })
+            let isRarelyUsed = row.use < Self.idleShare && row.hours >= Self.leastHeldShare * count * max(hours, 1)
+            guard isRarelyUsed || idleHours != nil else { return nil }
+            return Idler(
+                row: row, gpuCount: count, dollarsPerDay: row.dollars.map { $0 / row.hours * count * 24 },
+                idleHours: idleHours)
         }
         .sorted { ($1.dollarsPerDay ?? 0, $0.row.name) < ($0.dollarsPerDay ?? 0, $1.row.name) }
     }

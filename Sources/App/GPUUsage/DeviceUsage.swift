@@ -22,6 +22,18 @@ public struct DeviceUsage: Hashable, Sendable {
     public var memoryMiB: Double?
     /// The GPU's model, such as `NVIDIA A10G`; nil if the exporter does not report it.
     public var model: String?
+    /// The cluster's name in a Prometheus that serves several; nil if the series has none.
+    package var cluster: String?
+    /// Nil if Prometheus could not answer.
+    var recent: RecentUse?
+}
+
+/// What a device did at the end of a period.
+struct RecentUse: Hashable, Sendable {
+    /// Whether the pod still holds the device.
+    var isCurrent: Bool
+    /// If the device was never busy, all the hours that were searched.
+    var hoursSinceBusy: Double
 }
 
 /// The labels of dcgm-exporter. They depend on its release and on how Prometheus scrapes it.
@@ -40,7 +52,13 @@ struct DeviceLabels {
             return names.lazy.compactMap { labels[$0] }.first { !$0.isEmpty }
         }
         guard let name = find("pod"), let namespace = find("namespace") else { return nil }
-        return PodKey(namespace: namespace, name: name)
+        // If the exporter names no pod, the labels are those that Prometheus gives to the exporter's own pod.
+        return name.contains("dcgm-exporter") ? nil : PodKey(namespace: namespace, name: name)
+    }
+
+    static func cluster(_ labels: [String: String]) -> String? {
+        ["cluster", "cluster_name", "cluster_id", "k8s_cluster_name", "kubernetes_cluster"].lazy
+            .compactMap { labels[$0] }.first { !$0.isEmpty }
     }
 
     static func card(_ labels: [String: String]) -> String {

@@ -4,8 +4,19 @@ import SchedulingModel
 /// Reads the GPU metrics of dcgm-exporter from Prometheus.
 public struct UsageReader: Sendable {
     private let client: PrometheusClient
+    /// Only series that have these labels, with these values, are read.
+    package var selector: [String: String] = [:]
 
     public init(_ client: PrometheusClient) { self.client = client }
+
+    /// The series that match `selector`. Their labels are compared here, so no text of a user is in a query.
+    private func instant(
+        _ expression: String, at seconds: Int64
+    ) async throws(PrometheusError) -> [PrometheusClient.Series] {
+        try await self.client.instant(expression, at: seconds).filter { series in
+            self.selector.allSatisfy { series.labels[$0.key] ?? "" == $0.value }
+        }
+    }
 
     /// - Parameters:
     ///   - hours: The length of the period.
@@ -48,6 +59,29 @@ public struct UsageReader: Sendable {
         var labels: [String: String]
         var percent: Double
         var sampleCount: Double
+        var recent: RecentUse?
+    }
+
+    /// The search for the last use goes back at most this far, because it looks at every five minutes.
+    private static let longestIdleHours = 168
+
+    /// For each series that has samples now, or was busy in the last `hours`. Nil if Prometheus refuses a query, as it
+    /// may for many GPUs.
+    private func recentUse(
+        _ series: String, perPercent: Double, _ hours: Int, _ seconds: Int64
+    ) async -> [[String: String]: RecentUse]? {
+        let busy = "avg_over_time(\(series)[5m]) >= \(ClusterUsage.idleShare * 100 / perPercent)"
+        guard let current = try? await self.client.instant("last_over_time(\(series)[5m]) * 1", at: seconds),
+            let last = try? await self.client.instant("max_over_time(timestamp(\(busy))[\(hours)h:5m])", at: seconds)
+        else { return nil }
+        var uses: [[String: String]: RecentUse] = [:]
+        for series in current { uses[series.labels] = RecentUse(isCurrent: true, hoursSinceBusy: Double(hours)) }
+        for series in last {
+            guard let time = series.samples.first?.value else { continue }
+            uses[series.labels] = RecentUse(
+                isCurrent: uses[series.labels] != nil, hoursSinceBusy: max(0, Double(seconds) - time) / 3600)
+        }
+        return uses
     }
 
     private func use(
@@ -56,16 +90,18 @@ public struct UsageReader: Sendable {
         let means = try await self.means(series, hours, seconds)
         guard !means.isEmpty else { return [] }
         let counts = try await self.client.instant("count_over_time(\(series)[\(hours)h])", at: seconds)
+        let recent = await self.recentUse(series, perPercent: perPercent, min(hours, Self.longestIdleHours), seconds)
         return counts.compactMap { series in
             guard let mean = means[series.labels], let count = series.samples.first?.value else { return nil }
-            return Use(labels: series.labels, percent: mean * perPercent, sampleCount: count)
+            return Use(
+                labels: series.labels, percent: mean * perPercent, sampleCount: count, recent: recent?[series.labels])
         }
     }
 
     private func means(
         _ series: String, _ hours: Int, _ seconds: Int64
     ) async throws(PrometheusError) -> [[String: String]: Double] {
-        try await self.client.instant("avg_over_time(\(series)[\(hours)h])", at: seconds)
+        try await self.instant("avg_over_time(\(series)[\(hours)h])", at: seconds)
             .reduce(into: [:]) { $0[$1.labels] = $1.samples.first?.value }
     }
 
@@ -92,7 +128,7 @@ public struct UsageReader: Sendable {
                 usedHours: time * share * min(1, max(0, use.percent / 100)),
                 memoryUsedMiB: memory ?? 0,
                 memoryMiB: memory.flatMap { used in memoryFree[use.labels].map { used + $0 } },
-                model: use.labels["modelName"])
+                model: use.labels["modelName"], cluster: DeviceLabels.cluster(use.labels), recent: use.recent)
         }
         .sorted { ($0.device, $0.pod?.description ?? "") < ($1.device, $1.pod?.description ?? "") }
     }
