@@ -1,8 +1,9 @@
-import FakeKubernetesAPI
 import Foundation
 import HTTPTransport
 import KubernetesAPI
 import Testing
+
+@testable import FakeKubernetesAPI
 
 @Suite("The fake API server: initial objects")
 struct RestoreTests {
@@ -11,6 +12,41 @@ struct RestoreTests {
     mutating func get(_ target: String) -> JSONTree {
         guard case .answer(200, let body) = self.server.handle(HTTPRequest(target: target)) else { return .null }
         return body
+    }
+
+    @Test("a write does not copy the stored objects, so the time to load them is linear")
+    mutating func writesInPlace() {
+        func address() -> Int { self.server.store.history.withUnsafeBufferPointer { Int(bitPattern: $0.baseAddress) } }
+        var moveCount = 0
+        for index in 0..<20 {
+            let node: JSONTree = ["metadata": ["name": .string("n\(index)"), "labels": ["a": "b"]]]
+            let labels: JSONTree = ["metadata": ["labels": ["a": "c"]]]
+            let patch: HTTPHeaders = ["Content-Type": "application/merge-patch+json"]
+            for request in [
+                HTTPRequest(method: "POST", target: "/api/v1/nodes", body: node.bytes),
+                HTTPRequest(method: "PATCH", target: "/api/v1/nodes/n\(index)", headers: patch, body: labels.bytes),
+                HTTPRequest(method: "DELETE", target: "/api/v1/nodes" + (index < 10 ? "/n\(index)" : "")),
+            ] {
+                let before = address()
+                _ = self.server.handle(request)
+                if address() != before { moveCount += 1 }
+            }
+        }
+        // An array also moves each time that it doubles.
+        #expect(self.server.store.history.count == 60 && moveCount < 10)
+    }
+
+    @Test("a pod is loaded only if its runtime class exists")
+    mutating func runtimeClass() throws {
+        let pod: JSONTree = [
+            "apiVersion": "v1", "kind": "Pod", "metadata": ["name": "p"],
+            "spec": ["runtimeClassName": "nvidia", "containers": [["name": "main", "image": "none"]]],
+        ]
+        #expect((try? self.server.restore([pod])) == nil)
+        try self.server.restore([
+            ["apiVersion": "node.k8s.io/v1", "kind": "RuntimeClass", "metadata": ["name": "nvidia"], "handler": "x"],
+            pod,
+        ])
     }
 
     @Test("kubectl's output from a real cluster is loaded without changes")

@@ -100,7 +100,9 @@ extension FakeAPIServer {
     /// Applies the overhead, node selector and tolerations of the pod's RuntimeClass, which must exist.
     private func applyRuntimeClass(_ pod: inout JSONTree, _ name: String) throws(APIFailure) {
         guard let named = pod[path: ["spec", "runtimeClassName"]]?.string else { return }
-        let found = self.store.objects.first { $0.key.kind.kind == "RuntimeClass" && $0.key.name == named }?.value
+        let found = self.kinds.first { $0.kind == "RuntimeClass" }.flatMap { kind in
+            self.store.objects[ObjectStore.Key(kind: kind, namespace: "", name: named)]
+        }
         guard let found else {
             throw .forbidden(.pods, name, "pod rejected: RuntimeClass \"\(named)\" not found")
         }

@@ -46,6 +46,8 @@ extension FakeAPIServer {
 
     /// Builds the response to a read or write in the requested form: whole, table or metadata only. A `Status` is
     /// always returned whole.
+    ///
+    /// Do not write in an argument of this call. Swift copies `self` first, so the write would copy all objects.
     private func answer(
         _ status: Int, _ whole: JSONTree, _ target: RequestTarget, _ form: ObjectMediaForm
     ) throws(APIFailure) -> Reply {
@@ -68,9 +70,11 @@ extension FakeAPIServer {
         if isEverywhere, target.kind.isCustom { throw .pageNotFound }
         switch request.method {
         case "POST" where !isEverywhere:
-            return try self.answer(201, self.create(target, Self.object(request)), target, form)
+            let created = try self.create(target, Self.object(request))
+            return try self.answer(201, created, target, form)
         case "DELETE" where !isEverywhere && target.kind != .namespaces:
-            return try self.answer(200, self.deleteCollection(target, request), target, form)
+            let deleted = try self.deleteCollection(target, request)
+            return try self.answer(200, deleted, target, form)
         default: throw .methodNotAllowed
         }
     }
@@ -86,9 +90,12 @@ extension FakeAPIServer {
         case "PATCH" where Self.isApply(request):
             let (status, body) = try self.apply(target, name, request)
             return try self.answer(status, body, target, form)
-        case "PATCH": return try self.answer(200, self.patch(target, name, request), target, form)
+        case "PATCH":
+            let patched = try self.patch(target, name, request)
+            return try self.answer(200, patched, target, form)
         case "DELETE" where target.subresource == nil:
-            return try self.answer(200, self.delete(target, name, request), target, form)
+            let deleted = try self.delete(target, name, request)
+            return try self.answer(200, deleted, target, form)
         default: throw .methodNotAllowed
         }
     }
