@@ -41,6 +41,16 @@ struct JobsRunTests {
                 2 jobs on 1 × 8 GPUs: mean wait 0.25 h, longest wait 0.50 h, mean slowdown 1.50.
                 GPUs in use until the last submission: 100.00 %.
 
+                Beside kube-scheduler's default
+                                                    BERTH  KUBE-SCHEDULER
+                  mean wait, h                       0.25            0.25
+                  P95 wait, h                        0.50            0.50
+                  longest wait, h                    0.50            0.50
+                  GPU-hours idle while jobs waited      0               0
+                  gangs that started in part            0               0
+                  racks per gang                        -               -
+                  The model places pods one by one, oldest first, each on the emptiest node, and reserves nothing.
+
                 Waits by size, in hours
                   GPUS  JOBS  MEAN   P95  LONGEST  SLOWDOWN
                   1        1  0.50  0.50     0.50      2.00
@@ -69,6 +79,35 @@ struct JobsRunTests {
         #expect(text.contains("submitted 2 times in 2 days"))
         let bad = try Self.respond(list, nodes: 1, faults: #"[{"node_id": "a", "event_time": -1}]"#).response
         #expect(bad.status == .badInput && bad.standardError.contains("[0].event_time -1"))
+    }
+
+    @Test("Philly's log is read, with a warning for each kind of job that is left out")
+    func philly() throws {
+        let attempt = #"{"start_time": "2017-10-07 01:00:00", "end_time": END, "detail": [{"gpus": ["gpu0", "gpu1"]}]}"#
+        let attempts = [#""2017-10-07 02:00:00""#, "null"].map { attempt.replacing("END", with: $0) } + [""]
+        let jobs = attempts.enumerated().map {
+            #"{"jobid": "a\#($0)", "user": "ann", "submitted_time": "2017-10-07 00:59:00", "attempts": [\#($1)]}"#
+        }
+        let (response, schedule) = try Self.respond(Array("[\(jobs.joined(separator: ",\n"))]".utf8), nodes: 1)
+        #expect(schedule == "job,start,nodes\na0,0,0\n" && response.standardOutput.contains("  2-8      1"))
+        #expect(
+            response.standardError
+                == "warning: jobs that never started are left out: 1\nwarning: jobs without an end are left out: 1\n")
+    }
+
+    @Test("an export without GPUs says what was left out")
+    func noGPUs() throws {
+        let list = "JobID|Submit|Elapsed|AllocTRES\n1|2026-03-01T08:00:00|00:01:00|cpu=4\n"
+        #expect(try Self.respond(Array(list.utf8), nodes: 1).response.standardError.contains("jobs without GPUs: 1"))
+    }
+
+    @Test("the same jobs are replayed under kube-scheduler, which spreads small jobs and starts a gang in part")
+    func baseline() throws {
+        let list = "submit_s,duration_s,gpus\n0,7200,1\n1,7199,1\n3600,3600,16\n"
+        let lines = try Self.respond(Array(list.utf8), nodes: 3).response.standardOutput.split(separator: "\n")
+        let rows = lines.map { $0.split(separator: " ").joined(separator: " ") }
+        #expect(rows.contains("mean wait, h 0.00 0.33") && rows.contains("gangs that started in part 0 1"))
+        #expect(rows.contains("GPU-hours idle while jobs waited 0 22") && rows.contains("racks per gang 1.00 1.00"))
     }
 
     @Test("a schedule never overwrites the list, however its path is written")
