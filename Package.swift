@@ -267,7 +267,7 @@ let package = Package(
             exclude: ["Recordings"]),
         tests(
             "GPUUsageTests",
-            imports: ["GPUUsage", "HTTPTransport", "PrometheusClient", "SchedulingModel", "TestSupport"]),
+            imports: ["GPUUsage", "HTTPTransport", "Inspection", "PrometheusClient", "SchedulingModel", "TestSupport"]),
         tests(
             "HTTPServingTests",
             imports: [

@@ -5,6 +5,7 @@ import Synchronization
 import Testing
 
 @testable import GPUUsage
+@testable import Inspection
 
 /// A Prometheus with one sample a minute for each series.
 private struct Exporter: HTTPTransport {
@@ -71,6 +72,7 @@ struct MisleadingUsageTests {
     func hung() async throws {
         let usage = try await Self.usage(.init(labels: Self.train(), hours: 9, hoursSinceBusy: 6))
         #expect(usage.idlers.map(\.row.name) == ["ml/train"] && usage.idlers.map(\.idleHours) == [6])
+        #expect(UsageReport(usage: usage, endSeconds: Exporter.now).table.contains("since 2023-11-14T16:13:00Z"))
     }
 
     @Test("a job is not idle while one of its GPUs works, or in its first hour on a new GPU")
@@ -97,6 +99,7 @@ struct MisleadingUsageTests {
             .init(labels: Self.train(["cluster": "staging", "UUID": "b", "Hostname": "s1"])))
         #expect(usage.total.hours == 24 && usage.total.dollars == 24 && usage.total.estimatedHours == 0)
         #expect(usage.otherClusters == ["staging"] && usage.foreignNodeCount == 0)
+        #expect(UsageReport(usage: usage, endSeconds: Exporter.now).warnings.contains("left out: staging"))
     }
 
     @Test("nodes of another cluster under an unknown label are reported, and a selector leaves them out")
@@ -112,6 +115,7 @@ struct MisleadingUsageTests {
         let usage = try await Self.usage(
             .init(labels: Self.train(["namespace": "gpu-operator", "pod": "nvidia-dcgm-exporter-x"])))
         #expect(usage.total.hours == 24 && usage.namespaces.isEmpty && usage.workloads.isEmpty && usage.lacksPodLabels)
+        #expect(UsageReport(usage: usage, endSeconds: Exporter.now).warnings.contains("DCGM_EXPORTER_KUBERNETES"))
     }
 
     @Test("a free GPU is on its neighbour's node if the exporter reports its own pod's name as the host")

@@ -23,6 +23,9 @@ struct UsageCommand: AsyncParsableCommand {
     @Option(help: "Number of hours to look back.")
     var hours = 24
 
+    @Option(help: "Read only the series with this label, as LABEL=VALUE. May be repeated.")
+    var selector: [String] = []
+
     @Option(name: .customLong("config"), help: "A berth.yaml with Prometheus' address, pools and prices.")
     var configurationFile: String?
 
@@ -44,13 +47,25 @@ struct UsageCommand: AsyncParsableCommand {
         guard (1...8760).contains(self.hours) else {
             throw ValidationError("--hours: found \(self.hours), expected 1 to 8760")
         }
+        _ = try self.labels()
+    }
+
+    private func labels() throws -> [String: String] {
+        try self.selector.reduce(into: [:]) { labels, text in
+            let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            guard parts.count == 2, !parts[0].isEmpty else {
+                throw ValidationError("--selector: found \(text), expected LABEL=VALUE")
+            }
+            labels[String(parts[0])] = String(parts[1])
+        }
     }
 
     func run() async throws {
-        let run = UsageRun(
+        var run = UsageRun(
             prometheus: self.prometheus.settings(besides:), hours: self.hours,
             configurationFile: self.configurationFile,
             files: self.files, kubeconfig: self.kubeconfig, context: self.context, output: self.output)
+        run.selector = try self.labels()
         throw Terminal.write(await run.respond(atSeconds: Int64(Date().timeIntervalSince1970)))
     }
 }

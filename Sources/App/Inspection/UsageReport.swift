@@ -6,6 +6,30 @@ import Primitives
 /// The output of `berth usage`.
 struct UsageReport {
     let usage: ClusterUsage
+    /// The end of the period, in seconds since 1970.
+    let endSeconds: Int64
+
+    var warnings: String {
+        var lines: [String] = []
+        if !self.usage.otherClusters.isEmpty {
+            lines.append("the GPUs of other clusters are left out: \(self.usage.otherClusters.joined(separator: ", "))")
+        }
+        if self.usage.foreignNodeCount > 0 {
+            lines.append(
+                "nodes that report GPUs are not in this cluster: \(self.usage.foreignNodeCount); if they are another "
+                    + "cluster's, leave them out with --selector LABEL=VALUE")
+        }
+        if self.usage.lacksPodLabels {
+            lines.append(
+                "dcgm-exporter's series lack the labels pod and namespace of the workloads (or exported_pod and "
+                    + "exported_namespace); run it with DCGM_EXPORTER_KUBERNETES=true")
+        }
+        return lines.isEmpty ? "" : SafeText.lines(lines.map { "warning: \($0)" })
+    }
+
+    private func idleSince(_ idler: ClusterUsage.Idler) -> String? {
+        idler.idleHours.map { UTCCalendar.text(secondsSince1970: (self.endSeconds - Int64($0 * 3600)) / 60 * 60) }
+    }
 
     var table: String {
         let total = self.usage.total
@@ -28,16 +52,15 @@ struct UsageReport {
                 "\(Self.number(total.estimatedHours)) GPU-hours were on nodes that are gone; they are priced by the GPU's model",
             ]
         }
-        lines += [
-            "",
-            "Workloads with idle GPUs (in use less than \(NumberText.percent(ClusterUsage.idleShare)) of the time)",
-        ]
-        if self.usage.idlers.isEmpty { lines.append("  none") }
+        let share = NumberText.percent(ClusterUsage.idleShare)
+        lines += ["", "Workloads with idle GPUs (in use less than \(share) of the time, or not in the last hour)"]
+        if self.usage.idlers.isEmpty { lines.append(self.usage.lacksPodLabels ? "  unknown" : "  none") }
         lines += self.usage.idlers.map { idler in
             let cost = idler.dollarsPerDay.map { ", $\(NumberText.number($0, 2)) a day" } ?? ""
             let memory = idler.row.memoryUse.map { ", \(NumberText.percent($0)) of the memory" } ?? ""
             let count = "\(Self.number(idler.gpuCount)) GPU\(idler.gpuCount == 1 ? "" : "s")"
-            return "  \(idler.row.name): \(count), in use \(NumberText.percent(idler.row.use)) of the time"
+            let since = self.idleSince(idler).map { ", idle at least since \($0)" } ?? ""
+            return "  \(idler.row.name): \(count)\(since), in use \(NumberText.percent(idler.row.use)) of the time"
                 + memory + cost
         }
         return SafeText.lines(lines)
@@ -73,6 +96,7 @@ struct UsageReport {
                         .object(
                             [
                                 .init("name", .string(idler.row.name)), .init("gpus", .number(idler.gpuCount)),
+                                .init("idleSince", .optional(self.idleSince(idler))),
                                 .init("dollarsPerDay", idler.dollarsPerDay.map(ReportValue.number) ?? .null),
                             ] + Self.members(idler.row))
                     })),

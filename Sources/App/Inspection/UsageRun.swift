@@ -18,6 +18,8 @@ package struct UsageRun {
     var kubeconfig: String?
     var context: String?
     var output = OutputFormat.table
+    /// The labels that the series of dcgm-exporter must have.
+    package var selector: [String: String] = [:]
 
     package init(
         prometheus: @escaping (PrometheusSettings?) -> PrometheusSettings?, hours: Int,
@@ -43,17 +45,19 @@ package struct UsageRun {
                     .usage,
                     ["error: found no address of Prometheus, expected --prometheus URL or prometheus in berth.yaml"])
             }
-            let client = try prometheus.client()
+            var reader = UsageReader(try prometheus.client())
+            reader.selector = self.selector
             let (devices, hours): ([DeviceUsage], Double)
             do throws(PrometheusError) {
-                (devices, hours) = try await UsageReader(client).devices(hours: self.hours, until: seconds)
+                (devices, hours) = try await reader.devices(hours: self.hours, until: seconds)
             } catch { return .failed(.unavailable, ["error: \(error.message(from: prometheus.url))"]) }
             guard !devices.isEmpty else {
+                let selected = self.selector.isEmpty ? "" : " with the labels of --selector"
                 return .failed(
                     .badInput,
                     [
-                        "error: \(prometheus.url): found no DCGM_FI_DEV_GPU_UTIL in the last \(self.hours) hours, expected "
-                            + "the metrics of NVIDIA's dcgm-exporter"
+                        "error: \(prometheus.url): found no DCGM_FI_DEV_GPU_UTIL\(selected) in the last "
+                            + "\(self.hours) hours, expected the metrics of NVIDIA's dcgm-exporter"
                     ])
             }
             let objects = try await self.objects()
@@ -65,8 +69,10 @@ package struct UsageRun {
             let usage = ClusterUsage(
                 devices, in: cluster.snapshot, hours: hours, poolName: NodePrices.poolName,
                 dollarsPerHour: prices.dollarsPerHour, dollarsPerCardHour: prices.dollarsPerCardHour)
-            let report = UsageReport(usage: usage)
-            return CommandResponse(standardOutput: self.output == .json ? report.json : report.table, status: .success)
+            let report = UsageReport(usage: usage, endSeconds: seconds)
+            return CommandResponse(
+                standardOutput: self.output == .json ? report.json : report.table, standardError: report.warnings,
+                status: .success)
         } catch let error as KubernetesError {
             return .failed(.unavailable, ["error: the cluster cannot be read: \(error)"])
         } catch {
