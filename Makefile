@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-bill bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-bill bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -67,6 +67,9 @@ bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (A
 
 bench-bill: build ## price the job lists in LISTS=folder on the spot traces in TRACES=folder
 	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)
+
+bench-spot: build ## run jobs with deadlines on the spot traces in TRACES=folder, beside models of other autoscalers
+	@Scripts/bench_spot.py .build/release/berth $(TRACES)
 
 bench-openb-small: build ## replay openb traces in TRACES=folder on clusters of 16 to 128 nodes
 	@Scripts/bench_openb_small.py .build/release/berth $(TRACES)
