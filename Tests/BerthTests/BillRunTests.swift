@@ -83,6 +83,12 @@ struct BillRunTests {
         #expect(runs.map { Int($0[2])! / 86_400 } == [29, 30])
     }
 
+    @Test("a gang soon stops returning to spot that goes every hour")
+    func flapping() throws {
+        let runs = try self.replay("0,57600,16\n", capacity: [0, 2]).runs
+        #expect((2...9).contains(runs.count))
+    }
+
     @Test("a missing trace, and pools that can never run a job, are named")
     func refusals() throws {
         let missing = try self.replay("0,60,1\n", capacity: [1], trace: "other.json").response

@@ -8,8 +8,8 @@ package struct MarketEvidence: Hashable, Sendable {
     /// Each is divided by the machines that it refused, because a refusal of many says little.
     package var soldOutAnswers: Double
 
-    /// The catalogue's rate weighs as much as this many machine hours.
-    private static let listedHours = 10.0
+    /// The catalogue's rate weighs as much as this many machine hours. They are few, because it is often far too low.
+    private static let listedHours = 3.0
     /// How much of a shortage a sold-out answer counts.
     private static let soldOutWeight = 0.25
 
