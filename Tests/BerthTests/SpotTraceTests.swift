@@ -35,6 +35,12 @@ struct SpotTraceTests {
         #expect(response.standardError.contains(message))
     }
 
+    @Test("a trace that is too short for any job says so")
+    func short() throws {
+        let response = try self.respond(["a.json": #"{"metadata": {"gap_seconds": 600}, "data": [1, 1]}"#])
+        #expect(response.standardError.contains("has no jobs"))
+    }
+
     @Test("a folder without traces has neither a market nor jobs")
     func noTraces() throws { #expect(try self.respond(["README.yaml": ""]).status == .badInput) }
 }

@@ -56,7 +56,7 @@ struct BackToSpotTests {
         world.pass(80_000)
         #expect(world.actions.isEmpty)
         world.pass(10_000)
-        #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m1"])
+        #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m2"])
     }
 
     enum Change: CaseIterable { case reclaimed, protected, protectedNode }
@@ -80,6 +80,22 @@ struct BackToSpotTests {
         #expect(Moves.evicted(world).isEmpty)
     }
 
+    @Test("the new nodes of a gang that has become protected go like other empty ones")
+    func unused() {
+        var world = Self.world()
+        Self.launch(&world, joining: ["s1"])
+        world.apply(.podChanged(Self.member(1, version: 2) { $0.refusesDisruption = true }))
+        world.join("s2")
+        world.write()
+        for _ in 0..<7 {
+            world.pass(60_000)
+            world.answerList(
+                ["s1", "s2"].map { .init(id: MachineID($0), offering: CapacityWorld.spot, token: "t-1") }
+                    + Self.claim.machines.map { .init(id: $0.id, offering: CapacityWorld.onDemand, token: "t-old") })
+        }
+        #expect(world.briefs.contains { $0.hasPrefix("taint s1") })
+    }
+
     @Test("a new process finishes the move from the claims and the taints", arguments: [[0, 1], [1]])
     func restart(ranks: [Int]) {
         var new = LaunchClaim(
@@ -96,7 +112,7 @@ struct BackToSpotTests {
                 claim.machines.map { .init(id: $0.id, offering: claim.offering, token: claim.token) }
             })
         world.pass(70_000)
-        #expect(Moves.evicted(world) == ranks.map { "g-\($0) off m\(ranks[0] + 1)" })
+        #expect(Moves.evicted(world) == ranks.map { "g-\($0) off m\($0 + 1)" })
         #expect(!world.briefs.contains { $0.contains("launching") || $0.hasPrefix("taint m2") })
     }
 

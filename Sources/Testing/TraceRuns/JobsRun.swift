@@ -148,7 +148,8 @@ package struct JobsRun {
             guard case .neverStarts(let job) = error, !setup.cluster.pools.isEmpty else { throw error }
             throw InputError(
                 path: self.configurationFile ?? "", found: "no nodes for job \(job) within 30 days",
-                expected: "pools whose limits and spot capacity allow all its nodes in one zone")
+                expected:
+                    "pools whose spot capacity and limits, in nodes and in dollars, allow all its nodes in one zone")
         }
     }
 

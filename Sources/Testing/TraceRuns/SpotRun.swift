@@ -30,8 +30,12 @@ package struct SpotRun: Sendable {
             let markets = try SpotTraceFolder(path: self.folder).markets()
             let figures = try markets.map { ($0.name, try self.figures(of: $0)) }
             let report = SpotReport(policy: self.policy.rawValue, seed: self.seed, figures: figures)
+            let isEmpty = figures.contains { $0.1.jobs == 0 }
+            let warning =
+                "warning: a market has no jobs: its traces have no machines, or are too short for a deadline\n"
             return CommandResponse(
-                standardOutput: self.output == .json ? report.json : report.table, status: .success)
+                standardOutput: self.output == .json ? report.json : report.table,
+                standardError: isEmpty ? warning : "", status: .success)
         } catch {
             return TraceFile.response(to: error)
         }

@@ -45,7 +45,7 @@ enum TraceFile {
         do {
             try Data(bytes).write(to: URL(filePath: path))
         } catch {
-            throw InputError(path: path, found: "\(error)", expected: "a file that can be written")
+            throw InputError(path: path, found: "that writing fails", expected: "a writable file in an existing folder")
         }
     }
 

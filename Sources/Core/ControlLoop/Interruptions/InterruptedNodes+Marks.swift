@@ -40,7 +40,9 @@ extension InterruptedNodes {
         where pod.state.node != nil && !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod {
             let ofGang = pod.state.group.flatMap { marks[$0] }?.first { pod.state.creationSeconds <= $0.until }?.mark
             let own = pod.state.node.flatMap { names.contains($0) ? mark($0) : nil }
-            if let first = [ofGang, own].compactMap(\.self).min(by: isEarlier) {
+            if let own, own.isForReplacement, own.byMillis == ofGang?.byMillis {
+                commands.append(.mark(pod.target, own))
+            } else if let first = [ofGang, own].compactMap(\.self).min(by: isEarlier) {
                 commands.append(.mark(pod.target, first))
             }
         }

@@ -116,7 +116,8 @@ struct Interruptions: Sendable {
             for pod in view.podsRestarting(on: [name])
             where !view.isLeaving(pod) && evicted.insert(pod.state.key).inserted {
                 if let gang = view.gangs.gang(of: pod.state) { self.nodes.moved(gang) }
-                self.commands.append(.evict(pod, .replaced(name)))
+                let own = pod.state.node.flatMap { self.nodes.notices[$0]?.isForReplacement == true ? $0 : nil }
+                self.commands.append(.evict(pod, .replaced(own ?? name)))
             }
         }
         for gang in self.nodes.movingGangs.sorted() {

@@ -43,14 +43,16 @@ extension ControlLoop {
         return Int64(min(prices.reduce(0, +), 9e18))
     }
 
-    /// The price of the pod's share of its bought node, for the time that an interruption loses on average. Nil if the
+    /// The price of the pod's share of its bought node, for the time that an interruption loses on average, but at most its age. Nil if the
     /// eviction has another cause than the cloud or a saving.
     package func restartCostMicroUSD(of key: PodKey, because reason: EvictionReason) -> Int64? {
         if !reason.isInterruption { guard case .consolidated = reason else { return nil } }
         guard let pod = self.pods[key], let node = pod.state.node.flatMap({ self.nodes[$0] }),
             let claim = self.view.claim(of: node)
         else { return nil }
-        let hours = self.configuration.interruptions.lostWorkHours + self.configuration.interruptions.restartHours
+        let age = Double(self.view.wallSeconds.subtractingSaturated(pod.state.runningSinceSeconds)) / 3600
+        let costs = self.configuration.interruptions
+        let hours = min(max(0, age), costs.lostWorkHours + costs.restartHours)
         return Int64(min(Double(self.view.price(of: claim)) * Self.share(of: [pod], on: node) * hours, 9e18))
     }
 

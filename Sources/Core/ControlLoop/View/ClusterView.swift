@@ -82,12 +82,13 @@ struct ClusterView: PodLocations {
     }
 
     /// Whether the launch still waits for the pods of the node that it replaces. It waits no longer than a machine may
-    /// take to join.
+    /// take to join, and not for pods that an annotation keeps.
     func awaitsMove(_ launch: Launch) -> Bool {
         guard let node = launch.claim.replaces, self.nodes[node] != nil, self.interrupted.notices[node] == nil else {
             return false
         }
-        return self.now < self.launches.joinDeadline(launch)
+        return self.now < self.launches.joinDeadline(launch) && self.nodes[node]?.refusesDisruption == false
+            && !self.podsRestarting(on: [node]).contains(where: \.state.refusesDisruption)
     }
 
     // MARK: Pools
