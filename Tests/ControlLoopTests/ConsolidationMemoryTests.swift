@@ -108,7 +108,7 @@ struct ConsolidationMemoryTests {
     func replacementWaits() {
         var world = Self.restarted(
             [Self.claim("m1", CapacityWorld.onDemand), Self.claim("m2", CapacityWorld.spot, replaces: "m1")],
-            pods: [Moves.pod("a", 8, on: "m1") { $0.refusesDisruption = true }])
+            pods: [Moves.pod("a", 8, on: "m1") { $0.constraints.nodeSelector = ["disk": "gone"] }])
         world.pass(580_000)
         #expect(world.briefs.isEmpty)
         world.pass(10_000)
