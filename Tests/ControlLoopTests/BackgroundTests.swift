@@ -65,7 +65,7 @@ struct BackgroundTests {
         #expect(changes?.groups == nil && changes?.removedGroups == [groups[0].key])
         #expect(changes?.changedGroups.map(\.key.name).sorted() == ["g1", "new"])
         #expect(loop.kept.snapshot.group(groups[1].key)?.problem == "pod group ml/g1 does not exist")
-        #expect(loop.kept.digest() == SnapshotDigest.text(of: loop.kept.snapshot))
+        #expect(loop.kept.digest() == SnapshotDigest.text(of: loop.kept.snapshot.whole))
     }
 
     @Test("explains and buys when the analysis comes, and then wants no further one for an idle cluster")

@@ -19,9 +19,11 @@ struct SnapshotDigestTests {
         var sum = SnapshotDigest.Sum(snapshot)
         for seed in 0..<UInt64(30) {
             let newer = SmallWorld(seed: seed, demand: .mixed).shuffledSnapshot()
-            sum.apply(snapshot.changes(to: newer), to: snapshot)
+            var changes = snapshot.changes(to: newer)
+            (changes.changedGroups, changes.removedGroups) = changes.groupDifferences(from: snapshot)
+            sum.apply(changes, to: PatchedSnapshot(snapshot))
             snapshot = newer
-            #expect(sum.text(of: snapshot) == SnapshotDigest.text(of: snapshot), "seed \(seed)")
+            #expect(sum.text(with: snapshot.topology) == SnapshotDigest.text(of: snapshot), "seed \(seed)")
         }
     }
 

@@ -6,17 +6,20 @@ import Testing
 
 @Suite("The groups of an updated state")
 struct GroupTreeUpdateTests {
-    @Test("equal fresh ones after pods and groups come, go and move in any order", arguments: 0..<UInt64(30))
-    func equalsFresh(seed: UInt64) {
+    @Test(
+        "equal fresh ones after pods and groups come, go and move in any order", arguments: 0..<UInt64(30),
+        [false, true])
+    func equalsFresh(seed: UInt64, hasFixedSlots: Bool) {
         var generator = SeededGenerator(seed: seed)
         let groups = (0..<5).map { PodGroupKey(namespace: "ml", name: "g\($0)") }
         var state = SolverState(ClusterSnapshot(nodes: [.gpu("n", count: 8)], pods: [.gpu("stays", count: 1)]))
+        if hasFixedSlots { state = SolverState(state.snapshot.withFixedSlots) }
         for step in 0..<40 {
             var changes = SnapshotChanges()
             for key in groups where generator.once(in: 6) {
                 let parent = generator.once(in: 3) ? generator.pick(groups) : nil
                 let group = generator.once(in: 4) ? nil : PodGroup(key: key, parent: parent, minMember: 1)
-                changes.note(group, for: key, in: state.snapshot)
+                changes.note(group, for: key, before: state.snapshot.group(key))
             }
             let existing = (state.snapshot.groups + changes.changedGroups).map(\.key)
             for number in 0..<8 where generator.once(in: 3) {
@@ -27,9 +30,7 @@ struct GroupTreeUpdateTests {
                 if generator.once(in: 3) { changes.removedPods.append(pod.key) } else { changes.pods.append(pod) }
             }
             #expect(state.update(changes) == .inPlace)
-            let (kept, fresh) = (state.groups, GroupTree(state.snapshot))
-            #expect(kept.groups == fresh.groups && kept.membersByGroup == fresh.membersByGroup, "step \(step)")
-            #expect(kept.leafByPod == fresh.leafByPod && kept.topGroupByPod == fresh.topGroupByPod, "step \(step)")
+            #expect(state.groups.isEqual(to: GroupTree(state.snapshot)), "step \(step)")
         }
     }
 }

@@ -33,12 +33,15 @@ struct StateObservation: Equatable {
         self.ports = state.occupancy.ports.countsByNode.flatMap { node, counts in counts.map { "\(node): \($0)" } }
             .sorted()
         self.owners = state.exclusiveOwners.map { "\($0)" }.sorted()
-        self.counts = state.counters.counters.map(\.countByDomain)
+        self.counts = state.counters.counters.map(\.countByDomain).sorted { $0.lexicographicallyPrecedes($1) }
         self.leaves = state.groups.leafByPod
         self.residents = (0..<state.nodeCount).map { state.pods(on: $0) }
         self.unitBuckets = state.occupancy.indexes.units.map(\.contents)
         self.bystanderBuckets = state.occupancy.indexes.bystanders.contents
-        self.partBuckets = state.occupancy.indexes.parts.map { $0?.contents }
+        // An index of parts is built when first needed, and then kept.
+        var occupancy = state.occupancy
+        for row in occupancy.indexes.parts.indices { occupancy.indexParts(of: row) }
+        self.partBuckets = occupancy.indexes.parts.map { $0?.contents }
         self.places = state.fillPlan.places
         self.slack = state.fillPlan.slack
         self.unitSlack = state.fillPlan.unitSlack

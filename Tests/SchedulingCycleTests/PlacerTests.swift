@@ -168,8 +168,8 @@ struct PlacerTests {
             $0.pods = (0..<4).map { .gpu("p\($0)", count: 2) }
         }
         #expect(cluster.placer.wantsFillPlan)
-        let overtaken = cluster.placer.fillRequest(for: cluster.snapshot).run()
-        let result = cluster.placer.fillRequest(for: cluster.snapshot).run()
+        let overtaken = cluster.placer.fillRequest(for: PatchedSnapshot(cluster.snapshot)).run()
+        let result = cluster.placer.fillRequest(for: PatchedSnapshot(cluster.snapshot)).run()
         cluster.placer.take(overtaken)
         #expect(cluster.placer.fillPlan == nil && cluster.placer.wantsFillPlan)
         var grown = cluster
@@ -194,7 +194,7 @@ struct PlacerTests {
                 let changes = cluster.snapshot.changes(to: newer)
                 try cluster.change { $0 = changes }
                 if cluster.placer.wantsFillPlan, generator.once(in: 2) {
-                    cluster.placer.take(cluster.placer.fillRequest(for: cluster.snapshot).run())
+                    cluster.placer.take(cluster.placer.fillRequest(for: PatchedSnapshot(cluster.snapshot)).run())
                 }
                 let missed = Planner(configuration: Self.placing).unverifiedPlan(cluster.snapshot).assignments
                 #expect(missed.isEmpty, "seed \(seed), step \(step)")

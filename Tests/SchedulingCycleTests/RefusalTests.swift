@@ -19,7 +19,7 @@ struct RefusalTests {
     private func cycle(_ pods: [PodState], _ groups: [PodGroup]) -> PlanningCycle {
         let nodes: [NodeState] = (0..<4).map { .gpu("n\($0)", count: 8) }
         let snapshot = ClusterSnapshot(nodes: nodes, pods: pods, groups: groups)
-        var cycle = PlanningCycle(snapshot, SolverState(snapshot), PlannerConfiguration())
+        var cycle = PlanningCycle(SolverState(snapshot), PlannerConfiguration())
         cycle.placeDemand()
         return cycle
     }

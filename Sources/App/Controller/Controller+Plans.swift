@@ -10,7 +10,7 @@ extension Controller {
     func note(_ published: PublishedPlan) async {
         var published = published
         published.decisions += exchange(&self.unpublishedDecisions, with: [])
-        self.noteVerdict(of: published)
+        self.note(published.verdict, on: published.plan)
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
@@ -50,15 +50,15 @@ extension Controller {
     }
 
     /// Counts the verifier's verdict, and logs what it has refused.
-    func noteVerdict(of published: PublishedPlan) {
-        let isClean = published.isAccepted && published.plan.setAside.isEmpty
+    func note(_ verdict: PublishedPlan.Verdict, on plan: Plan) {
+        let isClean = if case .accepted = verdict { plan.setAside.isEmpty } else { false }
         self.metrics.add(.cycleResults, [isClean ? "accepted" : "refused"])
-        if case .refused(let violations) = published.verdict {
+        if case .refused(let violations) = verdict {
             let found = violations.map { "\($0)" }.joined(separator: "; ")
             self.journal.log(
                 .error, "the verifier refused a plan; none of its actions is performed", [("violations", found)])
         }
-        for workload in published.plan.setAside {
+        for workload in plan.setAside {
             self.metrics.add(.setAside, [])
             let name = workload.group.map { "\($0)" } ?? workload.pods.map { "\($0)" }.joined(separator: ", ")
             self.journal.log(

@@ -363,11 +363,11 @@ public actor Controller {
         if self.loop.isLeader { for record in PodRecord.all(in: events, self.loop) { self.journal.audit(record) } }
         let watch = Stopwatch()
         let output = self.loop.step(events, atMillis: self.nowMillis)
-        if self.loop.placementCycle != cycle, let placements = self.loop.placements {
-            if self.loop.configuration.worksInBackground {
-                self.noteVerdict(of: placements)
-            } else {
-                self.noteWholePlan(placements)
+        if self.loop.placementCycle != cycle {
+            if let outcome = self.loop.placementOutcome {
+                self.note(outcome.verdict, on: outcome.plan)
+            } else if let published = self.loop.published {
+                self.noteWholePlan(published)
             }
             self.placementSignal.continuation.yield()
             self.noteWork(watch, .cycles)

@@ -1,6 +1,6 @@
 import PlacementVerifier
 import SchedulingCycle
-import SchedulingModel
+package import SchedulingModel
 
 extension ControlLoop {
     /// One scheduling cycle: takes a snapshot, plans, and verifies the plan. A leader also requests the actions.
@@ -22,7 +22,7 @@ extension ControlLoop {
     /// The quick half of a cycle. The `Analysis` is the other half.
     private mutating func placeChangedWork(after changes: SnapshotChanges?, _ now: Instant) {
         if changes?.isEmpty != true { self.analyses.noteNews() }
-        self.placer.take(self.kept.snapshot, after: changes)
+        self.placer.take(self.kept.snapshot.whole, after: changes)
         let asked = self.outbox.podActions.count
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
@@ -40,7 +40,7 @@ extension ControlLoop {
 
     /// Both halves at once, with one plan of the whole cluster.
     private mutating func planEverything(after changes: SnapshotChanges?, _ now: Instant) {
-        let snapshot = self.kept.snapshot
+        let snapshot = self.kept.snapshot.whole
         let asked = self.outbox.podActions.count
         var outcome: PlanOutcome
         do throws(RefusedPlan) {
@@ -78,20 +78,25 @@ extension ControlLoop {
     /// The cycle of `placements`.
     package var placementCycle: UInt64? { self.lastPlacement?.cycle ?? self.published?.cycle }
 
+    /// The plan and verdict of `placements`, if the loop works in the background.
+    package var placementOutcome: PlanOutcome? { self.lastPlacement?.outcome }
+
     /// The newest placements and preemptions, with the cluster for which they were planned. If the loop works in the
     /// background, they are newer than `published`, and their plan has no reasons, reports or totals.
+    ///
+    /// - Complexity: A pass over all pods.
     package var placements: PublishedPlan? {
         guard let (cycle, time, outcome) = self.lastPlacement else { return self.published }
         return PublishedPlan(
-            cycle: cycle, atMillis: time.millis, snapshot: self.kept.snapshot, plan: outcome.plan,
+            cycle: cycle, atMillis: time.millis, snapshot: self.kept.snapshot.whole, plan: outcome.plan,
             verdict: outcome.verdict, fillPlan: self.placer.fillPlan, decisions: [])
     }
 }
 
 /// A plan with the verifier's verdict.
-struct PlanOutcome: Sendable {
-    let plan: Plan
-    let verdict: PublishedPlan.Verdict
+package struct PlanOutcome: Sendable {
+    package let plan: Plan
+    package let verdict: PublishedPlan.Verdict
 
     init(_ plan: Plan) { (self.plan, self.verdict) = (plan, .accepted) }
 

@@ -120,8 +120,8 @@ public struct ControlLoop: Sendable {
     ///
     /// If `time` is earlier than the time of the last event, the time of the last event is used.
     ///
-    /// - Complexity: A cycle runs the planner over the whole cluster. Recording one watch event is mostly a dictionary
-    ///   write.
+    /// - Complexity: Recording one watch event is mostly a dictionary write. A cycle plans the whole cluster, except in
+    ///   the controller, where it costs what has changed.
     public mutating func apply(_ events: [Event], atMillis time: Int64) -> [Action] {
         self.advance(events, atMillis: time)
         // Only `step` returns these.

@@ -19,10 +19,13 @@ struct HeldDevices {
         for (name, pods) in holders {
             let pools = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0].devicePools } ?? []
             let ordered = pods.map {
-                (snapshot.pods[$0].knownDevices.isEmpty ? 1 : 0, snapshot.pods[$0].creationSeconds, $0)
+                (
+                    snapshot.pods[$0].knownDevices.isEmpty ? 1 : 0, snapshot.pods[$0].creationSeconds,
+                    snapshot.pods[$0].key, $0
+                )
             }.sorted(by: <)
             var loads = pools.map { Array(repeating: DeviceLoad(), count: max(0, $0.deviceCount)) }
-            for (_, _, pod) in ordered {
+            for (_, _, _, pod) in ordered {
                 let known = snapshot.pods[pod].knownDevices
                 self.book(known, for: pod, pools, &loads)
                 for request in known.isEmpty ? snapshot.pods[pod].deviceRequests : [] {

@@ -97,7 +97,7 @@ extension SolverState {
     }
 
     fileprivate func subject(of key: PodGroupKey) -> DemandUnit.Subject? {
-        guard var top = self.groups.groups.firstIndex(where: { $0.key == key }) else { return nil }
+        guard var top = self.snapshot.groupIndex(of: key) else { return nil }
         while self.groups.parentByGroup[top] >= 0 { top = self.groups.parentByGroup[top] }
         return .group(top)
     }

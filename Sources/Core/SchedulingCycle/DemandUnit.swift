@@ -38,8 +38,8 @@ struct DemandUnit {
         var ageSeconds = Int64.min
         /// The position of a pod without a gang in the order in which its controller creates pods.
         var ordinal = 0
-        /// The lowest pod index, which sorts like the name because pods are sorted by key.
-        var pod = Int.max
+        /// The least key of its pods.
+        var key: PodKey
 
         mutating func add(_ pod: Int, _ size: PodSize, in pods: [PodState], atSeconds now: Int64) {
             self.priority = max(self.priority, Int(pods[pod].priority))
@@ -51,7 +51,7 @@ struct DemandUnit {
             self.memoryBytes = max(self.memoryBytes, size.memoryBytes)
             self.ageSeconds = max(self.ageSeconds, now.subtractingSaturated(pods[pod].creationSeconds))
             if pods[pod].group == nil { self.ordinal = pods[pod].rank ?? 0 }
-            self.pod = min(self.pod, pod)
+            self.key = min(self.key, pods[pod].key)
         }
 
         func precedes(_ other: Order) -> Bool {
@@ -64,7 +64,7 @@ struct DemandUnit {
             if self.cpuMillis != other.cpuMillis { return self.cpuMillis > other.cpuMillis }
             if self.memoryBytes != other.memoryBytes { return self.memoryBytes > other.memoryBytes }
             if self.ageSeconds != other.ageSeconds { return self.ageSeconds > other.ageSeconds }
-            return (self.ordinal, self.pod) < (other.ordinal, other.pod)
+            return (self.ordinal, self.key) < (other.ordinal, other.key)
         }
     }
 
@@ -78,7 +78,7 @@ struct DemandUnit {
         var hasLostMembers = isBegun
         if case .group(let top) = subject, !state.groups.groups[top].isMinimumDeclared { hasLostMembers = false }
         self.ticket = QueueTicket(pods.map { state.snapshot.pods[$0] }, hasLostMembers: hasLostMembers, rules.policy)
-        var order = Order()
+        var order = Order(key: state.snapshot.pods[pods[0]].key)
         order.isBegun = isBegun
         var dependsOnOthers = false
         for pod in pods {
@@ -96,7 +96,7 @@ struct DemandUnit {
     func independentParts(in state: SolverState) -> [DemandUnit] {
         guard case .group(let top) = self.subject, state.groups.groups[top].hasIndependentMembers else { return [self] }
         let pods = state.snapshot.pods
-        return self.pods.sorted { (pods[$1].priority, $0) < (pods[$0].priority, $1) }.map { pod in
+        return self.pods.sorted { (pods[$1].priority, pods[$0].key) < (pods[$0].priority, pods[$1].key) }.map { pod in
             var part = self
             (part.subject, part.pods) = (.pod(pod), [pod])
             return part
@@ -117,7 +117,7 @@ struct DemandUnit {
         var sizes = PodSizes()
         return Dictionary(grouping: state.podsWithoutNode().filter { pods[$0].standIn != nil }) { pods[$0].standIn }
             .values.map { DemandUnit(subject: .pod($0[0]), pods: $0, rules, &state, &sizes) }
-            .sorted { ($0.priority, $1.pods[0]) < ($1.priority, $0.pods[0]) }
+            .sorted { ($0.priority, $1.order.key) < ($1.priority, $0.order.key) }
     }
 
     /// The units with a pending pod that has no node yet.

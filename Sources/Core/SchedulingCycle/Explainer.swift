@@ -59,8 +59,8 @@ struct Explainer {
     /// nominated node.
     mutating func reuseRefusal(of pod: Int, by state: inout SolverState) -> Bool {
         let key = RefusalKey(pod, &state)
-        guard self.snapshot.pods[pod].nominatedNode == nil, let known = self.knownRefusals[key],
-            !self.snapshot.pods[pod].followsOtherPods || self.lastRefusals[key] == state.checkpoint
+        guard state.snapshot.pods[pod].nominatedNode == nil, let known = self.knownRefusals[key],
+            !state.snapshot.pods[pod].followsOtherPods || self.lastRefusals[key] == state.checkpoint
         else { return false }
         self.answerByPod[pod] = known
         return true

@@ -36,7 +36,7 @@ struct MemberRanks {
             starts[leaf] = starts[leaf] ?? position
         }
         var before: [Int: Int] = [:]
-        for pod in members.sorted() {
+        for pod in snapshot.inKeyOrder(members) {
             let leaf = self.groups.leafByPod[pod]
             if snapshot.pods[pod].node != nil { positions[pod] = (starts[leaf] ?? 0) + before[leaf, default: 0] }
             before[leaf, default: 0] += 1

@@ -54,8 +54,9 @@ package struct PackingTrial {
     /// Only the decisions: the reports of a whole plan would take more memory than the cluster. Nil if the verifier
     /// refuses them.
     private func plan(_ cluster: ClusterSnapshot) -> Plan? {
-        let facts = Planner.prepared(SolverState(cluster), following: nil)
-        return try? PlacementRound(facts, self.configuration, QueueMemory(), atSeconds: 0) { _ in facts.snapshot }.plan
+        var facts = Planner.prepared(SolverState(cluster), following: nil)
+        let snapshot = facts.snapshot
+        return try? PlacementRound(&facts, self.configuration, QueueMemory(), atSeconds: 0) { _ in snapshot }.plan
     }
 
     private static func isWork(_ pod: PodState) -> Bool {

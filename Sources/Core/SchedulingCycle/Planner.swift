@@ -75,16 +75,20 @@ public struct Planner: Sendable {
     func plan(
         _ facts: SolverState, atSeconds now: Int64, verifiedBy verify: (Plan) -> [Violation]
     ) throws(RefusedPlan) -> Plan {
-        try Self.contained(facts, verifiedBy: verify) { self.unverifiedPlan(facts, without: $0, atSeconds: now) }
+        var facts = facts
+        return try Self.contained(&facts, verifiedBy: verify) { self.unverifiedPlan($0, without: $1, atSeconds: now) }
     }
 
     /// Plans until `verify` finds no violation. Each refusal sets aside the workloads that it names.
+    ///
+    /// - Parameter makePlan: Must leave no decision in the state.
     static func contained(
-        _ facts: SolverState, verifiedBy verify: (Plan) -> [Violation], _ makePlan: (Containment) -> Plan
+        _ facts: inout SolverState, verifiedBy verify: (Plan) -> [Violation],
+        _ makePlan: (inout SolverState, Containment) -> Plan
     ) throws(RefusedPlan) -> Plan {
         var containment = Containment()
         while true {
-            let plan = makePlan(containment)
+            let plan = makePlan(&facts, containment)
             let violations = verify(plan)
             if violations.isEmpty { return plan }
             guard containment.setAside(for: violations, in: plan, facts) else {
@@ -108,7 +112,7 @@ public struct Planner: Sendable {
     private func unverifiedPlan(
         _ facts: SolverState, without containment: Containment = Containment(), atSeconds now: Int64 = 0
     ) -> Plan {
-        var cycle = PlanningCycle(facts.snapshot, facts, self.configuration, atSeconds: now)
+        var cycle = PlanningCycle(facts, self.configuration, atSeconds: now)
         let before = ClusterFigures(cycle.state)
         cycle.placeDemand(without: containment)
         var plan = cycle.makePlan(before: before)

@@ -14,7 +14,7 @@ struct PreemptionRecord {
     /// shrinks.
     var hopeless: [RefusalKey: Fix?] = [:]
     /// The lowest priority among pods that may be evicted. Nil if there are none.
-    private(set) lazy var lowestPriority = self.snapshot.pods.lazy.filter(\.isEvictable).map(\.priority).min()
+    lazy var lowestPriority = self.snapshot.pods.lazy.filter(\.isEvictable).map(\.priority).min()
     /// How many more pods or gangs that cannot preempt may be checked for whether they fit once the terminating pods
     /// are gone.
     var patientTrialsLeft = 64

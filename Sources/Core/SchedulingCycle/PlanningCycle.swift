@@ -7,8 +7,8 @@ struct PlanningCycle {
     let configuration: PlannerConfiguration
     /// In the order of the decisions.
     var placedPods: [Int] = []
-    /// The cluster before any decision.
-    private let facts: SolverState
+    /// The cluster before any decision. Empty in a cycle that only decides.
+    private var facts = SolverState.empty
     /// Whether the fill plan, which packs the single pods in advance (see `planFill`), must be computed again. True at
     /// the start, and after gangs, reservations or repacking have changed the free capacity.
     var fillPlanIsDue = true
@@ -31,19 +31,22 @@ struct PlanningCycle {
     /// - Parameters:
     ///   - facts: The compiled snapshot, without any decisions.
     ///   - now: Seconds since 1970; 0 if unknown.
-    init(
-        _ snapshot: ClusterSnapshot, _ facts: SolverState, _ configuration: PlannerConfiguration,
-        atSeconds now: Int64 = 0
-    ) {
+    init(_ facts: SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64 = 0) {
+        self.init(deciding: facts, configuration, atSeconds: now)
+        self.facts = self.state
+        self.explainer = Explainer(facts: self.facts, configuration: configuration, rules: self.rules)
+    }
+
+    /// A cycle that explains and reports nothing. It keeps no second state, so its decisions copy no table.
+    init(deciding state: consuming SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64) {
         self.rules = QueueRules(configuration, atSeconds: now)
-        self.state = facts
+        self.state = state
         self.state.nowSeconds = now
         self.state.compileShapesOfDemand()
-        self.facts = self.state
         self.configuration = configuration
-        self.explainer = Explainer(facts: self.facts, configuration: configuration, rules: self.rules)
-        self.preemption = PreemptionRecord(snapshot, configuration)
-        self.reservations = Reservations(facts, awaitsTermination: configuration.preempts)
+        self.explainer = Explainer(facts: .empty, configuration: configuration, rules: self.rules)
+        self.preemption = PreemptionRecord(self.state.snapshot, configuration)
+        self.reservations = Reservations(self.state, awaitsTermination: configuration.preempts)
     }
 
     var snapshot: ClusterSnapshot { self.state.snapshot }

@@ -19,7 +19,7 @@ struct VictimUnit {
 /// A gang is left out if one of its members gets its node only in this plan, or is on a node that no longer exists. If
 /// a member may not be evicted, the gang is never evicted as a whole.
 struct VictimUnits {
-    /// Cheapest first. Ties are ordered by the lowest pod index.
+    /// Cheapest first. Ties are ordered by the key of the first pod.
     private(set) var units: [VictimUnit] = []
     /// Positions in `units` by node index, cheapest first.
     private(set) var positionsByNode: [Int: [Int]] = [:]
@@ -41,7 +41,9 @@ struct VictimUnits {
             self.add(.pod, [pod], group: -1)
         }
         for top in state.groups.topGroups { self.addGang(top, state) }
-        self.units.sort { ($0.cost, $0.pods.first ?? 0) < ($1.cost, $1.pods.first ?? 0) }
+        self.units.sort { [snapshot] in
+            $0.cost != $1.cost ? $0.cost < $1.cost : snapshot.precedes($0.pods[0], $1.pods[0])
+        }
         self.isGone = Array(repeating: false, count: self.units.count)
         for (position, unit) in self.units.enumerated() {
             for node in Set(unit.pods.compactMap { state.node(of: $0) }) {

@@ -8,6 +8,8 @@ public struct ClusterSnapshot: Hashable, Sendable {
     public internal(set) var groups: [PodGroup]
     public internal(set) var topology: Topology
     public internal(set) var budgets: [DisruptionBudget]
+    /// Nil if the pods and groups are sorted. See `withFixedSlots`.
+    var slots: Slots?
 
     /// - Precondition: Names and keys are unique. `ClusterImport` reports duplicates before it creates a snapshot.
     public init(
@@ -31,7 +33,8 @@ public struct ClusterSnapshot: Hashable, Sendable {
     }
 
     public func podIndex(of key: PodKey) -> Int? {
-        Self.position(in: self.pods.count) { self.pods[$0].key < key }
+        if let slots { return slots.byPod[key] }
+        return Self.position(in: self.pods.count) { self.pods[$0].key < key }
             .flatMap { self.pods[$0].key == key ? $0 : nil }
     }
 
@@ -43,12 +46,14 @@ public struct ClusterSnapshot: Hashable, Sendable {
 
     /// `podIndex(of:)` for several keys.
     public func podIndexes(of keys: [PodKey]) -> [Int?] {
-        Self.positions(of: keys.count, in: self.pods.count) { self.pods[$1].key < keys[$0] }
+        if let slots { return keys.map { slots.byPod[$0] } }
+        return Self.positions(of: keys.count, in: self.pods.count) { self.pods[$1].key < keys[$0] }
             .enumerated().map { self.pods.indices.contains($1) && self.pods[$1].key == keys[$0] ? $1 : nil }
     }
 
     package func groupIndex(of key: PodGroupKey) -> Int? {
-        Self.position(in: self.groups.count) { self.groups[$0].key < key }
+        if let slots { return slots.byGroup[key] }
+        return Self.position(in: self.groups.count) { self.groups[$0].key < key }
             .flatMap { self.groups[$0].key == key ? $0 : nil }
     }
 
@@ -102,7 +107,7 @@ public struct ClusterSnapshot: Hashable, Sendable {
         }
         let holders = self.pods.indices
             .filter { !self.pods[$0].deviceRequests.isEmpty && self.pods[$0].node.map(isLookedAt) ?? false }
-            .sorted { (self.pods[$0].creationSeconds, $0) < (self.pods[$1].creationSeconds, $1) }
+            .sorted(by: self.isOlder)
         var held: [Int: [DeviceAssignment]] = [:]
         // Known devices are booked first, so that no pod is assumed to hold a device that another pod is known to hold.
         for index in holders where !self.pods[index].knownDevices.isEmpty {

@@ -36,9 +36,14 @@ public struct GroupHierarchy: Sendable {
 
     /// The fewest pods with which the group at this position and enough of its subgroups reach their minimums.
     package func podMinimum(of group: Int) -> Int {
-        let (declared, children) = (self.groups[group], self.childrenByGroup[group])
+        Self.podMinimum(of: group, self.groups, self.childrenByGroup)
+    }
+
+    package static func podMinimum(of group: Int, _ groups: [PodGroup], _ childrenByGroup: [[Int]]) -> Int {
+        let (declared, children) = (groups[group], childrenByGroup[group])
         guard !children.isEmpty else { return declared.minMember }
-        let least = children.map(self.podMinimum).sorted().prefix(max(0, declared.minMember))
+        let least = children.map { Self.podMinimum(of: $0, groups, childrenByGroup) }.sorted()
+            .prefix(max(0, declared.minMember))
         // A subgroup that does not exist yet needs at least one pod.
         let missing = max(0, declared.minMember - children.count)
         return max(declared.minPods, Int(least.reduce(Int64(missing)) { $0.addingSaturated(Int64($1)) }))

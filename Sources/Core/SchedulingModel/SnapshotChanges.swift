@@ -21,12 +21,18 @@ public struct SnapshotChanges: Hashable, Sendable {
 
     public var isEmpty: Bool { self == SnapshotChanges() }
 
-    /// Whether any group may have been added, removed or changed.
-    package var changesGroups: Bool { self.groups != nil || !self.changedGroups.isEmpty || !self.removedGroups.isEmpty }
+    /// The new and changed groups and the removed ones, also if `groups` lists all.
+    package func groupDifferences(from snapshot: ClusterSnapshot) -> (changed: [PodGroup], removed: [PodGroupKey]) {
+        guard let groups else { return (self.changedGroups, self.removedGroups) }
+        let keys = Set(groups.map(\.key))
+        return (
+            groups.filter { snapshot.group($0.key) != $0 }, snapshot.groups.map(\.key).filter { !keys.contains($0) }
+        )
+    }
 
-    /// Adds a group to `changedGroups`, or its key to `removedGroups` if it is nil, unless the snapshot agrees already.
-    package mutating func note(_ group: PodGroup?, for key: PodGroupKey, in snapshot: ClusterSnapshot) {
-        guard group != snapshot.group(key) else { return }
+    /// Adds a group to `changedGroups`, or its key to `removedGroups` if it is nil, unless it is unchanged.
+    package mutating func note(_ group: PodGroup?, for key: PodGroupKey, before: PodGroup?) {
+        guard group != before else { return }
         if let group { self.changedGroups.append(group) } else { self.removedGroups.append(key) }
     }
 }
@@ -53,14 +59,23 @@ extension ClusterSnapshot {
     @discardableResult
     public mutating func apply(_ changes: SnapshotChanges) -> [Int32]? {
         _ = Self.merge(changes.nodes, removing: changes.removedNodes, into: &self.nodes) { $0.name }
-        let moves = Self.merge(changes.pods, removing: changes.removedPods, into: &self.pods) { $0.key }
         self.replaceLists(changes)
-        return moves
+        guard var slots = self.slots.take() else {
+            return Self.merge(changes.pods, removing: changes.removedPods, into: &self.pods) { $0.key }
+        }
+        Self.apply(changes.pods, removing: changes.removedPods, to: &self.pods, &slots.byPod) { $0.key }
+        self.slots = slots
+        return nil
     }
 
     private mutating func replaceLists(_ changes: SnapshotChanges) {
-        if let groups = changes.groups { self.groups = groups.sorted { $0.key < $1.key } }
-        _ = Self.merge(changes.changedGroups, removing: changes.removedGroups, into: &self.groups) { $0.key }
+        let (changed, removed) = changes.groupDifferences(from: self)
+        if var slots = self.slots.take() {
+            Self.apply(changed, removing: removed, to: &self.groups, &slots.byGroup) { $0.key }
+            self.slots = slots
+        } else {
+            _ = Self.merge(changed, removing: removed, into: &self.groups) { $0.key }
+        }
         if let topology = changes.topology { self.topology = topology }
         if let budgets = changes.budgets {
             self.budgets = budgets.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) }

@@ -35,7 +35,7 @@ package struct AnalysisRequest: Sendable {
         var loop = self.loop
         loop.revisePrecautions()
         let changes = loop.updateSnapshot(self.time)
-        let snapshot = loop.kept.snapshot
+        let snapshot = loop.kept.snapshot.whole
         var configuration = loop.plannerConfiguration
         // The placer has taken what fits, so there is no batch to pack. A dry run shows the batch as `berth plan` does.
         configuration.computesFillPlans = loop.configuration.isDryRun

@@ -23,14 +23,15 @@ extension ControlLoop {
         var regrouping = SnapshotChanges()
         for key in self.kept.changedGroups.union(missing.symmetricDifference(self.kept.missingGroups)) {
             regrouping.note(
-                missing.contains(key) ? PodGroup(missing: key) : self.groups[key], for: key, in: self.kept.snapshot)
+                missing.contains(key) ? PodGroup(missing: key) : self.groups[key], for: key,
+                before: self.kept.snapshot.group(key))
         }
         self.kept.apply(regrouping)
         (changes.changedGroups, changes.removedGroups) = (regrouping.changedGroups, regrouping.removedGroups)
         self.kept.settle(decided, missingGroups: missing)
         #if DEBUG
         precondition(
-            self.kept.snapshot == self.rebuiltSnapshot(decided, now).snapshot,
+            self.kept.snapshot.whole == self.rebuiltSnapshot(decided, now).snapshot,
             "the incrementally updated snapshot differs from a rebuilt one")
         #endif
         return changes
@@ -48,7 +49,7 @@ extension ControlLoop {
         return (snapshot, missing)
     }
 
-    private func changes(to snapshot: ClusterSnapshot, _ decided: DecidedFacts, _ now: Instant) -> SnapshotChanges {
+    private func changes(to snapshot: PatchedSnapshot, _ decided: DecidedFacts, _ now: Instant) -> SnapshotChanges {
         var changes = SnapshotChanges()
         let before = self.kept.decided
         let unsettled = before.unsettledGroups.union(decided.unsettledGroups)
@@ -62,7 +63,7 @@ extension ControlLoop {
             pods.formUnion(self.pods.filter { controllers.contains($0.value.state.controller) }.keys)
         }
         for key in pods {
-            let before = snapshot.podIndex(of: key).map { snapshot.pods[$0] }
+            let before = snapshot.pod(key)
             let state = self.pods[key].flatMap { self.fact($0, decided, now) } ?? decided.standIns[key]
             guard state != before else { continue }
             if let state { changes.pods.append(state) } else { changes.removedPods.append(key) }
@@ -74,7 +75,7 @@ extension ControlLoop {
             nodes.formUnion(machines.compactMap { self.cluster.nodeByMachine[$0] })
         }
         for name in nodes {
-            let before = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] }
+            let before = snapshot.node(name)
             let state = self.nodes[name].map { Self.state($0, decided) }
             guard state != before else { continue }
             if let state { changes.nodes.append(state) } else { changes.removedNodes.append(name) }
@@ -137,9 +138,7 @@ extension ControlLoop {
         let named = self.kept.missingGroups.union(self.kept.changedGroups).union(changes.pods.compactMap(\.group))
         return named.filter { group in
             self.groups[group] == nil
-                && self.cluster.members(of: group).contains { member in
-                    snapshot.podIndex(of: member.state.key).map { snapshot.pods[$0].group == group } ?? false
-                }
+                && self.cluster.members(of: group).contains { snapshot.pod($0.state.key)?.group == group }
         }
     }
 

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// The snapshot of the last cycle, and what may have changed since.
 struct KeptSnapshot {
-    private(set) var snapshot = ClusterSnapshot(nodes: [], pods: [])
+    private(set) var snapshot = PatchedSnapshot(ClusterSnapshot(nodes: [], pods: []))
     /// Whether the next snapshot must be built from scratch.
     private(set) var isDiscarded = true
     /// Groups that pods name but that do not exist: deleted before their pods, or not seen yet.
@@ -22,7 +22,7 @@ struct KeptSnapshot {
     /// Notes that anything may have changed.
     mutating func discard() { self.isDiscarded = true }
 
-    mutating func replace(by snapshot: ClusterSnapshot) { (self.snapshot, self.sum) = (snapshot, nil) }
+    mutating func replace(by snapshot: ClusterSnapshot) { (self.snapshot, self.sum) = (PatchedSnapshot(snapshot), nil) }
 
     mutating func apply(_ changes: SnapshotChanges) {
         self.sum?.apply(changes, to: self.snapshot)
@@ -38,9 +38,9 @@ struct KeptSnapshot {
 
     /// - Complexity: O(*n*) at the first call, then O(1).
     mutating func digest() -> String {
-        let sum = self.sum ?? SnapshotDigest.Sum(self.snapshot)
+        let sum = self.sum ?? SnapshotDigest.Sum(self.snapshot.whole)
         self.sum = sum
-        return sum.text(of: self.snapshot)
+        return sum.text(with: self.snapshot.topology)
     }
 }
 

@@ -25,21 +25,20 @@ struct SnapshotDigest {
         }
 
         /// - Parameter snapshot: The snapshot before the changes.
-        mutating func apply(_ changes: SnapshotChanges, to snapshot: ClusterSnapshot) {
+        mutating func apply(_ changes: SnapshotChanges, to snapshot: PatchedSnapshot) {
             var digest = SnapshotDigest()
-            for case let old? in snapshot.nodeIndexes(of: changes.nodes.map(\.name) + changes.removedNodes) {
-                self.objects &-= digest.of { $0.mix(snapshot.nodes[old]) }
+            for old in (changes.nodes.map(\.name) + changes.removedNodes).compactMap(snapshot.node) {
+                self.objects &-= digest.of { $0.mix(old) }
             }
-            for case let old? in snapshot.podIndexes(of: changes.pods.map(\.key) + changes.removedPods) {
-                self.objects &-= digest.of { $0.mix(snapshot.pods[old]) }
+            for old in (changes.pods.map(\.key) + changes.removedPods).compactMap(snapshot.pod) {
+                self.objects &-= digest.of { $0.mix(old) }
             }
-            let groupKeys = changes.changedGroups.map(\.key) + changes.removedGroups
-            for old in changes.groups == nil ? groupKeys.compactMap(snapshot.group) : snapshot.groups {
+            for old in (changes.changedGroups.map(\.key) + changes.removedGroups).compactMap(snapshot.group) {
                 self.objects &-= digest.of { $0.mix(old) }
             }
             for node in changes.nodes { self.objects &+= digest.of { $0.mix(node) } }
             for pod in changes.pods { self.objects &+= digest.of { $0.mix(pod) } }
-            for group in changes.groups ?? changes.changedGroups { self.objects &+= digest.of { $0.mix(group) } }
+            for group in changes.changedGroups { self.objects &+= digest.of { $0.mix(group) } }
             if let budgets = changes.budgets { self.replaceBudgets(by: budgets) }
         }
 
@@ -49,16 +48,16 @@ struct SnapshotDigest {
         }
 
         /// The digest of the snapshot whose objects were added up.
-        func text(of snapshot: ClusterSnapshot) -> String {
+        func text(with topology: Topology) -> String {
             var digest = SnapshotDigest()
-            for level in snapshot.topology.levels { digest.mix(level.labelKey) }
+            for level in topology.levels { digest.mix(level.labelKey) }
             digest.mix(self.objects)
             digest.mix(self.budgets)
             return digest.text
         }
     }
 
-    static func text(of snapshot: ClusterSnapshot) -> String { Sum(snapshot).text(of: snapshot) }
+    static func text(of snapshot: ClusterSnapshot) -> String { Sum(snapshot).text(with: snapshot.topology) }
 
     /// The digest of one object, whatever was mixed in before.
     private mutating func of(_ mixObject: (inout SnapshotDigest) -> Void) -> UInt64 {

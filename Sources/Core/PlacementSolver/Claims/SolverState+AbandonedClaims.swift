@@ -1,6 +1,16 @@
 import SchedulingModel
 
+extension NodeState {
+    var hasAbandonedClaims: Bool { self.heldClaims.contains(where: \.isAbandoned) }
+}
+
 extension SolverState {
+    /// Whether a rollback may not restore the claims after a plan: abandoned ones may have been deallocated, and
+    /// contradictions depend on the order of booking.
+    package var hasIrregularClaims: Bool {
+        self.claims.hasContradictions || !self.cluster.nodesWithAbandonedClaims.isEmpty
+    }
+
     /// Deallocates unused claims that prevent a pending pod from fitting on any node, as kube-scheduler does. Such
     /// claims remain if a pod was not bound after its devices had been allocated.
     ///
@@ -8,7 +18,7 @@ extension SolverState {
     public mutating func deallocateAbandonedClaims() {
         if self.claims.isEmpty { return }
         var nodesByClaim: [String: [Int]] = [:]
-        for node in self.snapshot.nodes.indices where !self.snapshot.nodes[node].heldClaims.isEmpty {
+        for node in self.cluster.nodesWithAbandonedClaims {
             for claim in self.snapshot.nodes[node].heldClaims where claim.isAbandoned {
                 nodesByClaim[claim.name, default: []].append(node)
             }

@@ -85,11 +85,7 @@ extension SolverState {
     /// Assigns devices to running pods whose devices are unknown: those that would be allocated now, starting with the
     /// oldest pod.
     mutating func assumeHeldClaims() {
-        let pods = self.podsWithUnknownClaims.sorted {
-            (self.occupancy.places.bookings[$0].creationSeconds, $0) < (
-                self.occupancy.places.bookings[$1].creationSeconds, $1
-            )
-        }
+        let pods = self.podsWithUnknownClaims.sorted(by: self.snapshot.isOlder)
         self.podsWithUnknownClaims = []
         for pod in pods {
             let node = Int(self.occupancy.places.nodeByPod[pod])

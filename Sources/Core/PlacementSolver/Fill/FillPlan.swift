@@ -135,16 +135,19 @@ struct FillPlan: Sendable {
 
     // MARK: Another state
 
-    /// Forgets the numbers of pods, shapes and resources, because the plan moves to another state of the same nodes.
+    /// Forgets the numbers of shapes and resources, because the plan moves to another state of the same nodes.
     ///
     /// - Parameter resourceRows: The new state's row for each of the plan's resources; -1 if it has none.
     mutating func renumber(resourceRows: [Int], solverRowCount: Int, podCount: Int) {
         self.problem.resourceRows = resourceRows
         self.planRowBySolverRow = Self.planRows(resourceRows, solverRowCount: solverRowCount)
-        self.placeByPod = Array(repeating: nil, count: podCount)
+        self.placeByPod.resize(to: podCount, with: nil)
         self.positionByShape = []
         self.substitutes = []
     }
+
+    /// Forgets which pods use the places that are taken.
+    mutating func forgetPods() { self.placeByPod = [] }
 
     /// Looks up the next shape of the state to which the plan has moved.
     mutating func addShape(of example: PodState) {

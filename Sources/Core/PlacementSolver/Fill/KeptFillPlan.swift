@@ -7,9 +7,9 @@ package import SchedulingModel
 ///
 /// An outdated plan packs a little worse. It never makes a placement wrong, because a place is only a preference.
 package struct KeptFillPlan: Sendable {
-    fileprivate var plan: FillPlan
+    private var plan: FillPlan
     /// The resource of each of the plan's rows.
-    fileprivate let resources: [ResourceName]
+    private let resources: [ResourceName]
     private let poolRowByResource: [ResourceName: Int]
     private let placesByNode: [[FillPlan.PlaceReference]]
 
@@ -17,6 +17,7 @@ package struct KeptFillPlan: Sendable {
     package init?(_ state: SolverState) {
         guard state.hasFillPlan else { return nil }
         self.plan = state.fillPlan
+        self.plan.forgetPods()
         self.resources = self.plan.problem.resourceRows.map { state.cluster.resources[$0] }
         self.poolRowByResource = state.cluster.poolRowByResource
         var keys = EqualPods<PodDemand>()
@@ -86,12 +87,24 @@ extension SolverState {
     ///
     /// - Precondition: Both states have the same nodes and devices, and no pod is assumed.
     package mutating func follow(_ kept: KeptFillPlan) {
-        precondition(kept.plan.unitSlack.count == self.nodeCount, "the fill plan is for other nodes")
-        self.fillPlan = kept.plan
-        self.fillPlanCount = kept.plan.number
-        self.fillPlan.renumber(
-            resourceRows: kept.resources.map { self.cluster.row(of: $0) ?? -1 }, solverRowCount: self.cluster.rowCount,
-            podCount: self.snapshot.pods.count)
-        for key in self.classes.keys { self.fillPlan.addShape(of: key.example) }
+        var kept = kept
+        kept.lend(to: &self)
     }
+}
+
+extension KeptFillPlan {
+    /// Like `SolverState.follow`, but copies nothing. This value must not be used until `takeBack`.
+    package mutating func lend(to state: inout SolverState) {
+        precondition(self.plan.unitSlack.count == state.nodeCount, "the fill plan is for other nodes")
+        self.plan.renumber(
+            resourceRows: self.resources.map { state.cluster.row(of: $0) ?? -1 },
+            solverRowCount: state.cluster.rowCount,
+            podCount: state.snapshot.pods.count)
+        for key in state.classes.keys { self.plan.addShape(of: key.example) }
+        state.fillPlanCount = self.plan.number
+        state.fillPlan = exchange(&self.plan, with: .none)
+    }
+
+    /// - Precondition: The state has rolled back its decisions.
+    package mutating func takeBack(from state: inout SolverState) { self.plan = exchange(&state.fillPlan, with: .none) }
 }

@@ -23,7 +23,7 @@ enum RingOrder {
             let alongTree = positions.sorted { lhs, rhs in
                 (state.cluster.treePosition[nodes[lhs]], lhs) < (state.cluster.treePosition[nodes[rhs]], rhs)
             }
-            let ring = positions.map { decided[$0] }.sorted { Self.sortKey($0, state) < Self.sortKey($1, state) }
+            let ring = positions.map { decided[$0] }.sorted(by: state.snapshot.precedesInRing)
             let order = Self.walk(ring, among: alongTree, nodes, &state) ?? alongTree
             for (position, pod) in zip(order, ring) { pods[position] = pod }
         }
@@ -82,10 +82,6 @@ enum RingOrder {
             previous = nodes[place]
         }
         return run.compactMap { placeByPod[$0] }
-    }
-
-    private static func sortKey(_ pod: Int, _ state: SolverState) -> (Int, Int) {
-        (state.snapshot.pods[pod].rank ?? .max, pod)
     }
 }
 

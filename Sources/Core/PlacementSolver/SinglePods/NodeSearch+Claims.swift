@@ -25,11 +25,8 @@ extension NodeSearch {
             state.claims.sharedClaims[$0] == nil
         }
         if open.isEmpty { return nil }
-        let others = state.occupancy.places.nodeByPod.indices.filter { other in
-            guard other != self.pod, state.occupancy.places.nodeByPod[other] < 0,
-                state.snapshot.pods[other].schedulingPhase == .pending,
-                state.snapshot.pods[other].claimsDevices
-            else { return false }
+        let others = state.demand().filter { other in
+            guard other != self.pod, state.snapshot.pods[other].claimsDevices else { return false }
             return state.snapshot.pods[other].constraints.deviceClaims.contains {
                 $0.sharedName.map(open.contains) ?? false
             }

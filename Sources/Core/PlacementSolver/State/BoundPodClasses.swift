@@ -1,7 +1,7 @@
 import SchedulingModel
 
-/// Classifies bound pods by their shape, by whether their devices are known, and by whether they are terminating. Pods
-/// can then be booked with plain numbers, without names or references.
+/// Classifies bound pods by their shape and by whether their devices are known. Pods can then be booked with plain
+/// numbers, without names or references.
 ///
 /// A cluster has many pods but few kinds. Pods of one kind have the same shape, and a pod keeps its kind between
 /// cycles, so the shape of bound pods is computed once per kind.
@@ -18,18 +18,15 @@ struct BoundPodClasses: Sendable {
         let claimsDevices: Bool
         /// Whether the API reports the held devices.
         let knowsDevices: Bool
-        let isTerminating: Bool
     }
 
     private struct Key: PodClassKey {
         let shape: PodDemand
         let knowsDevices: Bool
-        let isTerminating: Bool
 
         @inline(__always)
         func isKey(of pod: Int, in pods: [PodState]) -> Bool {
-            self.knowsDevices == !pods[pod].knownDevices.isEmpty && self.isTerminating == pods[pod].isTerminating
-                && self.shape.isKey(of: pod, in: pods)
+            self.knowsDevices == !pods[pod].knownDevices.isEmpty && self.shape.isKey(of: pod, in: pods)
         }
     }
 
@@ -54,8 +51,7 @@ struct BoundPodClasses: Sendable {
         _ pod: PodState, _ fingerprint: UInt64, _ rowByResource: [ResourceName: Int],
         _ poolRowByResource: [ResourceName: Int]
     ) -> Int32 {
-        let key = Key(
-            shape: PodDemand(pod), knowsDevices: !pod.knownDevices.isEmpty, isTerminating: pod.isTerminating)
+        let key = Key(shape: PodDemand(pod), knowsDevices: !pod.knownDevices.isEmpty)
         let start = self.rows.count
         for entry in pod.requests.entries {
             guard let row = rowByResource[entry.name], row > 0 else { continue }
@@ -69,7 +65,7 @@ struct BoundPodClasses: Sendable {
                 requests: start..<self.rows.count, device: DeviceDemandRule(first ?? nothing),
                 poolRow: Int32(first.flatMap { poolRowByResource[$0.resource] } ?? -1),
                 deviceRequestCount: Int32(pod.deviceRequests.count), holdsPortsOrVolumes: pod.holdsPortsOrVolumes,
-                claimsDevices: pod.claimsDevices, knowsDevices: key.knowsDevices, isTerminating: key.isTerminating))
+                claimsDevices: pod.claimsDevices, knowsDevices: key.knowsDevices))
         return Int32(self.equalPods.add(key, fingerprint: fingerprint))
     }
 }

@@ -21,6 +21,10 @@ struct ClusterTables: Sendable {
     private(set) var nodeEnds: NodeEnds
     /// The number of pods that request each row's resource. Nil until an update needs it.
     private var requestCounts: [Int]?
+    /// For the demands that were placed since a node last changed.
+    private var allowedNodes: [PodDemand: AllowedNodes] = [:]
+    /// The nodes on which a claim has devices and no pod.
+    private(set) var nodesWithAbandonedClaims: Set<Int>
 
     let hasNVLinkDomains: Bool
     /// The nodes in tree order. Nodes close to each other in this order are close in the topology.
@@ -44,10 +48,23 @@ struct ClusterTables: Sendable {
         self.nodeKinds = NodeKinds(snapshot.nodes)
         self.riskTiers = RiskTiers(snapshot.nodes)
         self.nodeEnds = NodeEnds(snapshot.nodes)
+        self.nodesWithAbandonedClaims = Set(snapshot.nodes.indices.filter { snapshot.nodes[$0].hasAbandonedClaims })
         self.hasNVLinkDomains = snapshot.nodes.contains { $0.nvlinkDomain != nil }
         self.nodesAlongTree = Self.nodesAlongTree(snapshot)
         self.treePosition = Self.positions(self.nodesAlongTree)
         for node in snapshot.nodes.indices { self.writeAllocatable(of: node, in: snapshot.nodes) }
+    }
+
+    /// The most demands whose allowed nodes are kept.
+    private static let keptDemandLimit = 1024
+
+    /// Only a state with fixed slots keeps the answer, because no other state is asked twice.
+    mutating func allowedNodes(for demand: PodDemand, in snapshot: ClusterSnapshot) -> AllowedNodes {
+        if let known = self.allowedNodes[demand] { return known }
+        let nodes = AllowedNodes(demand, snapshot.nodes, self.nodeKinds)
+        if self.allowedNodes.count == Self.keptDemandLimit { self.allowedNodes = [:] }
+        if snapshot.hasFixedSlots { self.allowedNodes[demand] = nodes }
+        return nodes
     }
 
     // MARK: Amounts
@@ -65,6 +82,12 @@ struct ClusterTables: Sendable {
         self.nodeKinds.update(node, to: nodes[node])
         self.riskTiers.update(node, to: nodes[node].faultRisk)
         self.nodeEnds.update(node, to: nodes[node].endSeconds)
+        self.allowedNodes = [:]
+        if nodes[node].hasAbandonedClaims {
+            self.nodesWithAbandonedClaims.insert(node)
+        } else {
+            self.nodesWithAbandonedClaims.remove(node)
+        }
     }
 
     /// - Precondition: The node's amounts are 0.

@@ -2,144 +2,137 @@ public import SchedulingModel
 
 /// The snapshot's `GroupHierarchy` together with the pods of each group.
 ///
-/// Groups are numbered in key order. Pods whose group is not in the snapshot count as single pods.
+/// Groups have their positions in the snapshot. Pods whose group is not in the snapshot count as single pods.
 public struct GroupTree: Sendable {
-    public var groups: [PodGroup] { self.hierarchy.groups }
-    public var childrenByGroup: [[Int]] { self.hierarchy.childrenByGroup }
-    public var parentByGroup: [Int] { self.hierarchy.parentByGroup }
+    public private(set) var groups: [PodGroup] = []
+    /// In key order.
+    public private(set) var childrenByGroup: [[Int]] = []
+    public private(set) var parentByGroup: [Int] = []
     /// Pods of each leaf in ring order: rank, then key.
     public private(set) var membersByGroup: [[Int]] = []
     /// The top-level group of each pod, or -1 for single pods.
     public private(set) var topGroupByPod: [Int] = []
     /// The leaf group of each pod, or -1 for single pods.
     public private(set) var leafByPod: [Int] = []
-    /// Whether any group needs exclusive domains.
-    private(set) var hasExclusiveGroups = false
-    /// Whether any group with subgroups has its own minimum for the total number of pods.
-    public private(set) var hasPodMinimums = false
-    private var hierarchy = GroupHierarchy([])
-    /// Whether a pod may name a group that does not exist.
-    private var hasStrayPods = false
+    private var exclusive: Set<Int> = []
+    private var podMinimumCount = 0
+    /// Groups that name a parent and have none, and pods that name a group and have none.
+    private var orphans: Set<Int> = []
+    private var strayPods: Set<Int> = []
 
     init(_ snapshot: ClusterSnapshot) {
-        self.replaceGroups(by: snapshot.groups)
-        let numbers = Dictionary(uniqueKeysWithValues: snapshot.groups.indices.map { (snapshot.groups[$0].key, $0) })
-        var hasStrayPods = false
-        // Adjacent pods are mostly in the same group.
-        var last: (group: PodGroupKey, number: Int)?
-        self.leafByPod = snapshot.pods.indices.map { pod in
-            guard let group = snapshot.pods[pod].group else { return -1 }
-            if let last, last.group == group { return last.number }
-            let number = numbers[group] ?? -1
-            last = (group, number)
-            hasStrayPods = hasStrayPods || number < 0
-            return number
-        }
-        self.hasStrayPods = hasStrayPods
-        self.membersByGroup = Array(repeating: [], count: snapshot.groups.count)
-        for (pod, leaf) in self.leafByPod.enumerated() where leaf >= 0 { self.membersByGroup[leaf].append(pod) }
-        for leaf in self.membersByGroup.indices { self.sortMembers(of: leaf, snapshot.pods) }
-        self.findTopGroups()
+        self.link(Array(snapshot.groups.indices), in: snapshot)
+        self.join(Array(snapshot.pods.indices), in: snapshot)
     }
 
-    private mutating func replaceGroups(by groups: [PodGroup]) {
-        self.hierarchy = GroupHierarchy(groups)
-        self.hasExclusiveGroups = groups.indices.contains { groups[$0].exclusiveAxis != nil }
-        self.hasPodMinimums = groups.indices.contains { groups[$0].minPods > 0 }
+    /// Whether any group with subgroups has its own minimum for the total number of pods.
+    public var hasPodMinimums: Bool { self.podMinimumCount > 0 }
+
+    /// Whether any group needs exclusive domains.
+    var hasExclusiveGroups: Bool { !self.exclusive.isEmpty }
+
+    /// The groups that need exclusive domains, in key order.
+    var exclusiveGroups: [Int] { self.inKeyOrder(self.exclusive) }
+
+    private func inKeyOrder(_ groups: some Sequence<Int>) -> [Int] {
+        groups.sorted { self.groups[$0].key < self.groups[$1].key }
     }
 
-    private mutating func sortMembers(of leaf: Int, _ pods: [PodState]) {
-        self.membersByGroup[leaf].sort { (pods[$0].rank ?? .max, $0) < (pods[$1].rank ?? .max, $1) }
-    }
-
-    private mutating func findTopGroups() {
-        let parents = self.parentByGroup
-        self.topGroupByPod = self.leafByPod.map { Self.top(of: $0, parents) }
-    }
-
-    private static func top(of group: Int, _ parents: [Int]) -> Int {
+    private func top(of group: Int) -> Int {
         var top = group
-        while top >= 0, parents[top] >= 0 { top = parents[top] }
+        while top >= 0, self.parentByGroup[top] >= 0 { top = self.parentByGroup[top] }
         return top
     }
 
     // MARK: Updates
 
-    /// Follows pods that have changed their positions in the snapshot. New pods are in no group until `update`.
-    ///
-    /// - Parameters:
-    ///   - moves: For each pod its previous position, or -1 for a new pod.
-    ///   - positions: For each previous position the new one, or -1 for a removed pod.
-    mutating func movePods(_ moves: [Int32], to positions: [Int32]) {
-        let (leaves, tops) = (self.leafByPod, self.topGroupByPod)
-        self.leafByPod = moves.map { $0 < 0 ? -1 : leaves[Int($0)] }
-        self.topGroupByPod = moves.map { $0 < 0 ? -1 : tops[Int($0)] }
-        for leaf in self.membersByGroup.indices { Self.move(&self.membersByGroup[leaf], to: positions) }
+    /// What `detach` has taken out of the tree because groups change. These pods keep their positions.
+    struct Detached {
+        fileprivate var groups: Set<PodGroupKey> = []
+        fileprivate var pods: [Int] = []
     }
 
-    private static func move(_ members: inout [Int], to positions: [Int32]) {
-        for member in members.indices { members[member] = Int(positions[members[member]]) }
-        members.removeAll { $0 < 0 }
+    /// Takes out these pods, and the gangs that the changes affect. Call it before the snapshot changes, and `attach`
+    /// afterwards.
+    ///
+    /// - Complexity: O(members of these gangs and of the pods' groups).
+    mutating func detach(_ pods: [Int], before changes: SnapshotChanges, in snapshot: ClusterSnapshot) -> Detached {
+        self.leave(pods)
+        let (changed, removed) = changes.groupDifferences(from: snapshot)
+        guard !changed.isEmpty || !removed.isEmpty else { return Detached() }
+        var named = removed.compactMap(snapshot.groupIndex)
+        named += snapshot.displacedGroups(
+            adding: changed.map(\.key).filter { snapshot.groupIndex(of: $0) == nil }, removing: named)
+        named += (changed.map(\.key) + changed.compactMap(\.parent)).compactMap(snapshot.groupIndex) + self.orphans
+        var detached = Detached(groups: Set(changed.map(\.key)), pods: Array(self.strayPods))
+        (self.orphans, self.strayPods) = ([], [])
+        for group in Set(named.map(self.top)).flatMap(self.subtree) {
+            detached.groups.insert(self.groups[group].key)
+            detached.pods += exchange(&self.membersByGroup[group], with: [])
+            self.exclusive.remove(group)
+            if self.groups[group].minPods > 0 { self.podMinimumCount -= 1 }
+        }
+        // The snapshot would otherwise have to copy its groups.
+        self.groups = []
+        return detached
     }
 
-    /// Follows new and changed pods, and the snapshot's groups if these have changed.
-    ///
-    /// - Complexity: O(members of these pods' groups). Changed groups also take quick passes over all groups and pods.
-    mutating func update(_ pods: [Int], groupsChanged: Bool, in snapshot: ClusterSnapshot) {
-        let changed = Set(pods)
-        for leaf in Set(pods.map { self.leafByPod[$0] }) where leaf >= 0 {
-            self.membersByGroup[leaf].removeAll(where: changed.contains)
+    /// Puts back what was detached, and adds these pods.
+    mutating func attach(_ detached: Detached, _ pods: [Int], in snapshot: ClusterSnapshot) {
+        self.link(detached.groups.compactMap(snapshot.groupIndex), in: snapshot)
+        self.join(detached.pods + pods, in: snapshot)
+    }
+
+    /// Finds the parents and children of these groups, which must be whole gangs.
+    private mutating func link(_ groups: [Int], in snapshot: ClusterSnapshot) {
+        self.groups = snapshot.groups
+        self.parentByGroup.resize(to: self.groups.count, with: -1)
+        self.childrenByGroup.resize(to: self.groups.count, with: [])
+        self.membersByGroup.resize(to: self.groups.count, with: [])
+        let groups = self.inKeyOrder(groups)
+        let hierarchy = GroupHierarchy(groups.map { snapshot.groups[$0] })
+        for (position, group) in groups.enumerated() {
+            let parent = hierarchy.parentByGroup[position]
+            self.parentByGroup[group] = parent < 0 ? -1 : groups[parent]
+            self.childrenByGroup[group] = hierarchy.childrenByGroup[position].map { groups[$0] }
+            if parent < 0, self.groups[group].parent != nil { self.orphans.insert(group) }
+            if self.groups[group].exclusiveAxis != nil { self.exclusive.insert(group) }
+            if self.groups[group].minPods > 0 { self.podMinimumCount += 1 }
         }
-        for pod in pods { (self.leafByPod[pod], self.topGroupByPod[pod]) = (-1, -1) }
-        guard !groupsChanged || self.renumberGroups(as: snapshot.groups) else {
-            self = GroupTree(snapshot)
-            return
-        }
+    }
+
+    private mutating func join(_ pods: [Int], in snapshot: ClusterSnapshot) {
+        self.leafByPod.resize(to: snapshot.pods.count, with: -1)
+        self.topGroupByPod.resize(to: snapshot.pods.count, with: -1)
         var joined: Set<Int> = []
+        // Adjacent pods are mostly in the same group.
+        var (last, leaf): (PodGroupKey?, Int) = (nil, -1)
         for pod in pods {
             guard let group = snapshot.pods[pod].group else { continue }
-            guard let leaf = snapshot.groupIndex(of: group) else {
-                self.hasStrayPods = true
-                continue
+            if group != last {
+                (last, leaf) = (group, snapshot.groupIndex(of: group) ?? -1)
+                joined.insert(leaf)
             }
-            (self.leafByPod[pod], self.topGroupByPod[pod]) = (leaf, Self.top(of: leaf, self.parentByGroup))
-            self.membersByGroup[leaf].append(pod)
-            joined.insert(leaf)
+            (self.leafByPod[pod], self.topGroupByPod[pod]) = (leaf, self.top(of: leaf))
+            if leaf < 0 { self.strayPods.insert(pod) } else { self.membersByGroup[leaf].append(pod) }
         }
-        for leaf in joined { self.sortMembers(of: leaf, snapshot.pods) }
+        for leaf in joined where leaf >= 0 { self.membersByGroup[leaf].sort(by: snapshot.precedesInRing) }
     }
 
-    /// - Returns: False if unchanged pods may join or leave a group, because it was added or removed. Nothing has
-    ///   been changed then.
-    private mutating func renumberGroups(as groups: [PodGroup]) -> Bool {
-        guard !self.hasStrayPods else { return false }
-        let old = self.groups
-        var numbers = [Int](repeating: -1, count: old.count)
-        var members: [[Int]] = Array(repeating: [], count: groups.count)
-        var next = 0
-        for group in old.indices {
-            while next < groups.count, groups[next].key != old[group].key, groups[next].key < old[group].key {
-                next += 1
-            }
-            if next < groups.count, groups[next].key == old[group].key {
-                (numbers[group], members[next]) = (next, self.membersByGroup[group])
-                next += 1
-            } else if !self.membersByGroup[group].isEmpty {
-                return false
-            }
-        }
-        self.replaceGroups(by: groups)
-        self.membersByGroup = members
-        self.leafByPod = self.leafByPod.map { $0 < 0 ? -1 : numbers[$0] }
-        self.findTopGroups()
-        return true
+    private mutating func leave(_ pods: [Int]) {
+        let leaves = Set(pods.map { self.leafByPod[$0] })
+        for pod in pods { (self.leafByPod[pod], self.topGroupByPod[pod]) = (-1, -1) }
+        for leaf in leaves where leaf >= 0 { self.membersByGroup[leaf].removeAll { [leafByPod] in leafByPod[$0] < 0 } }
+        self.strayPods.subtract(pods)
     }
 
     // MARK: Questions
 
     func isEqual(to other: GroupTree) -> Bool {
         self.groups == other.groups && self.membersByGroup == other.membersByGroup && self.leafByPod == other.leafByPod
-            && self.topGroupByPod == other.topGroupByPod
+            && self.topGroupByPod == other.topGroupByPod && self.parentByGroup == other.parentByGroup
+            && self.childrenByGroup == other.childrenByGroup && self.exclusive == other.exclusive
+            && self.podMinimumCount == other.podMinimumCount
     }
 
     public var topGroups: [Int] { self.groups.indices.filter { self.parentByGroup[$0] < 0 } }
@@ -155,7 +148,9 @@ public struct GroupTree: Sendable {
     }
 
     /// The fewest pods with which the group and enough of its subgroups reach their minimums.
-    public func podMinimum(of group: Int) -> Int { self.hierarchy.podMinimum(of: group) }
+    public func podMinimum(of group: Int) -> Int {
+        GroupHierarchy.podMinimum(of: group, self.groups, self.childrenByGroup)
+    }
 
     /// The group and all groups below it, parents before their children.
     package func subtree(of group: Int) -> [Int] {

@@ -9,7 +9,7 @@ struct NodeIndexes: Sendable {
     /// For each device resource (pool row), the nodes indexed by their free units.
     private(set) var units: [FreeUnitIndex]
     /// For each device resource (pool row), the nodes indexed by the free shares of their devices. An entry is nil if
-    /// no pod requests a fraction of that resource.
+    /// no pod has requested a fraction of that resource.
     private(set) var parts: [PartIndex?]
     /// Nodes by the free units of all their devices: pods without devices go first to nodes without devices, then to
     /// those with the fewest free units.
@@ -70,8 +70,6 @@ struct NodeIndexes: Sendable {
         }
         self.parts[row] = index
     }
-
-    mutating func removeParts() { self.parts = Array(repeating: nil, count: self.parts.count) }
 
     mutating func keepFingerprint(_ fingerprint: UInt64, of node: Int) { self.fingerprintByNode[node] = fingerprint }
 }

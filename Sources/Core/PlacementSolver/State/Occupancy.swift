@@ -165,8 +165,6 @@ struct Occupancy: Sendable {
 
     mutating func indexParts(of row: Int) { self.indexes.addParts(of: row, self.devices) }
 
-    mutating func forgetParts() { self.indexes.removeParts() }
-
     mutating func keepFingerprint(_ fingerprint: UInt64, of node: Int) {
         self.indexes.keepFingerprint(fingerprint, of: node)
     }
@@ -180,7 +178,7 @@ struct Occupancy: Sendable {
 
     mutating func forgetKind(of pod: Int) { self.places.forgetKind(of: pod) }
 
-    mutating func move(_ moves: [Int32], to positions: [Int32]) { self.places.move(moves, to: positions) }
+    mutating func resize(podCount: Int) { self.places.resize(podCount: podCount) }
 
     /// Removes all pods from these nodes.
     ///

@@ -14,6 +14,7 @@ struct PodClasses: Sendable {
     private(set) var requestAmounts: [Int64] = []
     private var equalPods = EqualPods<PodDemand>()
     private var classByPod: [Int32]
+    private var classifiedPods: [Int32] = []
     /// The class for each position in `BoundPodClasses`; -1 if not computed yet. The array grows on demand.
     private var classByKind: [Int32] = []
 
@@ -37,6 +38,7 @@ struct PodClasses: Sendable {
     /// Remembers the class of a pod, and of all pods of its kind.
     mutating func assign(_ number: Int, to pod: Int, kind: Int) {
         self.classByPod[pod] = Int32(number)
+        self.classifiedPods.append(Int32(pod))
         guard kind >= 0 else { return }
         while self.classByKind.count <= kind { self.classByKind.append(-1) }
         self.classByKind[kind] = Int32(number)
@@ -70,5 +72,11 @@ struct PodClasses: Sendable {
     mutating func forget(_ pod: Int) { self.classByPod[pod] = -1 }
 
     /// Forgets all classes.
-    mutating func removeAll(podCount: Int) { self = PodClasses(podCount: podCount) }
+    mutating func removeAll(podCount: Int) {
+        var classByPod = exchange(&self.classByPod, with: [])
+        for pod in self.classifiedPods { classByPod[Int(pod)] = -1 }
+        classByPod.resize(to: podCount, with: -1)
+        self = PodClasses(podCount: 0)
+        self.classByPod = classByPod
+    }
 }

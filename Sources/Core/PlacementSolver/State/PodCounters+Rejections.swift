@@ -81,13 +81,15 @@ extension PodCounters {
 
     private func heldTermRejection(_ pod: Int, in pods: [PodState], on node: Int) -> RejectionReason? {
         if self.heldTerms.isEmpty { return nil }
+        // The order of the counters depends on earlier updates, so the least key is named.
+        var key: String?
         for index in self.heldTerms.candidates(for: pods[pod].labels) where self.counters[index].total > 0 {
             guard self.count(index, around: node) ?? 0 > 0, case .holding(let term) = self.counters[index].subject,
                 term.matches(namespace: pods[pod].key.namespace, labels: pods[pod].labels)
             else { continue }
-            return .podAntiAffinityViolated(topologyKey: term.topologyKey, byExisting: true)
+            key = min(term.topologyKey, key ?? term.topologyKey)
         }
-        return nil
+        return key.map { .podAntiAffinityViolated(topologyKey: $0, byExisting: true) }
     }
 
     private func ownAntiAffinityRejection(_ shape: Int, of shapes: [PodShape], on node: Int) -> RejectionReason? {

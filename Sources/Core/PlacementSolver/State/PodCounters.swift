@@ -2,23 +2,25 @@ import SchedulingModel
 
 /// Counts the pods in each domain of a node label, for pod affinity, anti-affinity and topology spread.
 ///
-/// Counters are made when a pod class first needs them, and then follow every pod that gets or loses a node.
+/// The counters of held terms, which are the pods' own required anti-affinity, come first and are kept through updates.
+/// The others are made when a pod class first needs them. All follow every pod that gets or loses a node.
 /// `PodCounters+Rejections` reads them.
 struct PodCounters: Sendable {
     private(set) var counters: [PodCounter] = []
     private(set) var labelDomains: [LabelDomains] = []
     /// Finds the counters of other pods' required anti-affinity terms that may match a pod.
     private(set) var heldTerms = TermIndex()
-    /// The label keys that the counters' terms select pods by.
-    private(set) var selectedKeys: Set<String> = []
 
+    /// For each label key, how often the counters' terms select pods by it.
+    private var selectionCounts: [String: Int] = [:]
     private var numberBySubject: [Key: Int] = [:]
     private var domainsByLabel: [String: Int] = [:]
     /// Finds the counters that may count a pod, by the terms that they match.
     private var countedTerms = TermIndex()
     /// The counter of pods that have each anti-affinity term.
     private var holdingCounters: [PodAffinityTerm: Int] = [:]
-    private var podsByLabel = PodsByLabel()
+    private var holders: [PodAffinityTerm: Set<Int>] = [:]
+    private var podsByLabel = PodsByLabel<Int>()
     private var countersByPod: [Int: [Int]] = [:]
 
     private struct Key: Hashable {
@@ -30,14 +32,24 @@ struct PodCounters: Sendable {
     /// Whether any pod has required anti-affinity.
     var hasHeldTerms: Bool { !self.holdingCounters.isEmpty }
 
+    /// For each held term, its holders in each domain.
+    var heldCounts: [PodAffinityTerm: [Int32]] { self.holdingCounters.mapValues { self.counters[$0].countByDomain } }
+
+    /// Whether a counter's term selects pods by this label.
+    func selects(by key: String) -> Bool { self.selectionCounts[key, default: 0] > 0 }
+
     // MARK: Counting
 
     /// Adds a pod to the counters when it gets a node (`delta` 1), or removes it when it loses the node (`delta` -1).
     mutating func count(_ pod: Int, on node: Int, _ delta: Int32, in snapshot: ClusterSnapshot) {
-        for index in self.affected(by: pod, in: snapshot) {
-            let domain = self.labelDomains[self.counters[index].labelRow].domainByNode[node]
-            self.counters[index].add(delta, node: node, domain: domain)
-        }
+        for index in self.affected(by: pod, in: snapshot) { self.add(delta, to: index, on: node) }
+    }
+
+    /// - Parameter node: -1 for a pod without a node, which does not count.
+    private mutating func add(_ delta: Int32, to counter: Int, on node: Int) {
+        guard node >= 0 else { return }
+        let domain = self.labelDomains[self.counters[counter].labelRow].domainByNode[node]
+        self.counters[counter].add(delta, node: node, domain: domain)
     }
 
     /// The counters that change when this pod gets or loses a node.
@@ -53,19 +65,81 @@ struct PodCounters: Sendable {
     }
 
     /// Updates the caches after a pod has replaced another one in the snapshot. Neither pod has a node.
-    mutating func replace(_ pod: Int, labels: [String: String]) {
+    mutating func replace(_ pod: Int, _ old: PodState, by new: PodState) {
         self.countersByPod[pod] = nil
-        self.podsByLabel.add(pod, labels)
+        self.podsByLabel.replace(pod, old, by: new)
+    }
+
+    // MARK: Updates
+
+    /// Removes all counters but those of held terms. The other updates need that.
+    mutating func removeCountersOfClasses() {
+        while self.counters.count > self.holdingCounters.count {
+            self.countSelections(of: self.counters.removeLast().subject, -1)
+        }
+        (self.numberBySubject, self.countedTerms, self.countersByPod) = ([:], TermIndex(), [:])
+    }
+
+    /// Records a pod of the snapshot. Each of its required anti-affinity terms excludes matching pods from its domain.
+    mutating func add(_ pod: Int, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot) {
+        self.podsByLabel.replace(pod, nil, by: snapshot.pods[pod])
+        guard snapshot.pods[pod].keepsOthersAway else { return }
+        for term in snapshot.pods[pod].constraints.requiredPodAntiAffinity
+        where self.holders[term, default: []].insert(pod).inserted {
+            if let index = self.holdingCounters[term] {
+                self.add(1, to: index, on: Int(nodeByPod[pod]))
+            } else {
+                self.addHoldingCounter(of: term, nodeByPod, in: snapshot)
+            }
+        }
+    }
+
+    /// Undoes `add`.
+    mutating func remove(_ pod: Int, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot) {
+        self.podsByLabel.replace(pod, snapshot.pods[pod], by: nil)
+        guard snapshot.pods[pod].keepsOthersAway else { return }
+        for term in snapshot.pods[pod].constraints.requiredPodAntiAffinity {
+            guard self.holders[term]?.remove(pod) != nil, let index = self.holdingCounters[term] else { continue }
+            self.add(-1, to: index, on: Int(nodeByPod[pod]))
+            if self.holders[term]?.isEmpty == true { self.removeHoldingCounter(index, of: term) }
+        }
+    }
+
+    /// Whether a node with these new labels is in the same domains as before.
+    func keepDomains(_ old: NodeState, _ new: NodeState) -> Bool {
+        self.labelDomains.allSatisfy { old.labels[$0.key] == new.labels[$0.key] }
+    }
+
+    /// Counts the held terms again, because the nodes' domains have changed.
+    mutating func recount(_ nodeByPod: [Int32], in snapshot: ClusterSnapshot) {
+        let old = exchange(&self, with: PodCounters())
+        (self.holders, self.podsByLabel) = (old.holders, old.podsByLabel)
+        for term in old.counters.flatMap(\.subject.terms) { self.addHoldingCounter(of: term, nodeByPod, in: snapshot) }
+    }
+
+    private mutating func addHoldingCounter(
+        of term: PodAffinityTerm, _ nodeByPod: [Int32], in snapshot: ClusterSnapshot
+    ) {
+        let index = self.counter(
+            .holding(term), topologyKey: term.topologyKey, eligible: nil, among: self.holders[term] ?? [], nodeByPod,
+            in: snapshot)
+        self.holdingCounters[term] = index
+        self.heldTerms.add(index, term)
+    }
+
+    /// The last counter takes the number of the removed one.
+    private mutating func removeHoldingCounter(_ index: Int, of term: PodAffinityTerm) {
+        (self.holders[term], self.holdingCounters[term]) = (nil, nil)
+        self.heldTerms.remove(index, term)
+        self.countSelections(of: .holding(term), -1)
+        let last = self.counters.removeLast()
+        guard index < self.counters.count, case .holding(let moved) = last.subject else { return }
+        self.heldTerms.remove(self.counters.count, moved)
+        self.heldTerms.add(index, moved)
+        (self.counters[index], self.holdingCounters[moved]) = (last, index)
     }
 
     // MARK: Counters
-
-    /// Keeps the domains of labels, which stay valid while no node changes.
-    mutating func removeCounters() {
-        var empty = PodCounters()
-        (empty.labelDomains, empty.domainsByLabel) = (self.labelDomains, self.domainsByLabel)
-        self = empty
-    }
 
     /// The counter of pods that match all terms. A new counter includes the pods that currently have nodes.
     mutating func counter(
@@ -94,36 +168,16 @@ struct PodCounters: Sendable {
             eligible: eligible, nodeByPod, in: snapshot)
     }
 
-    /// Collects the required anti-affinity terms of all pods. Each term excludes matching pods from the topology domain
-    /// of the pod that declares the term.
-    mutating func compileHeldTerms(_ nodeByPod: [Int32], in snapshot: ClusterSnapshot) {
-        var terms: [PodAffinityTerm] = []
-        var holders: [PodAffinityTerm: Set<Int32>] = [:]
-        for pod in snapshot.pods.indices where snapshot.pods[pod].keepsOthersAway {
-            for term in snapshot.pods[pod].constraints.requiredPodAntiAffinity {
-                if holders[term] == nil { terms.append(term) }
-                holders[term, default: []].insert(Int32(pod))
-            }
-        }
-        for term in terms where self.holdingCounters[term] == nil {
-            let index = self.counter(
-                .holding(term), topologyKey: term.topologyKey, eligible: nil, among: holders[term] ?? [], nodeByPod,
-                in: snapshot)
-            self.holdingCounters[term] = index
-            self.heldTerms.add(index, term)
-        }
-    }
-
     /// - Parameter pods: A set that contains all pods that the subject counts. Nil if unknown.
     private mutating func counter(
-        _ subject: PodCounter.Subject, topologyKey: String, eligible: NodeBitset?, among pods: Set<Int32>? = nil,
+        _ subject: PodCounter.Subject, topologyKey: String, eligible: NodeBitset?, among pods: Set<Int>? = nil,
         _ nodeByPod: [Int32], in snapshot: ClusterSnapshot
     ) -> Int {
         let key = Key(subject: subject, topologyKey: topologyKey)
         if let known = self.numberBySubject[key] { return known }
         let row = self.labelRow(topologyKey, snapshot)
         let domains = self.labelDomains[row]
-        var isEligible = [Bool](repeating: false, count: domains.domainCount)
+        var isEligible = [Bool](repeating: false, count: eligible == nil ? 0 : domains.domainCount)
         eligible?.forEach { node in
             if domains.domainByNode[node] >= 0 { isEligible[Int(domains.domainByNode[node])] = true }
         }
@@ -132,18 +186,26 @@ struct PodCounters: Sendable {
             eligibleDomains: isEligible.indices.filter { isEligible[$0] },
             countByDomain: Array(repeating: 0, count: domains.domainCount))
         let index = self.counters.count
-        let candidates = pods ?? subject.countedTerm.flatMap { self.podsByLabel.candidates(for: $0, in: snapshot) }
-        for pod in candidates.map(Array.init) ?? Array(0..<Int32(nodeByPod.count)) {
-            let node = nodeByPod[Int(pod)]
-            guard node >= 0, counter.counts(snapshot.pods[Int(pod)]) else { continue }
+        let candidates =
+            pods
+            ?? subject.countedTerm.flatMap { self.podsByLabel.candidates(for: $0) { Array(zip(0..., snapshot.pods)) } }
+        for pod in candidates.map(Array.init) ?? Array(nodeByPod.indices) {
+            let node = nodeByPod[pod]
+            guard node >= 0, counter.counts(snapshot.pods[pod]) else { continue }
             counter.add(1, node: Int(node), domain: domains.domainByNode[Int(node)])
         }
         if let term = subject.countedTerm { self.countedTerms.add(index, term) }
-        for term in subject.terms { self.selectedKeys.formUnion(term.selector?.requirements.map(\.key) ?? []) }
+        self.countSelections(of: subject, 1)
         self.counters.append(counter)
-        self.numberBySubject[key] = index
+        if subject.countedTerm != nil { self.numberBySubject[key] = index }
         self.countersByPod.removeAll(keepingCapacity: true)
         return index
+    }
+
+    private mutating func countSelections(of subject: PodCounter.Subject, _ delta: Int) {
+        for requirement in subject.terms.flatMap({ $0.selector?.requirements ?? [] }) {
+            self.selectionCounts[requirement.key, default: 0] += delta
+        }
     }
 
     private mutating func labelRow(_ key: String, _ snapshot: ClusterSnapshot) -> Int {

@@ -5,18 +5,20 @@ import SchedulingModel
 /// The pods of one node form a linked list through their bookings, newest first.
 struct PodPlaces: Sendable {
     /// -1 for a pod without a node.
-    private(set) var nodeByPod: [Int32]
-    private(set) var bookings: [PodBooking]
+    private(set) var nodeByPod: [Int32] = []
+    private(set) var bookings: [PodBooking] = []
     /// The kinds of pods that have nodes in the snapshot.
     private(set) var kinds = BoundPodClasses()
+    private(set) var podsWithoutNode = PodBitset()
+    /// The terminating pods that have nodes in the snapshot.
+    private(set) var terminatingPods = PodBitset()
     private var firstPodOnNode: [Int32]
     /// Device assignments by pod, if they do not fit in a `PodBooking` and differ from what the API reports.
     private var explicitDevices: [Int: [DeviceAssignment]] = [:]
 
     init(nodeCount: Int, podCount: Int) {
-        self.nodeByPod = Array(repeating: -1, count: podCount)
-        self.bookings = Array(repeating: PodBooking(), count: podCount)
         self.firstPodOnNode = Array(repeating: -1, count: nodeCount)
+        self.resize(podCount: podCount)
     }
 
     /// The kind of a pod that is or was booked as bound. Nil for other pods.
@@ -39,6 +41,7 @@ struct PodPlaces: Sendable {
 
     mutating func enter(_ pod: Int, on node: Int) {
         self.nodeByPod[pod] = Int32(node)
+        self.podsWithoutNode.remove(pod)
         let first = self.firstPodOnNode[node]
         self.bookings[pod].next = first
         self.bookings[pod].previous = -1
@@ -48,6 +51,7 @@ struct PodPlaces: Sendable {
 
     mutating func leave(_ pod: Int, from node: Int) {
         self.nodeByPod[pod] = -1
+        self.podsWithoutNode.insert(pod)
         let (next, previous) = (self.bookings[pod].next, self.bookings[pod].previous)
         if previous >= 0 { self.bookings[Int(previous)].next = next } else { self.firstPodOnNode[node] = next }
         if next >= 0 { self.bookings[Int(next)].previous = previous }
@@ -59,10 +63,14 @@ struct PodPlaces: Sendable {
         self.bookings[pod].kind = self.kinds.number(
             of: pod, in: pods, rowByResource: cluster.rowByResource, poolRowByResource: cluster.poolRowByResource)
         self.bookings[pod].creationSeconds = pods[pod].creationSeconds
+        if pods[pod].isTerminating { self.terminatingPods.insert(pod) }
     }
 
     /// Clears the cached kind of a pod that is changed or removed. `classify` computes the kind again.
-    mutating func forgetKind(of pod: Int) { self.bookings[pod].kind = -1 }
+    mutating func forgetKind(of pod: Int) {
+        self.bookings[pod].kind = -1
+        self.terminatingPods.remove(pod)
+    }
 
     // MARK: Devices
 
@@ -109,6 +117,7 @@ struct PodPlaces: Sendable {
                 let booking = self.bookings[chain.pod]
                 if booking.kind >= 0 { residents.append(chain) }
                 self.nodeByPod[chain.pod] = -1
+                self.podsWithoutNode.insert(chain.pod)
                 if booking.pool == PodBooking.inWords { self.explicitDevices[chain.pod] = nil }
                 self.bookings[chain.pod].clear()
                 guard booking.next >= 0 else { continue }
@@ -121,26 +130,12 @@ struct PodPlaces: Sendable {
         return residents
     }
 
-    /// Updates the stored pod indexes after pods have changed positions in the snapshot.
-    ///
-    /// - Parameters:
-    ///   - moves: For each pod its previous position, or -1 for a new pod.
-    ///   - positions: For each previous position the new one, or -1 for a removed pod.
-    mutating func move(_ moves: [Int32], to positions: [Int32]) {
-        self.nodeByPod = moves.map { $0 < 0 ? -1 : self.nodeByPod[Int($0)] }
-        let moved = { (pod: Int32) in pod < 0 ? -1 : positions[Int(pod)] }
-        self.bookings = moves.map { old in
-            guard old >= 0 else { return PodBooking() }
-            var booking = self.bookings[Int(old)]
-            booking.previous = moved(booking.previous)
-            booking.next = moved(booking.next)
-            return booking
-        }
-        if !self.explicitDevices.isEmpty {
-            self.explicitDevices = Dictionary(
-                uniqueKeysWithValues: self.explicitDevices.map { (Int(positions[$0.key]), $0.value) })
-        }
-        for node in self.firstPodOnNode.indices { self.firstPodOnNode[node] = moved(self.firstPodOnNode[node]) }
+    /// - Precondition: The pods that are cut off have no node and no kind.
+    mutating func resize(podCount: Int) {
+        for pod in self.nodeByPod.indices.dropFirst(podCount) { self.podsWithoutNode.remove(pod) }
+        for pod in (0..<podCount).dropFirst(self.nodeByPod.count) { self.podsWithoutNode.insert(pod) }
+        self.nodeByPod.resize(to: podCount, with: -1)
+        self.bookings.resize(to: podCount, with: PodBooking())
     }
 }
 

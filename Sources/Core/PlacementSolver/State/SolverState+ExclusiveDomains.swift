@@ -22,7 +22,7 @@ extension SolverState {
     public mutating func forgetExclusiveOwners() { self.exclusiveOwners.removeAll() }
 
     mutating func claimFactsOfExclusiveGroups() {
-        for group in self.groups.groups.indices { self.claimOwnDomains(group) }
+        for group in self.groups.exclusiveGroups { self.claimOwnDomains(group) }
         self.log.removeAll()
     }
 }

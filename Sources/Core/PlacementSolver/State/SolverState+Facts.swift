@@ -41,9 +41,17 @@ extension SolverState {
     }
 
     private mutating func assumeHeldDevices(_ pods: [Int]) {
-        var byAge = pods.map { (age: self.occupancy.places.bookings[$0].creationSeconds, pod: $0) }
-        byAge.sort { $0.age != $1.age ? $0.age < $1.age : $0.pod < $1.pod }
-        for (_, pod) in byAge { self.assumeHeldDevices(pod, on: Int(self.occupancy.places.nodeByPod[pod])) }
+        var byAge = pods.map { pod in
+            (
+                node: self.occupancy.places.nodeByPod[pod], age: self.occupancy.places.bookings[pod].creationSeconds,
+                pod: pod
+            )
+        }
+        byAge.sort { [snapshot] in
+            ($0.age, $0.node) != ($1.age, $1.node)
+                ? ($0.age, $0.node) < ($1.age, $1.node) : snapshot.precedes($0.pod, $1.pod)
+        }
+        for (node, _, pod) in byAge { self.assumeHeldDevices(pod, on: Int(node)) }
         if !self.podsWithUnknownClaims.isEmpty { self.assumeHeldClaims() }
     }
 

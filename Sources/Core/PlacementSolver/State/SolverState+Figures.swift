@@ -77,22 +77,20 @@ extension SolverState {
         }
     }
 
-    /// Pods that currently have no node, ascending. Includes pods that this planner does not place.
+    /// Pods that currently have no node, in key order. Includes pods that this planner does not place.
     public func podsWithoutNode() -> [Int] {
-        self.occupancy.places.nodeByPod.indices.filter { self.occupancy.places.nodeByPod[$0] < 0 }
+        let pods = self.occupancy.places.podsWithoutNode.members
+        return self.snapshot.hasFixedSlots ? self.snapshot.inKeyOrder(pods) : pods
     }
 
-    /// Pending pods that currently have no node, ascending. Bound pods, which are the majority, are not examined.
+    /// Pending pods that currently have no node, in key order.
     public func demand() -> [Int] {
         self.podsWithoutNode().filter { self.snapshot.pods[$0].schedulingPhase == .pending }
     }
 
     /// Terminating pods that still have a node, ascending.
     public func terminatingPods() -> [Int] {
-        guard self.occupancy.places.kinds.kinds.contains(where: \.isTerminating) else { return [] }
-        return self.occupancy.places.bookings.indices.filter { pod in
-            self.occupancy.places.nodeByPod[pod] >= 0 && self.occupancy.places.kind(of: pod)?.isTerminating ?? false
-        }
+        self.occupancy.places.terminatingPods.members.filter { self.node(of: $0) != nil }
     }
 
     /// A number that is equal for pods that the solver treats as interchangeable.
@@ -111,11 +109,11 @@ extension SolverState {
     /// different results because of their labels.
     public var looksAtOtherPods: Bool { !self.counters.isEmpty }
 
-    /// Pods that currently use the node, bound or assumed.
+    /// Pods that currently use the node, bound or assumed, in key order.
     public func pods(on node: Int) -> [Int] {
         var pods: [Int] = []
         self.occupancy.places.forEachPod(on: node) { pods.append($0) }
-        return pods.sorted()
+        return self.snapshot.inKeyOrder(pods)
     }
 
     /// 0 for a node without devices, otherwise 1 plus the free units of all its pools.

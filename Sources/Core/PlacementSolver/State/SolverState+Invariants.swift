@@ -27,6 +27,9 @@ extension SolverState {
         precondition(self.occupancy.volumes == compiled.occupancy.volumes, "volumes in use differ")
         precondition(self.claims.isEqual(to: compiled.claims), "claimed devices differ")
         precondition(self.claimedByPod == compiled.claimedByPod, "pods' claimed devices differ")
+        precondition(self.podsWithoutNode() == compiled.podsWithoutNode(), "pods without a node differ")
+        precondition(self.terminatingPods() == compiled.terminatingPods(), "terminating pods differ")
+        precondition(self.counters.heldCounts == compiled.counters.heldCounts, "counts of anti-affinity differ")
         precondition(self.groups.isEqual(to: compiled.groups), "groups or their members differ")
         precondition(self.exclusiveOwners == compiled.exclusiveOwners, "owners of exclusive domains differ")
         precondition(

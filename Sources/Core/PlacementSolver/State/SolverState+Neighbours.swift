@@ -4,7 +4,7 @@ package import SchedulingModel
 extension SolverState {
     /// The pod's labels that some required affinity term, anti-affinity term or spread constraint selects by.
     package func selectedLabels(of pod: Int) -> [String: String] {
-        self.snapshot.pods[pod].labels.filter { self.counters.selectedKeys.contains($0.key) }
+        self.snapshot.pods[pod].labels.filter { self.counters.selects(by: $0.key) }
     }
 
     /// Whether the pod would fit on each node in the same way if all other nodes and their pods were gone.

@@ -2,80 +2,47 @@ import SchedulingModel
 
 /// Updates the bookings of nodes that an update affects.
 extension SolverState {
-    /// Removes all pods from the affected nodes and updates the snapshot.
+    /// Takes out each pod that changes or gets another position, updates the snapshot, and books these pods again.
     ///
     /// - Parameter newer: The updated snapshot, if the caller already has it.
-    /// - Returns: The pods that must be booked on these nodes again.
-    mutating func apply(
-        _ changes: SnapshotChanges, _ changed: ChangedPositions, _ newer: ClusterSnapshot?, vacating touched: [Int]
-    ) -> [Resident] {
-        for case let node? in changed.nodes where !self.snapshot.nodes[node].heldClaims.isEmpty {
-            self.claims.release(self.snapshot.nodes[node].heldClaims)
+    mutating func rebook(_ changes: SnapshotChanges, _ changed: ChangedPositions, _ newer: ClusterSnapshot?) {
+        let named = Set(changed.pods.compactMap(\.self) + changed.removedPods)
+        let displaced = changed.displacedPods.filter { !named.contains($0) }
+        let (leaving, arriving) = (displaced + named, changes.pods + displaced.map { self.snapshot.pods[$0] })
+        let targets = arriving.map { $0.node.flatMap(self.snapshot.nodeIndex) }
+        let nodes = changed.nodes.compactMap(\.self)
+        let touched = Set(nodes + targets.compactMap(\.self) + leaving.compactMap(self.node(of:))).sorted()
+        let keepsDomains = zip(nodes, changes.nodes).allSatisfy {
+            self.counters.keepDomains(self.snapshot.nodes[$0], $1)
         }
-        for case let pod? in changed.pods { self.occupancy.forgetKind(of: pod) }
-        for pod in changed.removedPods { self.occupancy.forgetKind(of: pod) }
-        var residents = self.vacate(touched)
-        if changed.keepsPods {
-            if let newer {
-                self.snapshot = newer
-            } else {
-                self.snapshot.replace(changes, nodesAt: changed.nodes, podsAt: changed.pods)
-            }
-            for case (let pod?, let node?) in zip(changed.pods, changed.nodeByPod) {
-                residents.append(Resident(pod: pod, node: node))
-            }
-            return residents
-        }
-        let moves: [Int32]?
-        if let newer {
-            moves = self.moves(to: newer, changes, changed)
-            self.snapshot = newer
-        } else {
-            moves = self.snapshot.apply(changes)
-        }
-        if let moves {
-            let positions = self.movePods(moves)
-            residents = residents.map { Resident(pod: Int(positions[$0.pod]), node: $0.node) }
-        }
-        for position in changes.pods.indices {
-            guard let node = changed.nodeByPod[position],
-                let pod = self.snapshot.podIndex(of: changes.pods[position].key)
-            else { continue }
-            residents.append(Resident(pod: pod, node: node))
-        }
-        return residents
-    }
 
-    /// For each pod of a newer snapshot its position in this one, or -1 for a new pod.
-    private func moves(
-        to newer: ClusterSnapshot, _ changes: SnapshotChanges, _ changed: ChangedPositions
-    ) -> [Int32] {
-        let isNew = changed.pods.indices.filter { changed.pods[$0] == nil }
-            .compactMap { newer.podIndex(of: changes.pods[$0].key) }.sorted()
-        let gone = changed.removedPods.sorted()
-        var moves: [Int32] = []
-        moves.reserveCapacity(newer.pods.count)
-        var (old, nextNew, nextGone) = (0, 0, 0)
-        for position in newer.pods.indices {
-            if nextNew < isNew.count, isNew[nextNew] == position {
-                moves.append(-1)
-                nextNew += 1
-                continue
-            }
-            while nextGone < gone.count, gone[nextGone] == old {
-                nextGone += 1
-                old += 1
-            }
-            moves.append(Int32(old))
-            old += 1
-        }
-        return moves
+        let detached = self.groups.detach(leaving, before: changes, in: self.snapshot)
+        for node in nodes { self.releaseHeldClaims(of: node) }
+        var residents = self.vacate(touched, forgetting: leaving)
+        if let newer { self.snapshot = newer } else { self.snapshot.apply(changes) }
+        self.occupancy.resize(podCount: self.snapshot.pods.count)
+        self.classes.removeAll(podCount: self.snapshot.pods.count)
+
+        let pods = self.snapshot.podIndexes(of: arriving.map(\.key)).compactMap(\.self)
+        self.groups.attach(detached, pods, in: self.snapshot)
+        for node in nodes { self.refreshNode(node) }
+        for case (let pod, let node?) in zip(pods, targets) { residents.append(Resident(pod: pod, node: node)) }
+        self.settle(residents)
+        for node in touched { self.reindex(node) }
+        if !keepsDomains { self.counters.recount(self.occupancy.places.nodeByPod, in: self.snapshot) }
+        for pod in pods { self.counters.add(pod, self.occupancy.places.nodeByPod, in: self.snapshot) }
+        self.exclusiveOwners = [:]
+        self.claimFactsOfExclusiveGroups()
     }
 
     /// Removes all pods from these nodes. The caller must update the indexes.
     ///
-    /// - Returns: The removed pods that have not changed.
-    private mutating func vacate(_ nodes: [Int]) -> [Resident] {
+    /// - Returns: The removed pods that are not forgotten.
+    private mutating func vacate(_ nodes: [Int], forgetting pods: [Int]) -> [Resident] {
+        for pod in pods {
+            self.counters.remove(pod, self.occupancy.places.nodeByPod, in: self.snapshot)
+            self.occupancy.forgetKind(of: pod)
+        }
         if !self.claimedByPod.isEmpty {
             for node in nodes {
                 for pod in self.pods(on: node) { self.releaseClaims(of: pod, on: node) }
@@ -84,24 +51,14 @@ extension SolverState {
         return self.occupancy.clear(nodes, self.cluster)
     }
 
-    mutating func refreshNode(_ node: Int) {
-        self.cluster.refresh(node, in: self.snapshot.nodes)
-        self.occupancy.freeAmounts(of: node, self.cluster)
-        if !self.claims.isEmpty { self.claims.hold(self.snapshot.nodes[node].heldClaims, on: node) }
+    private mutating func releaseHeldClaims(of node: Int) {
+        if !self.snapshot.nodes[node].heldClaims.isEmpty { self.claims.release(self.snapshot.nodes[node].heldClaims) }
     }
 
-    /// - Parameter moves: For each pod its previous position, or -1 for a new pod.
-    /// - Returns: For each previous position the new one, or -1 for a removed pod.
-    private mutating func movePods(_ moves: [Int32]) -> [Int32] {
-        var positions = [Int32](repeating: -1, count: self.occupancy.places.nodeByPod.count)
-        for (new, old) in moves.enumerated() where old >= 0 { positions[Int(old)] = Int32(new) }
-        self.occupancy.move(moves, to: positions)
-        self.groups.movePods(moves, to: positions)
-        if !self.claimedByPod.isEmpty {
-            self.claimedByPod = Dictionary(
-                uniqueKeysWithValues: self.claimedByPod.map { (Int(positions[$0.key]), $0.value) })
-        }
-        self.classes.removeAll(podCount: moves.count)
-        return positions
+    private mutating func refreshNode(_ node: Int) {
+        self.cluster.refresh(node, in: self.snapshot.nodes)
+        self.cluster.forgetLabelAxes()
+        self.occupancy.freeAmounts(of: node, self.cluster)
+        if !self.claims.isEmpty { self.claims.hold(self.snapshot.nodes[node].heldClaims, on: node) }
     }
 }

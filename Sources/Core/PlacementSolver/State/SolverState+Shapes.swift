@@ -22,10 +22,10 @@ extension SolverState {
         precondition(self.node(of: index) == nil && self.groups.leafByPod[index] < 0, "the place is taken")
         let isKnown = guest.requests.entries.allSatisfy { self.cluster.rowByResource[$0.name] != nil }
         guard isKnown, guest.group == nil else { return false }
+        self.counters.replace(index, self.snapshot.pods[index], by: guest)
         self.snapshot.replacePod(at: index, with: guest)
         self.classes.forget(index)
         self.occupancy.forgetKind(of: index)
-        self.counters.replace(index, labels: guest.labels)
         return true
     }
 
@@ -42,7 +42,7 @@ extension SolverState {
         let claims =
             constraints.deviceClaims.isEmpty
             ? ShapeClaims.none : ShapeClaims(constraints.deviceClaims, on: self.claims.layouts)
-        var nodes = AllowedNodes(key, self.snapshot.nodes, self.cluster.nodeKinds)
+        var nodes = self.cluster.allowedNodes(for: key, in: self.snapshot)
         let readNodes = nodes.allowed
         if !claims.isEmpty { nodes.restrict(to: self.nodes(in: nodes.allowed, serving: claims)) }
         let requests =

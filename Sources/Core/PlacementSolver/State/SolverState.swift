@@ -58,6 +58,9 @@ public struct SolverState: Sendable {
         case claimed(ExclusiveDomain)
     }
 
+    /// A cluster without nodes and pods.
+    package static let empty = SolverState(ClusterSnapshot(nodes: [], pods: []))
+
     public init(_ snapshot: ClusterSnapshot) {
         self.snapshot = snapshot
         self.nodeCount = snapshot.nodes.count
@@ -70,7 +73,9 @@ public struct SolverState: Sendable {
         self.occupancy = Occupancy(snapshot, self.cluster, hasClaimableDevices: hasClaimableDevices)
         self.bookFacts()
         for node in 0..<self.nodeCount { self.reindex(node) }
-        self.counters.compileHeldTerms(self.occupancy.places.nodeByPod, in: snapshot)
+        for pod in snapshot.pods.indices where snapshot.pods[pod].keepsOthersAway {
+            self.counters.add(pod, self.occupancy.places.nodeByPod, in: snapshot)
+        }
         self.claimFactsOfExclusiveGroups()
     }
 }

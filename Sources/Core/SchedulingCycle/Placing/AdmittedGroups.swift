@@ -19,11 +19,13 @@ struct AdmittedGroups: Sendable {
         for gang in Set(keys.map(directory.gangs.gang(of:))) {
             let groups = directory.gangs.groups(of: gang)
             if groups.isEmpty {
-                changes.note(nil, for: gang, in: snapshot)
+                changes.note(nil, for: gang, before: snapshot.group(gang))
                 continue
             }
             let isAdmitted = activeGangs.contains(gang) || groups.contains { directory.hasBoundMembers($0.key) }
-            for group in groups { changes.note(isAdmitted ? group : nil, for: group.key, in: snapshot) }
+            for group in groups {
+                changes.note(isAdmitted ? group : nil, for: group.key, before: snapshot.group(group.key))
+            }
         }
     }
 }

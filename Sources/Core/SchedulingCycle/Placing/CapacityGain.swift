@@ -71,21 +71,23 @@ struct CapacityGain: Sendable {
 /// The amounts that are free on each node, or will be when the terminating pods are gone.
 struct FreeAmounts {
     private let state: SolverState
-    private let terminating: [Int]
+    private let terminatingByNode: [Int?: [Int]]
     private var byResource: [ResourceName: [Int64]] = [:]
     private var podCounts: [ResourceAmounts: Int] = [:]
 
     init(_ state: SolverState) {
         self.state = state
-        self.terminating = state.terminatingPods()
+        self.terminatingByNode = Dictionary(grouping: state.terminatingPods(), by: state.node(of:))
     }
 
     /// An upper bound on the number of workloads of the form that fit in the cluster.
     mutating func workloadCount(_ form: WorkloadForm) -> Int { self.podCount(form.leastRequests) / form.leastPodCount }
 
     /// An upper bound on the number of pods with these requests that fit on the node.
-    mutating func podCount(_ requests: ResourceAmounts, on node: Int) -> Int {
-        requests.entries.reduce(Int(Int32.max)) { min($0, Self.count($1.amount, in: self.amounts(of: $1.name)[node])) }
+    func podCount(_ requests: ResourceAmounts, on node: Int) -> Int {
+        requests.entries.reduce(Int(Int32.max)) {
+            min($0, Self.count($1.amount, in: self.amount(of: $1.name, on: node)))
+        }
     }
 
     /// An upper bound on the number of pods with these requests that fit in the cluster.
@@ -105,14 +107,16 @@ struct FreeAmounts {
         request > 0 ? Int(clamping: max(0, free) / request) : .max
     }
 
+    private func amount(of resource: ResourceName, on node: Int) -> Int64 {
+        self.terminatingByNode[node, default: []].reduce(self.state.freeAmount(of: resource, on: node)) {
+            $0.addingSaturated(resource == .pods ? 1 : self.state.snapshot.pods[$1].requests[resource])
+        }
+    }
+
     private mutating func amounts(of resource: ResourceName) -> [Int64] {
         if let known = self.byResource[resource] { return known }
         var amounts = self.state.freeAmounts(of: resource)
-        for pod in self.terminating {
-            guard let node = self.state.node(of: pod) else { continue }
-            let request = resource == .pods ? 1 : self.state.snapshot.pods[pod].requests[resource]
-            amounts[node] = amounts[node].addingSaturated(request)
-        }
+        for case let node? in self.terminatingByNode.keys { amounts[node] = self.amount(of: resource, on: node) }
         self.byResource[resource] = amounts
         return amounts
     }

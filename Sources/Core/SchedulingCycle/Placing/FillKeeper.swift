@@ -4,12 +4,12 @@ import SchedulingModel
 /// The computation of a fill plan. It holds its own copy of the cluster, so it can run on any thread.
 package struct FillRequest: Sendable {
     fileprivate let number: UInt64
-    fileprivate let snapshot: ClusterSnapshot
+    fileprivate let snapshot: PatchedSnapshot
     fileprivate let previous: KeptFillPlan?
 
     /// - Complexity: Tens to hundreds of milliseconds on a cluster with a thousand different nodes.
     package func run() -> FillResult {
-        var state = SolverState(self.snapshot)
+        var state = SolverState(self.snapshot.whole)
         if let previous { state.follow(previous) }
         var mix = state.mixOfBoundPods()
         // A backlog of gangs says little about the pods that will use the free capacity.
@@ -27,12 +27,15 @@ package struct FillResult: Sendable {
 /// Keeps the fill plan between cycles, and says when to compute a new one. Placements go on meanwhile with the old
 /// plan, or by best fit.
 struct FillKeeper: Sendable {
+    /// A pod that was bound to its node, or has left it.
+    typealias Binding = (pod: PodState, isBound: Bool)
+
     private(set) var plan: KeptFillPlan?
     private var schedule = FillSchedule()
     /// The number of the only request whose result is wanted.
     private var awaited: UInt64 = 0
     /// The pods that were bound or have left since that request. Nil if no result is awaited.
-    private var missed: [(pod: PodState, isBound: Bool)]?
+    private var missed: [Binding]?
 
     /// A result that has missed more changes than this is not used.
     private static let missedLimit = 100_000
@@ -49,6 +52,10 @@ struct FillKeeper: Sendable {
         if self.missed?.count ?? 0 > Self.missedLimit { self.missed = nil }
     }
 
+    mutating func lendPlan(to state: inout SolverState) { self.plan?.lend(to: &state) }
+
+    mutating func takePlanBack(from state: inout SolverState) { self.plan?.takeBack(from: &state) }
+
     /// Drops the plan and any awaited result, because nodes or devices were added or removed.
     mutating func losePlan() {
         (self.plan, self.missed) = (nil, nil)
@@ -56,7 +63,7 @@ struct FillKeeper: Sendable {
     }
 
     /// Replaces any earlier request.
-    mutating func request(for snapshot: ClusterSnapshot) -> FillRequest {
+    mutating func request(for snapshot: PatchedSnapshot) -> FillRequest {
         self.awaited += 1
         self.missed = []
         self.schedule.beginPlan()

@@ -14,25 +14,29 @@ struct PlacementRound {
     /// A round that decides nothing.
     init() {}
 
+    /// Decides in the storage of `facts`, and rolls the decisions back.
+    ///
     /// - Parameter excerpt: The part of the cluster that can make these assignments invalid.
     init(
-        _ facts: SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64,
+        _ facts: inout SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64,
         excerpt: ([Assignment]) -> ClusterSnapshot
     ) throws(RefusedPlan) {
+        let snapshot = facts.snapshot
         func verify(_ plan: Plan) -> [Violation] {
             // Unchanged reservations were verified when they were made.
             let reserves = plan.reservations != memory.reservations
             let places = plan.assignments + (reserves ? plan.reservations.flatMap(\.places) : [])
             guard reserves || !places.isEmpty || !plan.preemptions.isEmpty else { return [] }
-            let verifier = PlacementVerifier(snapshot: plan.preemptions.isEmpty ? excerpt(places) : facts.snapshot)
+            let verifier = PlacementVerifier(snapshot: plan.preemptions.isEmpty ? excerpt(places) : snapshot)
             return verifier.violations(ofDecisionsIn: plan)
                 + (reserves ? verifier.violations(ofReservationsIn: plan, atSeconds: now) : [])
         }
-        self.plan = try Planner.contained(facts, verifiedBy: verify) { containment in
-            var cycle = PlanningCycle(facts.snapshot, facts, configuration, atSeconds: now)
+        self.plan = try Planner.contained(&facts, verifiedBy: verify) { facts, containment in
+            let start = facts.checkpoint
+            var cycle = PlanningCycle(deciding: exchange(&facts, with: .empty), configuration, atSeconds: now)
             cycle.memory = memory
+            if let counts = memory.evictableCounts { cycle.preemption.lowestPriority = counts.keys.min() }
             cycle.placeDemand(without: containment)
-            let snapshot = facts.snapshot
             self.nodes = [:]
             for pod in cycle.placedPods + cycle.reservations.pods {
                 self.nodes[snapshot.pods[pod].key] = cycle.state.node(of: pod).map { snapshot.nodes[$0].name }
@@ -41,6 +45,9 @@ struct PlacementRound {
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks), preemptions: cycle.preemption.preemptions)
             plan.reservations = cycle.heldReservations
+            cycle.reservations.withdraw(from: &cycle.state)
+            swap(&facts, &cycle.state)
+            facts.rollback(to: start)
             plan.setAside = containment.workloads(facts)
             return plan
         }

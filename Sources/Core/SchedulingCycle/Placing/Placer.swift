@@ -12,14 +12,16 @@ package import SchedulingModel
 /// `Backlog`.
 package struct Placer: Sendable {
     private let configuration: PlannerConfiguration
-    /// Never holds a decision.
-    private var state = SolverState(ClusterSnapshot(nodes: [], pods: []))
+    /// Holds decisions only during `place`.
+    private var state = SolverState(ClusterSnapshot(nodes: [], pods: []).withFixedSlots)
     private var directory = WorkloadDirectory()
     private var backlog = Backlog()
     private var gain = CapacityGain()
     private var fill = FillKeeper()
     private var keeper = ReservationKeeper()
     private var shares: OwnerShares
+    /// See `QueueMemory.evictableCounts`.
+    private var evictableCounts: [Int32: Int] = [:]
     private var active: Set<Workload> = []
     /// Whether workloads are active that are not in `state` yet.
     private var hasRetries = false
@@ -52,19 +54,20 @@ package struct Placer: Sendable {
 
     // MARK: Changes
 
-    /// - Parameter changes: The difference from the previous snapshot; nil if unknown.
-    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a pod or group also renumbers the bound pods
-    ///   and the running gangs. Adding or removing a node compiles the cluster again.
-    package mutating func take(_ snapshot: ClusterSnapshot, after changes: SnapshotChanges?) {
-        let changes = changes ?? self.allChanges(to: snapshot)
+    /// - Parameter changes: The difference from the previous snapshot. Only if it is nil is `snapshot` read.
+    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node compiles the cluster again.
+    package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
+        let changes = changes ?? self.allChanges(to: snapshot())
         var facts = changes
         (facts.pods, facts.removedPods) = ([], [])
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
-        self.noteGroups(changes, snapshot)
+        self.noteGroups(changes)
         self.noteNodes(changes)
-        for pod in changes.pods { self.replace(pod.key, by: pod, &facts, snapshot) }
-        for key in changes.removedPods { self.replace(key, by: nil, &facts, snapshot) }
+        var bindings: [FillKeeper.Binding] = []
+        for pod in changes.pods { self.replace(pod.key, by: pod, &facts, &bindings) }
+        for key in changes.removedPods { self.replace(key, by: nil, &facts, &bindings) }
         self.update(with: facts)
+        for (pod, isBound) in bindings { self.fill.note(pod, isBound: isBound, in: self.state.snapshot) }
     }
 
     /// The difference between what was taken so far and a snapshot.
@@ -78,11 +81,13 @@ package struct Placer: Sendable {
         return changes
     }
 
-    private mutating func noteGroups(_ changes: SnapshotChanges, _ snapshot: ClusterSnapshot) {
+    private mutating func noteGroups(_ changes: SnapshotChanges) {
         var (changed, removed) = (changes.changedGroups, changes.removedGroups)
         if let all = changes.groups {
             let known = self.directory.gangs.groups
-            (changed, removed) = (all.filter { known[$0.key] != $0 }, known.keys.filter { snapshot.group($0) == nil })
+            (changed, removed) = (
+                all.filter { known[$0.key] != $0 }, Array(Set(known.keys).subtracting(all.map(\.key)))
+            )
         }
         let gangs = self.directory.replaceGroups(by: changed, removing: removed)
         for gang in gangs { self.activate(.gang(gang)) }
@@ -106,22 +111,22 @@ package struct Placer: Sendable {
 
     /// Records a new, changed or removed pod, and adds it to `facts` if the solver's state has to follow.
     private mutating func replace(
-        _ key: PodKey, by new: PodState?, _ facts: inout SnapshotChanges, _ snapshot: ClusterSnapshot
+        _ key: PodKey, by new: PodState?, _ facts: inout SnapshotChanges, _ bindings: inout [FillKeeper.Binding]
     ) {
         let old =
             self.directory[unbound: key] ?? self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
         self.directory.replace(key, old, by: new)
         self.gain.note(from: old, to: new)
         if let old, let new { self.gain.noteStart(from: old, to: new, in: self.state) }
-        if let old { self.shares.count(old, sign: -1) }
-        if let new { self.shares.count(new, sign: 1) }
+        if let old { self.count(old, sign: -1) }
+        if let new { self.count(new, sign: 1) }
         for pod in [old, new] {
             guard let pod, pod.node == nil || pod.group != nil else { continue }
             self.activate(self.directory.workload(of: pod))
         }
         if old?.node != new?.node {
-            if let old { self.fill.note(old, isBound: false, in: snapshot) }
-            if let new { self.fill.note(new, isBound: true, in: snapshot) }
+            if let old { bindings.append((old, false)) }
+            if let new { bindings.append((new, true)) }
         }
         let (oldGang, newGang) = (old?.node == nil ? nil : old?.group, new?.node == nil ? nil : new?.group)
         if oldGang != newGang { self.admittedGroups.noteChange(of: [oldGang, newGang].compactMap(\.self)) }
@@ -132,6 +137,13 @@ package struct Placer: Sendable {
             // `update` removes the pod from the state, unless it is active.
             self.admitted[key] = old
         }
+    }
+
+    private mutating func count(_ pod: PodState, sign: Int) {
+        self.shares.count(pod, sign: sign)
+        guard pod.isEvictable else { return }
+        let count = self.evictableCounts[pod.priority, default: 0] + sign
+        self.evictableCounts[pod.priority] = count > 0 ? count : nil
     }
 
     private mutating func activate(_ workload: Workload) {
@@ -227,13 +239,29 @@ package struct Placer: Sendable {
         guard !self.active.isEmpty else { return round.plan }
         self.trialCount += self.active.count
         var memory = self.keeper.memory
-        memory.shares = self.shares
+        (memory.shares, memory.evictableCounts) = (self.shares, self.evictableCounts)
         if self.active.contains(where: \.isGang) { self.state.prepareForGangs() }
-        let facts = Planner.prepared(self.state, following: self.fill.plan)
-        round = try PlacementRound(facts, configuration, memory, atSeconds: now) {
-            self.directory.excerpt(of: facts.snapshot, for: $0)
-        }
+        round = try self.decide(configuration, memory, atSeconds: now)
         return round.plan
+    }
+
+    /// Plans in the storage of `state`, and leaves it as it was.
+    private mutating func decide(
+        _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64
+    ) throws(RefusedPlan) -> PlacementRound {
+        let original = self.state.hasIrregularClaims ? self.state : nil
+        var state = exchange(&self.state, with: .empty)
+        state.deallocateAbandonedClaims()
+        self.fill.lendPlan(to: &state)
+        defer {
+            self.fill.takePlanBack(from: &state)
+            state.forgetShapes()
+            self.state = original ?? state
+        }
+        let snapshot = state.snapshot
+        return try PlacementRound(&state, configuration, memory, atSeconds: now) {
+            self.directory.excerpt(of: snapshot, for: $0)
+        }
     }
 
     /// Removes the workloads from the backlog that the changes may have helped, or that may now reserve nodes.
@@ -306,7 +334,7 @@ package struct Placer: Sendable {
     /// Replaces any earlier request.
     ///
     /// - Parameter snapshot: The snapshot that was taken last.
-    package mutating func fillRequest(for snapshot: ClusterSnapshot) -> FillRequest { self.fill.request(for: snapshot) }
+    package mutating func fillRequest(for snapshot: PatchedSnapshot) -> FillRequest { self.fill.request(for: snapshot) }
 
     /// Uses the new fill plan, unless a later request has replaced its request, or the nodes have changed.
     package mutating func take(_ result: FillResult) { self.fill.take(result, in: self.state.snapshot) }

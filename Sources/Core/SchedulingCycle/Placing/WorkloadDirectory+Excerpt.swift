@@ -9,7 +9,7 @@ extension WorkloadDirectory {
     /// further.
     ///
     /// It is for the verifier, so it uses none of the solver's indexes.
-    func excerpt(of snapshot: ClusterSnapshot, for assignments: [Assignment]) -> ClusterSnapshot {
+    mutating func excerpt(of snapshot: ClusterSnapshot, for assignments: [Assignment]) -> ClusterSnapshot {
         func pods(_ keys: Set<PodKey>) -> [PodState] { keys.compactMap(snapshot.podIndex).map { snapshot.pods[$0] } }
         func nodes(_ names: Set<NodeName>) -> [NodeState] {
             names.compactMap(snapshot.nodeIndex).map { snapshot.nodes[$0] }
@@ -32,8 +32,8 @@ extension WorkloadDirectory {
     /// The pods that match a required affinity or anti-affinity of these pods, and those whose anti-affinity matches
     /// one of them. Nil if there are too many to compare.
     ///
-    /// - Complexity: O(distinct terms of anti-affinity). A pass over all pods if one of these pods has a term.
-    private func pods(relatedTo assigned: [PodState], in snapshot: ClusterSnapshot) -> [PodKey]? {
+    /// - Complexity: O(distinct terms of anti-affinity + related pods).
+    private mutating func pods(relatedTo assigned: [PodState], in snapshot: ClusterSnapshot) -> [PodKey]? {
         let constraints = assigned.compactMap(\.boxedConstraints?.value)
         let terms = Array(Set(constraints.flatMap { $0.requiredPodAffinity + $0.requiredPodAntiAffinity }))
         guard assigned.count <= Self.comparedPodLimit else {
@@ -42,12 +42,12 @@ extension WorkloadDirectory {
         let repelling = self.podsByAntiAffinity.flatMap { term, pods in
             assigned.contains { $0.matches(term) } ? pods : []
         }
-        return repelling + (terms.isEmpty ? [] : snapshot.pods.filter { terms.contains(where: $0.matches) }.map(\.key))
+        return repelling + terms.flatMap { self.pods(matching: $0, in: snapshot) }
     }
 }
 
 extension PodState {
-    fileprivate func matches(_ term: PodAffinityTerm) -> Bool {
+    func matches(_ term: PodAffinityTerm) -> Bool {
         term.matches(namespace: self.key.namespace, labels: self.labels)
     }
 

@@ -5,6 +5,8 @@ import SchedulingModel
 struct QueueMemory: Sendable {
     /// Nil if the round must count them.
     var shares: OwnerShares?
+    /// The number of evictable pods of each priority that has any. Nil if the round must count them.
+    var evictableCounts: [Int32: Int]?
     /// Those of the last round.
     var reservations: [Reservation] = []
     /// Nodes that may have become better for a reservation since the last round.

@@ -30,7 +30,7 @@ extension PlanningCycle {
     mutating func reserveAfterSpares(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         var test = EndingTest()
         let spares = self.holds.all.filter { $0.cause == .spare && $0.unit.priority <= unit.priority }.map { hold in
-            let gang = self.state.groups.groups.firstIndex { $0.key == hold.standIn?.workload.gang }
+            let gang = hold.standIn?.workload.gang.flatMap(self.snapshot.groupIndex)
             let members = gang.map { self.state.groups.pods(below: $0) } ?? []
             return (hold: hold, members: members.filter { self.snapshot.pods[$0].node != nil })
         }.filter { !$0.members.isEmpty && $0.members.allSatisfy { test.willEnd($0, in: self.state) } }
@@ -41,7 +41,7 @@ extension PlanningCycle {
             guard var found = cycle.search(for: unit) else { return false }
             let nodes = Set(found.places.map(\.node))
             let members = spares.filter { !nodes.isDisjoint(with: $0.hold.nodes) }.flatMap(\.members)
-            found.awaited += Set(members).subtracting(found.awaited).sorted()
+            found.awaited += cycle.snapshot.inKeyOrder(Array(Set(members).subtracting(found.awaited)))
             return cycle.hold(found, for: unit, becauseOf: cause)
         }
     }
@@ -90,7 +90,7 @@ extension PlanningCycle {
                 // Only a spare is worth the wait for a running pod.
                 guard standIn.cause == .spare, test.willEnd(index, in: self.state) else { return nil }
                 return (pod.deviceCount > 0 ? 2 : 3, index)
-            }.sorted(by: >).map(\.pod)
+            }.sorted { $0.rank < $1.rank }.reversed().map(\.pod)
         }
         var found = ReservationSearch.Result(places: [], awaited: [])
         self.reservations.trying(on: &self.state) { state in

@@ -77,7 +77,8 @@ struct ReservationSearch {
                 return (pod, size, end - self.rules.now, true)
             }.sorted { lhs, rhs in
                 if (lhs.size == 0) != (rhs.size == 0) { return rhs.size == 0 }
-                return (lhs.seconds, rhs.size, lhs.pod) < (rhs.seconds, lhs.size, rhs.pod)
+                // Equal pods stay in key order.
+                return (lhs.seconds, rhs.size) < (rhs.seconds, lhs.size)
             }
             let (isNew, busyness) = (self.favoured.contains(node) ? 0 : 1, -state.deviceCounts(on: node).idle)
             var (stated, unknown): (Int64, Int64) = (0, 0)

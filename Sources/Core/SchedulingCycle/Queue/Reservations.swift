@@ -30,7 +30,7 @@ struct Reservations {
         self.foreignNominees = facts.podsWithoutNode().filter { pod in
             guard case .foreignScheduler = pods[pod].schedulingPhase else { return false }
             return pods[pod].nominatedNode != nil
-        }.sorted { (pods[$0].priority, $1) < (pods[$1].priority, $0) }
+        }.sorted { (pods[$0].priority, pods[$1].key) < (pods[$1].priority, pods[$0].key) }
     }
 
     /// Calls `body` on the expected future state: the leaving pods are gone, and the reserved pods run. All changes are

@@ -1,0 +1,57 @@
+/// A snapshot with its latest changes of pods and groups beside it.
+///
+/// Inserting a pod in a sorted snapshot moves all later ones, and first copies them if another thread reads the snapshot.
+/// So changes are collected, and merged only when their number is a fixed share of the pods.
+package struct PatchedSnapshot: Sendable {
+    private var base: ClusterSnapshot
+    /// Nil stands for a removed object.
+    private var pods: [PodKey: PodState?] = [:]
+    private var groups: [PodGroupKey: PodGroup?] = [:]
+
+    package init(_ snapshot: ClusterSnapshot) { self.base = snapshot }
+
+    package var topology: Topology { self.base.topology }
+    package var budgets: [DisruptionBudget] { self.base.budgets }
+
+    package func node(_ name: NodeName) -> NodeState? { self.base.nodeIndex(of: name).map { self.base.nodes[$0] } }
+
+    package func pod(_ key: PodKey) -> PodState? {
+        self.pods[key] ?? self.base.podIndex(of: key).map { self.base.pods[$0] }
+    }
+
+    package func group(_ key: PodGroupKey) -> PodGroup? { self.groups[key] ?? self.base.group(key) }
+
+    /// The snapshot with all changes.
+    ///
+    /// - Complexity: A pass over all pods.
+    package var whole: ClusterSnapshot {
+        var copy = self
+        copy.merge()
+        return copy.base
+    }
+
+    /// - Precondition: The changes list the differences of the groups, not all groups.
+    /// - Complexity: Amortized O(*k* log *n*) for *k* changed pods and groups.
+    package mutating func apply(_ changes: SnapshotChanges) {
+        precondition(changes.groups == nil, "the changes list all groups")
+        var rest = changes
+        (rest.pods, rest.removedPods, rest.changedGroups, rest.removedGroups) = ([], [], [], [])
+        self.base.apply(rest)
+        for pod in changes.pods { self.pods[pod.key] = pod }
+        for key in changes.removedPods { self.pods[key] = .some(nil) }
+        for group in changes.changedGroups { self.groups[group.key] = group }
+        for key in changes.removedGroups { self.groups[key] = .some(nil) }
+        if self.pods.count + self.groups.count > 4 + self.base.pods.count / 64 { self.merge() }
+    }
+
+    private mutating func merge() {
+        var changes = SnapshotChanges()
+        for (key, pod) in exchange(&self.pods, with: [:]) {
+            if let pod { changes.pods.append(pod) } else { changes.removedPods.append(key) }
+        }
+        for (key, group) in exchange(&self.groups, with: [:]) {
+            if let group { changes.changedGroups.append(group) } else { changes.removedGroups.append(key) }
+        }
+        self.base.apply(changes)
+    }
+}
