@@ -65,7 +65,7 @@ public struct ClusterSnapshot: Hashable, Sendable {
     public mutating func replacePod(at index: Int, with guest: PodState) { self.pods[index] = guest }
 
     /// The first position for which `isBefore` is false, or nil if there is none.
-    static func position(in count: Int, isBefore: (Int) -> Bool) -> Int? {
+    package static func position(in count: Int, isBefore: (Int) -> Bool) -> Int? {
         var (low, high) = (0, count)
         while low < high {
             let middle = (low + high) / 2

@@ -27,6 +27,8 @@ struct ClusterTables: Sendable {
     private(set) var nodesWithAbandonedClaims: Set<Int>
 
     let hasNVLinkDomains: Bool
+    /// The nodes in the order of their paths, from the widest level.
+    private let nodesByPath: [Int]
     /// The nodes in tree order. Nodes close to each other in this order are close in the topology.
     let nodesAlongTree: [Int]
     /// The position of each node in tree order.
@@ -36,21 +38,45 @@ struct ClusterTables: Sendable {
 
     /// - Parameter hasClaimableDevices: Whether pods can claim devices of any node.
     init(_ snapshot: ClusterSnapshot, hasClaimableDevices: Bool) {
-        self.resources = Self.requestedResources(snapshot)
+        let paths = snapshot.nodes.indices.map(snapshot.path)
+        self.init(
+            snapshot, resources: Self.requestedResources(snapshot),
+            replacedResources: hasClaimableDevices ? Self.replacedResources(snapshot) : [],
+            nodesByPath: paths.indices.sorted { Self.precedes((paths[$0], $0), (paths[$1], $1)) })
+    }
+
+    /// The tables after nodes have joined or left. No pod is read, and only the new nodes are sorted.
+    init(_ snapshot: ClusterSnapshot, after moves: NodeMoves, from earlier: ClusterTables) {
+        var byPath = earlier.nodesByPath.compactMap { moves.targets[$0] }
+        for node in moves.sources.indices where moves.sources[node] == nil {
+            let position = ClusterSnapshot.position(in: byPath.count) {
+                Self.precedes((snapshot.path(of: byPath[$0]), byPath[$0]), (snapshot.path(of: node), node))
+            }
+            byPath.insert(node, at: position ?? byPath.count)
+        }
+        self.init(
+            snapshot, resources: earlier.resources, replacedResources: earlier.replacedResources, nodesByPath: byPath)
+        self.requestCounts = earlier.requestCounts
+    }
+
+    private init(
+        _ snapshot: ClusterSnapshot, resources: [ResourceName], replacedResources: Set<ResourceName>, nodesByPath: [Int]
+    ) {
+        self.resources = resources
         self.rowCount = self.resources.count
         self.rowByResource = Dictionary(uniqueKeysWithValues: self.resources.enumerated().map { ($1, $0) })
         self.levelRow = self.rowByResource[.cpu] ?? 0
         self.allocatable = [Int64](repeating: 0, count: self.rowCount * snapshot.nodes.count)
-        let poolResources = Set(snapshot.nodes.indices.flatMap { snapshot.nodes[$0].devicePools.map(\.resource) })
-            .sorted()
-        self.poolRowByResource = Dictionary(uniqueKeysWithValues: poolResources.enumerated().map { ($1, $0) })
-        self.replacedResources = hasClaimableDevices ? Self.replacedResources(snapshot) : []
         self.nodeKinds = NodeKinds(snapshot.nodes)
+        let poolResources = Set(self.nodeKinds.examples.flatMap(\.devicePools).map(\.resource)).sorted()
+        self.poolRowByResource = Dictionary(uniqueKeysWithValues: poolResources.enumerated().map { ($1, $0) })
+        self.replacedResources = replacedResources
         self.riskTiers = RiskTiers(snapshot.nodes)
         self.nodeEnds = NodeEnds(snapshot.nodes)
         self.nodesWithAbandonedClaims = Set(snapshot.nodes.indices.filter { snapshot.nodes[$0].hasAbandonedClaims })
         self.hasNVLinkDomains = snapshot.nodes.contains { $0.nvlinkDomain != nil }
-        self.nodesAlongTree = Self.nodesAlongTree(snapshot)
+        self.nodesByPath = nodesByPath
+        self.nodesAlongTree = self.hasNVLinkDomains ? Self.joiningNVLinkDomains(nodesByPath, snapshot) : nodesByPath
         self.treePosition = Self.positions(self.nodesAlongTree)
         for node in snapshot.nodes.indices { self.writeAllocatable(of: node, in: snapshot.nodes) }
     }
@@ -174,14 +200,12 @@ struct ClusterTables: Sendable {
         }
     }
 
-    /// The order of nodes along the topology tree: by path from the widest level. The nodes of an NVLink domain are
-    /// kept together at the position of its first node.
-    private static func nodesAlongTree(_ snapshot: ClusterSnapshot) -> [Int] {
-        let narrowest = snapshot.topology.levels.count - 1
-        let paths = snapshot.nodes.map { $0.domain(on: .level(narrowest)).path }
-        let byPath = snapshot.nodes.indices.sorted { lhs, rhs in
-            paths[lhs] != paths[rhs] ? paths[lhs].lexicographicallyPrecedes(paths[rhs]) : lhs < rhs
-        }
+    private static func precedes(_ lhs: (path: [String], node: Int), _ rhs: (path: [String], node: Int)) -> Bool {
+        lhs.path != rhs.path ? lhs.path.lexicographicallyPrecedes(rhs.path) : lhs.node < rhs.node
+    }
+
+    /// Moves the nodes of each NVLink domain to the position of its first node.
+    private static func joiningNVLinkDomains(_ byPath: [Int], _ snapshot: ClusterSnapshot) -> [Int] {
         var firstInDomain: [String: Int] = [:]
         for (position, node) in byPath.enumerated() {
             guard let domain = snapshot.nodes[node].nvlinkDomain else { continue }
@@ -197,5 +221,11 @@ struct ClusterTables: Sendable {
         var result = [Int32](repeating: 0, count: walk.count)
         for (position, node) in walk.enumerated() { result[node] = Int32(position) }
         return result
+    }
+}
+
+extension ClusterSnapshot {
+    fileprivate func path(of node: Int) -> [String] {
+        self.nodes[node].domain(on: .level(self.topology.levels.count - 1)).path
     }
 }

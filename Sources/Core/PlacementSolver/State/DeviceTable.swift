@@ -228,6 +228,23 @@ struct DeviceTable: Sendable {
         self.loads[devices.lowerBound + assignment.index].comingCount += sign
     }
 
+    /// Takes the loads and budgets of the nodes that an earlier table has too.
+    ///
+    /// - Returns: The new number of each earlier pool of these nodes.
+    mutating func copyLoads(from earlier: DeviceTable, _ moves: NodeMoves) -> [Int32] {
+        var numbers = [Int32](repeating: -1, count: earlier.kindByPool.count)
+        for case (let node, let source?) in moves.sources.enumerated() {
+            for (pool, old) in zip(self.pools(of: node), earlier.pools(of: source)) {
+                numbers[old] = Int32(pool)
+                for (device, load) in zip(self.devices(of: pool), earlier.devices(of: old)) {
+                    self.loads[device] = earlier.loads[load]
+                }
+                if self.hasBudgets, earlier.hasBudgets { self.budgets[pool] = earlier.budgets[old] }
+            }
+        }
+        return numbers
+    }
+
     /// Books one assignment. It is ignored if the node does not have the resource or device.
     mutating func book(_ assignment: DeviceAssignment, on node: Int, sign: Int) {
         for pool in self.pools(of: node) where self.kind(of: pool).resource == assignment.resource {

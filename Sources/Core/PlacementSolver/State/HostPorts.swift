@@ -28,6 +28,8 @@ struct HostPorts: Sendable, Equatable {
         if self.countsByNode[node]?.isEmpty ?? false { self.countsByNode[node] = nil }
     }
 
+    mutating func renumber(_ moves: NodeMoves) { self.countsByNode = moves.renumbering(self.countsByNode) }
+
     mutating func clear(_ node: Int) {
         if !self.countsByNode.isEmpty { self.countsByNode[node] = nil }
     }

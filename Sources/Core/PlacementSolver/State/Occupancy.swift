@@ -180,6 +180,21 @@ struct Occupancy: Sendable {
 
     mutating func resize(podCount: Int) { self.places.resize(podCount: podCount) }
 
+    /// Follows nodes that have joined or left. These must be empty, and the caller must update the indexes.
+    mutating func renumber(_ moves: NodeMoves, _ snapshot: ClusterSnapshot, _ cluster: ClusterTables) {
+        let (free, rowCount) = (exchange(&self.free, with: cluster.allocatable), cluster.rowCount)
+        for case (let node, let source?) in moves.sources.enumerated() {
+            for row in 0..<rowCount { self.free[node * rowCount + row] = free[source * rowCount + row] }
+        }
+        let devices = exchange(
+            &self.devices, with: DeviceTable(snapshot.nodes, rowByResource: cluster.poolRowByResource))
+        self.places.renumber(moves, pools: self.devices.copyLoads(from: devices, moves))
+        self.ports.renumber(moves)
+        self.volumes.renumber(moves)
+        self.indexes = NodeIndexes(
+            nodeCount: snapshot.nodes.count, poolRowCount: cluster.poolRowByResource.count, hasClaimableDevices: false)
+    }
+
     /// Removes all pods from these nodes.
     ///
     /// - Returns: The removed pods that have not changed.

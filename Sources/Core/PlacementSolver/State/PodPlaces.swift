@@ -130,6 +130,15 @@ struct PodPlaces: Sendable {
         return residents
     }
 
+    /// - Parameter pools: The new number of each pool.
+    mutating func renumber(_ moves: NodeMoves, pools: [Int32]) {
+        self.firstPodOnNode = moves.sources.map { $0.map { self.firstPodOnNode[$0] } ?? -1 }
+        for pod in self.nodeByPod.indices where self.nodeByPod[pod] >= 0 {
+            self.nodeByPod[pod] = Int32(moves.targets[Int(self.nodeByPod[pod])] ?? -1)
+            if self.bookings[pod].pool >= 0 { self.bookings[pod].pool = pools[Int(self.bookings[pod].pool)] }
+        }
+    }
+
     /// - Precondition: The pods that are cut off have no node and no kind.
     mutating func resize(podCount: Int) {
         for pod in self.nodeByPod.indices.dropFirst(podCount) { self.podsWithoutNode.remove(pod) }

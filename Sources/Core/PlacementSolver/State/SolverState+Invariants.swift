@@ -27,6 +27,7 @@ extension SolverState {
         precondition(self.occupancy.volumes == compiled.occupancy.volumes, "volumes in use differ")
         precondition(self.claims.isEqual(to: compiled.claims), "claimed devices differ")
         precondition(self.claimedByPod == compiled.claimedByPod, "pods' claimed devices differ")
+        precondition(self.cluster.nodesAlongTree == compiled.cluster.nodesAlongTree, "the order of the nodes differs")
         precondition(self.podsWithoutNode() == compiled.podsWithoutNode(), "pods without a node differ")
         precondition(self.terminatingPods() == compiled.terminatingPods(), "terminating pods differ")
         precondition(self.counters.heldCounts == compiled.counters.heldCounts, "counts of anti-affinity differ")

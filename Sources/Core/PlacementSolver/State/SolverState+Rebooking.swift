@@ -10,7 +10,7 @@ extension SolverState {
         let displaced = changed.displacedPods.filter { !named.contains($0) }
         let (leaving, arriving) = (displaced + named, changes.pods + displaced.map { self.snapshot.pods[$0] })
         let targets = arriving.map { $0.node.flatMap(self.snapshot.nodeIndex) }
-        let nodes = changed.nodes.compactMap(\.self)
+        let nodes = self.snapshot.nodeIndexes(of: changes.nodes.map(\.name)).compactMap(\.self)
         let touched = Set(nodes + targets.compactMap(\.self) + leaving.compactMap(self.node(of:))).sorted()
         let keepsDomains = zip(nodes, changes.nodes).allSatisfy {
             self.counters.keepDomains(self.snapshot.nodes[$0], $1)

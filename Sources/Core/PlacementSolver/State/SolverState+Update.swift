@@ -39,12 +39,12 @@ extension SolverState {
     @discardableResult
     public mutating func update(_ changes: SnapshotChanges, to newer: ClusterSnapshot?) -> UpdateResult {
         precondition(self.log.isEmpty, "cannot update with \(self.log.count) decisions in the log")
+        self.forgetShapes()
         let changed = ChangedPositions(changes, in: self.snapshot)
-        guard self.canUpdateInPlace(changes, changed) else {
+        guard self.canUpdateInPlace(changes, changed), self.renumberNodes(for: changes) else {
             if newer == nil { self.snapshot.apply(changes) }
             return self.compile(newer ?? self.snapshot)
         }
-        self.forgetShapes()
         self.rebook(changes, changed, newer)
         // If pods contradict each other, the result depends on the order of booking, which is different in an update.
         return self.claims.hasContradictions ? self.compile(self.snapshot) : .inPlace
@@ -58,10 +58,8 @@ extension SolverState {
 
     // MARK: What an update affects
 
-    /// The positions of the changed objects before the update.
+    /// The positions of the changed pods before the update.
     struct ChangedPositions {
-        /// Nil for a new node.
-        let nodes: [Int?]
         /// Nil for a new pod.
         let pods: [Int?]
         let removedPods: [Int]
@@ -69,7 +67,6 @@ extension SolverState {
         let displacedPods: Range<Int>
 
         init(_ changes: SnapshotChanges, in snapshot: ClusterSnapshot) {
-            self.nodes = snapshot.nodeIndexes(of: changes.nodes.map(\.name))
             self.pods = snapshot.podIndexes(of: changes.pods.map(\.key))
             self.removedPods = snapshot.podIndexes(of: changes.removedPods).compactMap(\.self)
             self.displacedPods = snapshot.displacedPods(
@@ -81,18 +78,10 @@ extension SolverState {
     private static let displacedPodLimit = 1000
 
     private mutating func canUpdateInPlace(_ changes: SnapshotChanges, _ changed: ChangedPositions) -> Bool {
-        guard changes.topology == nil, changes.removedNodes.isEmpty, !self.claims.hasContradictions,
+        guard changes.topology == nil, !self.claims.hasContradictions,
             changed.displacedPods.count <= changed.removedPods.count + Self.displacedPodLimit
         else { return false }
-        let nodesKeepTheirShape = changed.nodes.indices.allSatisfy { position in
-            guard let index = changed.nodes[position] else { return false }
-            return self.snapshot.nodes[index].devicePools == changes.nodes[position].devicePools
-                && self.snapshot.nodes[index].topologyPath == changes.nodes[position].topologyPath
-                && self.snapshot.nodes[index].nvlinkDomain == changes.nodes[position].nvlinkDomain
-                && self.snapshot.nodes[index].claimableDevices == changes.nodes[position].claimableDevices
-        }
-        return nodesKeepTheirShape && self.keepsReplacedResources(changes, changed)
-            && self.keepsResources(changes, changed)
+        return self.keepsReplacedResources(changes, changed) && self.keepsResources(changes, changed)
     }
 
     private func keepsReplacedResources(_ changes: SnapshotChanges, _ changed: ChangedPositions) -> Bool {

@@ -14,8 +14,8 @@ public import SchedulingModel
 /// The state is a value type: copies are independent.
 public struct SolverState: Sendable {
     public internal(set) var snapshot: ClusterSnapshot
-    public let nodeCount: Int
-    public let everyNode: NodeBitset
+    public internal(set) var nodeCount: Int
+    public internal(set) var everyNode: NodeBitset
     public internal(set) var groups: GroupTree
     /// The time of the decisions, in seconds since 1970; 0 if unknown.
     package var nowSeconds: Int64 = 0

@@ -21,6 +21,8 @@ struct VolumeLedger: Sendable, Equatable {
     /// The number of pods that use each of these volumes.
     private var podsBySharedVolume: [String: Int] = [:]
 
+    mutating func renumber(_ moves: NodeMoves) { self.countsByNode = moves.renumbering(self.countsByNode) }
+
     // MARK: Looking
 
     func rejection(of uses: [VolumeUse], on node: Int, _ state: NodeState) -> RejectionReason? {

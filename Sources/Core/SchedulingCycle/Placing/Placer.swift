@@ -55,7 +55,7 @@ package struct Placer: Sendable {
     // MARK: Changes
 
     /// - Parameter changes: The difference from the previous snapshot. Only if it is nil is `snapshot` read.
-    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node compiles the cluster again.
+    /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node renumbers the others.
     package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot())
         var facts = changes
