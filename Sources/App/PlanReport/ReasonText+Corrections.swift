@@ -4,19 +4,21 @@ extension ReasonText {
     /// What to correct, for the fix `correctObject`; nil for other fixes.
     func correction(_ fix: Fix, _ pending: PendingPod) -> String? {
         guard fix == .correctObject else { return nil }
-        let field = pending.evidence.detail.flatMap(Self.field)
         switch pending.reason {
         case .invalidRequest:
-            return field.map { "correct \($0) in the manifest of the pod or its workload" }
-                ?? pending.evidence.detail.flatMap(Self.expectation).map { "change the pod's manifest to have \($0)" }
-                ?? "correct the fields of the pod that the errors on standard error name"
+            return switch pending.evidence.invalidCause {
+            case .field(let field): "correct \(field) in the manifest of the pod or its workload"
+            case .expectation(let expected): "change the pod's manifest to have \(expected)"
+            case .partialSlices, .refusedCall, nil:
+                "correct the fields of the pod that the errors on standard error name"
+            }
         case .groupInvalid:
             let gang = pending.group.map { "gang \($0)" } ?? "its gang"
-            if pending.evidence.detail?.firstRange(of: "TPU slice") != nil {
-                return "make \(gang) fill whole slices: change its number of pods, or their chips"
+            return switch pending.evidence.invalidCause {
+            case .field(let field): "correct \(field) on the members of \(gang)"
+            case .partialSlices: "make \(gang) fill whole slices: change its number of pods, or their chips"
+            case .expectation, .refusedCall, nil: "correct the object that declares \(gang), such as its PodGroup"
             }
-            return field.map { "correct \($0) on the members of \(gang)" }
-                ?? "correct the object that declares \(gang), such as its PodGroup"
         case .pinnedNodeUnavailable: return "delete the pod, and create it without the node affinity to this node"
         default:
             let reasons = pending.evidence.bestNodeReasons.filter { $0.code == pending.reason }
@@ -39,14 +41,5 @@ extension ReasonText {
             "correct the selector of request \(shortage.request) in claim \(shortage.claim)"
         default: nil
         }
-    }
-
-    /// The field in a detail of the form `field: found X, expected Y`.
-    private static func field(in detail: String) -> String? {
-        detail.firstRange(of: ": found ").map { String(detail[..<$0.lowerBound]) }
-    }
-
-    private static func expectation(in detail: String) -> String? {
-        detail.firstRange(of: ", expected ").map { String(detail[$0.upperBound...]) }
     }
 }

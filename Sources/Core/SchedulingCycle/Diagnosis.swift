@@ -121,7 +121,9 @@ struct Diagnosis {
         switch outcome {
         case .satisfied: return Explanation(reason: .searchLimitReached)
         case .broken(let problem):
-            return Explanation(reason: .groupInvalid, evidence: Evidence(detail: problem), fix: .correctObject)
+            var evidence = Evidence(detail: problem)
+            evidence.invalidCause = self.snapshot.groups[top].invalidCause
+            return Explanation(reason: .groupInvalid, evidence: evidence, fix: .correctObject)
         case .tooFewMembers(let existing, let needed):
             let detail =
                 "\(existing) of at least \(needed) members can be placed; "

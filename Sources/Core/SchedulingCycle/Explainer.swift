@@ -297,9 +297,11 @@ struct Explainer {
             let top = groups.topGroupByPod[pod]
             let group = top < 0 ? nil : groups.groups[top].key
             if case .invalid(let detail) = pods[pod].schedulingPhase {
+                var evidence = Evidence(detail: detail)
+                evidence.invalidCause = pods[pod].origins.invalidCause
                 pending.append(
                     PendingPod(
-                        pod: pods[pod].key, group: group, reason: .invalidRequest, evidence: Evidence(detail: detail),
+                        pod: pods[pod].key, group: group, reason: .invalidRequest, evidence: evidence,
                         fix: .correctObject))
             } else if let answer = self.answerByPod[pod] {
                 var entry = PendingPod(

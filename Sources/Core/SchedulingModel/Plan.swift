@@ -262,6 +262,7 @@ public struct Evidence: Hashable, Sendable {
     public var unreachableDomain: UnreachableDomain?
     /// What is wrong with an invalid declaration or request, as a sentence.
     public var detail: String?
+    package var invalidCause: InvalidCause?
 
     public init(
         nodesByReason: [ReasonCode: Int] = [:], bestNode: NodeName? = nil, bestNodeReasons: [RejectionReason] = [],

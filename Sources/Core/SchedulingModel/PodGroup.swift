@@ -42,6 +42,7 @@ public struct PodGroup: Hashable, Sendable {
     public var exclusiveAxis: TopologyAxis?
     /// Why the group's declaration is invalid or missing; nil if it is valid. A group with a problem stays pending.
     public var problem: String?
+    package var invalidCause: InvalidCause?
 
     public init(
         key: PodGroupKey, parent: PodGroupKey? = nil, source: Source = .berth, minMember: Int,

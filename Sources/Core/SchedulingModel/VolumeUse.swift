@@ -82,12 +82,13 @@ public struct DemandOrigins: Hashable, Sendable {
     public var overhead = ResourceAmounts()
     /// Whether a running pod's requests include an increase that its kubelet has deferred.
     package var hasDeferredResize = false
+    package var invalidCause: InvalidCause?
 
     public init() {}
 
     public var isEmpty: Bool {
         self.volumes.isEmpty && self.unboundClaims.isEmpty && self.shares.isEmpty && self.overhead.isEmpty
-            && !self.hasDeferredResize
+            && !self.hasDeferredResize && self.invalidCause == nil
     }
 }
 

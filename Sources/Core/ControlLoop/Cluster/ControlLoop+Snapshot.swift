@@ -187,7 +187,7 @@ extension ControlLoop {
         } else if let refusal = self.decisions.refusals[state.key], refusal.untilMillis > now,
             state.schedulingPhase == .pending
         {
-            state.schedulingPhase = .invalid(refusal.message)
+            state.markInvalid(refusal.message, cause: .refusedCall)
         }
         return state
     }

@@ -23,12 +23,14 @@ extension SolverState {
     }
 
     /// Removes the plan. `bestNode` then packs by free capacity alone.
+    @available(*, deprecated, message: "An update removes the fill plan.")
     public mutating func forgetFillPlan() { self.fillPlan = .none }
 
     /// Whether places are reserved for expected pods.
     public var hasFillPlan: Bool { !self.fillPlan.isNone }
 
     /// The total value of all planned places when the plan was made, in devices.
+    @available(*, deprecated, message: "No decision depends on this value.")
     public var plannedFill: Double { self.fillPlan.plannedValue }
 
     /// The number of pods that the plan expects until no free devices are left.

@@ -62,7 +62,7 @@ struct NamedNodeReview {
         guard let name = pod.node, let node = self.nodes[name] else { return pod }
         if let lack = self.lack(of: node, for: pod) {
             var refused = pod
-            refused.schedulingPhase = .invalid("spec.nodeName: found \(name), \(lack)")
+            refused.markInvalid("spec.nodeName: found \(name), \(lack)", cause: .field("spec.nodeName"))
             return refused
         }
         self.podsByNode[name, default: []].append(pod)

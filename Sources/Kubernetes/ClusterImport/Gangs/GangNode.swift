@@ -10,7 +10,7 @@ struct GangNode {
     var desiredMembers: Int?
     var topology: [TopologyConstraint]
     var exclusiveAxis: TopologyAxis?
-    var problem: String?
+    var problem: GangProblem?
     var countsFinished = true
     /// If false, `minMember` is the number of members in the input.
     var isMinimumDeclared = true
@@ -35,7 +35,7 @@ struct GangNode {
     var allMembers: [Member] { self.members + self.children.flatMap(\.allMembers) }
 
     /// The first problem of the group or its subgroups. A gang does not start as long as any part of it has one.
-    var anyProblem: String? { self.problem ?? self.children.lazy.compactMap(\.anyProblem).first }
+    var anyProblem: GangProblem? { self.problem ?? self.children.lazy.compactMap(\.anyProblem).first }
 
     /// Whether a problem or a topology constraint excludes nodes for the members. Even a single pod then has to be
     /// treated as a gang.

@@ -61,7 +61,7 @@ struct GangTreeBuilder {
         var node = GangNode(
             name: name, minMember: 0, desiredMembers: declaration.desiredMembers,
             topology: isReplaced ? [] : declaration.topology,
-            exclusiveAxis: declaration.exclusiveAxis, problem: declaration.problem,
+            exclusiveAxis: declaration.exclusiveAxis, problem: declaration.problem.map { GangProblem($0) },
             countsFinished: declaration.countsFinished)
         node.isEvictedWhole = declaration.isEvictedWhole
         guard parts.isEmpty else {
@@ -113,8 +113,8 @@ struct GangTreeBuilder {
         }
     }
 
-    private func problem(with wish: TopologyWish) -> String? {
-        TopologyRule.all.compactMap { $0.problem(self.conventions, wish) }.first
+    private func problem(with wish: TopologyWish) -> GangProblem? {
+        TopologyRule.all.compactMap { $0.problem(self.conventions, wish) }.first.map { GangProblem($0) }
     }
 
     private static func largest(_ annotation: String, _ pods: [Pod]) -> Int? {
@@ -123,11 +123,11 @@ struct GangTreeBuilder {
 
     /// The problem if a pod's `min-member`, `group-size` or `spare-nodes` annotation is not a number. Such a gang must
     /// not start with a guessed size.
-    private static func problem(ofNumbersOn pods: [Pod]) -> String? {
+    private static func problem(ofNumbersOn pods: [Pod]) -> GangProblem? {
         for key in [BerthKeys.minMember, BerthKeys.groupSize, BerthKeys.spareNodes] {
             let texts = pods.lazy.compactMap { $0.metadata.annotations[key] }
             if let text = texts.first(where: { Int(index: $0) == nil }) {
-                return "\(key): found \"\(text.prefix(80))\", expected a whole number"
+                return GangProblem(annotation: key, found: "\"\(text.prefix(80))\"", expected: "a whole number")
             }
         }
         return nil

@@ -80,7 +80,7 @@ struct TPULayout {
         }
         guard let slice = self.slice else { return group.topology.add(constraints(self.labels)) }
         if let problem = slice.problem(podCount: podCount) {
-            group.problem = group.problem ?? problem
+            group.problem = group.problem ?? GangProblem(problem, cause: .partialSlices)
             return
         }
         group.minMember = podCount

@@ -43,7 +43,7 @@ struct TopologyWish: Hashable {
     /// The name of the object that defines the levels.
     var topologyName: String?
     /// Why the project would refuse the request.
-    var problem: String?
+    var problem: GangProblem?
 
     /// Reads the topology annotations. If Berth's own name a level, all others are ignored.
     init(_ annotations: [String: String], labels: [String: String] = [:], by rules: [TopologyRule] = TopologyRule.all) {

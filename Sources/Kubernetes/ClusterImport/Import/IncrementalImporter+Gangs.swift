@@ -169,10 +169,12 @@ private struct GangResolution {
 
     /// Adds the group, its subgroups and their members.
     mutating func add(_ node: GangNode, key: PodGroupKey, parent: PodGroupKey?, _ source: PodGroup.Source) {
+        let problem = parent == nil ? node.anyProblem : node.problem
         var group = PodGroup(
             key: key, parent: parent, source: source, minMember: node.minMember,
             desiredMembers: node.desiredMembers, topology: node.topology, exclusiveAxis: node.exclusiveAxis,
-            problem: parent == nil ? node.anyProblem : node.problem)
+            problem: problem?.sentence)
+        group.invalidCause = problem?.cause
         group.isMinimumDeclared = node.isMinimumDeclared
         group.minPods = node.minPods
         group.serves = node.serves

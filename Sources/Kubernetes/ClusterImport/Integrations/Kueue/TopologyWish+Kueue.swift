@@ -15,7 +15,7 @@ extension TopologyWish {
 
     /// Why Kueue would not admit the pods in this cluster: a slice's level is wider than the domain that all pods have
     /// to share.
-    func problem(in topology: Topology) -> String? {
+    func problem(in topology: Topology) -> GangProblem? {
         if let problem = self.problem { return problem }
         guard let whole = self.levels.required.first ?? self.levels.preferred.first, !self.slices.isEmpty else {
             return nil
@@ -30,7 +30,7 @@ extension TopologyWish {
         for (position, slice) in self.slices.enumerated() {
             guard let outer = widths[position], let inner = widths[position + 1], inner < outer else { continue }
             let around = position == 0 ? whole : self.slices[position - 1].level
-            return "slices within one \(slice.level) cannot be inside one \(around), which is narrower"
+            return GangProblem("slices within one \(slice.level) cannot be inside one \(around), which is narrower")
         }
         return nil
     }
@@ -43,20 +43,20 @@ extension TopologySlice {
     /// The slices of one pod set, or why Kueue refuses them. In a JobSet, a slice without a size is one Job.
     fileprivate static func slices(
         _ annotations: [String: String], isOfJobSet: Bool
-    ) -> (slices: [TopologySlice], problem: String?) {
+    ) -> (slices: [TopologySlice], problem: GangProblem?) {
         if let text = annotations[KueueKeys.sliceConstraints] { return self.layers(text) }
         guard let level = annotations[KueueKeys.sliceTopology]?.nonEmpty else { return ([], nil) }
         let text = annotations[KueueKeys.sliceSize]
         if text == nil, isOfJobSet { return ([TopologySlice(level: level, size: Self.wholeJob)], nil) }
         guard let size = text.flatMap(Int.init(index:)), size > 0 else {
             let found = text.map { "\"\($0.prefix(80))\"" } ?? "nothing"
-            return ([], "\(KueueKeys.sliceSize): found \(found), expected a whole number above 0")
+            return ([], GangProblem(annotation: KueueKeys.sliceSize, found: found, expected: "a whole number above 0"))
         }
         return ([TopologySlice(level: level, size: size)], nil)
     }
 
     /// Reads JSON such as `[{"topology": "example.com/rack", "size": 4}, …]`, widest first.
-    private static func layers(_ text: String) -> (slices: [TopologySlice], problem: String?) {
+    private static func layers(_ text: String) -> (slices: [TopologySlice], problem: GangProblem?) {
         let elements = JSONText.elements(text)
         let layers = elements.compactMap { element -> TopologySlice? in
             guard let level = element["topology"]?.string?.nonEmpty, let size = element["size"]?.integer, size > 0,
@@ -68,7 +68,8 @@ extension TopologySlice {
         guard !layers.isEmpty, layers.count == elements.count, layers.count <= 3, isNested else {
             let expected =
                 "one to three layers with topology and size, widest first, each size a multiple of the next"
-            return ([], "\(KueueKeys.sliceConstraints): found \"\(text.prefix(120))\", expected \(expected)")
+            let found = "\"\(text.prefix(120))\""
+            return ([], GangProblem(annotation: KueueKeys.sliceConstraints, found: found, expected: expected))
         }
         return (layers, nil)
     }
