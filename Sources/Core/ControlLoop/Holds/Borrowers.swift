@@ -49,10 +49,9 @@ extension ControlLoop {
     }
 
     private func isKeptAway(_ pod: ObservedPod, from node: NodeName, by nominees: [ObservedPod]) -> Bool {
-        guard var free = self.nodes[node]?.allocatable else { return false }
-        for other in self.pods(on: node) + nominees { free.subtract(other.state.requests) }
+        guard let state = self.nodes[node] else { return false }
         return nominees.contains { $0.state.priority >= pod.state.priority }
-            && pod.state.requests.entries.contains { free[$0.name] < 0 }
+            && !FreeCapacity(on: state, beside: self.pods(on: node) + nominees).covers(pod.state)
     }
 
     private func mayBind(released pod: ObservedPod, to node: NodeName, _ now: Instant) -> Bool {

@@ -35,9 +35,7 @@ extension PodLocations {
 
     /// The pods that are or will be on the node, in no particular order.
     func pods(on name: NodeName) -> [ObservedPod] {
-        let placed = self.decisions.byPod.compactMap { key, decision -> PodKey? in
-            if case .place(let assignment) = decision.kind, assignment.node == name { key } else { nil }
-        }
+        let placed = self.decisions.placedPods[name] ?? []
         return self.cluster.pods(on: name)
             + placed.compactMap { self.pods[$0] }.filter { $0.state.node == nil && $0.pinnedNode == nil }
     }
