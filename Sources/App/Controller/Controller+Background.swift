@@ -12,6 +12,9 @@ struct BackgroundJob {
     /// Whether a piece of work runs, or waits for the end of a pause.
     var isStarted = false
     var pause: Task<Void, Never>?
+    /// The longer pause of an analysis that nothing waits for.
+    var routinePace = WorkPace.routineAnalysis
+    var routinePause: Task<Void, Never>?
     /// Until when the work does not pause.
     var urgentUntil = ContinuousClock.now
 
@@ -22,6 +25,7 @@ struct BackgroundJob {
 extension Controller {
     func startBackgroundWork() {
         if self.loop.wantsAnalysis { self.start(.analysis) }
+        if !self.loop.isAnalysisRoutine { self.jobs[.analysis]?.routinePause?.cancel() }
         if self.loop.wantsFillPlan { self.start(.fillPlan) }
     }
 
@@ -29,6 +33,7 @@ extension Controller {
     func hurryAnalyses() {
         self.jobs[.analysis, default: BackgroundJob(.analysis)].urgentUntil = .now + .seconds(15)
         self.jobs[.analysis]?.pause?.cancel()
+        self.jobs[.analysis]?.routinePause?.cancel()
     }
 
     private func start(_ kind: BackgroundJob.Kind) {
@@ -36,9 +41,12 @@ extension Controller {
         guard !job.isStarted, !self.isStopping else { return }
         job.isStarted = true
         job.pause = job.urgentUntil > .now ? nil : Task { [pace = job.pace] in await pace.wait() }
+        job.routinePause =
+            kind == .analysis && job.pause != nil ? Task { [pace = job.routinePace] in await pace.wait() } : nil
         self.jobs[kind] = job
-        Task { [pause = job.pause] in
-            await pause?.value
+        Task { [job] in
+            await job.pause?.value
+            await job.routinePause?.value
             guard !self.isStopping else { return }
             let thread = kind == .analysis ? self.analysisThread : self.fillThread
             let before = thread.cpuTime
@@ -50,6 +58,8 @@ extension Controller {
             let time = thread.cpuTime - before
             self.metrics.observe(.backgroundWork, [kind.rawValue], time.inSeconds)
             self.jobs[kind]?.pace.took(time, until: .now)
+            self.jobs[kind]?.routinePace = .routineAnalysis
+            self.jobs[kind]?.routinePace.took(time, until: .now)
             self.jobs[kind]?.isStarted = false
             self.startBackgroundWork()
         }

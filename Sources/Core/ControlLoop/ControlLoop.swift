@@ -182,6 +182,7 @@ public struct ControlLoop: Sendable {
     public mutating func takeMachineEvents() -> [MachineEvent] { self.outbox.take(\.machineEvents) }
 
     private mutating func note(_ event: Event, _ now: Instant) {
+        if !event.isRoutine { self.analyses.press() }
         switch event {
         case .observed(let cluster): guard self.replaceAll(by: self.judging(cluster, now), now) else { return }
         case .topologyChanged(let topology): self.cluster.take(topology)
@@ -230,7 +231,14 @@ public struct ControlLoop: Sendable {
         } else {
             self.decisions.expire(&self.outbox, now)
         }
-        if self.cycleDeadlines(after: self.cycleMillis).contains(where: { $0 <= now }) { self.outbox.requestCycle() }
+        self.noteDeadlines(after: self.cycleMillis, now)
+    }
+
+    /// Requests a cycle if one of the `cycleDeadlines` has passed.
+    mutating func noteDeadlines(after time: Instant, _ now: Instant) {
+        guard self.cycleDeadlines(after: time).contains(where: { $0 <= now }) else { return }
+        self.outbox.requestCycle()
+        self.analyses.press()
     }
 
     /// Times at which a new cycle may decide differently, even if no event arrives.

@@ -16,6 +16,11 @@ struct Analyses: Sendable {
     private var requestCount: UInt64 = 0
     private var received: Analysis?
 
+    /// Whether more has happened since the last request than pods that came, got their nodes and went.
+    private(set) var isPressing = true
+
+    mutating func press() { self.isPressing = true }
+
     var isWanted: Bool { self.present.wishes > self.published.wishes }
 
     mutating func want() { self.present.wishes += 1 }
@@ -27,6 +32,7 @@ struct Analyses: Sendable {
     /// - Returns: The request's number, and whether the cluster has changed since the last published analysis.
     mutating func request() -> (number: UInt64, isNews: Bool) {
         self.requestCount += 1
+        self.isPressing = false
         self.awaited = (self.requestCount, self.present)
         return (self.requestCount, self.present.news > self.published.news)
     }

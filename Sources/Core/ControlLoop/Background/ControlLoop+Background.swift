@@ -7,11 +7,15 @@ import SchedulingModel
 extension ControlLoop {
     package var wantsAnalysis: Bool { self.analyses.isWanted }
 
+    /// Whether the wanted analysis would only refresh the report, so that it can wait longer.
+    package var isAnalysisRoutine: Bool { !self.analyses.isPressing && self.published?.plan.pending.isEmpty == true }
+
     package var wantsFillPlan: Bool { self.placer.wantsFillPlan }
 
     /// Asks for an analysis because something that only its report shows has changed.
     package mutating func requestAnalysis() {
         if self.hasSynced, self.configuration.worksInBackground { self.analyses.want() }
+        self.analyses.press()
     }
 
     /// Nil unless `wantsAnalysis`.
@@ -49,6 +53,18 @@ extension ControlLoop {
         self.placer.retry((plan.assignments + plan.preemptions.flatMap(\.reservations)).map(\.pod))
         self.placer.reconsider(plan.reservations)
         // A timer that the analysis has set may have run out before the result came.
-        if self.cycleDeadlines(after: analysis.time).contains(where: { $0 <= now }) { self.outbox.requestCycle() }
+        self.noteDeadlines(after: analysis.time, now)
+    }
+}
+
+extension Event {
+    /// Whether the event belongs to the usual life of a pod.
+    var isRoutine: Bool {
+        switch self {
+        case .podChanged, .podRemoved, .groupChanged, .groupRemoved, .budgetsChanged, .finished, .tick: true
+        case .observed, .topologyChanged, .poolsChanged, .nodeChanged, .nodeRemoved, .podRefused, .claimChanged,
+            .claimRemoved, .noticed, .poolFinished, .leadershipGained, .leadershipLost:
+            false
+        }
     }
 }

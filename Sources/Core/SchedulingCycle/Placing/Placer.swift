@@ -208,6 +208,9 @@ package struct Placer: Sendable {
             || (!self.gain.isEmpty || self.keeper.wantsCandidates) && !self.backlog.isEmpty
     }
 
+    /// The pods that had no node in the last snapshot.
+    package var waitingPodCount: Int { self.directory.unboundCount }
+
     /// When `place` must be called again because a workload has waited too long, in seconds since 1970.
     package var nextOverdueSeconds: Int64? { self.keeper.nextOverdueSeconds }
 

@@ -48,6 +48,8 @@ struct WorkloadDirectory: Sendable {
     /// All pods without a node, in no particular order.
     var unboundPods: [PodState] { Array(self.unbound.values) }
 
+    var unboundCount: Int { self.unbound.count }
+
     /// The pod, if it has no node.
     subscript(unbound key: PodKey) -> PodState? { self.unbound[key] }
 
