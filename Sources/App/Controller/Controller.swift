@@ -51,7 +51,7 @@ public actor Controller {
     var paths: [ResourcePath] = []
     var reporting = StatusReporting()
     var health = HealthReporting()
-    var keptNodePace = KeptNodePace()
+    var keptNodes = RepeatFilter<KeptNode>()
     var turns = PodTurns()
     var cleanupsInQueue: ArraySlice<Cleanup> = []
     /// The task that performs the cleanups.
@@ -60,7 +60,7 @@ public actor Controller {
     var auditedLaunches: Set<String> = []
     /// What the last plan found missing on existing nodes, compared with their pools' settings. Used to log each
     /// shortfall only once.
-    var shortfalls: Set<OfferingShortfall> = []
+    var shortfalls = RepeatFilter<OfferingShortfall>()
     var spending = SpendMeter()
     var isStopping = false
     /// The newest plan that the verifier accepted, and its report.

@@ -4,28 +4,6 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// Limits how often Berth reports why an idle node is not scaled down: when the reasons change, and once an hour,
-/// because Kubernetes events expire after an hour.
-struct KeptNodePace {
-    private static let repeatMillis: Int64 = 3_600_000
-
-    private var reported: [NodeName: (kept: KeptNode, atMillis: Int64)] = [:]
-
-    /// - Returns: The nodes to report now. The call records them as reported.
-    mutating func news(_ nodes: [KeptNode], atMillis now: Int64) -> [KeptNode] {
-        let before = self.reported
-        self.reported = [:]
-        return nodes.filter { kept in
-            if let known = before[kept.node], known.kept == kept, now < known.atMillis + Self.repeatMillis {
-                self.reported[kept.node] = known
-                return false
-            }
-            self.reported[kept.node] = (kept, now)
-            return true
-        }
-    }
-}
-
 extension Controller {
     /// Reports why idle nodes are not scaled down: in the log, in the metrics and in events on the nodes.
     func reportKeptNodes(_ nodes: [KeptNode]) {
@@ -34,7 +12,7 @@ extension Controller {
             for rule in Set(node.reasons.map(\.rule)) { counts[[node.pool, rule.rawValue], default: 0] += 1 }
         }
         self.metrics.replace(.keptNodes, by: counts)
-        for node in self.keptNodePace.news(nodes, atMillis: self.nowMillis) {
+        for node in self.keptNodes.due(nodes, atMillis: self.nowMillis) {
             self.journal.log(
                 .info, "idle node is not scaled down",
                 [("node", "\(node.node)"), ("pool", node.pool), ("why", node.sentence)])

@@ -5,7 +5,7 @@ import SchedulingModel
 /// Reports shortfalls: cases where Berth buys no node, because a pool's existing nodes lack something that the pool's
 /// settings declare and a pending pod needs.
 extension Controller {
-    /// Counts the pods that stay pending because of a shortfall, and logs each shortfall when it is first found.
+    /// Counts the pods that stay pending because of a shortfall, and logs each shortfall.
     func noteShortfalls(_ published: PublishedPlan, _ report: PlanReport) {
         guard self.loop.isLeader, published.purchases != nil || published.plan.pending.isEmpty else { return }
         self.noteSpendLimits(published)
@@ -14,7 +14,7 @@ extension Controller {
         var counts: [[String]: Double] = [:]
         for shortfall in found { counts[[shortfall.pool, shortfall.offering.instanceType], default: 0] += 1 }
         self.metrics.replace(.withheld, by: counts)
-        for shortfall in Set(found).subtracting(self.shortfalls).sorted(by: { "\($0)" < "\($1)" }) {
+        for shortfall in self.shortfalls.due(found, atMillis: self.nowMillis) {
             self.journal.log(
                 .warning, "no node bought: existing nodes of this type lack what waiting pods need",
                 [
@@ -23,7 +23,6 @@ extension Controller {
                     ("lacks", report.lacks(of: shortfall)),
                 ])
         }
-        self.shortfalls = Set(found)
     }
 }
 

@@ -6,12 +6,11 @@ import SchedulingModel
 
 /// The state of the controller's reports about health, and of its calls for the memory of faults.
 struct HealthReporting {
-    fileprivate var events = HealthEvents()
+    fileprivate var events = RepeatFilter<ClusterEvent>()
     fileprivate var conditions = HealthConditions()
     /// The task that writes conditions; nil if none is running.
     fileprivate(set) var round: Task<Void, Never>?
-    /// The doubted signals that are in the log.
-    fileprivate var loggedSignals: Set<String> = []
+    fileprivate var doubtedSignals = RepeatFilter<String>()
     var storeCall: Task<Void, Never>?
     /// The last problem with the memory of faults that was logged.
     var storeProblem: String?
@@ -22,16 +21,16 @@ extension Controller {
     func reportHealth(_ report: PlanReport) {
         self.metrics.showHealth(report)
         let doubted = report.doubtedSignals
-        let logged = exchange(&self.health.loggedSignals, with: Set(doubted.keys))
-        for (signal, nodes) in doubted.sorted(by: { $0.key < $1.key }) where !logged.contains(signal) {
+        for signal in self.health.doubtedSignals.due(doubted.keys.sorted(), atMillis: self.nowMillis) {
             self.journal.log(
                 .warning, "many nodes report one fault; the agent may be broken, so the nodes stay open",
-                [("signal", signal), ("nodes", String(nodes.count))])
+                [("signal", signal), ("nodes", String(doubted[signal]?.count ?? 0))])
         }
         guard self.loop.isLeader else {
-            return (self.health.events, self.health.conditions) = (HealthEvents(), HealthConditions())
+            return (self.health.events, self.health.conditions) = (RepeatFilter(), HealthConditions())
         }
-        self.reporting.events += self.health.events.due(report, self.cache, at: self.nowMillis)
+        self.reporting.events += self.health.events.due(
+            HealthEvents.all(in: report, self.cache), atMillis: self.nowMillis)
         self.writeHealthConditions()
     }
 

@@ -3,28 +3,13 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// Decides which events report broken nodes and troubled workloads. Each is written when it changes, and once an hour
-/// while plans are made, because Kubernetes events expire after an hour.
-struct HealthEvents {
-    private static let repeatMillis: Int64 = 3_600_000
-
-    /// The last event about each object, by UID and reason.
-    private var events: [[String]: (note: String, atMillis: Int64)] = [:]
-
-    /// The events to write now. The call records them as written.
-    mutating func due(_ report: PlanReport, _ cache: ClusterCache, at now: Int64) -> [ClusterEvent] {
-        let known = exchange(&self.events, with: [:])
-        let all =
-            Self.nodeEvents(report, cache) + Self.refusalEvents(report, cache) + Self.workloadEvents(report, cache)
-        return all.filter { event in
-            let key = [event.uid, event.reason]
-            guard self.events[key] == nil else { return false }
-            let last = known[key].flatMap {
-                $0.note == event.note && now < $0.atMillis + Self.repeatMillis ? $0 : nil
-            }
-            self.events[key] = last ?? (event.note, now)
-            return last == nil
-        }
+/// The events that report broken nodes and troubled workloads.
+enum HealthEvents {
+    /// At most one for each object and reason.
+    static func all(in report: PlanReport, _ cache: ClusterCache) -> [ClusterEvent] {
+        var seen: Set<[String]> = []
+        return (Self.nodeEvents(report, cache) + Self.refusalEvents(report, cache) + Self.workloadEvents(report, cache))
+            .filter { seen.insert([$0.uid, $0.reason]).inserted }
     }
 
     /// Kubernetes itself reports nodes that are down. Planned maintenance and doubted signals would only cause noise.

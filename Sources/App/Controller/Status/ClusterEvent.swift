@@ -3,7 +3,7 @@ import KubernetesClient
 import Primitives
 
 /// An event about one object, in the format of `events.k8s.io/v1`.
-struct ClusterEvent {
+struct ClusterEvent: Hashable {
     let apiVersion: String
     let kind: String
     /// Empty for an object without a namespace, such as a node.
