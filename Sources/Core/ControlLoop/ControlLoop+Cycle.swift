@@ -68,7 +68,7 @@ extension ControlLoop {
     /// - Parameter digest: That of the snapshot on which the actions rest; nil for the cycle's own.
     mutating func records(ofActionsFrom start: Int, digest: String? = nil, _ now: Instant) -> [DecisionRecord] {
         // The snapshot's digest is only needed to record actions, and most cycles request none.
-        guard start < self.outbox.podActions.count else { return [] }
+        guard start < self.outbox.podActions.count || !self.decisions.batches.undigested.isEmpty else { return [] }
         let digest = digest ?? self.kept.digest()
         self.decisions.noteDigest(digest, of: self.cycleCount)
         return self.outbox.podActions[start...].map {

@@ -31,6 +31,7 @@ public struct ControlLoop: Sendable {
     var idleHolders = IdleHolders()
     var outbox: Outbox
     var decisions: PodDecisions
+    var directReleases = DirectReleases()
     var gathering: GatheringGroups
     var preemptions = Preemptions()
     var holds = Holds()
@@ -162,6 +163,7 @@ public struct ControlLoop: Sendable {
             self.cycleMillis = now
             self.runCycle(now)
         }
+        self.releaseDirectly(now)
         self.stepCapacity(now)
         self.storeMarket(now)
         self.readSpending(now)

@@ -45,6 +45,7 @@ extension ControlLoop {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
+        self.noteIfRival(pod, known: known?.uid == pod.uid ? known : nil, now)
         self.cluster.take(pod, now)
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)

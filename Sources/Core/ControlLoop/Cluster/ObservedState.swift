@@ -96,8 +96,8 @@ struct ObservedState: Sendable {
 }
 
 extension ObservedPod {
-    /// For a pod without a node: whether a scheduler may bind it to a node that Berth does not count on.
-    fileprivate var isRival: Bool {
+    /// Whether a scheduler binds the pod to a node that Berth does not count on.
+    var isRival: Bool {
         if case .gatedElsewhere = self.state.schedulingPhase { return false }
         return self.mechanism == .scheduler && !self.isPinnedByUs
     }
