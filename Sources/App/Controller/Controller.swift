@@ -58,8 +58,7 @@ public actor Controller {
     var cleaning: Task<Void, Never>?
     /// The client tokens of the launches that are already in the audit log.
     var auditedLaunches: Set<String> = []
-    /// What the last plan found missing on existing nodes, compared with their pools' settings. Used to log each
-    /// shortfall only once.
+    /// What the last plan found missing on existing nodes, compared with their pools' settings.
     var shortfalls = RepeatFilter<OfferingShortfall>()
     var spending = SpendMeter()
     var isStopping = false

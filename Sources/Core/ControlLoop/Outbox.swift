@@ -17,9 +17,6 @@ struct Outbox: Sendable {
         self.waitsMillis = configuration.retryMillis...max(configuration.retryMillis, configuration.longestRetryMillis)
     }
 
-    /// The actions on pods whose results have not arrived.
-    var openPodCallCount: Int { self.podCalls.count }
-
     // MARK: Requests
 
     mutating func ask(_ kind: Action.Kind, _ now: Instant) -> ActionID {

@@ -7,7 +7,7 @@ import SchedulingModel
 extension ControlLoop {
     package var wantsAnalysis: Bool { self.analyses.isWanted }
 
-    /// Whether the wanted analysis would only refresh the report, so that it can wait longer.
+    /// Whether no pod waits for the wanted analysis. The report, and the search for empty nodes, can wait longer.
     package var isAnalysisRoutine: Bool { !self.analyses.isPressing && self.published?.plan.pending.isEmpty == true }
 
     package var wantsFillPlan: Bool { self.placer.wantsFillPlan }

@@ -109,6 +109,8 @@ struct ClaimLedger: Sendable {
 
     mutating func noteContradiction() { self.hasContradictions = true }
 
+    mutating func forgetContradictions() { self.hasContradictions = false }
+
     mutating func release(_ devices: [ClaimedDevice], for claims: [DeviceClaim], from node: Int) {
         if claims.count == 1, claims[0].sharedName == nil {
             for device in devices { self.book(device, on: node, sign: -1) }

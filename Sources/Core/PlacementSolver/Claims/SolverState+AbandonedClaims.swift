@@ -11,6 +11,9 @@ extension SolverState {
         self.claims.hasContradictions || !self.cluster.nodesWithAbandonedClaims.isEmpty
     }
 
+    /// Call it after a rollback to a state without irregular claims. A reservation may have contradicted a leaving pod.
+    package mutating func forgetContradictions() { self.claims.forgetContradictions() }
+
     /// Deallocates unused claims that prevent a pending pod from fitting on any node, as kube-scheduler does. Such
     /// claims remain if a pod was not bound after its devices had been allocated.
     ///

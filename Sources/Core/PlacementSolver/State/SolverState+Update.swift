@@ -21,7 +21,7 @@ extension SolverState {
     /// should keep two and update them in turn.
     ///
     /// - Precondition: No pod is assumed.
-    /// - Complexity: O(*c* log *n*), *c* changed objects and pods on their nodes.
+    /// - Complexity: O(*c* log *n*), *c* changed objects and pods on their nodes, unless the state is compiled again.
     @discardableResult
     public mutating func update(_ changes: SnapshotChanges) -> UpdateResult { self.update(changes, to: nil) }
 
@@ -81,6 +81,8 @@ extension SolverState {
         guard changes.topology == nil, !self.claims.hasContradictions,
             changed.displacedPods.count <= changed.removedPods.count + Self.displacedPodLimit
         else { return false }
+        // Only compiling drops the kinds of pods that are gone.
+        guard self.occupancy.places.kinds.kinds.count <= 1000 + 2 * self.snapshot.pods.count else { return false }
         return self.keepsReplacedResources(changes, changed) && self.keepsResources(changes, changed)
     }
 

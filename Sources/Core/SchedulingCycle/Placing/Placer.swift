@@ -259,6 +259,7 @@ package struct Placer: Sendable {
         defer {
             self.fill.takePlanBack(from: &state)
             state.forgetShapes()
+            state.forgetContradictions()
             self.state = original ?? state
         }
         let snapshot = state.snapshot
