@@ -1,8 +1,8 @@
 import Foundation
 
 /// Serves a `CannedCluster` over HTTP/1.1 on the loopback interface, with one thread per connection. It supports lists
-/// in pages, streaming lists and watches, which send changes of pods after a request for `/go`. It prints its port, and
-/// ends when its parent process closes the pipe.
+/// in pages, streaming lists and watches, which send changes of pods and heartbeats of nodes after a request for
+/// `/go`. It prints its port, and ends when its parent process closes the pipe.
 final class CannedServer: Sendable {
     struct Churn: Sendable {
         /// The number of changes, and their rate per second; 0 means as fast as the client reads them.
@@ -76,9 +76,8 @@ final class CannedServer: Sendable {
                 return (String(sides[0]), sides.count > 1 ? String(sides[1]) : "")
             }
         ) { $1 }
-        // The server has only the core API group, and in it only pods and nodes.
-        if parts[0] == "/apis" { return connection.send(status: 200, Array(#"{"groups":[]}"#.utf8)) }
-        let kind = Kind(parts[0])
+        if let page = Self.discovery[parts[0]] { return connection.send(status: 200, Array(page.utf8)) }
+        let kind = parts[0].split(separator: "/").last.flatMap { Kind(rawValue: String($0)) }
         if parts[0] == "/go" {
             self.hasStarted.lock()
             self.isGoing = true
@@ -90,50 +89,40 @@ final class CannedServer: Sendable {
         let isWhole = query["sendInitialEvents"] != nil
         if isWhole, !self.streamsLists { return connection.send(status: 422, Array("{}".utf8)) }
         guard connection.beginChunks(), !isWhole || self.sendAll(kind, connection) else { return false }
+        if kind == .nodes { return self.sendHeartbeats(connection) }
         return kind == .pods ? self.sendChanges(connection) : self.sendNothing()
     }
 
-    private enum Kind {
-        case pods, nodes, other
+    /// Nil stands for any other collection, which is empty.
+    private typealias Kind = CannedCluster.Kind
 
-        init(_ path: String) { self = path.hasSuffix("/pods") ? .pods : path.hasSuffix("/nodes") ? .nodes : .other }
-
-        var name: String {
-            switch self {
-            case .pods: "Pod"
-            case .nodes: "Node"
-            case .other: "Namespace"
-            }
-        }
-    }
+    private static let discovery = [
+        "/apis": #"{"groups":[{"name":"apps","versions":[{"groupVersion":"apps/v1"}]},"#
+            + #"{"name":"batch","versions":[{"groupVersion":"batch/v1"}]}]}"#,
+        "/apis/apps/v1": #"{"resources":[{"name":"daemonsets"},{"name":"deployments"},{"name":"replicasets"}]}"#,
+        "/apis/batch/v1": #"{"resources":[{"name":"jobs"}]}"#,
+    ]
 
     /// Keeps a watch open without sending any events.
     private func sendNothing() -> Bool { while true { sleep(3600) } }
 
     private static let firstVersion = 100_000_000
 
-    private func count(_ kind: Kind) -> Int {
-        switch kind {
-        case .pods: self.cluster.podCount
-        case .nodes: self.cluster.nodeCount
-        case .other: 0
-        }
+    private func count(_ kind: Kind?) -> Int { kind.map(self.cluster.count) ?? 0 }
+
+    private func append(_ kind: Kind?, _ index: Int, _ version: Int, to bytes: inout [UInt8]) {
+        if let kind { self.cluster.append(kind, index, version: version, to: &bytes) }
     }
 
-    private func append(_ kind: Kind, _ index: Int, _ version: Int, to bytes: inout [UInt8]) {
-        switch kind {
-        case .pods: self.cluster.append(pod: index, version: version, to: &bytes)
-        case .nodes: self.cluster.append(node: index, version: version, to: &bytes)
-        case .other: break
-        }
+    private static func typeFields(_ kind: Kind?, suffix: String = "") -> String {
+        #""kind":"\#(kind?.name ?? "Namespace")\#(suffix)","apiVersion":"\#(kind?.apiVersion ?? "v1")""#
     }
 
-    private func page(_ kind: Kind, _ query: [String: String]) -> [UInt8] {
+    private func page(_ kind: Kind?, _ query: [String: String]) -> [UInt8] {
         let start = query["continue"].flatMap { Int($0) } ?? 0
         let end = min(self.count(kind), start + (query["limit"].flatMap { Int($0) } ?? Int.max / 2))
         let rest = end < self.count(kind) ? #","continue":"\#(end)""# : ""
-        var bytes = Array(
-            #"{"kind":"\#(kind.name)List","apiVersion":"v1","#.utf8)
+        var bytes = Array("{\(Self.typeFields(kind, suffix: "List")),".utf8)
         bytes += Array(#""metadata":{"resourceVersion":"\#(Self.firstVersion)"\#(rest)},"items":["#.utf8)
         for index in start..<end {
             if index > start { bytes.append(UInt8(ascii: ",")) }
@@ -142,7 +131,7 @@ final class CannedServer: Sendable {
         return bytes + Array("]}".utf8)
     }
 
-    private func sendAll(_ kind: Kind, _ connection: Connection) -> Bool {
+    private func sendAll(_ kind: Kind?, _ connection: Connection) -> Bool {
         var bytes: [UInt8] = []
         for index in 0..<self.count(kind) {
             bytes += Array(#"{"type":"ADDED","object":"#.utf8)
@@ -153,16 +142,16 @@ final class CannedServer: Sendable {
         let annotations = #"{"k8s.io/initial-events-end":"true"}"#
         let metadata = #"{"resourceVersion":"\#(Self.firstVersion)","annotations":\#(annotations)}"#
         bytes += Array(
-            #"{"type":"BOOKMARK","object":{"kind":"\#(kind.name)","apiVersion":"v1","metadata":\#(metadata)}}"#.utf8)
+            #"{"type":"BOOKMARK","object":{\#(Self.typeFields(kind)),"metadata":\#(metadata)}}"#.utf8)
         bytes.append(UInt8(ascii: "\n"))
         return connection.sendChunk(&bytes)
     }
 
     private enum Change {
-        case heartbeat, leaving, gone, back
+        case status, leaving, gone, back
     }
 
-    /// Of ten changes, seven are irrelevant updates such as heartbeats, and the other three mark a pod for deletion,
+    /// Of ten changes, seven are updates of a status, and the other three mark a pod for deletion,
     /// delete one and create one.
     ///
     /// - Returns: The change, and the index of its pod.
@@ -174,14 +163,32 @@ final class CannedServer: Sendable {
         case 7: return (.leaving, pod(number))
         case 8 where number > pause: return (.gone, pod(number - 1 - pause))
         case 9 where number > 2 * pause: return (.back, pod(number - 2 - 2 * pause))
-        default: return (.heartbeat, pod(number))
+        default: return (.status, pod(number))
         }
     }
 
-    private func sendChanges(_ connection: Connection) -> Bool {
+    private func waitForStart() {
         self.hasStarted.lock()
         while !self.isGoing { self.hasStarted.wait() }
         self.hasStarted.unlock()
+    }
+
+    /// Each node reports its status every five minutes, as a kubelet does.
+    private func sendHeartbeats(_ connection: Connection) -> Bool {
+        guard self.cluster.nodeCount > 0 else { return self.sendNothing() }
+        self.waitForStart()
+        for beat in 1... {
+            var bytes = Array(#"{"type":"MODIFIED","object":"#.utf8)
+            self.append(.nodes, beat % self.cluster.nodeCount, Self.firstVersion + beat, to: &bytes)
+            bytes += Array("}\n".utf8)
+            guard connection.sendChunk(&bytes) else { break }
+            Thread.sleep(forTimeInterval: 300 / Double(self.cluster.nodeCount))
+        }
+        return false
+    }
+
+    private func sendChanges(_ connection: Connection) -> Bool {
+        self.waitForStart()
         let began = ContinuousClock.now
         var bytes: [UInt8] = []
         for change in 0..<self.churn.count {
