@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-jobs bench-bill bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-changes bench-jobs bench-bill bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -61,6 +61,9 @@ bench: setup ## run the benchmarks (an own package), one JSON line each
 
 bench-latency: build ## time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (half an hour)
 	@Scripts/bench_latency.py .build/release/berth $(TRACES)
+
+bench-changes: build ## the controller's CPU time for a new pod or node, at 10,000 nodes and at 1,000 (two minutes; ARGS: see the script)
+	@Scripts/bench_changes.py .build/release/berth $(ARGS)
 
 bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
 	@Scripts/bench_jobs.py .build/release/berth $(LISTS) $(ARGS)

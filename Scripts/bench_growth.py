@@ -17,14 +17,11 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any
 
-Object = dict[str, Any]
+from harness.objects import HOST, Object, node
 
 WORST_RATIO = 15
 CPU_LIMIT_SECONDS = 60
-HOST = "kubernetes.io/hostname"
-ZONE = "topology.kubernetes.io/zone"
 DRIVER = "gpu.nvidia.com"
 CONFIGURATION = "apiVersion: berth.dev/v1alpha1\nkind: BerthConfiguration\n"
 POOLS = """\
@@ -36,20 +33,6 @@ pools:
 """
 # The GPUs of the pods that run on one node. One node in six has a GPU left.
 LOADS = [[8], [8], [4, 4], [4, 2, 2], [4, 2, 1], [2, 2, 1, 1, 1, 1]]
-
-
-def node(index: int, gpus: int = 8) -> Object:
-    """Racks have 16 nodes, and blocks 64."""
-    name, zone = f"gpu-{index}", f"us-east-1{'abc'[index % 3]}"
-    labels = {
-        HOST: name,
-        ZONE: zone,
-        "topology.kubernetes.io/block": f"{zone}-b{index // 192}",
-        "topology.kubernetes.io/rack": f"{zone}-r{index // 48}",
-    }
-    amounts = {"cpu": "96", "memory": "1100Gi", "pods": "110"} | ({"nvidia.com/gpu": str(gpus)} if gpus else {})
-    status = {"allocatable": amounts, "capacity": amounts, "conditions": [{"type": "Ready", "status": "True"}]}
-    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name, "labels": labels}, "status": status}
 
 
 def pod(name: str, namespace: str, gpus: int, cpu: int = 4, memory_gib: int = 16, **spec: object) -> Object:

@@ -2,8 +2,9 @@
 """Measures the time from a pod's creation to its binding, for the controller and for kube-scheduler, side by side.
 
 It starts the etcd, kube-apiserver and kube-scheduler in KUBERNETES_BIN or on PATH, on loopback. The nodes of the openb
-trace are half full. Each running pod belongs to a Job or a Deployment, all in one namespace. Pods of the trace's mix
-arrive ten a second, and as many running pods are deleted. The controller has its default settings.
+trace are half full. The running pods belong to Deployments, Jobs and gangs in three namespaces, and to two DaemonSets.
+Jobs with one pod of the trace's mix arrive ten a second, and as many running pods are deleted. Meanwhile nodes send
+heartbeats, and pods get new statuses. The controller has its default settings.
 
   openb    the trace's 1,213 nodes; a request for a part of a GPU counts as a whole one. Also a gang of 64
   shared   the same with parts of GPUs, which kube-scheduler does not know
@@ -16,7 +17,6 @@ import argparse
 import copy
 import itertools
 import json
-import os
 import pathlib
 import random
 import signal
@@ -24,16 +24,15 @@ import subprocess
 import sys
 import tempfile
 import time
-import urllib.request
 from collections.abc import Iterator
 
-import arrivals
-from arrivals import Object
-from bench_releases import PODS, Bindings, call, in_parallel, pod
-from real_plane import RealPlane, missing_programs, wait_for
+from harness import arrivals, workloads
+from harness.busy_cluster import BusyCluster
+from harness.client import Client
+from harness.objects import GATED, GPU, OWN_BINDING, POD_GROUP, RACK, Object, collection_path, join_gang, path, pod
+from harness.processes import Controller, Process, cpu_seconds, wait_until_quiet
+from real_plane import RealPlane, missing_programs
 
-GPU = "nvidia.com/gpu"
-RACK = "topology.kubernetes.io/rack"
 CLUSTERS = ["openb", "shared", "large", "backlog", "gangs", "apart"]
 
 
@@ -56,7 +55,7 @@ class Cluster:
         self.nodes = [self.node(kinds[index % len(kinds)], index) for index in range(count)]
         self.mix = self.pods([item for item in items if item["kind"] == "Pod"], shares=name == "shared")
         if name == "gangs":
-            self.mix = map(self.as_gang, self.mix)
+            self.mix = (join_gang(one, one["metadata"]["name"], 1) for one in self.mix)
         self.running = self.fill_half()
         if name == "apart":
             self.mix = itertools.starmap(self.apart, enumerate(self.mix))
@@ -77,13 +76,6 @@ class Cluster:
                 for limits in made["spec"]["containers"][0]["resources"].values():
                     limits[GPU] = "1"
             yield made
-
-    @staticmethod
-    def as_gang(member: Object) -> Object:
-        metadata = member["metadata"]
-        metadata["labels"] = metadata.get("labels", {}) | {"berth.dev/pod-group": metadata["name"]}
-        metadata["annotations"] = {"berth.dev/min-member": "1"}
-        return member
 
     @staticmethod
     def apart(number: int, replica: Object) -> Object:
@@ -114,46 +106,18 @@ class Cluster:
         return running
 
 
-def give_owners(plane: RealPlane, pods: list[Object]) -> None:
-    """Creates a Job for every second pod, and a Deployment for ten of the others. No controller runs for them."""
-    def own(api: str, kind: str, name: str, spec: Object, members: list[Object]) -> Object:
-        for member in members:
-            member["metadata"]["ownerReferences"] = [
-                {"apiVersion": api, "kind": kind, "name": name, "uid": name, "controller": True}]
-        return {"metadata": {"name": name}, "spec": spec}
-
-    jobs, sets, deployments = [], [], []
-    for number, one in enumerate(pods[::2]):
-        template = {"spec": {"containers": one["spec"]["containers"], "restartPolicy": "Never"}}
-        jobs.append(own("batch/v1", "Job", f"job-{number}", {"template": template}, [one]))
-    replicas = pods[1::2]
-    for first in range(0, len(replicas), 10):
-        name, members = f"service-{first}", replicas[first:first + 10]
-        template = {"metadata": {"labels": {"service": name}}, "spec": {"containers": members[0]["spec"]["containers"]}}
-        spec = {"replicas": len(members), "selector": {"matchLabels": {"service": name}}, "template": template}
-        sets.append(own("apps/v1", "ReplicaSet", f"{name}-a", spec, members))
-        deployments.append(own("apps/v1", "Deployment", name, spec, sets[-1:]))
-    for group, plural, objects in (("batch", "jobs", jobs), ("apps", "replicasets", sets),
-                                   ("apps", "deployments", deployments)):
-        in_parallel(plane, "POST", f"/apis/{group}/v1/namespaces/default/{plural}", objects)
-
-
 def waiting_gangs() -> list[Object]:
     """Racks have two nodes. A gang of 3 or 4 nodes fits in none, and neither do 2 members with more CPU than a node."""
-    chance, pods = random.Random(2), []
+    chance, items = random.Random(2), []
     for number in range(5000):
         size = chance.choice([2, 3, 4])
         cpu = chance.choice([130, 160] if size == 2 else [32, 64, 88])
-        for rank in range(size):
-            member = pod(f"waits-{number}-{rank}", 8, cpu=cpu, gated=True, group=(f"waits-{number}", size))
+        name = f"waits-{number}"
+        members = [join_gang(pod(f"{name}-{rank}", 8, cpu, **GATED), name, size) for rank in range(size)]
+        for member in members:
             member["metadata"]["annotations"]["berth.dev/topology-required"] = RACK
-            pods.append(member)
-    return pods
-
-
-def cpu_seconds(processes: list[subprocess.Popen[bytes]]) -> float:
-    fields = [pathlib.Path(f"/proc/{one.pid}/stat").read_text().rsplit(")", 1)[1].split() for one in processes]
-    return sum(int(ticks) for own in fields for ticks in own[11:13]) / os.sysconf("SC_CLK_TCK")
+        items += [workloads.job(members), *members]
+    return items
 
 
 class Run:
@@ -162,37 +126,31 @@ class Run:
     def __init__(self, options: argparse.Namespace, name: str, plane: RealPlane) -> None:
         self.options, self.name, self.plane = options, name, plane
         self.cluster = Cluster(options.traces, name)
-        in_parallel(plane, "POST", "/api/v1/nodes", self.cluster.nodes)
-        give_owners(plane, self.cluster.running)
-        in_parallel(plane, "POST", PODS, self.cluster.running + (waiting_gangs() if name == "backlog" else []))
-        self.leaving = iter([one["metadata"]["name"] for one in self.cluster.running])
+        self.client = Client(plane.connect)
+        self.client.create_all(self.cluster.nodes)
+        names = [node["metadata"]["name"] for node in self.cluster.nodes]
+        self.busy = BusyCluster(self.client, names, self.cluster.running)
+        if name == "backlog":
+            self.client.create_all(waiting_gangs())
 
     def settle(self) -> None:
         """Waits until all processes together use less than a fifth of a core, as after the last status is written."""
-        def is_quiet() -> bool:
-            before = cpu_seconds(self.plane.processes)
-            time.sleep(3)
-            return cpu_seconds(self.plane.processes) - before < 0.6
-        wait_for("the cluster is quiet", is_quiet, 900)
+        wait_until_quiet(self.plane.processes, cores=0.2, seconds=3)
 
-    def start_controller(self) -> subprocess.Popen[bytes]:
-        ports = self.plane.folder / "ports.json"
-        controller = subprocess.Popen(
-            [self.options.berth, "controller", "--kubeconfig", self.plane.kubeconfig, "--lease-namespace", "default",
-             "--http-listen", "127.0.0.1:0", "--ports-file", ports], stderr=self.plane.log)
-        self.plane.processes.append(controller)
-        wait_for("the controller is ready", ports.exists)
-        address = f"http://127.0.0.1:{json.loads(ports.read_text())['http']}/metrics"
-        wait_for("the controller leads", lambda: b"berth_leader 1" in urllib.request.urlopen(address).read())
-        return controller
+    def start_controller(self) -> Process:
+        controller = Controller(self.options.berth, self.plane.kubeconfig)
+        self.plane.processes.append(controller.process)
+        controller.wait_until_leading()
+        return controller.process
 
-    def measure(self, title: str, spec: Object, processes: list[subprocess.Popen[bytes]]) -> None:
+    def measure(self, title: str, spec: Object, processes: list[Process]) -> None:
         self.settle()
         pods = list(itertools.islice(self.cluster.mix, self.options.pods))
         for one in pods:
             one["spec"] |= spec
-        before = cpu_seconds(processes)
-        found = arrivals.measure(self.plane, pods, 10, list(itertools.islice(self.leaving, len(pods))))
+        leaving, before = self.busy.take_leaving(len(pods)), cpu_seconds(processes)
+        with self.busy.reporting():
+            found = arrivals.measure(self.client, pods, 10, leaving)
         cpu = (cpu_seconds(processes) - before) / len(pods) * 1000
         times = f"{found.millis(50):.0f} / {found.millis(99):.0f} ms"
         if found.pending:
@@ -201,25 +159,27 @@ class Run:
 
     def measure_gang(self, title: str, gated: bool) -> None:
         self.settle()
-        bindings = Bindings(self.plane)
-        bindings.start()
-        name = "gated" if gated else "bound"
-        members = [pod(f"{name}-{rank}", 8, gated=gated, own=not gated, group=(name, 64)) for rank in range(64)]
-        in_parallel(self.plane, "POST", PODS, members)
-        created = time.monotonic()
-        wait_for("the gang is bound", lambda: len(bindings.times) >= 64, 60)
+        name, spec = ("gated", GATED) if gated else ("bound", OWN_BINDING)
+        members = [join_gang(pod(f"{name}-{rank}", 8, **spec), name, 64) for rank in range(64)]
+        job, bindings = workloads.job(members), arrivals.Bindings(self.client, members)
+        with self.busy.reporting():
+            self.client.create_all([job, *members])
+            created = time.monotonic()
+            bindings.wait(60)
+        if len(bindings.times) < 64:
+            sys.exit(f"only {len(bindings.times)} of the gang's 64 pods were bound")
         millis = (max(bindings.times.values()) - created) * 1000
         print(f"| {self.name} | gang of 64, {title}: last creation to last binding | {millis:.0f} ms | |", flush=True)
         # The cluster has too few empty nodes for two such gangs.
-        call(self.plane.connect(), "DELETE", f"{PODS}?labelSelector=berth.dev/pod-group%3D{name}")
+        self.client.call("DELETE", f"{path(job)}?propagationPolicy=Background")
+        self.client.call("DELETE", f"{collection_path(members[0])}?labelSelector={POD_GROUP}%3D{name}")
 
     def run(self) -> None:
         if self.name != "shared":
             self.measure("kube-scheduler alone", {}, [self.plane.scheduler])
         controller = self.start_controller()
-        self.measure("`schedulerName: berth`", {"schedulerName": "berth"}, [controller])
-        gate = {"schedulingGates": [{"name": "berth.dev/placement"}]}
-        self.measure("behind the gate", gate, [controller, self.plane.scheduler])
+        self.measure("`schedulerName: berth`", OWN_BINDING, [controller])
+        self.measure("behind the gate", GATED, [controller, self.plane.scheduler])
         if self.name == "openb":
             self.measure_gang("`schedulerName: berth`", gated=False)
             self.measure_gang("behind the gate", gated=True)

@@ -13,6 +13,7 @@ for the real API server's keys.
   races   gangs that need whole nodes, while ordinary pods that ask for CPU alone are created beside them
   kills   the same, and the controller is killed and started again every few seconds
 
+In the first three, the pods belong to Jobs of ten. Each node already runs two DaemonSets and a pod of a Deployment, Job or gang, and sends heartbeats.
 One JSON line per part. `races` and `kills` end with status 1 if a gang stands in part, or a node is over-committed.
 """
 import argparse
@@ -30,6 +31,10 @@ import threading
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "e2e"))
+from harness import objects, workloads
+from harness.arrivals import Bindings
+from harness.busy_cluster import BusyCluster
+from harness.client import Client
 from real_plane import TOKEN, RealPlane, missing_programs, wait_for
 
 PODS = "/api/v1/namespaces/default/pods"
@@ -97,45 +102,17 @@ def node(index):
             "status": {"allocatable": amounts, "capacity": amounts, "conditions": [{"type": "Ready", "status": "True"}]}}
 
 
-def pod(name, gpus, cpu=4, gated=False, own=False, group=None):
+def pod(name, gpus, cpu=4, gated=False, group=None):
     amounts = {"cpu": str(cpu)} | ({"nvidia.com/gpu": str(gpus)} if gpus else {})
     spec = {"containers": [{"name": "main", "image": "none", "resources": {"requests": amounts, "limits": amounts}}],
             "terminationGracePeriodSeconds": 0}
     if gated:
         spec["schedulingGates"] = [{"name": "berth.dev/placement"}]
-    if own:
-        spec["schedulerName"] = "berth"
     metadata = {"name": name, "labels": {}}
     if group:
         metadata["labels"] = {"berth.dev/pod-group": group[0]}
         metadata["annotations"] = {"berth.dev/min-member": str(group[1])}
     return {"metadata": metadata, "spec": spec}
-
-
-class Bindings(threading.Thread):
-    """When each pod got its node, as a watch shows it."""
-
-    def __init__(self, plane):
-        super().__init__(daemon=True)
-        self.plane, self.times = plane, {}
-        connection = plane.connect()
-        self.version = call(connection, "GET", PODS + "?limit=1")["metadata"]["resourceVersion"]
-
-    def run(self):
-        # A server ends the watch of a reader that lags behind.
-        while True:
-            connection = self.plane.connect()
-            try:
-                connection.request(
-                    "GET", f"{PODS}?watch=true&resourceVersion={self.version}&timeoutSeconds=3000",
-                    headers=headers(connection))
-                for line in connection.getresponse():
-                    pod = json.loads(line)["object"]
-                    self.version = pod["metadata"]["resourceVersion"]
-                    if pod["spec"].get("nodeName"):
-                        self.times.setdefault(pod["metadata"]["name"], time.monotonic())
-            except (OSError, http.client.HTTPException):
-                time.sleep(0.1)
 
 
 class Controller:
@@ -166,16 +143,20 @@ class Controller:
 
 
 def measure_rate(part, options, plane, folder):
-    bindings = Bindings(plane)
-    bindings.start()
+    client = Client(plane.connect)
+    names = [one["metadata"]["name"] for one in client.call("GET", "/api/v1/nodes")["items"]]
+    cluster = BusyCluster(client, names, [objects.pod(f"running-{i}", 4, nodeName=name) for i, name in enumerate(names)])
+    spec = {"own": objects.OWN_BINDING, "gated": objects.GATED, "plain": {}}[part]
+    pods = [objects.pod(f"{part}-{i}", 1, **spec) for i in range(options.pods)]
+    bindings = Bindings(client, pods)
     if part == "plain":
         plane.scheduler.send_signal(signal.SIGSTOP)
-    own, gated = part == "own", part == "gated"
-    in_parallel(plane, "POST", PODS, [pod(f"{part}-{i}", 1, own=own, gated=gated) for i in range(options.pods)])
+    client.create_all([workloads.job(pods[i:i + 10]) for i in range(0, len(pods), 10)] + pods)
     if part == "plain":
         plane.scheduler.send_signal(signal.SIGCONT)
     controller = None if part == "plain" else Controller(options, plane, folder)
-    wait_for("all pods are bound", lambda: len(bindings.times) >= options.pods)
+    with cluster.reporting():
+        wait_for("all pods are bound", lambda: len(bindings.times) >= options.pods)
     times = sorted(bindings.times.values())
     # From the first binding that the watch has shown, so that the controller's start is not counted.
     print(json.dumps({"part": part, "nodes": options.nodes, "pods": len(times),

@@ -2,11 +2,11 @@
 import http.client
 import pathlib
 import random
-import types
 import urllib.parse
 
-import arrivals
-from bench_releases import pod
+from harness import arrivals
+from harness.client import Client
+from harness.objects import OWN_BINDING, pod
 from stage import Stage
 
 
@@ -15,13 +15,13 @@ def play(binaries: pathlib.Path, folder: pathlib.Path) -> None:
     print("300 pods of 1, 2, 4 and 8 GPUs arrive on 100 nodes, 20 a second, with `schedulerName: berth`:", flush=True)
     chance = random.Random(1)
     sizes = [chance.choice([1, 1, 1, 1, 1, 2, 2, 2, 4, 8]) for _ in range(300)]
-    pods = [pod(f"job-{n}", gpus, cpu=gpus * chance.choice([4, 8, 11]), own=True) for n, gpus in enumerate(sizes)]
+    pods = [pod(f"job-{n}", gpus, gpus * chance.choice([4, 8, 11]), **OWN_BINDING) for n, gpus in enumerate(sizes)]
     stage = Stage(binaries, folder, "--nodes", "100xgpu:8")
     try:
         stage.wait_for("the controller leads", lambda: "berth_leader 1" in stage.page("/metrics"))
         address = urllib.parse.urlsplit(stage.server).netloc
-        plane = types.SimpleNamespace(connect=lambda: http.client.HTTPConnection(address, timeout=60))
-        found = arrivals.measure(plane, pods, per_second=20)
+        client = Client(lambda: http.client.HTTPConnection(address, timeout=60))
+        found = arrivals.measure(client, pods, per_second=20)
         nodes = {one["spec"]["nodeName"] for one in stage.pods().values()}
     finally:
         stage.stop()
