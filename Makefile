@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format bench bench-latency bench-changes bench-jobs bench-bill bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format api bench bench-latency bench-changes bench-jobs bench-bill bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -55,6 +55,9 @@ lint: ## formatting, module borders, forbidden constructs; ruff, mypy and shellc
 
 format: ## format all Swift files in place
 	$(SWIFT) format --in-place --recursive Sources Tests Package.swift $(wildcard Benchmarks/*.swift Benchmarks/Sources Fuzz)
+
+api: debug ## list the public API of the library products again: api/
+	@Scripts/public_api.py
 
 bench: setup ## run the benchmarks (an own package), one JSON line each
 	cd Benchmarks && $(SWIFT) run -c release BerthBenchmarks
