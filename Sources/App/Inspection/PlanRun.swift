@@ -124,6 +124,7 @@ package struct PlanRun: Sendable {
         let memories = objects.filter(FaultMemoryObject.isMemory)
         let faults = memories.count == 1 ? FaultMemoryObject.memory(memories[0].value) : nil
         if !memories.isEmpty { others.removeAll(where: FaultMemoryObject.isMemory) }
+        let market = MarketMemoryObject.memory(among: objects, atSeconds: self.request.atSeconds)
         if others.contains(where: MarketMemoryObject.isMemory) { others.removeAll(where: MarketMemoryObject.isMemory) }
         let found = settings.findsPools ? FoundPool.all(in: objects, settings) : []
         let omissions = settings.findsPools ? FoundPool.omissions(in: objects, settings) : []
@@ -147,7 +148,7 @@ package struct PlanRun: Sendable {
             return .failed(.badInput, cluster.doubts.filter(\.isLoss).map { "error: \($0.message)" })
         }
         var response = self.plan(
-            cluster, claims, settings, found, omissions: omissions, faults: faults, objects: others)
+            cluster, claims, settings, found, omissions: omissions, faults: faults, market: market, objects: others)
         response.standardError = Self.text(of: findings) + response.standardError
         return response
     }
@@ -192,7 +193,7 @@ package struct PlanRun: Sendable {
 
     private func plan(
         _ cluster: ImportedCluster, _ claims: [LaunchClaim], _ settings: BerthConfiguration, _ found: [FoundPool],
-        omissions: [String], faults: FaultMemory?, objects: [ManifestObject]
+        omissions: [String], faults: FaultMemory?, market: MarketMemory?, objects: [ManifestObject]
     ) -> CommandResponse {
         var snapshot = self.restricted(cluster.snapshot)
         let (pools, findings) = NodePoolBuilder(
@@ -203,8 +204,7 @@ package struct PlanRun: Sendable {
         self.progress("planning \(waiting) pods on \(snapshot.nodes.count) nodes")
         do throws(RefusedPlan) {
             let facts = LoopFacts(
-                faults: faults, market: MarketMemoryObject.memory(among: objects, atSeconds: self.request.atSeconds),
-                refusals: objects.compactMap(KubeletRefusal.init),
+                faults: faults, market: market, refusals: objects.compactMap(KubeletRefusal.init),
                 stranded: Self.strandedPods(objects, cluster.snapshot),
                 foreign: snapshot.foreignPods(among: objects, settings))
             func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
