@@ -86,7 +86,8 @@ extension Metrics {
         self.replace(.longestWait, by: longest)
         self.replace(.waiting, by: counts)
         self.set(
-            .reservedNodes, to: Double(Set(plan.reservations.filter { $0.cause != .spare }.flatMap(\.nodes)).count))
+            .reservedNodes, to: Double(Set(plan.queueReservations.filter { $0.cause != .spare }.flatMap(\.nodes)).count)
+        )
     }
 
     fileprivate func show(_ plan: Plan) {

@@ -316,7 +316,7 @@ package struct PlanRun: Sendable {
         // The controller would reserve no nodes in its next cycle for the pods that it buys nodes for.
         var changes = SnapshotChanges()
         changes.pods = snapshot.pods.filter { $0.queueStanding != .awaitsNewNode && published.newNodes[$0.key] != nil }
-        let holders = Set(published.plan.reservations.flatMap(\.places).map(\.pod))
+        let holders = Set(published.plan.queueReservations.flatMap(\.places).map(\.pod))
         guard changes.pods.contains(where: { holders.contains($0.key) }) else { return published }
         for index in changes.pods.indices {
             changes.pods[index].creationSeconds = changes.pods[index].waitingSinceSeconds ?? 0

@@ -97,10 +97,6 @@ extension PlanReport {
                 held.places.filter { $0.node == name }.map(\.pod), of: workload, awaiting: held.awaitedPods,
                 cause: held.cause.rawValue)
         }
-        for preemption in self.plan.preemptions {
-            let places = preemption.reservations.filter { $0.node == name }.map(\.pod)
-            add(places, awaiting: preemption.victims, cause: "Preemption")
-        }
         return isEmpty ? [] : ["", "Reserved"] + columns.lines(indentation: 2)
     }
 

@@ -151,9 +151,10 @@ extension PlanReport {
     /// The workloads that have an expected start or a reservation. Those that are not submitted yet are always shown,
     /// because the plan was asked about them.
     func queueSection(_ style: TableStyle) -> [String] {
+        let reservations = self.plan.queueReservations
         let entries = self.plan.queue.filter { entry in
             guard case .unknown = self.start(of: entry) else { return true }
-            return self.plan.reservations.contains {
+            return reservations.contains {
                 entry.group != nil ? $0.group == entry.group : $0.places.first?.pod == entry.pods.first
             }
         }
@@ -219,7 +220,8 @@ extension PlanReport {
     var queueMembers: [ReportValue.Member] {
         var members: [ReportValue.Member] = []
         if !self.plan.queue.isEmpty { members.append(.init("queue", .array(self.plan.queue.map(self.value(of:))))) }
-        if case let reservations = self.allReservations, !reservations.isEmpty {
+        // Preemptors are listed with their victims.
+        if case let reservations = self.allReservations.filter({ $0.cause != .preemption }), !reservations.isEmpty {
             members.append(.init("reservations", .array(reservations.map(Self.value(of:)))))
         }
         return members

@@ -52,7 +52,7 @@ public struct PlanReport: Sendable {
         self.queuePositions = Dictionary(
             plan.queue.indices.flatMap { entry in plan.queue[entry].pods.map { ($0, entry) } }
         ) { $1 }
-        let reserved = plan.reservations.flatMap(\.places) + plan.preemptions.flatMap(\.reservations)
+        let reserved = plan.reservations.flatMap(\.places)
         self.reservedNodeByPod = Dictionary(reserved.map { ($0.pod, $0.node) }) { $1 }
         self.hierarchy = GroupHierarchy(snapshot.groups)
         self.placements = Dictionary(plan.groups.map { ($0.group, $0) }, uniquingKeysWith: { first, _ in first })

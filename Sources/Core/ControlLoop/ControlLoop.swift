@@ -99,7 +99,7 @@ public struct ControlLoop: Sendable {
     public var nextDeadlineMillis: Int64? {
         var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
-            deadlines += self.decisions.deadlines + self.capacityDeadlines + self.preemptions.writeDeadlines
+            deadlines += self.decisions.deadlines + self.capacityDeadlines + self.holds.nominations.writeDeadlines
         }
         if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
             deadlines.append(max(due, self.now))
@@ -224,7 +224,7 @@ public struct ControlLoop: Sendable {
     private mutating func passTime(_ now: Instant) {
         if self.isLeader {
             self.resumeDecisions(now)
-            if self.preemptions.takeDueWrites(now) { self.outbox.requestCycle() }
+            if self.holds.nominations.takeDueWrites(now) { self.outbox.requestCycle() }
             // Update the state of bought machines before deciding anything that depends on them.
             if self.hasSynced { self.noteMachines(now) }
         } else {
@@ -276,6 +276,7 @@ public struct ControlLoop: Sendable {
         self.outbox.stepDown()
         self.decisions.stepDown(now)
         self.preemptions = Preemptions()
+        self.holds.nominations = Nominations()
         self.stepDownCapacity()
     }
 }

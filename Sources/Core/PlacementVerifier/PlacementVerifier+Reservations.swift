@@ -2,22 +2,23 @@ package import SchedulingModel
 
 /// Rules for reservations: whom they are for, which pods they wait for, and who may borrow their capacity.
 extension PlacementVerifier {
-    /// Every rule that the plan's reservations break.
+    /// Every rule that the plan's reservations break. `violations(in:)` checks those of preemptors.
     ///
     /// - Parameter now: Seconds since 1970.
     package func violations(ofReservationsIn plan: Plan, atSeconds now: Int64) -> [Violation] {
-        guard !plan.reservations.isEmpty else { return [] }
-        let places = plan.reservations.flatMap(\.places)
+        let reservations = plan.queueReservations
+        guard !reservations.isEmpty else { return [] }
+        let places = reservations.flatMap(\.places)
         // The reservations of preemptors count too: a reserved pod may have affinity to a preemptor.
         let preemptors = plan.preemptions.flatMap(\.reservations)
         var served = Set((plan.assignments + preemptors).map(\.pod))
         var violations = places.filter { !served.insert($0.pod).inserted }.map {
             Violation(.reservedTwice, pod: $0.pod)
         }
-        for reservation in plan.reservations { violations += self.violations(of: reservation, atSeconds: now) }
-        let gone = plan.reservations.flatMap { $0.awaitedPods + $0.borrowers } + plan.preemptions.flatMap(\.victims)
+        for reservation in reservations { violations += self.violations(of: reservation, atSeconds: now) }
+        let gone = plan.reservations.flatMap { $0.awaitedPods + $0.borrowers }
         let named = Set(places.map(\.pod))
-        let groups = Set(plan.reservations.compactMap(\.group))
+        let groups = Set(reservations.compactMap(\.group))
         return violations
             + self.roomViolations(of: preemptors + places, after: plan.assignments, without: Set(gone)).filter {
                 $0.pod.map(named.contains) ?? $0.group.map { groups.contains(self.forest.root(of: $0)) } ?? true

@@ -33,7 +33,7 @@ struct Containment {
         self.refusalCount += 1
         if self.refusalCount >= Self.openRefusalLimit {
             let served =
-                plan.assignments + plan.preemptions.flatMap(\.reservations) + plan.reservations.flatMap(\.places)
+                plan.assignments + plan.reservations.flatMap(\.places)
             self.admitted = Set(served.compactMap { facts.subject(of: $0.pod) })
         }
         return self.violationsBySubject.count > known.count && self.refusalCount < Self.refusalLimit

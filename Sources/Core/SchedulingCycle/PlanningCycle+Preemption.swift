@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// The evictions that one plan has decided so far.
 struct PreemptionRecord {
-    var preemptions: [Preemption] = []
+    var hasVictims = false
     /// Top-level groups that lose members. They get no new members in the same plan.
     var victimGroups: Set<Int> = []
     /// This and `lowestPriority` take a pass over all pods, which a plan whose pods all fit does not need.
@@ -84,8 +84,7 @@ extension PlanningCycle {
             if case .pod = unit.subject { self.preemption.hopeless[key] = .some(forbidden) }
             return false
         }
-        let hasEvicted = self.preemption.preemptions.contains { !$0.disruptions.isEmpty }
-        guard !victims.isEmpty || isNominated || hasEvicted else {
+        guard !victims.isEmpty || isNominated || self.preemption.hasVictims else {
             self.reservations.notePatient(unit.subject, pods: pods)
             return false
         }
@@ -144,15 +143,16 @@ extension PlanningCycle {
         self.preemption.victimGroups.formUnion(groups)
         self.preemption.candidates?.remove(groups: groups, pods: Set(evicted))
         self.preemption.budgets.spend(evicted)
-        let preemption = Preemption(
-            group: unit.group(in: self.state), reservations: reserved.map { self.assignment(of: $0) },
-            disruptions: self.disruptions(victims)
-        )
-        self.preemption.preemptions.append(preemption)
-        if !victims.isEmpty {
-            let nodes = Set(evicted.compactMap { self.snapshot.pods[$0].node }).sorted()
-            self.explainer.setFix(.preempt(pods: preemption.victims, nodes: nodes), of: reserved)
-        }
+        self.holds.all.append(
+            NodeHolds.Hold(
+                unit: unit, cause: .preemption, standIn: nil, pods: reserved,
+                nodes: reserved.compactMap(self.state.node(of:)), awaited: evicted, lendsUntilSeconds: nil,
+                disruptions: self.disruptions(victims)))
+        guard !victims.isEmpty else { return }
+        self.preemption.hasVictims = true
+        let pods = evicted.map { self.snapshot.pods[$0] }
+        self.explainer.setFix(
+            .preempt(pods: pods.map(\.key).sorted(), nodes: Set(pods.compactMap(\.node)).sorted()), of: reserved)
     }
 
     /// One disruption per single pod and per gang.

@@ -187,7 +187,6 @@ struct PlanningCycle {
         var plan = Plan()
         plan.reservations = self.heldReservations
         self.reservations.withdraw(from: &self.state)
-        plan.preemptions = self.preemption.preemptions
         var ranks = MemberRanks(self.state.groups)
         plan.assignments = self.assignments(&ranks)
         plan.groups = self.groupPlacements(&ranks)

@@ -10,9 +10,20 @@ public struct Plan: Hashable, Sendable {
     public var pending: [PendingPod]
     /// Evictions that free capacity for pending pods, and the capacity reserved for these pods, in the order of the
     /// decisions.
-    public var preemptions: [Preemption]
+    ///
+    /// - Complexity: Linear in the workloads for which capacity is reserved.
+    public var preemptions: [Preemption] {
+        get {
+            self.reservations.filter { $0.cause == .preemption }.map {
+                Preemption(group: $0.group, reservations: $0.places, disruptions: $0.disruptions)
+            }
+        }
+        set { self.reservations = newValue.map(Reservation.init) + self.queueReservations }
+    }
     /// Capacity that is kept for workloads that cannot use it yet, in the order of the decisions.
     package var reservations: [Reservation] = []
+    /// The reservations that are not those of preemptors.
+    package var queueReservations: [Reservation] { self.reservations.filter { $0.cause != .preemption } }
     /// The waiting workloads in the order in which they would start. Empty if the plan does not know the time.
     package var queue: [QueueEntry] = []
     /// The next time at which the same cluster may get another plan: a workload has then waited too long, or a pod may
@@ -35,7 +46,7 @@ public struct Plan: Hashable, Sendable {
         self.assignments = assignments
         self.groups = groups
         self.pending = pending
-        self.preemptions = preemptions
+        self.reservations = preemptions.map(Reservation.init)
         self.summary = summary
     }
 }

@@ -32,8 +32,7 @@ extension Auditor {
             let published = leader.loop.published, let decided = leader.loop.placements
         else { return self.queueDoubts = [:] }
         var doubts: [String] = []
-        let held = Set(
-            (decided.plan.reservations.flatMap(\.places) + decided.plan.preemptions.flatMap(\.reservations)).map(\.pod))
+        let held = Set(decided.plan.reservations.flatMap(\.places).map(\.pod))
         let overdue = published.atMillis / 1000 - ChaosWorld.reserveAfterSeconds
         for entry in published.plan.queue where entry.position == 1 && entry.waitingSinceSeconds ?? .max <= overdue {
             if case .unknown = entry.start { continue }

@@ -47,7 +47,7 @@ extension ControlLoop {
         // finds the rest, such as victims for a workload that has waited.
         let plan = analysis.outcome.plan
         self.placer.retry((plan.assignments + plan.preemptions.flatMap(\.reservations)).map(\.pod))
-        self.placer.reconsider(plan.reservations)
+        self.placer.reconsider(plan.queueReservations)
         // A timer that the analysis has set may have run out before the result came.
         if self.cycleDeadlines(after: analysis.time).contains(where: { $0 <= now }) { self.outbox.requestCycle() }
     }

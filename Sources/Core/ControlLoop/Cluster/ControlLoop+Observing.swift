@@ -60,7 +60,7 @@ extension ControlLoop {
         // A placement ends here: it has taken effect or is obsolete. An eviction ends only when the pod is gone.
         let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
-        self.preemptions.noteShown(pod.state.nominatedNode, of: key)
+        self.holds.nominations.noteShown(pod.state.nominatedNode, of: key)
         let hasCapacity = pod.schedulerVerdict != nil && self.hasFreeCapacity(forPinned: pod)
         let earlier = known?.uid == pod.uid ? known : nil
         // The first list does not show which of its pinned pods had a gate before.
@@ -98,6 +98,7 @@ extension ControlLoop {
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
+        self.holds.nominations.forget(key)
         self.checkpointMarks.podRemoved(key)
         return true
     }

@@ -94,6 +94,7 @@ extension ControlLoop {
         let settling = Set(self.decisions.byPod.keys).union(self.pinned.holds.keys).union(
             self.cluster.terminatingSince.keys)
         facts.pods = settling.union(self.decisions.refusals.keys).union(self.preemptions.pods)
+        facts.pods.formUnion(self.holds.nominations.nodes.keys)
         if self.moves.deadline.map({ now < $0 }) == true { facts.pods.formUnion(self.moves.awaiting) }
         if self.configuration.planner.preempts { facts.unsettledGroups = self.unsettledGroups(among: settling) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))

@@ -73,7 +73,7 @@ extension GangRecovery {
         _ view: ClusterView
     ) -> [PodKey]? {
         // A gang with a reservation would reserve its nodes again, so only its own start counts.
-        let reservation = plan.reservations.first { $0.group == gang && $0.standIn == nil }
+        let reservation = plan.queueReservations.first { $0.group == gang && $0.standIn == nil }
         let waiting = Set(reservation?.places.map(\.pod) ?? plan.pending.map(\.pod))
         guard !members.isEmpty, !waiting.isEmpty else { return nil }
         let since = self.partialGangs.holds[gang]?.sinceMillis ?? view.now

@@ -28,7 +28,7 @@ extension ControlLoop {
     /// Chooses the spares and the gangs that may use nodes on probation, and finds the pods whose end cannot be expected.
     mutating func revisePrecautions() {
         let nominated = self.cluster.nominees.compactMap { self.pods[$0]?.state.nominatedNode }
-        let promised = self.reservedNodes.union(nominated).union(self.preemptions.nominations.values)
+        let promised = self.reservedNodes.union(nominated).union(self.holds.nominations.nodes.values)
         self.holds.spares = self.holds.spares.revised(besides: promised, self.view)
         self.probation = Probation(
             isActive: !self.health.nodesOnProbation.isEmpty, beside: self.holds.spares, self.view)

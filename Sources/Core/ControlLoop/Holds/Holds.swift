@@ -2,10 +2,10 @@ import CapacityPlanner
 import SchedulingCycle
 import SchedulingModel
 
-/// Decides for which pods capacity is kept although they do not exist, or cannot use it yet.
+/// The pods for which capacity is kept although they do not exist, or cannot use it yet.
 ///
-/// The result is a set of nominated stand-ins in the snapshot. The planner reserves their capacity, and the verifier checks
-/// that. Spares and new nodes follow from the cluster, so a restarted process finds them again. The others last minutes.
+/// Each is a nominated pod or stand-in in the snapshot. The planner reserves their capacity, and the verifier checks
+/// that. Nominations, spares and new nodes follow from the cluster, so a restarted process finds them again.
 struct Holds: Sendable {
     /// A pod that has gone or is being moved, and the node on which its successor is expected.
     private struct Successor {
@@ -20,6 +20,7 @@ struct Holds: Sendable {
         var end: Instant
     }
 
+    var nominations = Nominations()
     var spares = Spares()
     private var successors: [StandIn: [Successor]] = [:]
     /// For the launches of gangs: until when their nodes are kept, unless machines are still expected.

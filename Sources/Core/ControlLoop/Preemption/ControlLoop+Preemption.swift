@@ -18,7 +18,8 @@ extension ControlLoop {
                 || configuration.planner.queue.reserveAfterSeconds != nil
         else { return }
         let own = plan.preemptions.filter(self.isCarriedOutByBerth)
-        let reserved = self.admitBorrowers(on: plan.reservations.filter { $0.standIn == nil }.flatMap(\.places), now)
+        let reserved = self.admitBorrowers(
+            on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places), now)
         self.nominate(own.flatMap(\.reservations) + reserved + self.plannedForOthers(plan), now)
         for preemption in own where !preemption.disruptions.isEmpty {
             guard let lead = preemption.reservations.first?.pod else { continue }
@@ -58,23 +59,23 @@ extension ControlLoop {
     }
 
     private mutating func nominate(_ reservations: [Assignment], _ now: Instant) {
-        let before = self.preemptions.nominations
-        self.preemptions.nominate(reservations)
-        for key in self.cluster.nominees.union(self.preemptions.nominations.keys).sorted() {
+        let before = self.holds.nominations
+        self.holds.nominations.nominate(reservations)
+        for key in self.cluster.nominees.union(self.holds.nominations.nodes.keys).sorted() {
             guard let pod = self.pods[key], pod.state.node == nil, self.decisions.assignment(of: key) == nil,
                 self.mayChangeNomination(pod, before: before[key])
             else { continue }
-            let wanted = self.preemptions.nominations[key]
-            guard pod.state.nominatedNode != wanted, self.preemptions.mayWrite(key, now) else { continue }
-            self.preemptions.beginWrite(of: key, self.outbox.ask(.nominate(pod.target, wanted), now))
+            let wanted = self.holds.nominations[key]
+            guard pod.state.nominatedNode != wanted, self.holds.nominations.mayWrite(key, now) else { continue }
+            self.holds.nominations.beginWrite(of: key, self.outbox.ask(.nominate(pod.target, wanted), now))
         }
     }
 
     /// Handles the reply to a nomination write. Whatever the reply is, the nomination is written again if the watch
     /// does not show it soon.
     mutating func settleNomination(_ key: PodKey, _ id: ActionID, _ now: Instant) {
-        guard let failures = self.preemptions.failures(ofWrite: id, of: key) else { return }
-        self.preemptions.endWrite(
+        guard let failures = self.holds.nominations.failures(ofWrite: id, of: key) else { return }
+        self.holds.nominations.endWrite(
             of: key, shown: self.pods[key]?.state.nominatedNode,
             retryMillis: now + self.outbox.waitMillis(after: failures))
     }
@@ -99,7 +100,7 @@ extension ControlLoop {
         // If Berth does not preempt, the nominations that kube-scheduler wrote stay.
         if pod.state.group != nil { return self.configuration.planner.preempts && pod.asksExtender }
         return self.configuration.nominatesPlannedPods
-            && (self.preemptions.nominations[pod.state.key] != nil
+            && (self.holds.nominations[pod.state.key] != nil
                 || before != nil && before == pod.state.nominatedNode)
     }
 
@@ -131,7 +132,7 @@ extension ControlLoop {
         }
         if let group = state.group, unsettled.contains(group) { state.isProtected = true }
         guard state.node == nil else { return state }
-        if let node = self.preemptions.nominations[state.key] { state.nominatedNode = node }
+        if let node = self.holds.nominations[state.key] { state.nominatedNode = node }
         if self.awaitingNewNodes[state.key] != nil { state.queueStanding = .awaitsNewNode }
         if self.moves.isAwaitingMoves(state.key, now) { state.queueStanding = .awaitsMoves }
         if pod.mechanism == .scheduler || pod.needsSchedulerToBind { state.mayBorrow = false }

@@ -102,7 +102,7 @@ private struct Draft {
         let minimums = PoolMinimums(outlook, self.view)
         let spares = SparePurchases(self.loop.holds.spares, outlook, self.view)
         self.add(self.loop.purchasing.reviewLaunches(outlook, minimums, spares, self.view))
-        let placed = plan.assignments.map(\.node) + plan.preemptions.flatMap(\.reservations).map(\.node)
+        let placed = plan.assignments.map(\.node)
         let promised = self.loop.holds.spares.nodes.union(plan.reservations.flatMap(\.nodes))
         let idle = IdleNodes(snapshot, wanted: outlook.usedNodes.union(placed).union(promised))
         self.add(idle.keepNeeded(self.view))

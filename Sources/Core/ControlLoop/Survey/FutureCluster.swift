@@ -116,7 +116,7 @@ struct FutureCluster {
         let victims = Set(plan.preemptions.flatMap(\.victims))
         let occupied = Set(staying.compactMap { view.pods[$0]?.state.node })
         let blocked = Set(plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
-        let reserved = plan.reservations.filter { $0.standIn == nil }.flatMap(\.nodes)
+        let reserved = plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes)
         return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
             if blocked.contains(state.key) { return state.avoiding(reserved) }
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {

@@ -4,7 +4,7 @@ import SchedulingModel
 
 /// The verified decisions of one `PlanningCycle`, without reasons, reports or totals.
 struct PlacementRound {
-    /// Only `assignments`, `preemptions`, `reservations` and `setAside` are filled in.
+    /// Only `assignments`, `reservations` and `setAside` are filled in.
     private(set) var plan = Plan()
     /// The node that each pod got, or that is reserved for it.
     private(set) var nodes: [PodKey: NodeName] = [:]
@@ -21,7 +21,7 @@ struct PlacementRound {
     ) throws(RefusedPlan) {
         func verify(_ plan: Plan) -> [Violation] {
             // Unchanged reservations were verified when they were made.
-            let reserves = plan.reservations != memory.reservations
+            let reserves = plan.queueReservations != memory.reservations
             let places = plan.assignments + (reserves ? plan.reservations.flatMap(\.places) : [])
             guard reserves || !places.isEmpty || !plan.preemptions.isEmpty else { return [] }
             let verifier = PlacementVerifier(snapshot: plan.preemptions.isEmpty ? excerpt(places) : facts.snapshot)
@@ -39,7 +39,7 @@ struct PlacementRound {
             }
             self.patientPods = cycle.reservations.patientPods.map { snapshot.pods[$0].key }
             var ranks = MemberRanks(cycle.state.groups)
-            var plan = Plan(assignments: cycle.assignments(&ranks), preemptions: cycle.preemption.preemptions)
+            var plan = Plan(assignments: cycle.assignments(&ranks))
             plan.reservations = cycle.heldReservations
             plan.setAside = containment.workloads(facts)
             return plan

@@ -264,7 +264,7 @@ package struct Placer: Sendable {
 
     /// Moves the workloads that got no capacity to the backlog.
     private mutating func settle(_ round: PlacementRound, _ rules: QueueRules) {
-        self.keeper.settle(round.plan.reservations)
+        self.keeper.settle(round.plan.queueReservations)
         for (key, node) in self.plannedNodes where round.nodes[key] != node {
             let pod = self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
             // The last plan may have refused other workloads because of this pod.

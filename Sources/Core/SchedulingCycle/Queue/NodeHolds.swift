@@ -13,7 +13,7 @@ struct QueueMemory: Sendable {
     var isSettled = false
 }
 
-/// The reservations of one cycle, except those of preemptors. `Reservations` books their pods.
+/// The reservations of one cycle. `Reservations` books their pods.
 struct NodeHolds {
     struct Hold {
         let unit: DemandUnit
@@ -26,6 +26,7 @@ struct NodeHolds {
         let awaited: [Int]
         /// See `Reservation.lendsUntilSeconds`.
         let lendsUntilSeconds: Int64?
+        var disruptions: [Disruption] = []
         var borrowers: [Int] = []
         /// Whether an earlier reservation may still move to these nodes.
         var mayBeDisplaced = false

@@ -6,7 +6,7 @@ extension PlanningCycle {
     /// Places the units that end in time or can be preempted on reserved capacity. Returns the others.
     mutating func borrowing(_ units: [DemandUnit]) -> [DemandUnit] {
         guard !self.holds.all.isEmpty, !units.isEmpty else { return units }
-        let open = self.holds.all.indices.filter { self.holds.all[$0].cause != .moves }
+        let open = self.holds.all.indices.filter { ![.moves, .preemption].contains(self.holds.all[$0].cause) }
             .map { (hold: $0, rule: self.waitRule(for: self.holds.all[$0].unit)) }
         var refusals: [[Int]: RefusedWorkloads] = [:]
         return units.filter { unit in
@@ -65,15 +65,18 @@ extension PlanningCycle {
 
     /// Tells the units that only a reservation keeps from starting whose reservation that is.
     mutating func explainReservedCapacity(to units: [DemandUnit]) {
-        guard self.configuration.explains, !self.holds.all.isEmpty, !units.isEmpty else { return }
+        guard self.configuration.explains, !units.isEmpty else { return }
+        // A preemptor is about to start, so its capacity counts as in use.
+        let holds = self.holds.all.enumerated().filter { $0.element.cause != .preemption }
+        guard !holds.isEmpty else { return }
         var holderByNode: [Int: Int] = [:]
-        for (position, hold) in self.holds.all.enumerated().reversed() {
+        for (position, hold) in holds.reversed() {
             for node in hold.nodes { holderByNode[node] = position }
         }
         var blocked: [(pods: [Int], node: Int)] = []
         var refusals = RefusedWorkloads()
         let unplaced = units.filter { $0.pods.allSatisfy { self.state.node(of: $0) == nil } }
-        _ = self.reservations.lending(self.holds.all.flatMap(\.pods), in: &self.state) { state in
+        _ = self.reservations.lending(holds.flatMap(\.element.pods), in: &self.state) { state in
             for unit in unplaced {
                 _ = refusals.attempt(unit, in: &state) { state in
                     let start = state.checkpoint

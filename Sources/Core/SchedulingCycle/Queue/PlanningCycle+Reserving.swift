@@ -179,6 +179,8 @@ extension PlanningCycle {
                 group: hold.standIn?.workload.gang ?? hold.unit.group(in: self.state), cause: hold.cause,
                 places: hold.pods.map { self.assignment(of: $0) },
                 awaitedPods: hold.awaited.map { self.snapshot.pods[$0].key }.sorted())
+            reservation.disruptions = hold.disruptions
+            guard hold.cause != .preemption else { return reservation }
             reservation.borrowers = hold.borrowers.map { self.snapshot.pods[$0].key }
             reservation.lateBorrowers = self.waitRule(for: hold.unit).lateBorrowers(
                 among: hold.awaited.map { self.snapshot.pods[$0] }, atSeconds: self.rules.now)

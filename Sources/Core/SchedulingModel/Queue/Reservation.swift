@@ -4,6 +4,8 @@
 /// reservation for waiting pods covers all that they need to start, so two reservations cannot wait for each other.
 package struct Reservation: Hashable, Sendable {
     package enum Cause: String, Hashable, Sendable {
+        /// The workload has preempted pods, or waits only for terminating ones.
+        case preemption = "Preemption"
         /// The gang has lost members, or Berth has restarted it.
         case lostMember = "LostMember"
         /// The gang's controller creates the other members only after the leader has a node.
@@ -26,6 +28,7 @@ package struct Reservation: Hashable, Sendable {
         /// Continues "reserved for ml/trainer, which".
         package var explanation: String {
             switch self {
+            case .preemption: "waits for pods to terminate"
             case .lostMember: "has lost a member"
             case .leaderFirst: "waits for its controller to create its other pods"
             case .admitted: "waits for Kueue to start its pods"
@@ -46,6 +49,8 @@ package struct Reservation: Hashable, Sendable {
     package var places: [Assignment]
     /// The pods on these nodes that must end or be preempted first, sorted.
     package var awaitedPods: [PodKey]
+    /// The awaited pods that this plan preempts. See `Preemption.disruptions`.
+    package var disruptions: [Disruption] = []
     /// Pods that this plan places on the reserved capacity, because they end in time or can be preempted.
     package var borrowers: [PodKey] = []
     /// Awaited pods that have borrowed capacity for longer than they stated, and that Berth may evict now. Empty while the
@@ -62,6 +67,13 @@ package struct Reservation: Hashable, Sendable {
         self.cause = cause
         self.places = places
         self.awaitedPods = awaitedPods
+    }
+
+    init(_ preemption: Preemption) {
+        self.init(
+            group: preemption.group, cause: .preemption, places: preemption.reservations,
+            awaitedPods: preemption.victims)
+        self.disruptions = preemption.disruptions
     }
 
     /// `namespace/name` of the gang, controller or pod.
