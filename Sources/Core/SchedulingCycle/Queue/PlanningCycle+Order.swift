@@ -14,25 +14,17 @@ extension PlanningCycle {
     /// 4. The others take turns.
     /// 5. Those that still wait may borrow reserved nodes, preempt, or reserve nodes against lower priorities.
     mutating func placedInOrder(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
-        var (promised, overdue, others): ([DemandUnit], [DemandUnit], [DemandUnit]) = ([], [], [])
-        var (resuming, resting): ([DemandUnit], [DemandUnit]) = ([], [])
-        for unit in units {
-            if self.rules.cause(for: unit.ticket) == .lostMember, !self.isForeign(unit) {
-                resuming.append(unit)
-            } else if self.rules.goesFirst(unit.ticket), !self.isForeign(unit) {
-                overdue.append(unit)
-            } else if self.restsOnReservation(unit) {
-                resting.append(unit)
-            } else if unit.isBegun || unit.isNominated {
-                promised.append(unit)
-            } else {
-                others.append(unit)
-            }
+        var resting: [DemandUnit] = []
+        let active = units.filter { unit in
+            let rests = self.restsOnReservation(unit) && !self.rules.goesFirst(unit.ticket)
+            if rests { resting.append(unit) }
+            return !rests
         }
-        let incomplete = self.placeOverdue(resuming).refused
-        var waiting = self.packed(promised[...])
-        others = self.placingSmall(others, aheadOf: overdue)
-        let (refused, passed) = self.placeOverdue(overdue)
+        let order = QueueOrder(active, self.rules, isForeign: self.isForeign)
+        let incomplete = self.placeOverdue(order.resuming).refused
+        var waiting = self.packed(order.promised[...])
+        var others = self.placingSmall(order.others, aheadOf: order.overdue)
+        let (refused, passed) = self.placeOverdue(order.overdue)
         if !passed.isEmpty { others = (others + passed).sorted { $0.precedes($1) } }
         waiting += self.placedInTurn(others)
         waiting = self.borrowing(incomplete + refused) + self.preempting(self.borrowing(waiting))

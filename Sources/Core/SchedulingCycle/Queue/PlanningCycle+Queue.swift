@@ -30,7 +30,7 @@ extension PlanningCycle {
 
     /// The workloads with devices and the gangs that this plan leaves waiting, as they would start if capacity came.
     private mutating func waitingInOrder(preempting: Set<PodKey>) -> [Waiting] {
-        let holders = Dictionary(self.holds.all.enumerated().map { ($1.unit.subject, $0) }) { first, _ in first }
+        let holders = Set(self.holds.all.map(\.unit.subject))
         var queue = DemandQueue(&self.state, self.rules) { _ in true }
         var ordered: [Waiting] = []
         for (_, tier) in queue.takeRound() {
@@ -41,25 +41,11 @@ extension PlanningCycle {
             func preempts(_ unit: DemandUnit) -> Bool {
                 unit.pods.contains { preempting.contains(self.snapshot.pods[$0].key) }
             }
-            func isFirst(_ unit: DemandUnit) -> Bool {
-                unit.isBegun || unit.ticket.standing == .resumes || holders[unit.subject] != nil || preempts(unit)
-            }
-            var turns = units.filter(preempts)
-            turns += units.filter { isFirst($0) && !preempts($0) }.sorted {
-                holders[$0.subject] ?? -1 < holders[$1.subject] ?? -1
-            }
-            func isOverdue(_ unit: DemandUnit) -> Bool { self.rules.isOverdue(unit.ticket) && !self.isForeign(unit) }
-            turns += units.filter { !isFirst($0) && isOverdue($0) }
-                .sorted { $0.ticket.sinceSeconds < $1.ticket.sinceSeconds }
-            let others = units.filter { !isFirst($0) && !isOverdue($0) }
-            if self.rules.policy.order == .size {
-                turns += others
-            } else {
-                self.shares(for: others).takeTurns(others) { unit in
-                    turns.append(unit)
-                    return true
-                }
-            }
+            let order = QueueOrder(units, self.rules, isForeign: self.isForeign)
+            let all = order.turns(self.rules.policy.order == .size ? nil : self.shares(for: order.others))
+            // Capacity that this plan has reserved comes before the turn of any workload that has none.
+            let ranks = all.map { preempts($0) ? 0 : holders.contains($0.subject) ? 1 : 2 }
+            let turns = zip(all, ranks).sorted { $0.1 < $1.1 }.map(\.0)
             let obstacles = turns.map { unit -> ExpectedStart.Obstacle? in
                 preempts(unit) ? .awaitsTermination : unit.ticket.standing == .awaitsNewNode ? .awaitsNewNode : nil
             }

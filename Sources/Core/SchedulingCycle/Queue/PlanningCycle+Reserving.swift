@@ -11,14 +11,8 @@ extension PlanningCycle {
     /// - Returns: `refused` were tried and got nothing. `passed` were not tried, because older workloads have reserved
     ///   nodes of the kind that they need; they take their normal turns.
     mutating func placeOverdue(_ units: [DemandUnit]) -> (refused: [DemandUnit], passed: [DemandUnit]) {
-        func rank(_ unit: DemandUnit) -> (Int, Int64) {
-            (
-                unit.isBegun || unit.ticket.standing == .resumes ? 0 : unit.ticket.standing == .awaitsMoves ? 1 : 2,
-                unit.ticket.sinceSeconds
-            )
-        }
         var (refused, passed): ([DemandUnit], [DemandUnit]) = ([], [])
-        for unit in units.sorted(by: { rank($0) < rank($1) }) {
+        for unit in units {
             let cause = self.rules.cause(for: unit.ticket)
             if self.mustWaitToReserve(unit) {
                 passed.append(unit)
