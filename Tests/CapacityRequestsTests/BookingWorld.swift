@@ -128,7 +128,7 @@ struct BookingWorld {
 
     /// The stand-ins that the loop has.
     var standIns: [ObservedPod] {
-        self.loop.podUIDs.keys.filter { CapacityRequest.owner(of: $0) != nil }.sorted().compactMap(self.loop.pod)
+        self.loop.podUIDs.keys.filter { self.loop.request(of: $0) != nil }.sorted().compactMap(self.loop.pod)
     }
 
     // MARK: Running

@@ -58,7 +58,7 @@ struct BrokenNodeTests {
         }
     }
 
-    @Test("a new controller still reports a gang whose lost member is gone, with its node")
+    @Test("a new controller still reports a gang whose lost member is gone, with its node, whatever the message says")
     func lossAfterRestart() async throws {
         for name in ["a", "b"] { try await self.cluster.addNode(name) }
         try await self.cluster.addGroup("g", minMember: 2)
@@ -71,6 +71,10 @@ struct BrokenNodeTests {
                 try await self.cluster.condition("berth.dev/GangHealthy", of: "g-1")?["reason"] == "GangStalled"
             }
         }
+        let condition: JSONTree = ["type": "berth.dev/GangHealthy", "message": "other words"]
+        try await self.cluster.client.patch(
+            ResourcePath.pod("default", "g-1").subresource("status"), .strategic,
+            ["status": ["conditions": [condition]]])
         _ = try await self.cluster.client.send(
             "DELETE", "/api/v1/namespaces/default/pods/g-0", body: ["gracePeriodSeconds": 0])
         let next = self.cluster.controller("two")

@@ -28,7 +28,7 @@ struct KueueRecordingTests {
             for event in events { try await replay.play(event) }
             for request in replay.requests { try await world.client.delete(KueueWorld.request(request)) }
             try await eventually("no stand-in is left") {
-                await !controller.loop.podUIDs.keys.contains { CapacityRequest.owner(of: $0) != nil }
+                await !controller.loop.podUIDs.keys.contains { $0.name.hasSuffix("]") }
             }
             #expect(await controller.published?.plan.setAside.isEmpty != false)
         }

@@ -34,7 +34,7 @@ extension PlanReport {
 
     // MARK: Gangs
 
-    /// What has happened to the gang, with the node. `ObservedPodReader.lostMember` reads both names from this text.
+    /// What has happened to the gang, with the node.
     package func message(for gang: ImpairedGang) -> String {
         let (pod, node) = (gang.worst.pod.name, gang.worst.node)
         let health = self.node(node)?.health

@@ -14,7 +14,8 @@ extension Auditor {
         for (key, request) in replica.requests.watched.sorted(by: { $0.key < $1.key }) {
             let own = published.snapshot.pods.filter { pod in
                 let uses = replica.view.pods[pod.key].flatMap { kueue.uses[$0.uid] }
-                return CapacityRequest.owner(of: pod.key) == key || uses?.uid == request.value.uid && !pod.isTerminating
+                return request.value.standIns.contains { $0.state.key == pod.key }
+                    || uses?.uid == request.value.uid && !pod.isTerminating
             }
             let (places, asked) = (own.count { $0.node != nil || served.contains($0.key) }, request.group.minMember)
             if places > asked, own.contains(where: { bought.contains($0.key) }) {

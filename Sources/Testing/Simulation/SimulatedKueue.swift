@@ -88,6 +88,6 @@ extension SimulatedReplica {
     }
 
     func standIn(_ key: PodKey) -> ObservedPod? {
-        CapacityRequest.owner(of: key) == nil && !self.lateMembers.contains(key) ? nil : self.loop.pod(key)
+        self.loop.request(of: key) == nil && !self.lateMembers.contains(key) ? nil : self.loop.pod(key)
     }
 }

@@ -1,3 +1,4 @@
+import ClusterImport
 import KubernetesAPI
 import PlanReport
 import SchedulingModel
@@ -33,6 +34,7 @@ struct HealthCondition: Hashable, Sendable {
     /// Nil if the trouble is over.
     var reason: String?
     var message: String
+    var lostMember: ImpairedGang.Member?
 
     func patch(since timestamp: String) -> JSONTree {
         let condition: JSONTree = [
@@ -40,7 +42,13 @@ struct HealthCondition: Hashable, Sendable {
             "reason": .string(self.reason ?? "Recovered"), "message": .string(self.message),
             "lastTransitionTime": .string(timestamp),
         ]
-        return ["metadata": ["uid": .string(self.uid)], "status": ["conditions": [condition]]]
+        var metadata: JSONTree = ["uid": .string(self.uid)]
+        if self.key.kind == .gangHealthy {
+            // A patch of a pod's status may change annotations too, so both change at once.
+            let lost = self.lostMember.map { JSONTree.string("\($0.pod.name)/\($0.node)") }
+            metadata["annotations"] = .object([.init(ObservedPodReader.lostMemberAnnotation, lost ?? .null)])
+        }
+        return ["metadata": metadata, "status": ["conditions": [condition]]]
     }
 }
 
@@ -58,17 +66,19 @@ struct HealthConditions {
         _ report: PlanReport, flagged: Set<HealthCondition.Key>, _ cache: ClusterCache
     ) -> [HealthCondition] {
         var wanted: [HealthCondition.Key: HealthCondition] = [:]
-        func want(_ key: HealthCondition.Key, _ reason: String?, _ message: String) {
+        func want(_ key: HealthCondition.Key, _ trouble: WorkloadTrouble?) {
             // A write to a pod without a node could delay its release.
             guard let pod = cache.pod(key.pod), pod.value["spec"]?["nodeName"] != nil else { return }
-            wanted[key] = HealthCondition(key: key, uid: pod.uid, reason: reason, message: message)
+            wanted[key] = HealthCondition(
+                key: key, uid: pod.uid, reason: trouble?.reason, message: trouble?.note ?? key.kind.recovery,
+                lostMember: trouble?.lostMember)
         }
         for key in flagged.union(self.written.filter { $0.value.reason != nil }.keys) {
-            want(key, nil, key.kind.recovery)
+            want(key, nil)
         }
         for trouble in report.troubles {
             for pod in trouble.pods.prefix(Self.memberLimit) {
-                want(HealthCondition.Key(pod: pod, kind: trouble.kind), trouble.reason, trouble.note)
+                want(HealthCondition.Key(pod: pod, kind: trouble.kind), trouble)
             }
         }
         let known = exchange(&self.written, with: wanted)

@@ -9,12 +9,18 @@ struct WorkloadTrouble {
     let note: String
     /// The pod that the message is about, then the other affected pods.
     let pods: [PodKey]
+    /// The member whose loss stalls the gang.
+    let lostMember: ImpairedGang.Member?
 
-    fileprivate init(_ kind: HealthCondition.Kind, reason: String, message: String, remedy: String, pods: [PodKey]) {
+    fileprivate init(
+        _ kind: HealthCondition.Kind, reason: String, message: String, remedy: String, pods: [PodKey],
+        lostMember: ImpairedGang.Member? = nil
+    ) {
         self.kind = kind
         self.reason = reason
         self.note = String("\(message.prefix(600)). Fix: \(remedy)".prefix(1000))
         self.pods = pods
+        self.lostMember = lostMember
     }
 }
 
@@ -24,7 +30,8 @@ extension PlanReport {
         self.impairedGangs.map { gang in
             WorkloadTrouble(
                 .gangHealthy, reason: gang.state.rawValue, message: self.message(for: gang),
-                remedy: self.confined.remedy(for: gang), pods: [gang.worst.pod] + gang.running)
+                remedy: self.confined.remedy(for: gang), pods: [gang.worst.pod] + gang.running,
+                lostMember: gang.state == .stalled ? gang.worst : nil)
         }
             + self.idleHolders.map { holder in
                 WorkloadTrouble(

@@ -111,7 +111,7 @@ public struct ObservedPod: Hashable, Sendable {
         get { self.storage.fields.terminatesBySeconds }
         set { self.ownStorage().fields.terminatesBySeconds = newValue }
     }
-    /// The member whose loss stalls the pod's gang, as the pod's condition names it.
+    /// The member whose loss stalls the pod's gang, as Berth has recorded it on the pod.
     package var lostMember: ImpairedGang.Member? {
         get { self.storage.fields.lostMember }
         set { self.ownStorage().fields.lostMember = newValue }

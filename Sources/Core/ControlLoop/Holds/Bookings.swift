@@ -27,6 +27,10 @@ struct Bookings: Sendable {
 
     private let times: BookingTimes
     private var entries: [CapacityRequest.Key: Entry] = [:]
+    /// The request of each stand-in that the loop has.
+    private(set) var requestByStandIn: [PodKey: CapacityRequest.Key] = [:]
+    /// Stand-ins that the loop loses in its next step. That step may still have actions on them.
+    private var withdrawn: Set<PodKey> = []
     private var consumers: [PodKey: Consumer] = [:]
     private var consumersByRequest: [CapacityRequest.Key: Set<PodKey>] = [:]
     private var groupsOfUnknownSize: Set<PodGroupKey> = []
@@ -75,6 +79,7 @@ struct Bookings: Sendable {
 
     private mutating func remove(_ key: CapacityRequest.Key) {
         guard let entry = self.entries.removeValue(forKey: key) else { return }
+        self.withdrawn.formUnion(entry.shown.keys)
         self.queued += entry.shown.sorted { $0.key < $1.key }.map { .podRemoved($0.key, uid: $0.value.uid) }
         self.stale.insert(key)
     }
@@ -129,6 +134,7 @@ struct Bookings: Sendable {
         switch event {
         case .observed(let cluster):
             for key in self.entries.keys { self.entries[key]?.shown = [:] }
+            self.withdrawn.formUnion(self.requestByStandIn.keys)
             self.stale.formUnion(self.entries.keys)
             for node in cluster.nodes { nodes[node.name] = node }
             self.groupsOfUnknownSize = Set(cluster.groups.filter { !$0.isMinimumDeclared }.map(\.key))
@@ -182,9 +188,12 @@ struct Bookings: Sendable {
         let uids = Set(wanted.map(\.uid))
         for (key, pod) in (entry?.shown ?? [:]).sorted(by: { $0.key < $1.key }) where !uids.contains(pod.uid) {
             self.queued.append(.podRemoved(key, uid: pod.uid))
+            self.withdrawn.insert(key)
             entry?.shown[key] = nil
         }
         for var pod in wanted where entry?.shown.updateValue(pod, forKey: pod.state.key) != pod {
+            self.requestByStandIn[pod.state.key] = key
+            self.withdrawn.remove(pod.state.key)
             self.version += 1
             pod.version = self.version
             self.queued.append(.podChanged(pod))
@@ -209,8 +218,9 @@ struct Bookings: Sendable {
     ///
     /// - Returns: The actions on pods.
     mutating func divert(_ actions: [Action], among nodes: [NodeName: NodeState]) -> [Action] {
-        actions.filter { action in
-            guard let key = CapacityRequest.owner(of: action.target.key) else { return true }
+        defer { for pod in exchange(&self.withdrawn, with: []) { self.requestByStandIn[pod] = nil } }
+        return actions.filter { action in
+            guard let key = self.requestByStandIn[action.target.key] else { return true }
             let outcome = self.entries[key]?.booking.perform(action) { nodes[$0] }
             self.queued.append(.finished(action.id, outcome ?? .notFound))
             self.stale.insert(key)
@@ -228,7 +238,7 @@ struct Bookings: Sendable {
     ) {
         guard self.isLeader, !self.active.isEmpty else { return }
         let unserved = Dictionary((published.purchases?.unserved ?? []).map { ($0.pod, $0.reason) }) { $1 }
-        let pending = Dictionary(grouping: published.plan.pending) { CapacityRequest.owner(of: $0.pod) }
+        let pending = Dictionary(grouping: published.plan.pending) { self.requestByStandIn[$0.pod] }
         for key in self.active {
             guard let request = self.entries[key]?.booking.request, let pods = pending[key],
                 let first = pods.first(where: { $0.reason != .siblingsUnplaced }) ?? pods.first

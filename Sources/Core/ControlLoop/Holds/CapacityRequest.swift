@@ -39,12 +39,6 @@ package struct CapacityRequest: Hashable, Sendable {
     package static func standIn(_ number: Int, of request: Key) -> PodKey {
         PodKey(namespace: request.namespace, name: "\(request.name)[\(number)]")
     }
-
-    /// The request that a stand-in belongs to; nil for a pod.
-    package static func owner(of pod: PodKey) -> Key? {
-        guard pod.name.utf8.last == UInt8(ascii: "]") else { return nil }
-        return Key(namespace: pod.namespace, name: String(pod.name.prefix { $0 != "[" }))
-    }
 }
 
 /// What Berth reports in a request's status. It has everything that a restart needs.

@@ -18,6 +18,9 @@ extension ControlLoop {
         self.bookings.note(published, pools: pools, atMillis: time, explanation: explanation)
     }
 
+    /// The request that a stand-in belongs to; nil for a pod.
+    package func request(of standIn: PodKey) -> CapacityRequest.Key? { self.bookings.requestByStandIn[standIn] }
+
     /// Reports that a write has ended. It is repeated unless the watch shows its result.
     package mutating func finish(_ write: StatusWrite, atMillis time: Int64) {
         self.bookings.finish(write, atMillis: time)

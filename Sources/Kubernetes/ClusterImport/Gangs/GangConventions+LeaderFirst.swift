@@ -1,11 +1,10 @@
-import ControlLoop
 import KubernetesAPI
 import SchedulingModel
 
 extension GangConventions {
     /// Whether the pod's controller creates it only after the leader of its gang has a node.
     func isCreatedAfterLeader(_ pod: Pod) -> Bool {
-        CapacityRequest.owner(of: pod.key) == nil && (self.isJobSetFollower(pod) || self.isLateWorker(pod))
+        self.isJobSetFollower(pod) || self.isLateWorker(pod)
     }
 
     /// JobSet's webhook refuses the other pods of a Job with exclusive placement until the pod with index 0 has a node.

@@ -335,7 +335,8 @@ public final class IncrementalImporter {
                 }
                 pod.state = imported.state
                 let claim = conventions.claim(of: wire)
-                pod.isLateMember = pod.object == nil && claim != nil && conventions.isCreatedAfterLeader(wire)
+                pod.isLateMember =
+                    pod.object == nil && pod.request == nil && claim != nil && conventions.isCreatedAfterLeader(wire)
                 // The start of any other pod should not cost a scheduling cycle.
                 if let object = pod.object, imported.state.node != nil,
                     imported.state.usesDevices || claim != nil || wire.launchedGang != nil,

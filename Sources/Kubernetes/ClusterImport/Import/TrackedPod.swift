@@ -1,3 +1,4 @@
+import ControlLoop
 import KubernetesAPI
 import SchedulingModel
 
@@ -17,6 +18,8 @@ final class TrackedPod {
     var gang: TrackedGang?
     /// See `ClusterChanges.Pod.isLateMember`.
     var isLateMember = false
+    /// The ProvisioningRequest for which this is a stand-in.
+    var request: CapacityRequest.Key?
     /// The names of the subgroups that the pod is in, outermost first.
     var path: [String] = []
     /// What the last import depended on.

@@ -52,7 +52,7 @@ package struct RequestImporter {
         }
         guard self.isConfigured || !self.requests.isEmpty || !stale.isEmpty else { return changes }
         for pod in imported.pods {
-            if let key = CapacityRequest.owner(of: pod.state.key) { stale.insert(key) }
+            if let key = importer.pods[pod.state.key.namespace]?[pod.state.key.name]?.request { stale.insert(key) }
             if let consumer = pod.object.flatMap(Self.consumer) { changes.consumers[pod.state.key] = consumer }
         }
         for key in stale.sorted() {
@@ -141,6 +141,7 @@ package struct RequestImporter {
                 pod.spec.schedulingGates = [importer.configuration.placementGate]
                 pod.spec.nodeName = nil
                 importer.imagine(pod, as: pod.key)
+                importer.pod(pod.key).request = key
             }
             self.requests[key] = Tracked(
                 object: tracked.object, templates: parts.map(\.template),
