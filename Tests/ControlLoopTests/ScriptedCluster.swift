@@ -18,6 +18,7 @@ struct ScriptedCluster {
     private var claims: [String: LaunchClaim] = [:]
     private var machines: [ListedMachine] = []
     private var openLaunches: [(id: ActionID, claim: LaunchClaim)] = []
+    private var storedHolds = HoldMemory()
     private var delaysAnalysis = false
     /// The result of the analysis that is still running. As in the controller, no other one begins meanwhile.
     private var delayedAnalysis: Analysis?
@@ -144,6 +145,7 @@ struct ScriptedCluster {
         configuration.health.maxSpares = try line.integer("max-spares")
         configuration.planner.queue.movesPods = line.flag("moves")
         configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
+        configuration.storesHolds = true
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)
         self.openLaunches = []
@@ -209,6 +211,10 @@ struct ScriptedCluster {
                 self.note("tell \(hold.leader.key.name) that \(hold.missingCount) are missing")
             }
             for cleanup in output.cleanups { self.perform(cleanup) }
+            if let call = output.holdStoreCall {
+                self.perform(call)
+                continue
+            }
             if self.runBackgroundWork() { continue }
             if self.events.isEmpty, self.loop.nextDeadlineMillis ?? .max > self.now { return }
         }
@@ -260,6 +266,11 @@ struct ScriptedCluster {
             ($0.node ?? $0.nominatedNode) == node && $0.key != pod.state.key
         }
         return others.reduce(pod.state.deviceCount) { $0 + $1.deviceCount } > 8
+    }
+
+    private mutating func perform(_ call: StoreCall<HoldMemory>) {
+        if case .write(let memory) = call { self.storedHolds = memory }
+        self.loop.receive(holds: call == .read ? .read(self.storedHolds) : .written, atMillis: self.now)
     }
 
     private mutating func perform(_ cleanup: Cleanup) {

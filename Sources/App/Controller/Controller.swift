@@ -51,6 +51,7 @@ public actor Controller {
     var paths: [ResourcePath] = []
     var reporting = StatusReporting()
     var health = HealthReporting()
+    var memories = MemoryCalls()
     var keptNodePace = KeptNodePace()
     var turns = PodTurns()
     var cleanupsInQueue: ArraySlice<Cleanup> = []
@@ -90,6 +91,7 @@ public actor Controller {
         loop.seed = FNV1a.hash(options.identity.utf8)
         CapacityOptions.apply(options.capacity, to: &loop)
         loop.worksInBackground = onPlan == nil
+        loop.storesHolds = true
         loop.isDryRun = options.isDryRun
         loop.bookingTimes = options.bookingTimes
         if options.capacity != nil, !options.isDryRun {
@@ -162,9 +164,9 @@ public actor Controller {
         self.wake?.cancel()
         self.importDue?.task.cancel()
         self.takeover?.cancel()
-        let running =
-            Array(self.running.values) + Array(self.runningPoolActions.values)
-            + [self.reporting.round, self.cleaning, self.health.round, self.health.storeCall].compactMap(\.self)
+        let running: [Task<Void, Never>] =
+            Array(self.running.values) + Array(self.runningPoolActions.values) + Array(self.memories.tasks.values)
+            + [self.reporting.round, self.cleaning, self.health.round].compactMap(\.self)
             + [self.spending.marketCall, self.spending.recordCall].compactMap(\.self)
         let deadline = Task { [fence = self.election.fence] in
             await fence.waitUntilClosed()
@@ -384,6 +386,7 @@ public actor Controller {
         self.perform(output.poolActions)
         self.perform(output.cleanups)
         self.perform(output.faultStoreCall)
+        self.perform(holds: output.holdStoreCall)
         self.perform(market: output.marketStoreCall)
         self.perform(spending: output.spendingStoreCall)
         self.settleSpending()

@@ -34,6 +34,9 @@ public struct ControlLoop: Sendable {
     var gathering: GatheringGroups
     var preemptions = Preemptions()
     var holds = Holds()
+    var holdStore = RecordStore<HoldMemory>()
+    /// Until when a new leader plans nothing, because it does not know the stored holds yet.
+    private(set) var recallEnd = Instant.min
     var lateMembers = LateMembers()
     var bookings: Bookings
     /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
@@ -106,7 +109,7 @@ public struct ControlLoop: Sendable {
         }
         for case let due? in [
             self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline, self.marketDeadline,
-            self.monthlyLimit.deadline,
+            self.monthlyLimit.deadline, self.holdStoreDeadline,
         ] {
             deadlines.append(max(due, self.now))
         }
@@ -161,8 +164,10 @@ public struct ControlLoop: Sendable {
             self.cycleDueMillis = nil
             self.cycleMillis = now
             self.runCycle(now)
+            self.holdStore.noteChange()
         }
         self.stepCapacity(now)
+        self.storeHolds(now)
         self.storeMarket(now)
         self.readSpending(now)
         self.scheduleCycle(now)
@@ -255,7 +260,14 @@ public struct ControlLoop: Sendable {
         // A quick cycle is cheaper than a wait. But a gang that may grow gets a better domain if its members are planned
         // together.
         let waits = !isQuick || self.gathering.takeGrowth()
-        if self.cycleDueMillis == nil { self.cycleDueMillis = now + (waits ? self.configuration.debounceMillis : 0) }
+        if self.cycleDueMillis == nil {
+            self.cycleDueMillis = max(self.recallEnd, now + (waits ? self.configuration.debounceMillis : 0))
+        }
+    }
+
+    mutating func delayPlanning(until time: Instant) {
+        self.recallEnd = time
+        if self.cycleDueMillis != nil { self.cycleDueMillis = time }
     }
 
     // MARK: Leadership
@@ -265,6 +277,7 @@ public struct ControlLoop: Sendable {
         self.isLeader = true
         self.analyses.forgetRequest()
         self.health.takeOver()
+        self.takeOverHolds(now)
         self.marketStore.takeOver()
         self.takeOverCapacity(now)
         self.decisions.takeOver(now)

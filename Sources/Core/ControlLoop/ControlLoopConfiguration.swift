@@ -91,6 +91,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     /// Whether a cycle only places and preempts, and leaves the slow work to the caller's other threads
     /// (`ControlLoop+Background.swift`). If not, each cycle does all the work before `apply` returns.
     package var worksInBackground = false
+    /// Whether the caller answers `Output.holdStoreCall`.
+    package var storesHolds = false
     /// Whether this process never leads, and only shows its plans.
     package var isDryRun = false
     /// The waiting pods that cannot reserve nodes. Nil if each pod's mechanism says so; `berth plan` passes none.

@@ -41,6 +41,8 @@ struct Outbox: Sendable {
 
     mutating func ask(_ call: StoreCall<FaultMemory>) { self.output.faultStoreCall = call }
 
+    mutating func ask(_ call: StoreCall<HoldMemory>) { self.output.holdStoreCall = call }
+
     mutating func ask(spending call: StoreCall<MonthlySpending?>) { self.output.spendingStoreCall = call }
 
     mutating func ask(_ call: StoreCall<MarketMemory>) { self.output.marketStoreCall = call }

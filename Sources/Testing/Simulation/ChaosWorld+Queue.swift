@@ -20,6 +20,17 @@ extension ChaosWorld {
         workload.podCount *= 3
     }
 
+    mutating func answer(holds call: StoreCall<HoldMemory>, of index: Int, _ generation: Int) {
+        guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
+        var result = StoreResult<HoldMemory>.failed
+        if self.isHealing || !self.generator.once(in: self.options.callFaultOdds) {
+            if case .write(let memory) = call { self.storedHolds = memory }
+            result = call == .read ? .read(self.storedHolds) : .written
+        }
+        self.replicas[index].loop.receive(holds: result, atMillis: self.now + self.replicas[index].clockOffset)
+        self.apply(.tick, to: index)
+    }
+
     /// Records the start of a stream's pod, and schedules its end.
     mutating func startRun(of key: PodKey, uid: String) {
         let workload = self.workloads.first { key.name.hasPrefix("\($0.name)-") }

@@ -86,6 +86,9 @@ extension ChaosWorld {
         if self.hasBrokenHardware, let call = output.faultStoreCall {
             self.after(1...100, .health(.storeFaults(index, generation: self.replicas[index].generation, call)))
         }
+        if let call = output.holdStoreCall {
+            self.after(1...3000, .storeHolds(index, generation: self.replicas[index].generation, call))
+        }
         self.replicas[index].forgetNotices()
         self.publishToExtender(of: index)
         if !actions.isEmpty {
@@ -194,6 +197,7 @@ extension ChaosWorld {
         configuration.planner.preempts = true
         if self.hasQueue { configuration.planner.queue = Self.queuePolicy }
         configuration.planner.queue.movesPods = self.options.hasEverything
+        configuration.storesHolds = self.options.hasEverything
         (configuration.health.repairs, configuration.health.probationSeconds) = (self.health.repairs, 30)
         configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
         configuration.nominatesReleases = self.nominatesReleases

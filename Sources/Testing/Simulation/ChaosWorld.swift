@@ -58,6 +58,7 @@ struct ChaosWorld {
         case cleanUp(Int, generation: Int, Cleanup)
         /// A driver publishes the devices of a node.
         case publish(NodeName, [String])
+        case storeHolds(Int, generation: Int, StoreCall<HoldMemory>)
         case kueue(KueueStep)
         case health(HealthStep)
         case kubeletFault(KubeletStep)
@@ -78,6 +79,7 @@ struct ChaosWorld {
     var kubelets: KubeletFaults
     /// Whether pods have run times, and Berth orders its queue and reserves nodes.
     let hasQueue: Bool
+    var storedHolds = HoldMemory()
     var generator: SeededGenerator
     var now: Int64 = 0
     var queue = EventQueue<Step>()
@@ -203,6 +205,7 @@ struct ChaosWorld {
         case .freeDeviceClaims(let uid): self.freeDeviceClaims(of: uid)
         case .cleanUp(let replica, let generation, let cleanup): self.perform(cleanup, by: replica, generation)
         case .publish(let node, let devices): self.publish(node, devices)
+        case .storeHolds(let replica, let generation, let call): self.answer(holds: call, of: replica, generation)
         case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
         case .kubeletFault(let step): self.perform(step)

@@ -118,10 +118,10 @@ rules:
     resources: [leases]
     resourceNames: [berth-controller]
     verbs: [get, update]
-  # The memory of faults. Server-side apply creates the object, so that create can be limited to its name.
+  # The memories of faults and of holds. Server-side apply creates the objects, so that create can be limited to their names.
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [berth-controller-faults]
+    resourceNames: [berth-controller-faults, berth-controller-holds]
     verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -4,7 +4,7 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// The state of the controller's reports about health, and of its calls for the memory of faults.
+/// The state of the controller's reports about health.
 struct HealthReporting {
     fileprivate var events = HealthEvents()
     fileprivate var conditions = HealthConditions()
@@ -12,9 +12,6 @@ struct HealthReporting {
     fileprivate(set) var round: Task<Void, Never>?
     /// The doubted signals that are in the log.
     fileprivate var loggedSignals: Set<String> = []
-    var storeCall: Task<Void, Never>?
-    /// The last problem with the memory of faults that was logged.
-    var storeProblem: String?
 }
 
 extension Controller {

@@ -94,9 +94,11 @@ struct RightsCheck {
 
     private var placing: [Rule] {
         let (namespace, leases) = (self.installation.namespace, "coordination.k8s.io")
-        let faults = Rule(
-            verbs: ["get", "create", "patch"], resource: "configmaps", namespace: namespace,
-            name: "\(Installation.leaseName)-faults")
+        func memory(_ suffix: String) -> Rule {
+            Rule(
+                verbs: ["get", "create", "patch"], resource: "configmaps", namespace: namespace,
+                name: "\(Installation.leaseName)-\(suffix)")
+        }
         return [
             Rule(verbs: ["get", "patch"], resource: "pods"), Rule(verbs: ["patch"], resource: "pods/status"),
             Rule(verbs: ["create"], resource: "pods/binding"), Rule(verbs: ["create"], resource: "pods/eviction"),
@@ -105,7 +107,8 @@ struct RightsCheck {
             Rule(
                 verbs: ["get", "update"], group: leases, resource: "leases", namespace: namespace,
                 name: Installation.leaseName),
-        ] + (self.installation.configuration.health.policy.remembersFaults ? [faults] : [])
+            memory("holds"),
+        ] + (self.installation.configuration.health.policy.remembersFaults ? [memory("faults")] : [])
     }
 
     private var buying: [Role] {

@@ -5,19 +5,14 @@ import SchedulingModel
 /// The pods for which capacity is kept although they do not exist, or cannot use it yet.
 ///
 /// Each is a nominated pod or stand-in in the snapshot. The planner reserves their capacity, and the verifier checks
-/// that. Nominations, spares and new nodes follow from the cluster, so a restarted process finds them again.
+/// that. Nominations, spares and new nodes follow from the cluster, so a restarted process finds them again. The rest
+/// is in the `HoldMemory`.
 struct Holds: Sendable {
     /// A pod that has gone or is being moved, and the node on which its successor is expected.
     private struct Successor {
         let pod: PodState
         let node: NodeName
         let end: Instant
-    }
-
-    /// A gang that Berth has evicted as a whole, and that has not started again.
-    private struct Restart {
-        let waitingSinceSeconds: Int64
-        var end: Instant
     }
 
     var nominations = Nominations()
@@ -27,14 +22,16 @@ struct Holds: Sendable {
     private var launchEnds: [String: Instant] = [:]
     /// The launches that wait for the pods of the nodes that they replace.
     private var replacements: Set<String> = []
-    private var restarts: [PodGroupKey: Restart] = [:]
+    private var restarts: [PodGroupKey: HoldMemory.Restart] = [:]
 
     /// How long a controller may take to replace a pod. A Job waits 10 s after the first loss, and twice as long each time.
     private static let successorMillis: Int64 = 120_000
     /// How long a gang has to take its nodes after the last one has joined.
     private static let launchMillis: Int64 = 30_000
     /// How long a restarted gang may have no pods.
-    private static let restartMillis: Int64 = 600_000
+    private static let restartSeconds: Int64 = 600
+    /// The most successors that are stored. They take about half of what a ConfigMap may hold.
+    private static let storedLimit = 1500
 
     var deadlines: [Instant] {
         self.successors.values.joined().map(\.end) + self.launchEnds.values.filter { $0 < .max }
@@ -68,9 +65,43 @@ struct Holds: Sendable {
     }
 
     /// Call it for each member that Berth evicts in order to start the gang again.
-    mutating func noteRestart(of gang: PodGroupKey, evicting member: PodState, _ now: Instant) {
+    mutating func noteRestart(of gang: PodGroupKey, evicting member: PodState) {
         let since = min(member.creationSeconds, self.restarts[gang]?.waitingSinceSeconds ?? .max)
-        self.restarts[gang] = Restart(waitingSinceSeconds: since, end: now + Self.restartMillis)
+        self.restarts[gang] = HoldMemory.Restart(waitingSinceSeconds: since, endSeconds: nil)
+    }
+
+    // MARK: A change of the leader
+
+    func memory(_ configuration: ControlLoopConfiguration) -> HoldMemory {
+        var memory = HoldMemory()
+        memory.restarts = self.restarts
+        func rank(_ key: StandIn) -> (String, String, Int) {
+            (key.workload.description, key.cause.rawValue, key.workload.gang == nil ? 0 : 1)
+        }
+        for (standIn, successors) in self.successors.sorted(by: { rank($0.key) < rank($1.key) }) {
+            for successor in successors.prefix(Self.storedLimit - memory.successors.count) {
+                var stored = HoldMemory.Successor(
+                    standIn, on: successor.node, endSeconds: configuration.wallTime(at: successor.end).seconds)
+                stored.takeDemand(of: successor.pod, configuration.planner.queue)
+                memory.successors.append(stored)
+            }
+        }
+        return memory
+    }
+
+    /// Adds the stored holds of the workloads for which this process has none.
+    mutating func recall(_ memory: HoldMemory, _ configuration: ControlLoopConfiguration, _ now: Instant) {
+        self.restarts.merge(memory.restarts) { own, _ in own }
+        // Another process may have written it with a clock that is ahead.
+        let latest = now + InterruptedNodes.Notice.replacementMillis + Self.successorMillis
+        for (standIn, stored) in Dictionary(grouping: memory.successors, by: \.standIn)
+        where self.successors[standIn] == nil {
+            self.successors[standIn] = stored.map {
+                Successor(
+                    pod: $0.pod(configuration.planner.queue), node: $0.node,
+                    end: min(latest, configuration.instant(at: WallTime(seconds: $0.endSeconds))))
+            }
+        }
     }
 
     // MARK: The result
@@ -89,10 +120,11 @@ struct Holds: Sendable {
         }
         for (gang, restart) in self.restarts {
             let members = view.stayingMembers(of: gang)
-            if members.contains(where: { view.place(of: $0) != nil }) || members.isEmpty && restart.end <= view.now {
+            let end = restart.endSeconds ?? view.wallSeconds.addingSaturated(Self.restartSeconds)
+            if members.contains(where: { view.place(of: $0) != nil }) || end <= view.wallSeconds {
                 self.restarts[gang] = nil
-            } else if !members.isEmpty {
-                self.restarts[gang]?.end = view.now + Self.restartMillis
+            } else {
+                self.restarts[gang]?.endSeconds = members.isEmpty ? end : nil
             }
         }
         for launch in view.launches.busy where launch.claim.group != nil && launch.claim.expectsMachines {

@@ -13,12 +13,21 @@ package struct StandIn: Hashable, Sendable {
 
         package var gang: PodGroupKey? { if case .gang(let gang) = self { gang } else { nil } }
 
-        package var description: String {
+        package var namespace: String {
             switch self {
-            case .gang(let gang): gang.description
-            case .controller(let controller): controller.description
+            case .gang(let gang): gang.namespace
+            case .controller(let controller): controller.namespace
             }
         }
+
+        package var name: String {
+            switch self {
+            case .gang(let gang): gang.name
+            case .controller(let controller): controller.name
+            }
+        }
+
+        package var description: String { "\(self.namespace)/\(self.name)" }
     }
 
     package let workload: Workload
@@ -47,7 +56,7 @@ extension PodState {
         example.dropPin()
         var pod = PodDemand(example).podAlone
         // No Kubernetes name has a parenthesis, so the name is unique.
-        let name = standIn.workload.description.drop { $0 != "/" }.dropFirst()
+        let name = standIn.workload.name
         pod.key = PodKey(namespace: self.key.namespace, name: "\(name)(\(standIn.cause.rawValue) \(number))")
         (pod.standIn, pod.schedulingPhase, pod.nominatedNode) = (standIn, .awaitingMembers, node)
         (pod.priority, pod.mayPreempt, pod.runTime.isService) = (self.priority, self.mayPreempt, true)

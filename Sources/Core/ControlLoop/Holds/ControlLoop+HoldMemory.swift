@@ -1,0 +1,34 @@
+/// Stores the `HoldMemory` while this process leads, and reads it when it begins to.
+extension ControlLoop {
+    /// How long a new leader waits for the memory before it plans without it.
+    private static let recallMillis: Int64 = 2000
+
+    /// Takes the result of `Output.holdStoreCall`. The next `apply` uses it.
+    package mutating func receive(holds result: StoreResult<HoldMemory>, atMillis time: Int64) {
+        self.advanceClock(toMillis: time)
+        self.holdStore.finish(result, self.now)
+        guard result != .written else { return }
+        if case .read(let memory) = result, memory != HoldMemory() {
+            self.holds.recall(memory, self.configuration, self.now)
+            self.outbox.requestCycle()
+        }
+        if self.now < self.recallEnd { self.delayPlanning(until: self.now) }
+    }
+
+    mutating func takeOverHolds(_ now: Instant) {
+        guard self.configuration.storesHolds else { return }
+        self.holdStore.takeOver()
+        self.delayPlanning(until: now + Self.recallMillis)
+    }
+
+    var holdStoreDeadline: Instant? {
+        self.configuration.storesHolds && self.isLeader ? self.holdStore.deadline(isLeader: true) : nil
+    }
+
+    mutating func storeHolds(_ now: Instant) {
+        guard let due = self.holdStoreDeadline, due <= now,
+            let call = self.holdStore.call(for: self.holds.memory(self.configuration))
+        else { return }
+        self.outbox.ask(call)
+    }
+}

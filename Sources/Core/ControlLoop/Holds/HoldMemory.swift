@@ -1,0 +1,59 @@
+package import SchedulingModel
+
+/// The holds that no pod, node or launch claim shows, as they are stored for the next leader. Times are seconds since 1970.
+package struct HoldMemory: Hashable, Sendable {
+    /// The place of a pod that its controller has yet to create.
+    package struct Successor: Hashable, Sendable {
+        package let standIn: StandIn
+        package let node: NodeName
+        package let endSeconds: Int64
+        package var priority: Int32 = 0
+        package var mayPreempt = true
+        /// The value of `QueuePolicy.ownerLabel`.
+        package var owner: String?
+        package var requests = ResourceAmounts()
+        package var deviceRequests: [DeviceRequest] = []
+
+        package init(_ standIn: StandIn, on node: NodeName, endSeconds: Int64) {
+            self.standIn = standIn
+            self.node = node
+            self.endSeconds = endSeconds
+        }
+    }
+
+    /// A gang that Berth has evicted as a whole, and that has not started again.
+    package struct Restart: Hashable, Sendable {
+        package let waitingSinceSeconds: Int64
+        /// When the gang loses its age. Nil while it has pods.
+        package var endSeconds: Int64?
+
+        package init(waitingSinceSeconds: Int64, endSeconds: Int64?) {
+            self.waitingSinceSeconds = waitingSinceSeconds
+            self.endSeconds = endSeconds
+        }
+    }
+
+    /// Sorted by workload and cause.
+    package var successors: [Successor] = []
+    package var restarts: [PodGroupKey: Restart] = [:]
+
+    package init() {}
+}
+
+extension HoldMemory.Successor {
+    mutating func takeDemand(of pod: PodState, _ policy: QueuePolicy) {
+        (self.priority, self.mayPreempt) = (pod.priority, pod.mayPreempt)
+        (self.requests, self.deviceRequests) = (pod.requests, pod.deviceRequests)
+        self.owner = policy.ownerLabel.flatMap { pod.labels[$0] }
+    }
+
+    /// A pod with this demand. It tolerates every taint, because the real pod's constraints have chosen the node already.
+    func pod(_ policy: QueuePolicy) -> PodState {
+        var pod = PodState(
+            key: PodKey(namespace: self.standIn.workload.namespace, name: ""), priority: self.priority,
+            requests: self.requests, deviceRequests: self.deviceRequests, mayPreempt: self.mayPreempt)
+        pod.constraints.tolerations = [Toleration(key: nil, match: .exists, effect: nil)]
+        if let label = policy.ownerLabel { pod.labels[label] = self.owner }
+        return pod
+    }
+}

@@ -1,0 +1,40 @@
+import ClusterImport
+import ControlLoop
+import KubernetesAPI
+import SchedulingModel
+import Testing
+
+@Suite("The stored holds")
+struct HoldMemoryObjectTests {
+    private static func read(_ object: JSONTree) throws -> HoldMemory {
+        HoldMemoryObject.memory(try JSONDocument.parse(object.text).root)
+    }
+
+    @Test(
+        "what is written is read again",
+        arguments: [DeviceRequest.Kind.whole, .slot, .fraction, .mig(profile: "1g.5gb")])
+    func roundTrip(kind: DeviceRequest.Kind) throws {
+        let gang = PodGroupKey(namespace: "ml", name: "g")
+        var memory = HoldMemory()
+        memory.restarts[gang] = .init(waitingSinceSeconds: 5, endSeconds: kind == .whole ? nil : 9)
+        for workload in [StandIn.Workload.gang(gang), .controller(ControllerKey(namespace: "ml", name: "g"))] {
+            var successor = HoldMemory.Successor(
+                StandIn(for: workload, because: .moved), on: NodeName("n"), endSeconds: 7)
+            (successor.priority, successor.mayPreempt, successor.owner) = (-3, kind == .whole, "team")
+            successor.requests = ResourceAmounts([.cpu: 500, .nvidiaGPU: 2])
+            successor.deviceRequests = [
+                DeviceRequest(
+                    resource: .nvidiaGPU, kind: kind, count: 2, memoryMiBPerDevice: 10, thousandthsPerDevice: 250)
+            ]
+            memory.successors.append(successor)
+        }
+        #expect(try Self.read(HoldMemoryObject.json(memory, name: "holds", namespace: "berth-system")) == memory)
+    }
+
+    @Test("a damaged entry does not lose the others")
+    func damaged() throws {
+        let restarts = #"[1, {"gang": "a"}, {"namespace": "ml", "gang": "b", "since": 5}]"#
+        let memory = try Self.read(["data": ["successors": "[{", "restarts": .string(restarts)]])
+        #expect(memory.successors.isEmpty && memory.restarts.keys.map(\.name) == ["b"])
+    }
+}
