@@ -144,7 +144,7 @@ extension Auditor {
 
     /// The pods as they will be after the plan. Assigned pods are on their nodes, and preempting pods are on the nodes
     /// reserved for them. Victims and terminating pods are gone. Pods on interrupted nodes are pending again, and so
-    /// are all members of the gangs in `moving`.
+    /// are all members of the gangs in `moving`. A pod that waits behind a reservation cannot use its nodes.
     private static func futurePods(
         _ published: PublishedPlan, _ taken: Set<NodeName>, moving: Set<PodGroupKey>
     ) -> [PodState] {
@@ -152,12 +152,14 @@ extension Auditor {
         let preemptions = published.plan.preemptions
         let rooms = Dictionary(preemptions.flatMap(\.reservations).map { ($0.pod, $0.node) }) { $1 }
         let victims = Set(preemptions.flatMap(\.victims))
+        let blocked = Set(published.plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
+        let reserved = published.plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes)
         return published.snapshot.pods.compactMap { state in
             if state.isDaemonOrStaticPod, state.node.map(taken.contains) ?? false { return nil }
             if victims.contains(state.key) || state.node != nil && state.isTerminating && !state.isTerminationOverdue {
                 return nil
             }
-            var pod = state
+            var pod = blocked.contains(state.key) ? state.avoiding(reserved) : state
             if let room = rooms[pod.key] { pod.schedulingPhase = .bound(room) }
             if let place = places[pod.key] {
                 pod.schedulingPhase = .bound(place.node)

@@ -160,8 +160,8 @@ struct Auditor {
     private func keepsOthersWaiting(_ group: PodGroupKey, _ world: ChaosWorld) -> Bool {
         let cluster = world.store.observed
         let waiting = Set(cluster.pods.filter { $0.state.schedulingPhase == .pending }.map(\.state.key))
-        let pods = cluster.pods.map { pod in
-            var state = pod.state
+        let pods = self.demand(in: cluster).map { pod in
+            var state = pod
             guard state.group == group else { return state }
             state.schedulingPhase = .pending
             state.dropDevices()

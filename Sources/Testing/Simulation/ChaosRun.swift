@@ -80,6 +80,7 @@ public enum ChaosRun {
     public static func run(seed: UInt64, options: ChaosOptions = ChaosOptions()) -> ChaosOutcome {
         var world = ChaosWorld(seed: seed, options: options)
         let finding = world.run()
+        if finding != nil { world.noteLastPlan() }
         return ChaosOutcome(
             seed: seed, simulatedMillis: world.now, faults: world.faults,
             evictionCount: world.auditor.evictionCount, launchCount: world.auditor.launchCount,

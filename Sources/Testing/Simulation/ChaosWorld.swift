@@ -234,6 +234,26 @@ struct ChaosWorld {
         self.trace.append("\(self.now) \(line())")
     }
 
+    /// Ends the trace of a failed run with the cluster as the leader has last analysed it.
+    mutating func noteLastPlan() {
+        guard let published = self.leaseHolder.flatMap({ self.replicas[$0].loop.published }) else { return }
+        func text(_ amounts: ResourceAmounts) -> String {
+            amounts.entries.map { "\($0.name)=\($0.amount)" }.joined(separator: ",")
+        }
+        for node in published.snapshot.nodes {
+            self.note("node \(node.name) \(text(node.allocatable)) \(node.topologyPath) \(node.taints.map(\.key))")
+        }
+        for pod in published.snapshot.pods {
+            let facts: [String?] = [
+                "\(pod.schedulingPhase)", text(pod.requests), "priority \(pod.priority)",
+                pod.isTerminating ? "terminating" : nil, pod.nominatedNode.map { "nominated to \($0)" },
+                published.plan.pending.first { $0.pod == pod.key }?.reason.rawValue,
+            ]
+            self.note("pod \(pod.key) \(facts.compactMap(\.self).joined(separator: " "))")
+        }
+        for held in published.plan.reservations { self.note("reserved for \(held.name): \(held.nodes) \(held.cause)") }
+    }
+
     private mutating func build() {
         let nodeCount = self.generator.int(in: 2...6)
         self.deviceAllocator =

@@ -1,5 +1,5 @@
 import CapacityPlanner
-import SchedulingModel
+package import SchedulingModel
 
 /// The cluster as it will be when the bought nodes have joined and the interrupted nodes are gone.
 struct FutureCluster {
@@ -172,7 +172,7 @@ extension NodeState {
 }
 
 extension PodState {
-    fileprivate func avoiding(_ nodes: [NodeName]) -> PodState {
+    package func avoiding(_ nodes: [NodeName]) -> PodState {
         guard !nodes.isEmpty else { return self }
         var pod = self
         let others = LabelRequirement(key: "", .isNotIn(.init(nodes.map(\.rawValue))))
