@@ -31,6 +31,7 @@ struct SnapshotChangesTests {
         "jobRetries": { $0.jobRetries = JobRetries(job: "j", evictionsLeft: 1) },
         "runTime": { $0.runTime.limitSeconds = 60 },
         "queueStanding": { $0.queueStanding = .awaitsMoves },
+        "preemptionCount": { $0.preemptionCount = 1 },
         "mayBorrow": { $0.mayBorrow.toggle() },
         "boxedStandIn": { $0.standIn = StandIn(for: .controller($0.controller), because: .moved) },
         "succession": { $0.succession = .notRecreated },

@@ -33,6 +33,7 @@ public struct ControlLoop: Sendable {
     var decisions: PodDecisions
     var gathering: GatheringGroups
     var preemptions = Preemptions()
+    var preemptionCounts = PreemptionCounts()
     var holds = Holds()
     var holdStore = RecordStore<HoldMemory>()
     /// Until when a new leader plans nothing, because it does not know the stored holds yet.

@@ -55,6 +55,7 @@ struct EvictionRule {
     /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
     func mayMove(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
         Self.isPossibleVictim(pod, self.rules) && !pod.refusesDisruption && pod.priority <= self.movablePriority
+            && !self.rules.isPreemptedRepeatedly(pod)
             && (self.movesPodsWithoutController || pod.succession != .notRecreated)
             && Self.mayMoveTogether([pod], under: budgets)
     }

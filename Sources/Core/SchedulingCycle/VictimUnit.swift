@@ -141,6 +141,7 @@ extension VictimUnits {
                 one.shrunkPods = 1
             } else {
                 one.evictedPods = 1
+                if self.rules.isPreemptedRepeatedly(pod) { one.extraWeight = 1 << min(pod.preemptionCount, 10) - 1 }
                 one.highestPriority = Int(pod.priority)
             }
             one.accelerators = pod.deviceCount

@@ -25,6 +25,7 @@ extension PodState {
         var runTime = RunTime()
         var queueStanding = QueueStanding.waiting
         var mayBorrow = true
+        var preemptionCount: UInt8 = 0
         var boxedStandIn: SharedStorage<StandIn>?
         var succession = Succession.placedByBerth
         var boxedRollout: RolloutBox?

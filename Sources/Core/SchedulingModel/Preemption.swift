@@ -77,6 +77,8 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public var endedJobs = 0
     /// The number of victims that are single pods or members of a gang that is evicted as a whole.
     public var evictedPods = 0
+    /// Added to `evictedPods` in comparisons: a victim that was preempted repeatedly counts as several.
+    package var extraWeight = 0
     /// The number of victims that are members above their gang's minimum, so that the gang keeps running.
     public var shrunkPods = 0
     /// The longest time that a victim's Job waits before it creates a new pod.
@@ -94,6 +96,7 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
         self.highestPriority = max(self.highestPriority, other.highestPriority)
         self.endedJobs += other.endedJobs
         self.evictedPods += other.evictedPods
+        self.extraWeight += other.extraWeight
         self.shrunkPods += other.shrunkPods
         self.jobWaitSeconds = max(self.jobWaitSeconds, other.jobWaitSeconds)
         self.accelerators += other.accelerators
@@ -103,12 +106,13 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
 
     public static func < (lhs: Self, rhs: Self) -> Bool {
         // Swift cannot compare tuples of more than six elements.
-        (lhs.highestPriority, lhs.endedJobs, lhs.evictedPods, lhs.shrunkPods)
-            == (rhs.highestPriority, rhs.endedJobs, rhs.evictedPods, rhs.shrunkPods)
-            ? (lhs.jobWaitSeconds, lhs.accelerators, lhs.lostDeviceSeconds, lhs.age)
-                < (rhs.jobWaitSeconds, rhs.accelerators, rhs.lostDeviceSeconds, rhs.age)
-            : (lhs.highestPriority, lhs.endedJobs, lhs.evictedPods, lhs.shrunkPods)
-                < (rhs.highestPriority, rhs.endedJobs, rhs.evictedPods, rhs.shrunkPods)
+        guard lhs.harm == rhs.harm else { return lhs.harm < rhs.harm }
+        return (lhs.jobWaitSeconds, lhs.accelerators, lhs.lostDeviceSeconds, lhs.age)
+            < (rhs.jobWaitSeconds, rhs.accelerators, rhs.lostDeviceSeconds, rhs.age)
+    }
+
+    private var harm: (Int, Int, Int, Int) {
+        (self.highestPriority, self.endedJobs, self.evictedPods + self.extraWeight, self.shrunkPods)
     }
 }
 

@@ -44,12 +44,17 @@ extension ControlLoop {
         {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
+        if known?.uid != pod.uid, !pod.isLateMember { self.preemptionCounts.noteNew(pod.state, now) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.cluster.take(pod, now)
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
         }
-        if pod.wasEvicted, known?.wasEvicted != true { self.moves.noteEviction(of: pod.state, self.configuration, now) }
+        if pod.wasEvicted, known?.wasEvicted != true {
+            self.moves.noteEviction(of: pod.state, self.configuration, now)
+            // A standby replica sees only this, and may lead next.
+            if !self.isLeader { self.countPreemption(of: pod) }
+        }
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
@@ -98,6 +103,7 @@ extension ControlLoop {
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
+        self.preemptionCounts.forget(key)
         self.holds.nominations.forget(key)
         self.checkpointMarks.podRemoved(key)
         return true

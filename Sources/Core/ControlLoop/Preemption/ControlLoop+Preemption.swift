@@ -119,11 +119,19 @@ extension ControlLoop {
     /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
     package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
 
+    mutating func countPreemption(of pod: ObservedPod) {
+        var state = pod.state
+        state.preemptionCount = self.preemptionCounts.byPod[state.key] ?? 0
+        let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: self.now).seconds)
+        self.preemptionCounts.noteEviction(of: pod, after: rules.recentPreemptions(of: state), self.now)
+    }
+
     /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
     func withPreemptionFacts(
         _ state: PodState, _ pod: ObservedPod, _ unsettled: Set<PodGroupKey>, _ now: Instant
     ) -> PodState {
         var state = state
+        if let count = self.preemptionCounts.byPod[state.key] { state.preemptionCount = count }
         if state.isTerminating { state.isTerminationOverdue = self.isTerminationOverdue(state.key, now) }
         // A pod is not a victim while its binding is in progress, because the binding may still succeed. Neither is a
         // pod on which the API server recently rejected an action.

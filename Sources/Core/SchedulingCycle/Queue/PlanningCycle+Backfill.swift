@@ -21,7 +21,8 @@ extension PlanningCycle {
             let pod = self.snapshot.pods[index]
             // The node of a stand-in has no nomination that would keep kube-scheduler from binding the pod.
             guard pod.mayBorrow || hold.standIn != nil else { return false }
-            if rule.canEvict(pod) { return true }
+            // Only a spare is unlikely to be needed.
+            if rule.canEvict(pod), hold.cause == .spare || !self.rules.isPreemptedRepeatedly(pod) { return true }
             guard let until = hold.lendsUntilSeconds else { return false }
             // A pod that could not be evicted borrows only against a limit.
             let end =

@@ -64,6 +64,15 @@ package struct QueueRules: Sendable {
     /// Whether the pod has not had its minimum run time.
     package func isYoung(_ pod: PodState) -> Bool { self.endOfProtection(of: pod) != nil }
 
+    /// The pod's `preemptionCount`, or 0 once it has run for four hours.
+    package func recentPreemptions(of pod: PodState) -> Int {
+        guard pod.preemptionCount > 0, pod.node != nil, pod.runningSinceSeconds > 0 else { return pod.preemptionCount }
+        return self.now - pod.runningSinceSeconds < 4 * 3600 ? pod.preemptionCount : 0
+    }
+
+    /// Whether other pods should give way first. The youngest pod is the cheapest victim, so it would be chosen for ever.
+    package func isPreemptedRepeatedly(_ pod: PodState) -> Bool { self.recentPreemptions(of: pod) > 1 }
+
     /// When the running pod may first be preempted. Nil if its run time no longer protects it.
     func endOfProtection(of pod: PodState) -> Int64? {
         guard self.policy.minRunSeconds > 0 else { return nil }

@@ -61,6 +61,12 @@ extension PodState {
         set { self.ownStorage().fields.mayBorrow = newValue }
     }
 
+    /// How many predecessors of the pod Berth has preempted or moved in a row. Only the control loop sets this.
+    package var preemptionCount: Int {
+        get { Int(self.storage.fields.preemptionCount) }
+        set { self.ownStorage().fields.preemptionCount = UInt8(clamping: newValue) }
+    }
+
     /// Since when a pending pod has waited, in seconds since 1970. Nil if that is unknown.
     package var waitingSinceSeconds: Int64? {
         self.creationSeconds > 0 && self.queueStanding != .notCreated ? self.creationSeconds : nil
