@@ -51,6 +51,16 @@ struct QueueRunTests {
         #expect(response.status == .success)
     }
 
+    @Test(
+        "a pod that ends in time borrows reserved GPUs, unless kube-scheduler places it",
+        arguments: ["berth", "default-scheduler"])
+    func backfill(scheduler: String) {
+        let spec = "schedulerName: \(scheduler), activeDeadlineSeconds: 600"
+        let short = Self.pod("short", in: "b", gpus: 2, created: "2026-01-02T23:40:00Z", spec)
+        let queue = self.respond([short]) { $0.listQueue(in: nil) }.standardOutput
+        #expect(queue.contains("b/short") == (scheduler != "berth"), "\(queue)")
+    }
+
     @Test("a namespace's list as JSON still counts the others")
     func json() throws {
         let response = self.respond { request in

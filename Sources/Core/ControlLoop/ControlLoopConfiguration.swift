@@ -95,7 +95,7 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var storesHolds = false
     /// Whether this process never leads, and only shows its plans.
     package var isDryRun = false
-    /// The waiting pods that cannot reserve nodes. Nil if each pod's mechanism says so; `berth plan` passes none.
+    /// The waiting pods that cannot reserve or borrow nodes. Nil if each pod's mechanism says so; `berth plan` passes none.
     package var foreignPods: Set<PodKey>?
 
     /// How often the month's spending is recorded, if the pools have a limit for it. Nil if the caller stores no record.

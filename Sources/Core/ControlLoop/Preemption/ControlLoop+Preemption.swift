@@ -143,7 +143,8 @@ extension ControlLoop {
         if let node = self.holds.nominations[state.key] { state.nominatedNode = node }
         if self.awaitingNewNodes[state.key] != nil { state.queueStanding = .awaitsNewNode }
         if self.moves.isAwaitingMoves(state.key, now) { state.queueStanding = .awaitsMoves }
-        if pod.mechanism == .scheduler || pod.needsSchedulerToBind { state.mayBorrow = false }
+        let isForeign = self.configuration.foreignPods?.contains(state.key) ?? (pod.mechanism == .scheduler)
+        if isForeign || pod.needsSchedulerToBind { state.mayBorrow = false }
         if self.preemptions.isPaused(state.key, now) { state.mayPreempt = false }
         return state
     }
