@@ -4,7 +4,7 @@ extension Controller {
     /// Watches a collection until the task is cancelled.
     func follow(_ path: ResourcePath) async {
         let reflector = Reflector(self.client, path, checkInterval: self.options.selfCheckInterval)
-        let watch = Task { await reflector.run { await self.take($0, of: path) } }
+        let watch = Task { await reflector.run { await self.receive($0, of: path) } }
         self.watchTasks[path] = watch
         await withTaskCancellationHandler {
             await watch.value

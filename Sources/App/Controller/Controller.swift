@@ -52,6 +52,7 @@ public actor Controller {
     var reporting = StatusReporting()
     var health = HealthReporting()
     var memories = MemoryCalls()
+    nonisolated let inbox = WatchInbox()
     var keptNodePace = KeptNodePace()
     var turns = PodTurns()
     var cleanupsInQueue: ArraySlice<Cleanup> = []
