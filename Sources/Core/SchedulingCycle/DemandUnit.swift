@@ -43,7 +43,10 @@ struct DemandUnit {
 
         mutating func add(_ pod: Int, _ size: PodSize, in pods: [PodState], atSeconds now: Int64) {
             self.priority = max(self.priority, Int(pods[pod].priority))
-            self.isNominated = self.isNominated || pods[pod].nominatedNode != nil
+            // A trial with the nodes that are on their way knows no time. A pod that gave up its nomination for such a
+            // node keeps its place in the order there, or it would lose the node and reserve again.
+            let keepsPlace = now == 0 && pods[pod].queueStanding == .awaitsNewNode
+            self.isNominated = self.isNominated || pods[pod].nominatedNode != nil || keepsPlace
             self.unitThousandths += size.thousandths
             self.podThousandths = max(self.podThousandths, size.thousandths)
             self.deviceMemoryMiB = max(self.deviceMemoryMiB, size.deviceMemoryMiB)

@@ -26,8 +26,8 @@ extension ControlLoop {
 
     /// Notes for which pods nodes are being bought, so that later plans reserve no nodes for them.
     ///
-    /// A nominated pod goes first, so it may get a new node that it loses together with its reservation. It would then
-    /// reserve again at once. So while any node is on its way, a pod that lost one keeps waiting for `newNodeGraceMillis`.
+    /// A pod's own reservation can decide whether it is given a new node. So that it does not reserve and release nodes in
+    /// turns, a pod that lost a new node keeps waiting for `newNodeGraceMillis` while any node is on its way.
     /// If none is, it may reserve at once, but only once in that time.
     mutating func noteNewNodes(_ decision: CapacityDecision, _ now: Instant) {
         let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: now).seconds)
