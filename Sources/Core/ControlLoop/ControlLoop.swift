@@ -34,7 +34,11 @@ public struct ControlLoop: Sendable {
     var directReleases = DirectReleases()
     var gathering: GatheringGroups
     var preemptions = Preemptions()
+    var preemptionCounts = PreemptionCounts()
     var holds = Holds()
+    var holdStore = RecordStore<HoldMemory>()
+    /// Until when a new leader plans nothing, because it does not know the stored holds yet.
+    private(set) var recallEnd = Instant.min
     var lateMembers = LateMembers()
     var bookings: Bookings
     /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
@@ -100,14 +104,14 @@ public struct ControlLoop: Sendable {
     public var nextDeadlineMillis: Int64? {
         var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
-            deadlines += self.decisions.deadlines + self.capacityDeadlines + self.preemptions.writeDeadlines
+            deadlines += self.decisions.deadlines + self.capacityDeadlines + self.holds.nominations.writeDeadlines
         }
         if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
             deadlines.append(max(due, self.now))
         }
         for case let due? in [
             self.bookings.nextMillis.map(Instant.init(millis:)), self.lateMembers.deadline, self.marketDeadline,
-            self.monthlyLimit.deadline,
+            self.monthlyLimit.deadline, self.holdStoreDeadline,
         ] {
             deadlines.append(max(due, self.now))
         }
@@ -162,9 +166,11 @@ public struct ControlLoop: Sendable {
             self.cycleDueMillis = nil
             self.cycleMillis = now
             self.runCycle(now)
+            self.holdStore.noteChange()
         }
         self.releaseDirectly(now)
         self.stepCapacity(now)
+        self.storeHolds(now)
         self.storeMarket(now)
         self.readSpending(now)
         self.scheduleCycle(now)
@@ -227,7 +233,7 @@ public struct ControlLoop: Sendable {
     private mutating func passTime(_ now: Instant) {
         if self.isLeader {
             self.resumeDecisions(now)
-            if self.preemptions.takeDueWrites(now) { self.outbox.requestCycle() }
+            if self.holds.nominations.takeDueWrites(now) { self.outbox.requestCycle() }
             // Update the state of bought machines before deciding anything that depends on them.
             if self.hasSynced { self.noteMachines(now) }
         } else {
@@ -265,7 +271,14 @@ public struct ControlLoop: Sendable {
         // A quick cycle is cheaper than a wait. But a gang that may grow gets a better domain if its members are planned
         // together.
         let waits = !isQuick || self.gathering.takeGrowth()
-        if self.cycleDueMillis == nil { self.cycleDueMillis = now + (waits ? self.configuration.debounceMillis : 0) }
+        if self.cycleDueMillis == nil {
+            self.cycleDueMillis = max(self.recallEnd, now + (waits ? self.configuration.debounceMillis : 0))
+        }
+    }
+
+    mutating func delayPlanning(until time: Instant) {
+        self.recallEnd = time
+        if self.cycleDueMillis != nil { self.cycleDueMillis = time }
     }
 
     // MARK: Leadership
@@ -275,6 +288,7 @@ public struct ControlLoop: Sendable {
         self.isLeader = true
         self.analyses.forgetRequest()
         self.health.takeOver()
+        self.takeOverHolds(now)
         self.marketStore.takeOver()
         self.takeOverCapacity(now)
         self.decisions.takeOver(now)
@@ -286,6 +300,7 @@ public struct ControlLoop: Sendable {
         self.outbox.stepDown()
         self.decisions.stepDown(now)
         self.preemptions = Preemptions()
+        self.holds.nominations = Nominations()
         self.stepDownCapacity()
     }
 }

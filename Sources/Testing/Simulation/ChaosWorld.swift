@@ -58,6 +58,7 @@ struct ChaosWorld {
         case cleanUp(Int, generation: Int, Cleanup)
         /// A driver publishes the devices of a node.
         case publish(NodeName, [String])
+        case storeHolds(Int, generation: Int, StoreCall<HoldMemory>)
         case kueue(KueueStep)
         case health(HealthStep)
         case kubeletFault(KubeletStep)
@@ -78,6 +79,7 @@ struct ChaosWorld {
     var kubelets: KubeletFaults
     /// Whether pods have run times, and Berth orders its queue and reserves nodes.
     let hasQueue: Bool
+    var storedHolds = HoldMemory()
     var generator: SeededGenerator
     var now: Int64 = 0
     var queue = EventQueue<Step>()
@@ -203,6 +205,7 @@ struct ChaosWorld {
         case .freeDeviceClaims(let uid): self.freeDeviceClaims(of: uid)
         case .cleanUp(let replica, let generation, let cleanup): self.perform(cleanup, by: replica, generation)
         case .publish(let node, let devices): self.publish(node, devices)
+        case .storeHolds(let replica, let generation, let call): self.answer(holds: call, of: replica, generation)
         case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
         case .kubeletFault(let step): self.perform(step)
@@ -229,6 +232,26 @@ struct ChaosWorld {
     mutating func note(_ line: @autoclosure () -> String) {
         guard self.options.keepsTrace else { return }
         self.trace.append("\(self.now) \(line())")
+    }
+
+    /// Ends the trace of a failed run with the cluster as the leader has last analysed it.
+    mutating func noteLastPlan() {
+        guard let published = self.leaseHolder.flatMap({ self.replicas[$0].loop.published }) else { return }
+        func text(_ amounts: ResourceAmounts) -> String {
+            amounts.entries.map { "\($0.name)=\($0.amount)" }.joined(separator: ",")
+        }
+        for node in published.snapshot.nodes {
+            self.note("node \(node.name) \(text(node.allocatable)) \(node.topologyPath) \(node.taints.map(\.key))")
+        }
+        for pod in published.snapshot.pods {
+            let facts: [String?] = [
+                "\(pod.schedulingPhase)", text(pod.requests), "priority \(pod.priority)",
+                pod.isTerminating ? "terminating" : nil, pod.nominatedNode.map { "nominated to \($0)" },
+                published.plan.pending.first { $0.pod == pod.key }?.reason.rawValue,
+            ]
+            self.note("pod \(pod.key) \(facts.compactMap(\.self).joined(separator: " "))")
+        }
+        for held in published.plan.reservations { self.note("reserved for \(held.name): \(held.nodes) \(held.cause)") }
     }
 
     private mutating func build() {

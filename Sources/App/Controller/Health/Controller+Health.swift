@@ -4,16 +4,13 @@ import KubernetesClient
 import PlanReport
 import SchedulingModel
 
-/// The state of the controller's reports about health, and of its calls for the memory of faults.
+/// The state of the controller's reports about health.
 struct HealthReporting {
     fileprivate var events = RepeatFilter<ClusterEvent>()
     fileprivate var conditions = HealthConditions()
     /// The task that writes conditions; nil if none is running.
     fileprivate(set) var round: Task<Void, Never>?
     fileprivate var doubtedSignals = RepeatFilter<String>()
-    var storeCall: Task<Void, Never>?
-    /// The last problem with the memory of faults that was logged.
-    var storeProblem: String?
 }
 
 extension Controller {

@@ -5,7 +5,7 @@ import SchedulingModel
 /// thread, and passes the result to `receive`. Results may come late, out of order or never. Only that of the newest
 /// request is used, and the work stays wanted until it has come.
 extension ControlLoop {
-    package var wantsAnalysis: Bool { self.analyses.isWanted }
+    package var wantsAnalysis: Bool { self.analyses.isWanted && self.now >= self.recallEnd }
 
     /// Whether no pod waits for the wanted analysis. The report, and the search for empty nodes, can wait longer.
     package var isAnalysisRoutine: Bool { !self.analyses.isPressing && self.published?.plan.pending.isEmpty == true }
@@ -51,7 +51,7 @@ extension ControlLoop {
         // finds the rest, such as victims for a workload that has waited.
         let plan = analysis.outcome.plan
         self.placer.retry((plan.assignments + plan.preemptions.flatMap(\.reservations)).map(\.pod))
-        self.placer.reconsider(plan.reservations)
+        self.placer.reconsider(plan.queueReservations)
         // A timer that the analysis has set may have run out before the result came.
         self.noteDeadlines(after: analysis.time, now)
     }

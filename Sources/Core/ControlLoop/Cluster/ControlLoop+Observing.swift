@@ -44,13 +44,18 @@ extension ControlLoop {
         {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
+        if known?.uid != pod.uid, !pod.isLateMember { self.preemptionCounts.noteNew(pod.state, now) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.noteIfRival(pod, known: known?.uid == pod.uid ? known : nil, now)
         self.cluster.take(pod, now)
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
         }
-        if pod.wasEvicted, known?.wasEvicted != true { self.moves.noteEviction(of: pod.state, self.configuration, now) }
+        if pod.wasEvicted, known?.wasEvicted != true {
+            self.moves.noteEviction(of: pod.state, self.configuration, now)
+            // A standby replica sees only this, and may lead next.
+            if !self.isLeader { self.countPreemption(of: pod) }
+        }
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
@@ -61,7 +66,7 @@ extension ControlLoop {
         // A placement ends here: it has taken effect or is obsolete. An eviction ends only when the pod is gone.
         let isSettled = pod.state.node != nil || pod.pinnedNode != nil || pod.state.isTerminating
         if isSettled, self.decisions.assignment(of: key) != nil { self.decisions.end(on: key) }
-        self.preemptions.noteShown(pod.state.nominatedNode, of: key)
+        self.holds.nominations.noteShown(pod.state.nominatedNode, of: key)
         let hasCapacity = pod.schedulerVerdict != nil && self.hasFreeCapacity(forPinned: pod)
         let earlier = known?.uid == pod.uid ? known : nil
         // The first list does not show which of its pinned pods had a gate before.
@@ -99,6 +104,8 @@ extension ControlLoop {
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
+        self.preemptionCounts.forget(key)
+        self.holds.nominations.forget(key)
         self.checkpointMarks.podRemoved(key)
         return true
     }

@@ -1,5 +1,5 @@
 import CapacityPlanner
-import SchedulingModel
+package import SchedulingModel
 
 /// The cluster as it will be when the bought nodes have joined and the interrupted nodes are gone.
 struct FutureCluster {
@@ -116,7 +116,7 @@ struct FutureCluster {
         let victims = Set(plan.preemptions.flatMap(\.victims))
         let occupied = Set(staying.compactMap { view.pods[$0]?.state.node })
         let blocked = Set(plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
-        let reserved = plan.reservations.filter { $0.standIn == nil }.flatMap(\.nodes)
+        let reserved = plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes)
         return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
             if blocked.contains(state.key) { return state.avoiding(reserved) }
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
@@ -172,7 +172,7 @@ extension NodeState {
 }
 
 extension PodState {
-    fileprivate func avoiding(_ nodes: [NodeName]) -> PodState {
+    package func avoiding(_ nodes: [NodeName]) -> PodState {
         guard !nodes.isEmpty else { return self }
         var pod = self
         let others = LabelRequirement(key: "", .isNotIn(.init(nodes.map(\.rawValue))))
