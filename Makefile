@@ -97,9 +97,10 @@ bench-releases: build ## bind and release pods on a fake cluster of 5,000 nodes,
 	$(SWIFT) build -c release --product fake-apiserver
 	@Scripts/bench_releases.py .build/release $(ARGS)
 
-bench-instructions: setup ## count the hot paths' instructions with callgrind and hold them against Benchmarks/instructions.json
+bench-instructions: build ## count the hot paths' instructions with callgrind and hold them against Benchmarks/instructions.json
 	cd Benchmarks && $(SWIFT) build -c release --product BerthBenchmarks
 	@Scripts/bench_instructions.py Benchmarks/.build/release/BerthBenchmarks
+	@Scripts/bench_pod_instructions.py .build/release/berth
 
 demo: debug ## plan a real cluster's dump, then run the controller on a fake cluster (KEEP=1 leaves it up)
 	@Scripts/demo.sh $(DUMP) $(if $(KEEP),--keep)
