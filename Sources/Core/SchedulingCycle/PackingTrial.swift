@@ -11,6 +11,8 @@ package struct PackingTrial {
 
     /// How often pods that found no node are left where they are, and the others are placed again.
     private static let roundLimit = 3
+    /// Placing a gang reads all nodes. If gangs times nodes exceed this, the further gangs stay where they are.
+    private static let gangNodeLimit = 1_000_000
 
     package init(_ snapshot: ClusterSnapshot, configuration: PlannerConfiguration) {
         var configuration = configuration
@@ -34,7 +36,9 @@ package struct PackingTrial {
         guard self.nodesInUse.count > 1 else { return [] }
         let hierarchy = GroupHierarchy(self.snapshot.groups)
         let work = self.snapshot.pods.filter(Self.isWork)
-        var staying = work.filter { !self.mayMove($0) }
+        let further = Set(
+            Set(work.compactMap(hierarchy.gang(of:))).sorted().dropFirst(Self.gangNodeLimit / self.nodesInUse.count))
+        var staying = work.filter { !self.mayMove($0) || hierarchy.gang(of: $0).map(further.contains) ?? false }
         for _ in 0..<Self.roundLimit {
             // A gang moves as a whole, or not at all.
             let (keys, gangs) = (Set(staying.map(\.key)), Set(staying.compactMap(hierarchy.gang(of:))))
