@@ -59,6 +59,22 @@ struct BackToSpotTests {
         #expect(Moves.evicted(world) == ["g-0 off m1", "g-1 off m2"])
     }
 
+    @Test("if spot returns just after it has refused the gang, all nodes are still replaced in one move")
+    func returnsAfterRefusal() {
+        var pool = CapacityWorld.pool()
+        // A part of a gang can be replaced only within its zone.
+        pool.offerings[0].key = OfferingKey(instanceType: "box-8", zone: "b", capacityType: .spot)
+        var world = Self.world(pool: pool)
+        world.write()
+        world.launch(.refused(.noCapacity))
+        for action in world.asked { if case .forget = action.kind { world.answer(action, .succeeded) } }
+        world.apply(.claimRemoved(token: "t-1"))
+        world.pass(1000)
+        #expect(world.briefs == ["record t-2 2 in b launching []"])
+        Self.launch(&world)
+        #expect(world.briefs.count { $0.hasSuffix("berth.dev/interruption") } == 2)
+    }
+
     enum Change: CaseIterable { case reclaimed, protected, protectedNode }
 
     @Test(

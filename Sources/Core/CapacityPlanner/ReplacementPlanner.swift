@@ -115,8 +115,9 @@ public struct ReplacementPlanner: Sendable {
                 )
                 let offer = Offer(offering: offering, count: count)
                 if count > available {
-                    parts += [self.part(of: workload, on: offering, atMost: available, runningFor: hours)].compactMap(
-                        \.self)
+                    if let part = self.part(of: workload, on: offering, of: pool, runningFor: hours) {
+                        parts.append(part)
+                    }
                 } else if short.isEmpty || count >= workload.bought.count,
                     self.pays(offer, for: workload, runningFor: hours)
                 {
@@ -129,20 +130,26 @@ public struct ReplacementPlanner: Sendable {
     }
 
     /// The purchase of machines for some of a gang's nodes. They must be like those that stay, and in their zone.
+    ///
+    /// A spot offering that has just refused all of them is still asked for all, with a lower minimum. If spot has returned
+    /// meanwhile, the gang would otherwise move again for its last node.
     private func part(
-        of workload: Workload, on offering: NodeOffering, atMost count: Int, runningFor hours: Double
+        of workload: Workload, on offering: NodeOffering, of pool: NodePool, runningFor hours: Double
     ) -> Offer? {
         let isAlike = workload.bought.allSatisfy {
             ($0.offering.key.instanceType, $0.offering.key.zone) == (offering.key.instanceType, offering.key.zone)
         }
         guard isAlike else { return nil }
+        let count = min(pool.headroom, pool.availableCount(of: offering))
         let least = stride(from: 1, through: count, by: max(1, count / 16)).first { count in
             let kept = workload.bought.dropFirst(count).reduce(0) { $0 + Double($1.offering.pricePerHourMicroUSD) }
             return self.pays(
                 Offer(offering: offering, count: count), for: workload.replacing(count), keeping: kept,
                 runningFor: hours)
         }
-        return least.map { Offer(offering: offering, count: count, minCount: $0) }
+        let isSpot = offering.key.capacityType == .spot
+        let most = isSpot ? min(workload.bought.count, pool.headroom, pool.countWithinLimits(offering)) : count
+        return least.map { Offer(offering: offering, count: most, minCount: $0) }
     }
 
     /// How long the last pod of the workload is expected to run, at most `savingHours`. A job that states no run time is
