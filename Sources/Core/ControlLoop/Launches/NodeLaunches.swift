@@ -137,7 +137,9 @@ struct NodeLaunches: Sendable {
     mutating func noteSoldOut(_ claim: LaunchClaim, _ now: Instant) {
         guard claim.offering.capacityType == .spot else { return }
         self.observeMarket(now)
+        let before = self.market
         self.market.noteSoldOut(claim.offeringID, count: claim.minCount)
+        if self.market != before { self.hasMarketNews = true }
     }
 
     /// Brings the market's memory up to this time.
