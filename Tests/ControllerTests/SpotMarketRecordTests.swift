@@ -1,3 +1,4 @@
+import CloudProviders
 import ClusterImport
 import ControlLoop
 import KubernetesAPI
@@ -23,5 +24,30 @@ struct SpotMarketRecordTests {
             let object = try #require(try await stored.read(with: client))
             #expect(MarketMemoryObject.memory(among: [object], atSeconds: 1_800_000_000) == memory)
         }
+    }
+
+    @Test("a new controller avoids the zone in which the last one lost a machine, and adds its own loss to the record")
+    func restart() async throws {
+        let world = try SpotWorld(capacity: ["zone-a": 4, "zone-b": 4])
+        let stored = RecordObject(
+            namespace: "berth-system", name: MarketMemoryObject.name, label: MarketMemoryObject.label)
+        // Without evidence, zone-a is the cheaper one.
+        for (number, zone) in SpotWorld.zones.enumerated() {
+            try await world.run(as: "process-\(number)") {
+                world.addOwnedPod(zone)
+                try await eventually("the pod runs") { try await world.runs(zone) != nil }
+                let machine = try #require(try await world.cloud.machines(of: "gpus").first)
+                try #require(machine.offering.zone == zone)
+                try await world.endPod(zone)
+                try await eventually("the pod is gone") { try await world.pod(zone) == nil }
+                try await world.interrupt(machine.id.rawValue)
+                try await eventually("each shortage so far is stored") {
+                    let memory = try await stored.read(with: world.client).map { MarketMemoryObject.memory($0.value) }
+                    return memory?.evidence.values.count { $0.shortages.rounded() == 1 } == number + 1
+                }
+                try await eventually("the machine is gone") { try await world.claims().isEmpty }
+            }
+        }
+        #expect(world.bearer.forbidden.isEmpty)
     }
 }

@@ -166,6 +166,14 @@ final class SpotWorld: Sendable {
         try await self.client.delete(.pod("default", name))
     }
 
+    /// The cloud announces that it takes the node's machine in two seconds, until a leader has taken the notice.
+    func interrupt(_ node: String) async throws {
+        let now = Int64(Date().timeIntervalSince1970)
+        let notice = CloudNotice(
+            machine: MachineID(node), kind: .spotInterruption, saidAtSeconds: now, takenAtSeconds: now + 2)
+        try await eventually("the notice is taken") { await self.controller.take(notice) }
+    }
+
     func taint(_ node: String, _ taint: JSONTree) async throws {
         try await self.client.patch(.node(node), .merge, ["spec": ["taints": [taint]]])
     }

@@ -127,7 +127,7 @@ public struct HeldMachines: Hashable, Sendable {
     /// The total price of the machines at current prices, in millionths of a dollar. A machine whose offering the pool
     /// no longer has counts at the price of its launch.
     public var pricePerHourMicroUSD: Int64 = 0
-    /// Their price on demand. Their own price counts where the pool has none.
+    /// Their price on demand. Their own price counts if that is unknown.
     package var onDemandPerHourMicroUSD: Int64 = 0
 
     public init(pool: String, capacityType: CapacityType) {

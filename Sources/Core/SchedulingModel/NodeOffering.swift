@@ -48,6 +48,8 @@ public struct NodeOffering: Hashable, Sendable {
     package var isBlocked = false
     /// Whether the price is derived from a published average saving.
     package var isPriceEstimated = false
+    /// The price of the same machine on demand, even if the pool may not buy that. Nil if unknown.
+    package var onDemandPerHourMicroUSD: Int64?
     /// How many more machines the offering can supply at most: what its capacity reservation holds, or fewer than it has just
     /// refused. Nil if unknown.
     package var supplyLimit: Int?

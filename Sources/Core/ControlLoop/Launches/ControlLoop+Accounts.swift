@@ -20,10 +20,9 @@ extension ControlLoop {
             sum.count += count
             sum.pricePerHourMicroUSD = sum.pricePerHourMicroUSD.addingSaturated(
                 price.multipliedSaturated(by: Int64(count)))
-            let twin = OfferingKey(
-                instanceType: offering.key.instanceType, zone: offering.key.zone, capacityType: .onDemand)
+            let onDemand = self.templates.offering(offering.key, in: offering.pool)?.onDemandPerHourMicroUSD
             sum.onDemandPerHourMicroUSD = sum.onDemandPerHourMicroUSD.addingSaturated(
-                (self.templates.price(of: twin, in: offering.pool) ?? price).multipliedSaturated(by: Int64(count)))
+                (onDemand ?? price).multipliedSaturated(by: Int64(count)))
             held[key] = sum
         }
         return held.values.sorted { ($0.pool, $0.capacityType) < ($1.pool, $1.capacityType) }

@@ -132,11 +132,12 @@ public struct NodePoolBuilder: Sendable {
         {
             (machine.prices[.spot], machine.isSpotPriceEstimated) = (Self.guessedSpotPrice(price), true)
         }
+        func ownPrice(_ capacityType: CapacityType, in zone: String) -> PoolSettings.PriceSetting? {
+            listed.last { $0.capacityType == capacityType && $0.zone ?? zone == zone }
+        }
         return settings.zones.flatMap { zone in
             settings.capacityTypes.compactMap { capacityType in
-                let own = settings.prices.last {
-                    $0.instanceType == machine.name && $0.capacityType == capacityType && $0.zone ?? zone == zone
-                }
+                let own = ownPrice(capacityType, in: zone)
                 let key = OfferingKey(instanceType: machine.name, zone: zone, capacityType: capacityType)
                 let reservations = settings.reservations(of: key)
                 if capacityType == .reserved, reservations.isEmpty, !settings.reservations.isEmpty { return nil }
@@ -148,6 +149,8 @@ public struct NodePoolBuilder: Sendable {
                     interruptionsPerHour: capacityType == .spot ? machine.interruptionsPerHour : 0,
                     template: self.template(machine, key, settings))
                 offering.capacity = machine.capacity
+                offering.onDemandPerHourMicroUSD =
+                    ownPrice(.onDemand, in: zone)?.microUSDPerHour ?? machine.prices[.onDemand]
                 offering.isPriceEstimated = own?.isEstimate ?? (capacityType == .spot && machine.isSpotPriceEstimated)
                 let counts = reservations.compactMap(\.count)
                 if !counts.isEmpty, counts.count == reservations.count { offering.supplyLimit = counts.reduce(0, +) }
