@@ -77,7 +77,8 @@ struct BillRunTests {
 
     @Test("purchases stop when the month's money is spent, and go on in the next month")
     func month() throws {
-        let limit = "\ncapacity: {maxUSDPerMonth: 20}"
+        // A second replay, on demand, could never afford a machine, and would take minutes to give up.
+        let limit = "capacityTypes: [spot]\ncapacity: {maxUSDPerMonth: 20}"
         let (_, _, runs) = try self.replay("2570000,7200,8\n2584400,600,8\n", capacity: nil, pool: limit)
         // The replay begins on 2 January.
         #expect(runs.map { Int($0[2])! / 86_400 } == [29, 30])
