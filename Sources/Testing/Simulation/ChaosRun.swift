@@ -18,6 +18,8 @@ public struct ChaosOptions: Hashable, Sendable {
     package var hasNeighbour: Bool?
     /// A limit in dollars for the pool beside Karpenter, in place of the one that the seed chooses.
     package var maxPerHourMicroUSD: Int64?
+    /// Whether all spot offerings of the `seller` sell out and return, while a gang needs nodes.
+    package var hasSpotShortages = false
     /// Whether pods claim devices (Dynamic Resource Allocation). Nil to let the seed decide.
     public var deviceClaims: Bool?
     /// Whether bought nodes have less CPU than Berth's configuration declares, and lack one of its labels. Nil to let

@@ -22,6 +22,7 @@ extension ChaosWorld {
             disturbances += [{ $0.changeCapacity() }, { $0.interruptMachine() }, { $0.removeClaim() }]
             if self.cloud.seller == .karpenter { disturbances.append { $0.disruptClaim() } }
         }
+        if self.options.hasSpotShortages { self.swingMarket() }
         let disturb = self.generator.pick(disturbances)
         disturb(&self)
         self.after(200...self.options.longestPauseMillis, .disturb)

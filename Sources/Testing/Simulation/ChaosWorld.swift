@@ -288,6 +288,7 @@ struct ChaosWorld {
         for offering in self.cloud.pools.flatMap(\.offerings) {
             self.cloud.setCapacity(self.generator.int(in: 0...4), of: offering.key)
         }
+        if self.options.hasSpotShortages { self.beginSpotShortage() }
         if self.hasDaemonSets { self.addDaemonSet() }
     }
 }
