@@ -141,15 +141,17 @@ public struct ReplacementPlanner: Sendable {
         }
         guard isAlike else { return nil }
         let count = min(pool.headroom, pool.availableCount(of: offering))
-        let least = stride(from: 1, through: count, by: max(1, count / 16)).first { count in
+        func pays(_ count: Int) -> Bool {
             let kept = workload.bought.dropFirst(count).reduce(0) { $0 + Double($1.offering.pricePerHourMicroUSD) }
             return self.pays(
                 Offer(offering: offering, count: count), for: workload.replacing(count), keeping: kept,
                 runningFor: hours)
         }
-        let isSpot = offering.key.capacityType == .spot
-        let most = isSpot ? min(workload.bought.count, pool.headroom, pool.countWithinLimits(offering)) : count
-        return least.map { Offer(offering: offering, count: most, minCount: $0) }
+        guard let least = stride(from: 1, through: count, by: max(1, count / 16)).first(where: pays) else { return nil }
+        let all = min(workload.bought.count, pool.headroom, pool.countWithinLimits(offering))
+        // A ProvisioningRequest is granted as a whole or not at all.
+        let asksForAll = offering.key.capacityType == .spot && !pool.reusesLeavingNodes && pays(all)
+        return Offer(offering: offering, count: asksForAll ? all : count, minCount: least)
     }
 
     /// How long the last pod of the workload is expected to run, at most `savingHours`. A job that states no run time is

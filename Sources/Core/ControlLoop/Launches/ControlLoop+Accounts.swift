@@ -20,7 +20,11 @@ extension ControlLoop {
             sum.count += count
             sum.pricePerHourMicroUSD = sum.pricePerHourMicroUSD.addingSaturated(
                 price.multipliedSaturated(by: Int64(count)))
-            let onDemand = self.templates.offering(offering.key, in: offering.pool)?.onDemandPerHourMicroUSD
+            let twin = OfferingKey(
+                instanceType: offering.key.instanceType, zone: offering.key.zone, capacityType: .onDemand)
+            let onDemand =
+                self.templates.offering(offering.key, in: offering.pool)?.onDemandPerHourMicroUSD
+                ?? self.templates.price(of: twin, in: offering.pool)
             sum.onDemandPerHourMicroUSD = sum.onDemandPerHourMicroUSD.addingSaturated(
                 (onDemand ?? price).multipliedSaturated(by: Int64(count)))
             held[key] = sum
