@@ -30,6 +30,8 @@ CHANGES = ["pod", "status", "node"]
 PODS_PER_NODE = 10
 # The controller imports a change after at most this time.
 IMPORT_PAUSE_SECONDS = 2
+# New pods are measured for longer, because their analyses pause for up to 30 s.
+POD_SPAN_FACTOR = 6
 
 
 @dataclasses.dataclass
@@ -110,8 +112,9 @@ class Run:
         before = self.totals()
         for title, change, interval in (row for name in changes for row in rows[name]):
             print(f"{len(self.nodes):,} nodes, process {self.controller.process.pid}: {title}", file=sys.stderr)
-            count, due, end = 0, 0.0, time.monotonic() + 2 * seconds
-            while count < seconds / interval and time.monotonic() < end:
+            span = seconds * (POD_SPAN_FACTOR if change == self.add_pod else 1)
+            count, due, end = 0, 0.0, time.monotonic() + 2 * span
+            while count < span / interval and time.monotonic() < end:
                 time.sleep(max(0, due - time.monotonic()))
                 due = time.monotonic() + interval
                 change(count)

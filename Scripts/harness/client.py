@@ -48,6 +48,8 @@ class Client:
         while True:
             for line in self._send(self._connect(), "GET", f"{target}?watch=true&resourceVersion={version}"):
                 changed = json.loads(line)["object"]
+                if changed.get("kind") == "Status":
+                    raise RuntimeError(f"the watch of {target} failed: {changed.get('message')}")
                 version = changed["metadata"]["resourceVersion"]
                 yield changed
 
