@@ -16,7 +16,7 @@ struct HoldMemoryObjectTests {
     func roundTrip(kind: DeviceRequest.Kind) throws {
         let gang = PodGroupKey(namespace: "ml", name: "g")
         var memory = HoldMemory()
-        memory.restarts[gang] = .init(waitingSinceSeconds: 5, endSeconds: kind == .whole ? nil : 9)
+        memory.restarts[gang] = .init(waitingSinceSeconds: 5, endSeconds: 9)
         for workload in [StandIn.Workload.gang(gang), .controller(ControllerKey(namespace: "ml", name: "g"))] {
             var successor = HoldMemory.Successor(
                 StandIn(for: workload, because: .moved), on: NodeName("n"), endSeconds: 7)
@@ -33,7 +33,7 @@ struct HoldMemoryObjectTests {
 
     @Test("a damaged entry does not lose the others")
     func damaged() throws {
-        let restarts = #"[1, {"gang": "a"}, {"namespace": "ml", "gang": "b", "since": 5}]"#
+        let restarts = #"[1, {"gang": "a"}, {"namespace": "ml", "gang": "b", "since": 5, "until": 9}]"#
         let memory = try Self.read(["data": ["successors": "[{", "restarts": .string(restarts)]])
         #expect(memory.successors.isEmpty && memory.restarts.keys.map(\.name) == ["b"])
     }

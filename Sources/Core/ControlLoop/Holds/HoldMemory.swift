@@ -24,10 +24,10 @@ package struct HoldMemory: Hashable, Sendable {
     /// A gang that Berth has evicted as a whole, and that has not started again.
     package struct Restart: Hashable, Sendable {
         package let waitingSinceSeconds: Int64
-        /// When the gang loses its age. Nil while it has pods.
-        package var endSeconds: Int64?
+        /// The gang loses its age unless it has a pod that was created before this time.
+        package var endSeconds: Int64
 
-        package init(waitingSinceSeconds: Int64, endSeconds: Int64?) {
+        package init(waitingSinceSeconds: Int64, endSeconds: Int64) {
             self.waitingSinceSeconds = waitingSinceSeconds
             self.endSeconds = endSeconds
         }

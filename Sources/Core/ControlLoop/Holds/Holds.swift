@@ -18,6 +18,8 @@ struct Holds: Sendable {
     var nominations = Nominations()
     var spares = Spares()
     private var successors: [StandIn: [Successor]] = [:]
+    /// The moves that were recalled since the last review.
+    private var recalled: Set<StandIn> = []
     /// For the launches of gangs: until when their nodes are kept, unless machines are still expected.
     private var launchEnds: [String: Instant] = [:]
     /// The launches that wait for the pods of the nodes that they replace.
@@ -28,7 +30,7 @@ struct Holds: Sendable {
     private static let successorMillis: Int64 = 120_000
     /// How long a gang has to take its nodes after the last one has joined.
     private static let launchMillis: Int64 = 30_000
-    /// How long a restarted gang may have no pods.
+    /// How long a restarted gang may have no pods, at least.
     private static let restartSeconds: Int64 = 600
     /// The most successors that are stored. They take about half of what a ConfigMap may hold.
     private static let storedLimit = 1500
@@ -65,9 +67,10 @@ struct Holds: Sendable {
     }
 
     /// Call it for each member that Berth evicts in order to start the gang again.
-    mutating func noteRestart(of gang: PodGroupKey, evicting member: PodState) {
+    mutating func noteRestart(of gang: PodGroupKey, evicting member: PodState, _ now: WallTime) {
         let since = min(member.creationSeconds, self.restarts[gang]?.waitingSinceSeconds ?? .max)
-        self.restarts[gang] = HoldMemory.Restart(waitingSinceSeconds: since, endSeconds: nil)
+        self.restarts[gang] = HoldMemory.Restart(
+            waitingSinceSeconds: since, endSeconds: now.seconds + Self.restartSeconds)
     }
 
     // MARK: A change of the leader
@@ -96,10 +99,25 @@ struct Holds: Sendable {
         let latest = now + InterruptedNodes.Notice.replacementMillis + Self.successorMillis
         for (standIn, stored) in Dictionary(grouping: memory.successors, by: \.standIn)
         where self.successors[standIn] == nil {
+            if standIn.cause == .moved { self.recalled.insert(standIn) }
             self.successors[standIn] = stored.map {
                 Successor(
                     pod: $0.pod(configuration.planner.queue), node: $0.node,
                     end: min(latest, configuration.instant(at: WallTime(seconds: $0.endSeconds))))
+            }
+        }
+    }
+
+    /// Ends the recalled holds whose successors took their places after the memory was written.
+    private mutating func dropArrived(_ view: ClusterView) {
+        for standIn in exchange(&self.recalled, with: []) {
+            var arrived: Set<PodKey> = []
+            self.successors[standIn]?.removeAll { successor in
+                let eviction = view.configuration.wallTime(at: successor.end - Self.successorMillis).seconds
+                return view.cluster.pods(on: successor.node).map(\.state).sorted { $0.key < $1.key }.contains {
+                    $0.creationSeconds >= eviction && Self.moved($0, view.gangs.gang(of: $0)) == standIn
+                        && arrived.insert($0.key).inserted
+                }
             }
         }
     }
@@ -113,6 +131,7 @@ struct Holds: Sendable {
     ///
     /// - Complexity: Linear in the busy launches, and in the members of the gangs with a hold.
     mutating func review(_ view: ClusterView) {
+        self.dropArrived(view)
         for (standIn, successors) in self.successors {
             let isNeeded = standIn.cause == .moved || standIn.workload.gang.map(view.isBelowMinimum) == true
             let left = isNeeded ? successors.filter { $0.end > view.now } : []
@@ -120,11 +139,12 @@ struct Holds: Sendable {
         }
         for (gang, restart) in self.restarts {
             let members = view.stayingMembers(of: gang)
-            let end = restart.endSeconds ?? view.wallSeconds.addingSaturated(Self.restartSeconds)
-            if members.contains(where: { view.place(of: $0) != nil }) || end <= view.wallSeconds {
+            let created = members.map(\.state.creationSeconds).min() ?? view.wallSeconds
+            if members.contains(where: { view.place(of: $0) != nil }) || restart.endSeconds <= created {
                 self.restarts[gang] = nil
-            } else {
-                self.restarts[gang]?.endSeconds = members.isEmpty ? end : nil
+            } else if !members.isEmpty, restart.endSeconds < view.wallSeconds + Self.restartSeconds {
+                // Renewed in large steps, because each change is stored.
+                self.restarts[gang]?.endSeconds = view.wallSeconds + 2 * Self.restartSeconds
             }
         }
         for launch in view.launches.busy where launch.claim.group != nil && launch.claim.expectsMachines {
