@@ -15,7 +15,7 @@ final class WatchInbox: Sendable {
         case wait
     }
 
-    /// Bounds the memory of the objects, which are not trimmed yet.
+    /// Bounds the memory of the changes that wait.
     static let limit = 512
 
     private let changes = Mutex<[(change: ReflectorChange, path: ResourcePath)]>([])

@@ -50,11 +50,8 @@ extension ControlLoop {
         if !pod.isLateMember, known.map(pod.takesSamePart) != true {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
         }
-        if pod.wasEvicted, known?.wasEvicted != true {
-            self.moves.noteEviction(of: pod.state, self.configuration, now)
-            // A standby replica sees only this, and may lead next.
-            if !self.isLeader { self.countPreemption(of: pod) }
-        }
+        if pod.wasEvicted, known?.wasEvicted != true { self.moves.noteEviction(of: pod.state, self.configuration, now) }
+        if pod.state.isTerminating, known?.state.isTerminating == false { self.countIfEvicted(pod) }
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
@@ -97,6 +94,7 @@ extension ControlLoop {
             self.holds.noteLoss(of: pod, from: gang, self.now)
         }
         self.lateMembers.noteChange(in: pod.state.group)
+        if !pod.state.isTerminating { self.countIfEvicted(pod) }
         self.cluster.remove(key)
         self.noteDeparture(of: pod.state)
         self.kept.noteChange(of: key)

@@ -119,11 +119,15 @@ extension ControlLoop {
     /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
     package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
 
-    mutating func countPreemption(of pod: ObservedPod) {
+    /// Call it once, when the pod begins to terminate or is gone. Every eviction counts, because a standby replica cannot
+    /// tell their causes apart.
+    mutating func countIfEvicted(_ pod: ObservedPod) {
+        let isOwn = if case .evict? = self.decisions[pod.state.key]?.kind { true } else { false }
+        guard pod.state.node != nil, isOwn || pod.wasEvicted else { return }
         var state = pod.state
         state.preemptionCount = self.preemptionCounts.byPod[state.key] ?? 0
         let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: self.now).seconds)
-        self.preemptionCounts.noteEviction(of: pod, after: rules.recentPreemptions(of: state), self.now)
+        self.preemptionCounts.noteEviction(of: state, after: rules.recentPreemptions(of: state), self.now)
     }
 
     /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.

@@ -132,7 +132,7 @@ extension KeptMembers {
                 by: "type",
                 [ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending", "PodScheduled"],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
-                wholeBy: ("reason", ["SchedulerError", "Unschedulable"])),
+                wholeBy: ("reason", ["SchedulerError", "Unschedulable", "EvictionByEvictionAPI"])),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,
         ]),
     ])
