@@ -50,10 +50,9 @@ extension PlanReport {
             "GPUs",
             "\(summary.acceleratorsAllocatable) allocatable, \(summary.acceleratorsAllocatedBefore) allocated before, "
                 + "\(summary.acceleratorsAllocatedAfter) after")
-        if summary.fragmentedAccelerators > 0 {
-            columns.add(
-                "fragmented",
-                "\(AmountText.oneDecimal(summary.fragmentedAccelerators)) free GPUs that pods like these cannot use")
+        if summary.unusableAccelerators > 0 {
+            let gpus = AmountText.count(summary.unusableAccelerators, "free GPU")
+            columns.add("unusable", "\(gpus) on nodes where no pending pod fits")
         }
         if let packing { columns.add("packing", packing.text) }
         if summary.pendingPods > 0, summary.demand.asked > 0 { columns.add("served", Self.served(summary.demand)) }
