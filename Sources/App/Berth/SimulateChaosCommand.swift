@@ -15,7 +15,7 @@ struct SimulateChaosCommand: ParsableCommand {
               berth simulate chaos --seeds 1000 --from 1
 
             Exit codes: 0 all seeds passed, 3 a seed failed, 64 usage.
-            """)
+            """, shouldDisplay: false)
 
     @Option(help: "Number of seeds.")
     var seeds: UInt64 = 100

@@ -4,7 +4,7 @@ import ArgumentParser
 struct SimulateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "simulate",
-        abstract: "Runs the planner on recorded workloads, or the control loop in simulated clusters.",
+        abstract: "Replays recorded workloads on a simulated cluster.",
         subcommands: [
             SimulateJobsCommand.self, SimulateOpenbCommand.self, SimulateSpotCommand.self, SimulateChaosCommand.self,
         ])

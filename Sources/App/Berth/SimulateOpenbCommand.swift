@@ -14,7 +14,7 @@ struct SimulateOpenbCommand: ParsableCommand {
               berth simulate openb --nodes nodes.csv --pods pods.csv --arrivals pods.csv.gz --noderank rank.csv.gz -o json
 
             Exit codes: 0 done, 64 usage, 65 bad input, 70 internal.
-            """)
+            """, shouldDisplay: false)
 
     @Option(help: "The cluster: a table with sn, cpu_milli, memory_mib, gpu and model. Plain or gzip.")
     var nodes: String

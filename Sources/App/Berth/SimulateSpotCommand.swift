@@ -14,7 +14,7 @@ struct SimulateSpotCommand: ParsableCommand {
               berth simulate spot --traces traces/spot --policy berth -o json
 
             Exit codes: 0 done, 64 usage, 65 bad input.
-            """)
+            """, shouldDisplay: false)
 
     @Option(help: "Folder with traces, one JSON file per zone.")
     var traces: String
