@@ -34,6 +34,8 @@ extension JobReplay {
         /// How long before its end a spot machine gets a notice; 0 for none.
         var noticeSeconds: Int64 = 120
         var checkpoints = Checkpoints()
+        /// For a cluster without nodes and pools of its own.
+        package var script: ReplayScript?
         /// The time between analyses unless a node has just failed or returned.
         package var calmSecondsBetweenAnalyses = JobReplay.secondsBetweenAnalyses
 

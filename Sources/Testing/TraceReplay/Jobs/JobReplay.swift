@@ -41,6 +41,7 @@ package struct JobReplay {
     private var loop: ControlLoop
     private var spending: MonthlySpending?
     private var cloud: ReplayCloud?
+    private var script: ReplayScript?
     private var outcomes: [JobOutcome]
     private var attempts: [Int: Attempt] = [:]
     private var jobByPod: [PodKey: Int] = [:]
@@ -92,6 +93,10 @@ package struct JobReplay {
             .leadershipGained,
             .observed(ObservedCluster(nodes: nodes, topology: cluster.topology, pools: cluster.pools)),
         ]
+        guard let script = setup.script else { return }
+        self.script = script
+        self.nodeByName = Dictionary(uniqueKeysWithValues: zip(script.nodeNames, 0...))
+        self.events.append(.topologyChanged(script.topology))
     }
 
     /// In the order of their numbers.
@@ -108,6 +113,7 @@ package struct JobReplay {
             self.changeHealth()
             self.show(self.cloud?.advance(toSeconds: self.now) ?? [])
             self.submitJobs()
+            self.followScript()
             try self.settle()
             onProgress(self.arrivedCount - self.attempts.count)
             lastChange = self.nextChangeSeconds ?? lastChange
@@ -120,6 +126,7 @@ package struct JobReplay {
                 self.cloud?.close(atSeconds: self.now)
                 return self.outcomes
             }
+            if let end = self.script?.endSeconds, next > end { return self.outcomes }
             guard next <= lastChange + Self.patienceSeconds else {
                 throw .neverStarts(job: self.outcomes[self.attempts.keys.min() ?? 0].job.name)
             }
@@ -129,7 +136,8 @@ package struct JobReplay {
 
     private var nextChangeSeconds: Int64? {
         let arrival = self.outcomes.dropFirst(self.arrivedCount).first?.job.submitSeconds
-        return [arrival, self.endings.last?.seconds, self.healthChanges.first?.seconds].compactMap(\.self).min()
+        return [arrival, self.endings.last?.seconds, self.healthChanges.first?.seconds, self.script?.nextSeconds]
+            .compactMap(\.self).min()
     }
 
     private var nextLoopSeconds: Int64? {
@@ -192,6 +200,17 @@ package struct JobReplay {
         }
     }
 
+    private mutating func followScript() {
+        for step in self.script?.takeSteps(atSeconds: self.now) ?? [] {
+            switch step {
+            case .show(let event): self.events.append(event)
+            case .delete(let job):
+                self.stopRun(of: job)
+                self.deletePods(of: job)
+            }
+        }
+    }
+
     private mutating func noteEstimates() {
         guard let published = self.loop.published, published.cycle != self.lastPublishedCycle else { return }
         self.lastPublishedCycle = published.cycle
@@ -214,7 +233,8 @@ package struct JobReplay {
         case .read: self.events.append(.finished(action.id, .found(pod)))
         case .evict:
             self.events.append(.finished(action.id, .succeeded))
-            self.restart(job)
+            let end = self.endings.first { $0.job == job }?.seconds ?? .max
+            if self.script == nil || end > self.now + ReplayScript.graceSeconds { self.restart(job) }
         case .nominate(_, let node):
             pod.state.nominatedNode = node
             self.update(job, rank: rank, to: pod, by: action)
@@ -298,9 +318,10 @@ package struct JobReplay {
         of job: Int, runningFor seconds: Int64
     ) -> (group: PodGroup?, pods: [ObservedPod]) {
         self.version += 1
-        var (group, states) = self.cluster.workload(
-            of: self.outcomes[job].job, named: "job-\(JobCluster.padded(job))-\(self.version)",
-            createdAt: Self.epochSeconds + self.now)
+        let (name, created) = ("job-\(JobCluster.padded(job))-\(self.version)", Self.epochSeconds + self.now)
+        var (group, states) =
+            self.script?.workload(of: job, named: name, createdAt: created)
+            ?? self.cluster.workload(of: self.outcomes[job].job, named: name, createdAt: created)
         if self.asksForSpares, self.outcomes[job].job.isLarge { group?.spareNodes = 1 }
         for rank in states.indices where self.declaresRunTimes { states[rank].runTime.estimateSeconds = seconds }
         if let deadline = self.outcomes[job].job.deadlineSeconds {
@@ -329,6 +350,7 @@ package struct JobReplay {
         guard let attempt = self.attempts[job], attempt.pods.allSatisfy({ $0.state.node != nil }) else { return }
         self.endStall(of: job)
         self.reviseSpares(of: job)
+        self.script?.noteStart(of: job, pods: attempt.pods, atSeconds: self.now)
         let end = self.now + attempt.seconds
         let nodes = attempt.pods.compactMap { $0.state.node.flatMap { self.nodeByName[$0] } }
         self.outcomes[job].runs.append(JobOutcome.Run(startSeconds: self.now, endSeconds: end, nodes: nodes))
@@ -391,6 +413,7 @@ package struct JobReplay {
         self.reviseSpares(of: job)
         guard let attempt = self.attempts.removeValue(forKey: job) else { return }
         for pod in attempt.pods { self.delete(pod, of: job) }
+        self.script?.noteEnd(of: attempt.group)
         if let group = attempt.group { self.events.append(.groupRemoved(group)) }
     }
 
