@@ -124,6 +124,7 @@ let package = Package(
             resources: [
                 "page.html", "page.css", "text.js", "cluster.js", "layout.js", "marks.js", "pen.js", "node.js",
                 "staircase.js", "map.js", "teams.js", "headline.js", "queue.js", "list.js", "trouble.js", "page.js",
+                "theme.js", "compare.html", "compare.css", "compare.js",
             ].map { .embedInCode("Page/\($0)") }),
         module("AuditLog", on: .app, imports: ["Digests", "KubernetesAPI"]),
         module("PrometheusClient", on: .app, imports: ["HTTPTransport", "KubernetesAPI"]),
@@ -148,6 +149,7 @@ let package = Package(
                 "BerthSettings", "CZlib", "HTTPTransport", "KubernetesAPI", "PlanReport", "Primitives",
                 "PrometheusClient",
             ]),
+        module("ClusterHistory", on: .app, imports: ["CommandIO", "ControlLoop", "SchedulingModel"]),
         module(
             "Inspection", on: .app,
             imports: [
@@ -173,8 +175,8 @@ let package = Package(
         module(
             "ControllerServices", on: .app,
             imports: [
-                "AdmissionWebhook", "CZlib", "CloudProviders", "ClusterImport", "CommandIO", "ControlLoop",
-                "Controller",
+                "AdmissionWebhook", "BerthSettings", "CZlib", "CloudProviders", "ClusterHistory", "ClusterImport",
+                "CommandIO", "ControlLoop", "Controller",
                 "ExtenderDecisions", "GPUUsage", "HTTPServing", "HTTPTransport", "KubernetesAPI", "KubernetesClient",
                 "PlanPage", "PlanReport", "Primitives", "PrometheusClient", "SchedulerExtender", "SchedulingModel",
                 "Services",
@@ -182,7 +184,8 @@ let package = Package(
         executable(
             "Berth", on: .app,
             imports: [
-                "Advising", "AuditLog", "ClusterImport", "CommandIO", "Controller", "ControllerServices", "HTTPServing",
+                "Advising", "AuditLog", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing", "Controller",
+                "ControllerServices", "HTTPServing",
                 "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "ServingAdvisor", "Simulation",
                 "TraceReplay", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
@@ -206,6 +209,12 @@ let package = Package(
                 "BerthSettings", "CapacityPlanner", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI",
                 "PlanReport", "SchedulingModel", "TraceReplay",
             ]),
+        module(
+            "Comparing", on: .testing,
+            imports: [
+                "BerthSettings", "ClusterHistory", "ClusterImport", "CommandIO", "ControlLoop", "PlanPage",
+                "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel", "TraceReplay",
+            ]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
         executable(
@@ -225,7 +234,8 @@ let package = Package(
         tests(
             "BerthTests",
             imports: [
-                "Advising", "AuditLog", "Berth", "ClusterImport", "CommandIO", "ControlLoop", "Controller",
+                "Advising", "AuditLog", "Berth", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing",
+                "ControlLoop", "Controller",
                 "ControllerServices", "FakeAPIServerCommand", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport",
                 "Inspection", "KubernetesAPI", "KubernetesClient", "PlacementVerifier", "PlanReport",
                 "PrometheusClient", "SchedulerExtender", "SchedulingCycle", "SchedulingModel", "ServingAdvisor",
@@ -251,6 +261,12 @@ let package = Package(
         tests(
             "ClusterImportTests",
             imports: ["ClusterImport", "ControlLoop", "KubernetesAPI", "SchedulingModel", "TestSupport"]),
+        tests(
+            "ComparingTests",
+            imports: [
+                "ClusterHistory", "CommandIO", "Comparing", "ControlLoop", "SchedulingCycle", "SchedulingModel",
+                "TestSupport",
+            ]),
         tests(
             "ControlLoopTests",
             imports: ["CapacityPlanner", "ControlLoop", "SchedulingCycle", "SchedulingModel", "TestSupport"],

@@ -27,8 +27,8 @@ MODULES = {
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",
                        "Primitives", "FoundationEssentials"},
     "Simulation": {"Core"},
-    # `berth simulate` is a command of the product.
-    "Berth": FLOORS["App"] | {"Simulation", "TraceReplay", "TraceRuns"},
+    # `berth simulate` and `berth compare` are commands of the product.
+    "Berth": FLOORS["App"] | {"Comparing", "Simulation", "TraceReplay", "TraceRuns"},
 }
 
 

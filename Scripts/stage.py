@@ -18,8 +18,8 @@ def free_port():
 class Stage:
     """The processes, and calls to them."""
 
-    def __init__(self, binaries, folder, *world, configuration=None):
-        """`world` are further arguments of fake-apiserver."""
+    def __init__(self, binaries, folder, *world, configuration=None, flags=()):
+        """`world` are further arguments of fake-apiserver, and `flags` of the controller."""
         folder.mkdir(exist_ok=True)
         self.kubeconfig, ports = folder / "kubeconfig", folder / "ports.json"
         extender = free_port()
@@ -37,7 +37,7 @@ class Stage:
             subprocess.Popen([
                 binaries / "berth", "controller", "--kubeconfig", self.kubeconfig, "--lease-namespace", "default",
                 "--http-listen", "127.0.0.1:0", "--extender-listen", f"127.0.0.1:{extender}", "--ports-file", ports,
-                *(["--config", configuration] if configuration else []),
+                *(["--config", configuration] if configuration else []), *flags,
             ], stderr=self.log))
         self.wait_for("the controller", ports.exists)
         self.pages = f"http://127.0.0.1:{json.loads(ports.read_text())['http']}"

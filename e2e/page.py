@@ -1,5 +1,5 @@
 """Uses the controller's page as a person does: picks a gang, reads why a pod waits, sees a placement arrive.
-Then reads the page that `berth plan` writes for a cluster with a queue and a broken node.
+Then reads the page that `berth plan` writes for a cluster with a queue and a broken node, and a dry run's comparison.
 
 usage: page.py BIN [FOLDER]
 
@@ -196,6 +196,25 @@ def read_plan(binaries, folder, browser, pictures):
     check_text_and_edges(browser, pictures)
 
 
+def read_comparison(binaries: pathlib.Path, folder: pathlib.Path, browser: Browser) -> None:
+    """A pod waits for a scheduler that does not exist, although the nodes are empty."""
+    stage = Stage(binaries, folder / "dry-run", "--nodes", "2xgpu:8", flags=["--dry-run"])
+    try:
+        waiting = pod("waiting", 8)
+        waiting["spec"] |= {"schedulingGates": [], "schedulerName": "absent"}
+        stage.call("POST", PODS, waiting)
+        command = [binaries / "berth", "compare", "--controller", stage.pages]
+        stage.wait_for("berth compare finds a gain", lambda: b"waited 100 % less" in subprocess.check_output(command))
+        browser.open(stage.pages)
+        click(browser, "nav a")
+        browser.wait_for("the comparison's plots", "document.querySelectorAll('figure path.berth[d]').length === 4")
+        expect("the comparison begins with its answer", "waited 100 % less" in text(browser, "h1"))
+        expect("it says what it assumes", "did not finish (1)" in text(browser, "#assumptions"))
+        expect("it fits a phone", browser.value("document.documentElement.scrollWidth") == 390)
+    finally:
+        stage.stop()
+
+
 def main():
     binaries = pathlib.Path(sys.argv[1]).resolve()
     pictures = pathlib.Path(sys.argv[2]) if len(sys.argv) > 2 else None
@@ -208,6 +227,7 @@ def main():
             browser = Browser(1440, 900)
             play(stage, browser)
             read_plan(binaries, pathlib.Path(folder), browser, pictures)
+            read_comparison(binaries, pathlib.Path(folder), browser)
             expect("no script failed", not browser.problems or sys.exit("\n".join(browser.problems)))
         finally:
             if browser:

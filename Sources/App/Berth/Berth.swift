@@ -11,7 +11,7 @@ struct Berth: AsyncParsableCommand {
         subcommands: [
             PlanCommand.self, ExplainCommand.self, QueueCommand.self, PoolsCommand.self, ControllerCommand.self,
             SimulateCommand.self, AdviseCommand.self, UsageCommand.self, AuditCommand.self, CleanupCommand.self,
-            CheckCommand.self, NamesCommand.self,
+            CheckCommand.self, CompareCommand.self, NamesCommand.self,
         ])
 
     static func main() async {

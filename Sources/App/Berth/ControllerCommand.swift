@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandIO
+import Comparing
 import ControllerServices
 import HTTPServing
 import KubernetesClient
@@ -58,7 +59,13 @@ struct ControllerCommand: AsyncParsableCommand {
     @Flag(help: "Plan and explain, but write nothing to the cluster.")
     var dryRun = false
 
+    @Option(
+        help: "A folder in which a dry run keeps its history across restarts, for berth compare.",
+        completion: .directory)
+    var historyDir: String?
+
     func validate() throws {
+        if self.historyDir != nil, !self.dryRun { throw ValidationError("--history-dir needs --dry-run") }
         let addresses = [
             ("--webhook-listen", self.webhookListen), ("--extender-listen", self.extenderListen),
             ("--http-listen", self.httpListen),
@@ -95,6 +102,8 @@ struct ControllerCommand: AsyncParsableCommand {
             portsFile: self.portsFile, leaseNamespace: self.leaseNamespace, dryRun: self.dryRun)
         request.webhookListen = self.webhookListen
         request.authorizesPages = self.authorizePages
+        request.historyFolder = self.historyDir
+        request.compare = CompareRun.texts
         do {
             try await ControllerRun(request).run()
         } catch let error as KubernetesError {

@@ -7,6 +7,8 @@ import Inspection
 /// The options that say where a question about the plan is answered: by a running controller, or by a new plan of files
 /// or of the cluster.
 struct PlanSource: ParsableArguments {
+    typealias Question = (any HTTPTransport, _ address: String, () async throws -> String?) async -> CommandResponse
+
     @Option(help: "The controller's HTTP address (--http-listen): http://HOST:PORT.")
     var controller: String?
 
@@ -45,15 +47,18 @@ struct PlanSource: ParsableArguments {
     }
 
     /// Answers the request from a new plan or, with `--controller`, sends the question.
-    func respond(
-        to request: PlanRun.Request,
-        orAsk question: (any HTTPTransport, _ address: String, () async throws -> String?) async -> CommandResponse
-    ) async -> CommandResponse {
+    func respond(to request: PlanRun.Request, orAsk question: Question) async -> CommandResponse {
         guard let controller = self.controller else { return await self.plan(request) }
+        return await Self.ask(controller, kubeconfig: self.kubeconfig, context: self.context, question)
+    }
+
+    static func ask(
+        _ controller: String, kubeconfig: String?, context: String?, _ question: Question
+    ) async -> CommandResponse {
         do {
             let transport = try CurlTransport(configuration: CurlConfiguration(server: controller, proxy: .none))
             return await question(transport, controller) {
-                try await RemoteExplanation.authorization(kubeconfig: self.kubeconfig, context: self.context)
+                try await RemoteExplanation.authorization(kubeconfig: kubeconfig, context: context)
             }
         } catch {
             return .failed(.unavailable, ["berth: \(controller): \(error)"])

@@ -250,6 +250,7 @@ public actor Controller {
         let events = self.observer.observe(changes)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
         self.noteKueue(changes)
+        self.options.onChanges?(events)
         self.noteWork(watch, .imports)
         self.apply(events)
         // This replica may become the leader before its first import. If so, audit the running pods now.

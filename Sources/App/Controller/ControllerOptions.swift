@@ -21,6 +21,8 @@ public struct ControllerOptions: Sendable {
     package var bookingTimes = BookingTimes()
     /// How often the month's spending is recorded.
     package var spendingInterval = Duration.seconds(30)
+    /// Called with the changes of the cluster, before the loop gets them.
+    package var onChanges: (@Sendable ([Event]) -> Void)?
 
     public init() {}
 }

@@ -18,12 +18,16 @@ struct ControllerPages: Sendable {
     /// Nil if every client may read every page.
     var access: PageAccess?
     var isDryRun = false
+    /// Nil unless this is a dry run.
+    private let comparison: ComparisonPages?
     private let documents = PageDocuments()
 
-    init(controller: Controller, extender: SchedulerExtender?, title: String? = nil) {
+    init(controller: Controller, extender: SchedulerExtender?, title: String? = nil, comparison: ComparisonPages? = nil)
+    {
         self.controller = controller
         self.extender = extender
         self.title = title
+        self.comparison = comparison
     }
 
     /// Whether the controller is ready (it has a verified plan and may access the lease), and the extender, if there is
@@ -63,6 +67,9 @@ struct ControllerPages: Sendable {
             guard let report = await self.controller.report else { return .text("no plan yet\n", status: 503) }
             return .json(Array(report.json().utf8))
         case "/queue", "/queue.json": return await self.queue(request)
+        case let path where ComparisonPages.paths.contains(path):
+            return await self.comparison?.answer(path)
+                ?? .text("this controller places pods; only a dry run keeps a history (chart: dryRun)\n", status: 404)
         default:
             let prefix = "/explain/"
             guard let target = URLComponents(string: request.target), target.path.hasPrefix(prefix) else {
@@ -100,12 +107,7 @@ struct ControllerPages: Sendable {
         guard let document = await self.newestDocument else {
             return .text("no plan yet: reload this page in a few seconds\n", status: 503)
         }
-        return ServedAnswer(
-            headers: [
-                ("Content-Type", "text/html; charset=utf-8"), ("Cache-Control", "no-store"),
-                ("X-Content-Type-Options", "nosniff"), ("X-Frame-Options", "DENY"), ("Referrer-Policy", "no-referrer"),
-            ],
-            body: .bytes(Array(PlanPage.html(document: document.text).utf8)))
+        return .page(PlanPage.html(document: document.text, linksComparison: self.comparison != nil))
     }
 
     /// - Parameter known: The version that the browser already has, as an entity tag.
@@ -184,6 +186,17 @@ struct ControllerPages: Sendable {
         berth_extender_refused_bindings_total \(counts.refusedBindings)
 
         """
+    }
+}
+
+extension ServedAnswer {
+    static func page(_ html: String) -> ServedAnswer {
+        ServedAnswer(
+            headers: [
+                ("Content-Type", "text/html; charset=utf-8"), ("Cache-Control", "no-store"),
+                ("X-Content-Type-Options", "nosniff"), ("X-Frame-Options", "DENY"), ("Referrer-Policy", "no-referrer"),
+            ],
+            body: .bytes(Array(html.utf8)))
     }
 }
 

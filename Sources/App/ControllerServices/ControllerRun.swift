@@ -30,6 +30,9 @@ package struct ControllerRun {
         let portsFile: String?
         let leaseNamespace: String?
         let dryRun: Bool
+        package var historyFolder: String?
+        /// With this, a dry run keeps a history.
+        package var compare: HistoryComparer?
 
         package init(
             configurationFile: String?, kubeconfig: String?, context: String?, extenderListen: String?,
@@ -63,13 +66,17 @@ package struct ControllerRun {
         settings.pools = await search?.news() ?? settings.pools
         let buying = await ConfiguredBuying(&settings, client, journal)
         let extender = self.request.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)
-        let controller = Controller(
-            client, configuration: settings, options: self.options(access, buying), journal: journal)
+        let comparison = try self.comparison(settings, journal)
+        var options = self.options(access, buying)
+        options.onChanges = comparison?.keeper.take
+        let controller = Controller(client, configuration: settings, options: options, journal: journal)
         let feed = extender.map {
             ExtenderFeed($0, from: controller, client: self.request.dryRun ? nil : client, journal)
         }
         let pages = self.guarding(
-            ControllerPages(controller: controller, extender: extender, title: access.clusterTitle), client, journal)
+            ControllerPages(
+                controller: controller, extender: extender, title: access.clusterTitle, comparison: comparison), client,
+            journal)
         let ports = PortsFile(
             path: self.request.portsFile, isComplete: extender == nil ? ["http"] : ["http", "extender"])
         // Services stop in reverse order, so the controller releases the lease before the servers close their
@@ -99,6 +106,7 @@ package struct ControllerRun {
                 client: client
             ) { journal.log(.warning, "webhook certificate not published; new pods may get no gate", [("error", $0)]) }
         }
+        if let comparison { services.append(comparison.keeper) }
         if let feed { services.append(feed) }
         services.append(ControllerService(controller: controller))
         if let buying {
@@ -117,6 +125,12 @@ package struct ControllerRun {
                 ))
         }
         try await ServiceGroup(services).runUntilSignal()
+    }
+
+    private func comparison(_ settings: BerthConfiguration, _ journal: Journal) throws(InputError) -> ComparisonPages? {
+        guard self.request.dryRun, let compare = self.request.compare else { return nil }
+        let keeper = try HistoryKeeper(folder: self.request.historyFolder, settings: settings, journal: journal)
+        return ComparisonPages(keeper, settings: settings, compare: compare)
     }
 
     /// Applies the flags to the pages, and warns if other pods can read them.

@@ -4,7 +4,7 @@ package import HTTPTransport
 import KubernetesClient
 import Primitives
 
-/// The client of the routes `/explain` and `/queue` of `ControllerPages`.
+/// The client of the routes `/explain`, `/queue` and `/compare` of `ControllerPages`.
 package enum RemoteExplanation {
     /// Asks the controller about a pod, gang or node. Nodes have no namespace.
     ///
@@ -27,9 +27,10 @@ package enum RemoteExplanation {
         return await self.get(target.string ?? target.path, transport, at: address, authorization)
     }
 
-    private static func get(
+    /// Asks again for as long as the controller answers with its progress.
+    package static func get(
         _ target: String, _ transport: any HTTPTransport, at address: String,
-        _ authorization: () async throws -> String?
+        _ authorization: () async throws -> String?, progress: (String) -> Void = { _ in }
     ) async -> CommandResponse {
         do {
             var request = HTTPRequest(target: target)
@@ -38,6 +39,12 @@ package enum RemoteExplanation {
                 let header = try await authorization()
             {
                 request.headers["Authorization"] = header
+                reply = try await transport.send(request)
+            }
+            while reply.status == 202, reply.headers["Refresh"] != nil {
+                let step = String(decoding: try await reply.body.collect(upTo: 1 << 10), as: UTF8.self)
+                progress(SafeText.line(step.trimmed))
+                try await Task.sleep(for: .milliseconds(200))
                 reply = try await transport.send(request)
             }
             let text = String(decoding: try await reply.body.collect(upTo: 16 << 20), as: UTF8.self)

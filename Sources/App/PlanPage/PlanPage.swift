@@ -1,13 +1,31 @@
 /// Creates an HTML page with the plan. It needs no other files, and only sends requests to its own server.
 public enum PlanPage {
     /// - Parameter document: The page's data as JSON. Text in it is never interpreted as HTML.
-    public static func html(document: String) -> String {
+    public static func html(document: String) -> String { Self.html(document: document, linksComparison: false) }
+
+    package static func html(document: String, linksComparison: Bool) -> String {
+        let link = #"<a href="compare" title="What Berth would have done with the jobs so far">Compare</a>"#
         let parts = [
             "page.css": Self.text(PackageResources.page_css),
             "script": Self.script,
             "document": Self.escaped(document),
+            "links": linksComparison ? link : "",
         ]
-        var rest = Self.text(PackageResources.page_html)[...]
+        return Self.fill(PackageResources.page_html, with: parts)
+    }
+
+    /// The page that compares a dry run's history with Berth's replay.
+    package static func comparison(document: String) -> String {
+        let parts = [
+            "page.css": Self.text(PackageResources.page_css + PackageResources.compare_css),
+            "script": Self.text(PackageResources.text_js + PackageResources.theme_js + PackageResources.compare_js),
+            "document": Self.escaped(document),
+        ]
+        return Self.fill(PackageResources.compare_html, with: parts)
+    }
+
+    private static func fill(_ template: [UInt8], with parts: [String: String]) -> String {
+        var rest = Self.text(template)[...]
         var page = ""
         while let start = rest.firstRange(of: "{{"), let end = rest[start.upperBound...].firstRange(of: "}}") {
             page += rest[..<start.lowerBound]
@@ -22,7 +40,7 @@ public enum PlanPage {
         PackageResources.text_js, PackageResources.cluster_js, PackageResources.layout_js, PackageResources.marks_js,
         PackageResources.pen_js, PackageResources.node_js, PackageResources.staircase_js, PackageResources.map_js,
         PackageResources.teams_js, PackageResources.headline_js, PackageResources.queue_js, PackageResources.list_js,
-        PackageResources.trouble_js, PackageResources.page_js,
+        PackageResources.trouble_js, PackageResources.theme_js, PackageResources.page_js,
     ].map(Self.text).joined(separator: "\n")
 
     private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }

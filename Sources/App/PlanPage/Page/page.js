@@ -164,8 +164,7 @@ class Page {
       else this.draw();
     });
     byID('theme').addEventListener('click', () => {
-      setTheme(document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark');
-      keepTheme(document.documentElement.dataset.theme);
+      switchTheme();
       this.draw();
     });
     for (const button of document.querySelectorAll('[data-show]')) {
@@ -248,28 +247,6 @@ function changesBetween(before, after) {
   return changes;
 }
 
-function setTheme(theme) {
-  document.documentElement.dataset.theme = theme;
-  byID('theme').textContent = theme === 'dark' ? 'Light' : 'Dark';
-}
-
-/** The theme that the user chose; null if there is none or the browser does not store it. */
-function keptTheme() {
-  try {
-    return localStorage.getItem('berth-theme');
-  } catch {
-    return null;
-  }
-}
-
-function keepTheme(theme) {
-  try {
-    localStorage.setItem('berth-theme', theme);
-  } catch {
-    // Not stored: the choice applies until the page is closed.
-  }
-}
-
 /** Small screens show either the map or the list. */
 function showView(view) {
   document.documentElement.dataset.view = view;
@@ -277,5 +254,4 @@ function showView(view) {
     button.setAttribute('aria-pressed', String(button.dataset.show === view));
 }
 
-setTheme(keptTheme() ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light'));
 window.berth = new Page(JSON.parse(byID('document').textContent));

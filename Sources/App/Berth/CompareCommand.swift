@@ -1,0 +1,67 @@
+import ArgumentParser
+import ClusterHistory
+import CommandIO
+import Comparing
+import ControllerServices
+
+/// `berth compare`: asks a dry run for its comparison, or replays a saved history.
+struct CompareCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "compare",
+        abstract: "Compares what a dry run has seen with what Berth would have done.",
+        discussion: """
+              berth compare --controller http://localhost:8080
+              berth compare -f history.json --config berth.yaml
+
+            Exit codes: 0 compared, 64 usage, 65 bad input or no dry run, 69 no controller reachable.
+            """)
+
+    @Option(help: "The dry run's address: http://HOST:PORT.")
+    var controller: String?
+
+    @Option(
+        name: [.customShort("f"), .customLong("filename")], help: "A history, saved from the controller's /history.",
+        completion: .file())
+    var file: String?
+
+    @Option(name: .customLong("config"), help: "The berth.yaml for -f.", completion: .file())
+    var configurationFile: String?
+
+    @Option(help: "The kubeconfig whose token is sent if the controller asks for one.", completion: .file())
+    var kubeconfig: String?
+
+    @Option(help: "The kubeconfig's context.")
+    var context: String?
+
+    @Option(name: .shortAndLong, help: "What to print.")
+    var output = ComparisonFormat.table
+
+    func validate() throws {
+        guard (self.controller == nil) != (self.file == nil) else {
+            throw ValidationError(
+                "give either -f, or --controller http://localhost:8080 after "
+                    + "kubectl -n berth-system port-forward svc/berth 8080")
+        }
+        if self.controller != nil, self.configurationFile != nil {
+            throw ValidationError("--config needs -f: save the controller's /history to a file")
+        }
+        try PlanSource.validate(
+            files: self.file.map { [$0] } ?? [], namesCluster: self.kubeconfig != nil || self.context != nil)
+    }
+
+    func run() async throws { throw Terminal.write(await self.respond()) }
+
+    private func respond() async -> CommandResponse {
+        let progress = ProgressLine(afterSeconds: 1)
+        defer { progress.finish() }
+        if let file {
+            return CompareRun.respond(
+                toFileAt: file, configurationFile: self.configurationFile, as: self.output, progress: progress.show)
+        }
+        return await PlanSource.ask(self.controller ?? "", kubeconfig: self.kubeconfig, context: self.context) {
+            await RemoteExplanation.get(self.output.path, $0, at: $1, $2, progress: progress.show)
+        }
+    }
+}
+
+extension ComparisonFormat: ExpressibleByArgument {}

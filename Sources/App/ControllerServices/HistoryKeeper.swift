@@ -1,0 +1,83 @@
+import ClusterHistory
+import ClusterImport
+import CommandIO
+import ControlLoop
+import Controller
+import FoundationEssentials
+import SchedulingModel
+import Services
+import Synchronization
+
+/// Keeps a dry run's history within its limits. With a folder, it also saves the history each minute and at shutdown.
+final class HistoryKeeper: Service, Sendable {
+    private let recorder: Mutex<HistoryRecorder>
+    private let path: String?
+    private let journal: Journal
+    private let thread = Background("history")
+
+    /// Continues the folder's history. A file that is not valid is renamed, and a new history begins.
+    init(folder: String?, settings: BerthConfiguration, journal: Journal) throws(InputError) {
+        let path = folder.map { "\($0)/history.json" }
+        if let folder { try Self.prepare(folder) }
+        let earlier = try path.flatMap { path throws(InputError) in try Self.read(path, journal) }
+        let prices = NodePrices(NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools)
+        self.recorder = Mutex(
+            HistoryRecorder(continuing: earlier, queue: settings.queue) { node in
+                prices.dollarsPerHour(of: node) ?? Self.priceOfCards(of: node, prices)
+            })
+        self.path = path
+        self.journal = journal
+    }
+
+    private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
+
+    /// Nil until the cluster has been listed.
+    var history: History? { self.recorder.withLock { $0.history(atSeconds: Self.now) } }
+
+    func take(_ events: [Event]) { self.recorder.withLock { $0.take(events, atSeconds: Self.now) } }
+
+    /// The content of the history's file.
+    func bytes() async -> [UInt8]? { await self.thread.run { try? self.history?.bytes() } }
+
+    func run() async {
+        repeat {
+            try? await Task.sleep(for: .seconds(60))
+            await self.thread.run { self.save() }
+        } while !Task.isCancelled
+    }
+
+    private func save() {
+        guard let history = self.history, let path = self.path else { return }
+        do {
+            try Data(history.bytes()).write(to: URL(filePath: path), options: .atomic)
+        } catch {
+            self.journal.log(.warning, "cannot save the history", [("path", path), ("error", "\(error)")])
+        }
+    }
+
+    private static func prepare(_ folder: String) throws(InputError) {
+        try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        guard !folder.isEmpty, FileManager.default.isWritableFile(atPath: folder + "/.") else {
+            throw InputError(path: folder, found: "no folder that Berth may write to", expected: "one for the history")
+        }
+    }
+
+    private static func read(_ path: String, _ journal: Journal) throws(InputError) -> History? {
+        guard FileManager.default.fileExists(atPath: path) else { return nil }
+        let bytes = try InputFile.bytes(readingFrom: path)
+        do throws(InputError) {
+            return try History(bytes: bytes, path: path)
+        } catch {
+            let aside = "\(path).invalid-\(Self.now)"
+            guard (try? FileManager.default.moveItem(atPath: path, toPath: aside)) != nil else { throw error }
+            journal.log(.warning, "invalid history; a new one begins", [("error", "\(error)"), ("keptAs", aside)])
+            return nil
+        }
+    }
+
+    /// What a cloud charges for the GPUs of a machine without a known type.
+    private static func priceOfCards(of node: NodeState, _ prices: NodePrices) -> Double? {
+        guard node.devicePools.count == 1, let pool = node.devicePools.first, pool.migProfile == nil else { return nil }
+        return pool.product.flatMap(prices.dollarsPerCardHour).map { $0 * Double(pool.deviceCount) }
+    }
+}

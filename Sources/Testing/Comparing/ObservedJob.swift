@@ -1,0 +1,72 @@
+import ClusterHistory
+
+/// A single GPU pod, or the GPU pods of a gang that were submitted together.
+struct ObservedJob {
+    /// A member that comes this long after the others have started is a successor or an addition.
+    private static let gatheringSeconds: Int64 = 60
+    /// Any scheduler may need this long to bind all members.
+    private static let bindingSeconds: Int64 = 5
+
+    /// In the order of submission.
+    private(set) var pods: [RecordedPod] = []
+    /// When the last member was submitted.
+    private(set) var submitSeconds: Int64 = 0
+    /// When the last member got its node; nil if one never did.
+    private(set) var startSeconds: Int64? = 0
+    /// When the last member ended; nil if one still exists.
+    private(set) var endSeconds: Int64? = 0
+    private var firstBoundSeconds = Int64.max
+    private var firstEndSeconds = Int64.max
+
+    static func all(of pods: [RecordedPod], shapes: [PodShape]) -> [ObservedJob] {
+        var jobs: [ObservedJob] = []
+        var newestByGang: [[String]: Int] = [:]
+        for pod in pods.sorted(by: { $0.submitSeconds < $1.submitSeconds }) {
+            let shape = shapes[pod.shapeIndex]
+            let gang = pod.gang.map { [shape.namespace, $0] }
+            var index = jobs.count
+            if let newest = gang.flatMap({ newestByGang[$0] }), jobs[newest].awaits(pod, minimum: shape.gangMinimum) {
+                index = newest
+            } else {
+                jobs.append(ObservedJob())
+            }
+            jobs[index].add(pod)
+            if let gang { newestByGang[gang] = index }
+        }
+        return jobs
+    }
+
+    private func awaits(_ pod: RecordedPod, minimum: Int?) -> Bool {
+        self.pods.count < minimum ?? .max && pod.submitSeconds < self.firstEndSeconds
+            && pod.submitSeconds - Self.gatheringSeconds <= self.startSeconds ?? .max
+    }
+
+    private mutating func add(_ pod: RecordedPod) {
+        func later(_ first: Int64?, _ second: Int64?) -> Int64? { first.flatMap { one in second.map { max(one, $0) } } }
+        self.pods.append(pod)
+        self.submitSeconds = pod.submitSeconds
+        self.startSeconds = later(self.startSeconds, pod.boundSeconds)
+        self.endSeconds = later(self.endSeconds, pod.endSeconds)
+        self.firstBoundSeconds = min(self.firstBoundSeconds, pod.boundSeconds ?? .max)
+        self.firstEndSeconds = min(self.firstEndSeconds, pod.endSeconds ?? .max)
+    }
+
+    /// - Parameter end: The end of the history, as in the next two.
+    func wait(until end: Int64) -> Range<Int64> { self.submitSeconds..<(self.startSeconds ?? self.endSeconds ?? end) }
+
+    func hasStartedInPart(until end: Int64) -> Bool {
+        self.wait(until: end).upperBound - Self.bindingSeconds > max(self.firstBoundSeconds, self.submitSeconds)
+    }
+
+    /// The time in which a member worked; nil if it had no node.
+    ///
+    /// Members that end together have waited for the last one to start. Members that end about as far apart as they
+    /// started have not.
+    func work(of pod: RecordedPod, until end: Int64) -> Range<Int64>? {
+        guard let bound = pod.boundSeconds else { return nil }
+        let (lastStart, ownEnd) = (self.wait(until: end).upperBound, pod.endSeconds ?? end)
+        let endSpread = (self.endSeconds ?? end) - min(self.firstEndSeconds, end)
+        let hasWaited = 2 * endSpread < lastStart - self.firstBoundSeconds
+        return (hasWaited ? min(lastStart, ownEnd) : bound)..<ownEnd
+    }
+}

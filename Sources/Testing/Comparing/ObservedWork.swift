@@ -1,0 +1,96 @@
+import ClusterHistory
+import SchedulingModel
+
+/// A history, sorted into the jobs that a replay places and the pods that it leaves as they were.
+struct ObservedWork {
+    /// Without gaps.
+    let history: History
+    /// A pod for each of the history's shapes.
+    let templates: [PodState]
+    /// One for each of the history's node records.
+    let nodeStates: [NodeState]
+    /// Each node as it last was, sorted by name. A position here is the node's number.
+    let nodes: [(state: NodeState, dollarsPerHour: Double?)]
+    let nodeNumbers: [String: Int]
+    /// In the order of `releaseSeconds`.
+    private(set) var jobs: [ObservedJob] = []
+    /// The pods that already ran at the start, those of DaemonSets, and those without GPUs.
+    private(set) var fixedPods: [RecordedPod] = []
+    /// The pods and jobs that are left out.
+    private(set) var claimingPodCount = 0
+    private(set) var impossibleJobCount = 0
+    /// For each shape, a node that could run it when empty.
+    private var suitableNodes: [Int: NodeState] = [:]
+
+    init(_ recorded: History) {
+        let (history, topology) = (recorded.withoutGaps, recorded.topology)
+        self.history = history
+        self.templates = history.shapes.map { $0.pod(named: "pod") }
+        self.nodeStates = history.nodes.map { $0.state(in: topology) }
+        let newest = Dictionary(zip(self.nodeStates, history.nodes).map { ($1.name, ($0, $1.dollarsPerHour)) }) { $1 }
+        self.nodes = newest.sorted { $0.key < $1.key }.map(\.value)
+        self.nodeNumbers = Dictionary(uniqueKeysWithValues: zip(newest.keys.sorted(), 0...))
+        var placed: [RecordedPod] = []
+        for pod in history.pods {
+            let (shape, template) = (history.shapes[pod.shapeIndex], self.templates[pod.shapeIndex])
+            let hasKnownNode = self.number(of: pod) != nil
+            let usesPlugin = !template.deviceRequests.isEmpty && (hasKnownNode || pod.node == nil)
+            if shape.claimsDevices, !usesPlugin { self.claimingPodCount += 1 }
+            if usesPlugin, !shape.isDaemon, pod.boundSeconds != history.startSeconds {
+                placed.append(pod)
+            } else if hasKnownNode {
+                self.fixedPods.append(pod)
+            }
+        }
+        for shape in Set(placed.map(\.shapeIndex)) {
+            self.suitableNodes[shape] = self.nodeStates.first(where: self.templates[shape].fitsAlone)
+        }
+        let all = ObservedJob.all(of: placed, shapes: history.shapes)
+        let possible = all.filter { $0.pods.allSatisfy { $0.node != nil || self.suitableNodes[$0.shapeIndex] != nil } }
+        self.impossibleJobCount = all.count - possible.count
+        self.jobs = possible.map { ($0, self.releaseSeconds(of: $0)) }.sorted { $0.1 < $1.1 }.map(\.0)
+    }
+
+    var span: Range<Int64> { self.history.startSeconds..<self.history.endSeconds }
+
+    func number(of pod: RecordedPod) -> Int? { pod.node.flatMap { self.nodeNumbers[$0] } }
+
+    func hasOtherRules(_ job: ObservedJob) -> Bool {
+        job.pods.contains { self.history.shapes[$0.shapeIndex].hasOtherRules }
+    }
+
+    func isService(_ job: ObservedJob) -> Bool { self.history.shapes[job.pods[0].shapeIndex].isService }
+
+    /// When the replay may start the job. A rule that the history lacks may have caused all of the real wait.
+    func releaseSeconds(of job: ObservedJob) -> Int64 {
+        self.hasOtherRules(job) ? job.startSeconds ?? self.span.upperBound + 1 : job.submitSeconds
+    }
+
+    /// The thousandths of GPUs that the pod takes on the node, or else on one that suits it. A MIG slice is one GPU.
+    func thousandths(of pod: RecordedPod, on number: Int?) -> Int64 {
+        let node = number.map { self.nodes[$0].state } ?? self.suitableNodes[pod.shapeIndex]
+        return self.templates[pod.shapeIndex].deviceRequests.reduce(0) { sum, request in
+            var share: Int64 = 1000
+            if let pool = node?.pool(for: request.resource), pool.kind != .exclusive || request.kind == .fraction {
+                share = Int64(request.thousandthsPerDevice ?? 1000 / pool.slotsPerDevice)
+                if let memory = request.memoryMiBPerDevice, let all = pool.memoryMiBPerDevice {
+                    share = min(1000, 1000 * memory / all)
+                }
+            }
+            return sum + Int64(request.count) * max(1, share)
+        }
+    }
+}
+
+extension PodState {
+    fileprivate func fitsAlone(on node: NodeState) -> Bool {
+        let rules = self.constraints
+        return rules.selects(node) && rules.untoleratedTaint(of: node) == nil && rules.volumes.allow(node)
+            && self.requests.entries.allSatisfy { $0.amount <= node.allocatable[$0.name] }
+            && self.deviceRequests.allSatisfy { node.devicePools.contains(where: $0.isServed) }
+    }
+}
+
+extension NodeState {
+    var gpuCount: Int { self.devicePools.reduce(0) { $0 + $1.deviceCount } }
+}
