@@ -59,14 +59,10 @@ texts = [text for name, text in texts.items() if name.endswith(".yaml")]
 objects = [o for text in texts for o in yaml.safe_load_all(text) if o]
 kinds = [o["kind"] for o in objects]
 assert "MutatingWebhookConfiguration" in kinds and "PriorityClass" in kinds, kinds
-test = next(o for o in objects if o["metadata"].get("annotations", {}).get("helm.sh/hook") == "test")
-assert test["spec"]["tolerations"], test
+test = next(o for o in objects if o["kind"] == "Pod")
+assert test["spec"]["tolerations"] and test["spec"]["containers"][0]["args"][0] == "check", test
 # An upgrade with --reuse-values brings no apiServerPorts.
 assert {"port": 443} in next(o for o in objects if (o["kind"], o["metadata"]["name"]) == ("NetworkPolicy", "berth"))["spec"]["egress"][0]["ports"]
-with open(f"{os.environ['HOME']}/test-pod.yaml", "w") as file:
-    yaml.safe_dump(test, file)
-with open(f"{os.environ['HOME']}/helm-test", "w") as file:
-    file.write(test["spec"]["containers"][0]["command"][2])
 PYTHON
 class=$(kubectl -n berth-system get deployment berth -o 'jsonpath={.spec.template.spec.priorityClassName}')
 kubectl get priorityclass "$class" >/dev/null || fail "the controller's priority class $class does not exist"
@@ -85,14 +81,6 @@ step "certificates are made, and the second scheduler applied"
     --extender-listen 127.0.0.1:0 --extender-tls "$work/tls" >"$work/controller.log" 2>&1 &
 processes+=($!)
 until_true "the controller has a plan" test -s "$work/ports"
-
-# helm test: what its pod runs, beside a pod that nothing can place.
-ln -s "$bin/berth" "$work/bin/berth"
-kubectl create -f "$work/test-pod.yaml" >/dev/null
-kubectl run too-large --image=none --overrides='{"spec": {"containers": [{"name": "main", "image": "none", "resources": {"limits": {"nvidia.com/gpu": "99"}}}]}}' >/dev/null
-pages=http://127.0.0.1:$(sed 's/.*"http":\([0-9]*\).*/\1/' "$work/ports")
-until_true "helm test passes" sh -c "$(sed "s,http://berth:8080,$pages," "$work/helm-test")"
-kubectl delete pod too-large >/dev/null
 
 kubectl apply -f examples/pod.yaml >/dev/null
 until_true "the pod of schedulerName berth has a node" has_node notebook

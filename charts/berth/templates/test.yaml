@@ -1,0 +1,67 @@
+{{- if include "berth.runsHooks" . }}
+# `helm test`: `berth check`, with the controller's account, environment and files.
+apiVersion: v1
+kind: Pod
+metadata:
+  name: berth-test
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "berth.podLabels" (list . "berth-test") | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    # The pod stays, for `helm test --logs`.
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  restartPolicy: Never
+  {{- with .Values.imagePullSecrets }}
+  imagePullSecrets:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with .Values.nodeSelector }}
+  nodeSelector:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with .Values.tolerations }}
+  tolerations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  serviceAccountName: berth
+  {{- with (.Values.affinity).nodeAffinity }}
+  affinity:
+    nodeAffinity:
+      {{- toYaml . | nindent 6 }}
+  {{- end }}
+  securityContext:
+    {{- include "berth.podSecurityContext" . | nindent 4 }}
+  containers:
+    - name: check
+      image: {{ include "berth.image" . | quote }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      args:
+        - check
+        - --namespace={{ .Release.Namespace }}
+        - --trial-namespace={{ include "berth.trialNamespace" . }}
+        - --config=/etc/berth/berth.yaml
+      {{- with .Values.env }}
+      env:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      resources:
+        requests: {cpu: 10m, memory: 64Mi}
+        limits: {memory: 512Mi}
+      securityContext:
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities:
+          drop: [ALL]
+      volumeMounts:
+        - {name: configuration, mountPath: /etc/berth, readOnly: true}
+        {{- with .Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumes:
+    - {name: configuration, configMap: {name: berth}}
+    {{- with .Values.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}
