@@ -84,6 +84,7 @@ def intended_changes(commit: str, values: Json) -> Iterator[str]:
     yield "/securityContext/runAs(User|Group)$"
     # No value decides what these contain.
     yield "^/ConfigMap/berth-dashboard/data|^/PrometheusRule/berth/spec|^/Pod/berth-test/spec/(containers|automount)"
+    yield "^/Pod/berth-test/(spec/restartPolicy|metadata/annotations/helm.sh/hook-delete-policy)"
     if commit != "5ba47329":
         # These charts gated by admission policy even if the cluster served none, and let a dry run write.
         yield "^/MutatingAdmissionPolicy"
@@ -214,6 +215,22 @@ class Checks:
         lost = [path for spec in pod_specs(objects) for path in losses(common, spec)]
         self.check("every pod gets the digest, node affinity and security context", not lost, lost)
 
+    def history(self) -> None:
+        def effect(values: Json) -> tuple[int, list[str], bool]:
+            objects = self.render(values)
+            spec = objects["Deployment/berth"]["spec"]
+            claims = re.findall('"claimName": "(.*?)"', json.dumps(spec))
+            return spec["replicas"], claims, "PersistentVolumeClaim/berth-history" in objects
+
+        for name, is_dry_run, history, expected in [
+            ("a dry run needs no volume", True, None, (2, [], False)),
+            ("a persistent history has one writer", True, {"persistent": True}, (1, ["berth-history"], True)),
+            ("an existing claim is used", True, {"existingClaim": "own"}, (1, ["own"], False)),
+            ("the switch keeps the claim, and restores the replicas", False, {"persistent": True}, (2, [], True)),
+        ]:
+            found = effect({"dryRun": is_dry_run, "history": history})
+            self.check(name, found == expected, found)
+
     def rendering(self) -> None:
         hooks = [name for name, one in parsed(self.chart.render({})).items() if "helm.sh/hook" in json.dumps(one)]
         self.check("helm template prints neither the uninstaller nor the test", not hooks, hooks)
@@ -266,7 +283,7 @@ def main() -> int:
     with cluster, tempfile.TemporaryDirectory() as folder:
         checks = Checks(sys.argv[1], (sys.argv[2:] or ["charts/berth"])[0], cluster, pathlib.Path(folder))
         for group in (checks.derived_rights, checks.platform_values, checks.rendering, checks.released_values,
-                      checks.upgrades, checks.configurations):
+                      checks.history, checks.upgrades, checks.configurations):
             try:
                 group()
             except helm.HelmError as error:

@@ -14,6 +14,11 @@ imagePullSecrets: []
 
 # Plan and explain, and write nothing.
 dryRun: false
+history:
+  # Keeps a dry run's history on a 1 GiB volume of the default storage class. The dry run then has one replica.
+  persistent: false
+  # The same, with your own PersistentVolumeClaim.
+  existingClaim: ""
 # Berth places every new pod that requests or claims an accelerator, see docs/guides/pack-gpus.md. No effect in a dry run.
 packGPUs: false
 # The namespaces of `packGPUs`. Empty selects all.

@@ -14,6 +14,8 @@
 {{- /* No user: the image has a numeric one, and OpenShift assigns its own. */}}
 {{- define "berth.podSecurityContext" -}}
 {{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- /* A new volume belongs to root. OpenShift assigns a group by itself. */}}
+{{- if and (include "berth.historyClaim" .) (not (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}{{ $_ := set $context "fsGroup" 65532 }}{{ end }}
 {{- range $key, $value := .Values.podSecurityContext }}{{ $_ := set $context $key $value }}{{ end }}
 {{- toYaml $context }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- $history := include "berth.historyClaim" . -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -6,8 +7,15 @@ metadata:
   labels:
     app.kubernetes.io/name: berth
 spec:
+  {{- if $history }}
+  # The history has one writer, and its volume one node.
+  replicas: 1
+  strategy:
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
+  {{- else }}
   # Every replica watches and plans, one acts; the other is there within a lease (15 s).
   replicas: {{ .Values.replicas }}
+  {{- end }}
   selector:
     matchLabels:
       app.kubernetes.io/name: berth
@@ -66,6 +74,9 @@ spec:
             {{- if .Values.dryRun }}
             - --dry-run
             {{- end }}
+            {{- if $history }}
+            - --history-dir=/var/lib/berth
+            {{- end }}
           {{- with .Values.env }}
           env:
             {{- toYaml . | nindent 12 }}
@@ -107,6 +118,10 @@ spec:
               mountPath: /etc/berth-extender
               readOnly: true
             {{- end }}
+            {{- if $history }}
+            - name: history
+              mountPath: /var/lib/berth
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -118,6 +133,11 @@ spec:
         - name: extender-tls
           secret:
             secretName: {{ .Values.extender.tlsSecret }}
+        {{- end }}
+        {{- with $history }}
+        - name: history
+          persistentVolumeClaim:
+            claimName: {{ quote . }}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -1,4 +1,4 @@
-{{- if gt (int .Values.replicas) 1 }}
+{{- if and (gt (int .Values.replicas) 1) (not (include "berth.historyClaim" .)) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,0 +1,12 @@
+{{- /* The claim outlasts the dry run, so that the switch deletes no history. */}}
+{{- if and (.Values.history).persistent (not .Values.history.existingClaim) }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: berth-history
+  namespace: {{ .Release.Namespace }}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests: {storage: 1Gi}
+{{- end }}
