@@ -46,29 +46,42 @@ def spelling(argument: Json) -> str:
     return names if argument["kind"] == "flag" else f"{names} {value}"
 
 
-def argument_rows(command: Json) -> Iterator[str]:
+def argument_blocks(command: Json, name: str, described: dict[str, str]) -> Iterator[str]:
+    """The table of arguments. `described` has the command of each earlier row, which is not repeated."""
+    rows = []
+    repeated: dict[str, list[str]] = {}
     for argument in command.get("arguments", []):
         if not argument["shouldDisplay"] or argument.get("preferredName", {}).get("name") in ("help", "version"):
             continue
         meaning = " ".join(f"{argument.get('abstract', '')} {argument.get('discussion', '')}".split())
         if values := argument.get("allValues"):
             meaning += " One of " + ", ".join(f"`{value}`" for value in values) + "."
-        default = f"`{argument['defaultValue']}`" if argument.get("defaultValue") else ""
-        yield row(f"`{spelling(argument)}`", default if argument["isOptional"] else "required", meaning)
+        if not argument["isOptional"]:
+            meaning += " Required."
+        elif argument.get("defaultValue"):
+            meaning += f" Default: `{argument['defaultValue']}`."
+        line = row(f"`{spelling(argument)}`", meaning)
+        if (first := described.setdefault(line, name)) == name:
+            rows.append(line)
+        else:
+            repeated.setdefault(first, []).append(f"`{spelling(argument).split(' <')[0]}`")
+    if rows:
+        yield "\n".join(["| argument | meaning |", "|---|---|", *rows])
+    for first, names in repeated.items():
+        yield f"As for [`{first}`](#{first.replace(' ', '-')}): {', '.join(names)}."
 
 
-def command_blocks(command: Json, name: str) -> Iterator[str]:
+def command_blocks(command: Json, name: str, described: dict[str, str]) -> Iterator[str]:
     """The paragraphs, examples and tables of a command and its subcommands."""
     yield f"## {name}"
     yield command["abstract"]
     for paragraph in filter(None, command.get("discussion", "").split("\n\n")):
         is_example = paragraph.startswith(" ")
         yield f"```sh\n{textwrap.dedent(paragraph)}\n```" if is_example else linked(paragraph)
-    if rows := list(argument_rows(command)):
-        yield "\n".join(["| argument | default | meaning |", "|---|---|---|", *rows])
+    yield from argument_blocks(command, name, described)
     for subcommand in command.get("subcommands", []):
         if subcommand.get("shouldDisplay", True) and subcommand["commandName"] != "help":
-            yield from command_blocks(subcommand, f"{name} {subcommand['commandName']}")
+            yield from command_blocks(subcommand, f"{name} {subcommand['commandName']}", described)
 
 
 def commands_page(berth: str) -> list[str]:
@@ -77,7 +90,7 @@ def commands_page(berth: str) -> list[str]:
         "# Commands",
         "Every command also takes `--help` and `--version`. `source <(berth --generate-completion-script bash)`\n"
         "turns on completion of options, namespaces, pods and gangs; `zsh` and `fish` work too.",
-        *command_blocks(json.loads(dump)["command"], "berth"),
+        *command_blocks(json.loads(dump)["command"], "berth", {}),
     ]
 
 
