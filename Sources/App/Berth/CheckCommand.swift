@@ -24,10 +24,10 @@ struct CheckCommand: AsyncParsableCommand {
     @Option(name: .customLong("config"), help: "A berth.yaml, in place of the installed one.")
     var configurationFile: String?
 
-    @Option(help: "The kubeconfig.")
+    @Option(help: "The kubeconfig; without it the pod's service account, $KUBECONFIG or ~/.kube/config.")
     var kubeconfig: String?
 
-    @Option(help: "The kubeconfig's context.")
+    @Option(help: "The kubeconfig's context, in place of its current one.")
     var context: String?
 
     @Option(name: .shortAndLong, help: "What to print.")

@@ -30,7 +30,7 @@ struct CompareCommand: AsyncParsableCommand {
     @Option(help: "The kubeconfig whose token is sent if the controller asks for one.", completion: .file())
     var kubeconfig: String?
 
-    @Option(help: "The kubeconfig's context.")
+    @Option(help: "The kubeconfig's context, in place of its current one.")
     var context: String?
 
     @Option(name: .shortAndLong, help: "What to print.")

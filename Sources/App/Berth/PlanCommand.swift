@@ -31,12 +31,12 @@ struct PlanCommand: AsyncParsableCommand {
     var files: [String] = []
 
     @Option(
-        help: "The kubeconfig file for planning a live cluster (without -f). Overrides $KUBECONFIG and ~/.kube/config.",
+        help: "The kubeconfig, in place of $KUBECONFIG and ~/.kube/config.",
         completion: .file())
     var kubeconfig: String?
 
     @Option(
-        help: "The kubeconfig's context, in place of its current one; for a plan without -f.",
+        help: "The kubeconfig's context, in place of its current one.",
         completion: ClusterNames.completion(of: .contexts))
     var context: String?
 

@@ -22,7 +22,9 @@ struct PlanSource: ParsableArguments {
         completion: .file())
     var kubeconfig: String?
 
-    @Option(help: "The kubeconfig's context.", completion: ClusterNames.completion(of: .contexts))
+    @Option(
+        help: "The kubeconfig's context, in place of its current one.",
+        completion: ClusterNames.completion(of: .contexts))
     var context: String?
 
     @Option(
