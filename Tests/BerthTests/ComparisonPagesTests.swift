@@ -21,7 +21,7 @@ final class ComparisonPagesTests {
 
     /// Starts a dry run, reads its comparison, and stops it.
     private func comparison() async throws -> JSONTree? {
-        let keeper = try HistoryKeeper(folder: self.folder, settings: BerthConfiguration(), journal: .silent)
+        let keeper = try await HistoryKeeper(folder: self.folder, settings: BerthConfiguration(), journal: .silent)
         var options = ControllerOptions()
         (options.isDryRun, options.onChanges) = (true, keeper.take)
         let controller = Controller(self.client, options: options)

@@ -96,6 +96,33 @@ struct ComparisonTests {
         #expect(try story.comparison()["longestWaitSeconds"] == [0, 0])
     }
 
+    @Test("a member that is deleted while pending does not make its gang's run a wait", arguments: [true, false])
+    func deletedMember(hasSuccessor: Bool) throws {
+        var story = Story(.a, .b)
+        story.addGang("g", minimum: 2)
+        story.add(.gpu("g-0", count: 8, group: "g"), at: 100, bound: ("a", 100), end: 5000)
+        story.add(.gpu("g-1", count: 8, group: "g"), at: 100, end: 110)
+        if hasSuccessor { story.add(.gpu("g-2", count: 8, group: "g"), at: 111, bound: ("b", 111), end: 5000) }
+        #expect(try story.comparison()["longestWaitSeconds"] == [0, 0])
+    }
+
+    @Test("a member above the minimum gains nothing by leaving its gang's required rack")
+    func elasticGang() throws {
+        var story = Story(.a, .b)
+        story.addGang("g", minimum: 1) { $0.topology = [TopologyConstraint(axis: .level(0), isRequired: true)] }
+        story.add(.gpu("g-0", count: 8, group: "g"), at: 100, bound: ("a", 100), end: 1000)
+        story.add(.gpu("g-1", count: 8, group: "g"), at: 100, bound: ("a", 1000), end: 2000)
+        #expect(try story.comparison()["longestWaitSeconds"] == [900, 900])
+    }
+
+    @Test("a pod group that is declared after its pods counts as valid")
+    func lateDeclaration() throws {
+        var story = self.spread(large: .gpu("large", count: 8, group: "g"))
+        story.addGang("g", minimum: 1) { $0.problem = "no PodGroup" }
+        story.addGang("g", minimum: 1, at: 101)
+        #expect(try story.comparison()["longestWaitSeconds"] == [3600, 0])
+    }
+
     @Test("a service that starts earlier does not end earlier")
     func service() throws {
         var pod = PodState.gpu("large", count: 8)

@@ -33,8 +33,12 @@ struct Story {
         if let end { self.events.append((end, .podRemoved(pod.key, uid: pod.key.name))) }
     }
 
-    mutating func addGang(_ name: String, minimum: Int) {
-        self.events.append((0, .groupChanged(PodGroup(key: .init(namespace: "ml", name: name), minMember: minimum))))
+    mutating func addGang(
+        _ name: String, minimum: Int, at seconds: Int64 = 0, edit: (inout PodGroup) -> Void = { _ in }
+    ) {
+        var group = PodGroup(key: .init(namespace: "ml", name: name), minMember: minimum)
+        edit(&group)
+        self.events.append((seconds, .groupChanged(group)))
     }
 
     /// The history, written to its file and read again.

@@ -154,7 +154,10 @@ package struct HistoryRecorder: Sendable {
         var gang = self.gangs.gang(of: state).map(self.gangs.groups(of:)) ?? []
         if gang.first?.hasIndependentMembers == true { gang = [] }
         // Later changes follow from the placement: a new volume gets a zone, and a gang shrinks as its pods finish.
-        if isNew || record.gang == nil && !gang.isEmpty {
+        // But a gang may be declared after its pods, and is invalid until then.
+        let mayLackGang =
+            isNew || record.gang == nil || record.node == nil && self.history.shapes[record.shapeIndex].hasOtherRules
+        if isNew || mayLackGang && !gang.isEmpty {
             let shape = PodShape(state, owner: self.queue.owner(of: state), gang: gang, topology: self.topology)
             (record.shapeIndex, record.gang) = (self.position(of: shape), gang.first?.key.name)
         }

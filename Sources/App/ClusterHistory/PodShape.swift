@@ -79,6 +79,8 @@ package struct PodShape: Codable, Hashable, Sendable {
         return pod
     }
 
+    package var requiresDomain: Bool { self.gangTopology.contains(where: \.isRequired) }
+
     package func gangConstraints(in topology: Topology) -> [TopologyConstraint] {
         self.gangTopology.map { TopologyConstraint(axis: topology.axis(named: $0.axis), isRequired: $0.isRequired) }
     }

@@ -66,7 +66,7 @@ package struct ControllerRun {
         settings.pools = await search?.news() ?? settings.pools
         let buying = await ConfiguredBuying(&settings, client, journal)
         let extender = self.request.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)
-        let comparison = try self.comparison(settings, journal)
+        let comparison = try await self.comparison(settings, journal)
         var options = self.options(access, buying)
         options.onChanges = comparison?.keeper.take
         let controller = Controller(client, configuration: settings, options: options, journal: journal)
@@ -127,9 +127,11 @@ package struct ControllerRun {
         try await ServiceGroup(services).runUntilSignal()
     }
 
-    private func comparison(_ settings: BerthConfiguration, _ journal: Journal) throws(InputError) -> ComparisonPages? {
+    private func comparison(
+        _ settings: BerthConfiguration, _ journal: Journal
+    ) async throws(InputError) -> ComparisonPages? {
         guard self.request.dryRun, let compare = self.request.compare else { return nil }
-        let keeper = try HistoryKeeper(folder: self.request.historyFolder, settings: settings, journal: journal)
+        let keeper = try await HistoryKeeper(folder: self.request.historyFolder, settings: settings, journal: journal)
         return ComparisonPages(keeper, settings: settings, compare: compare)
     }
 

@@ -12,13 +12,14 @@ import Synchronization
 final class HistoryKeeper: Service, Sendable {
     private let recorder: Mutex<HistoryRecorder>
     private let path: String?
+    private let lock: FolderLock?
     private let journal: Journal
     private let thread = Background("history")
 
     /// Continues the folder's history. A file that is not valid is renamed, and a new history begins.
-    init(folder: String?, settings: BerthConfiguration, journal: Journal) throws(InputError) {
+    init(folder: String?, settings: BerthConfiguration, journal: Journal) async throws(InputError) {
         let path = folder.map { "\($0)/history.json" }
-        if let folder { try Self.prepare(folder) }
+        self.lock = if let folder { try await Self.prepare(folder) } else { nil }
         let earlier = try path.flatMap { path throws(InputError) in try Self.read(path, journal) }
         let prices = NodePrices(NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools)
         self.recorder = Mutex(
@@ -44,6 +45,7 @@ final class HistoryKeeper: Service, Sendable {
             try? await Task.sleep(for: .seconds(60))
             await self.thread.run { self.save() }
         } while !Task.isCancelled
+        self.lock?.release()
     }
 
     private func save() {
@@ -55,11 +57,15 @@ final class HistoryKeeper: Service, Sendable {
         }
     }
 
-    private static func prepare(_ folder: String) throws(InputError) {
+    private static func prepare(_ folder: String) async throws(InputError) -> FolderLock {
         try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         guard !folder.isEmpty, FileManager.default.isWritableFile(atPath: folder + "/.") else {
             throw InputError(path: folder, found: "no folder that Berth may write to", expected: "one for the history")
         }
+        guard let lock = await FolderLock(folder) else {
+            throw InputError(path: folder, found: "a folder that another dry run uses", expected: "one for each")
+        }
+        return lock
     }
 
     private static func read(_ path: String, _ journal: Journal) throws(InputError) -> History? {

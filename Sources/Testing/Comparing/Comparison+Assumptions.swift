@@ -35,6 +35,9 @@ extension Comparison {
                 self.observed.schedule.jobs.count(where: \.hasStartedInPart), "Gangs that started in part",
                 "did no work until they were whole, unless their members also ended one by one"),
             Self.note(
+                work.jobs.count(where: \.isAddition), "Successors and additions above a gang's minimum",
+                "count as jobs of their own. The gang's required domain is then a rule about other pods"),
+            Self.note(
                 work.jobs.count(where: work.hasOtherRules),
                 "Jobs with rules about other pods, host ports, local volumes, claims or subgroups",
                 "are placed without these rules, but start no earlier than they really did"),

@@ -15,13 +15,16 @@ struct ObservedJob {
     private(set) var startSeconds: Int64? = 0
     /// When the last member ended; nil if one still exists.
     private(set) var endSeconds: Int64? = 0
+    /// Whether the pods join a gang that exists: as successors, or above its minimum.
+    private(set) var isAddition = false
     private var firstBoundSeconds = Int64.max
     private var firstEndSeconds = Int64.max
 
     static func all(of pods: [RecordedPod], shapes: [PodShape]) -> [ObservedJob] {
         var jobs: [ObservedJob] = []
         var newestByGang: [[String]: Int] = [:]
-        for pod in pods.sorted(by: { $0.submitSeconds < $1.submitSeconds }) {
+        var endByGang: [[String]: Int64] = [:]
+        for pod in Self.withoutDroppedMembers(pods, shapes).sorted(by: { $0.submitSeconds < $1.submitSeconds }) {
             let shape = shapes[pod.shapeIndex]
             let gang = pod.gang.map { [shape.namespace, $0] }
             var index = jobs.count
@@ -29,11 +32,30 @@ struct ObservedJob {
                 index = newest
             } else {
                 jobs.append(ObservedJob())
+                jobs[index].isAddition = pod.submitSeconds < gang.flatMap { endByGang[$0] } ?? 0
             }
             jobs[index].add(pod)
-            if let gang { newestByGang[gang] = index }
+            guard let gang else { continue }
+            newestByGang[gang] = index
+            endByGang[gang] = max(endByGang[gang] ?? 0, pod.endSeconds ?? .max)
         }
         return jobs
+    }
+
+    /// Leaves out the members that were deleted without a node while their gang went on. With them, the gang would seem
+    /// to have waited for all of its run.
+    private static func withoutDroppedMembers(_ pods: [RecordedPod], _ shapes: [PodShape]) -> [RecordedPod] {
+        func gang(of pod: RecordedPod) -> [String?] { [shapes[pod.shapeIndex].namespace, pod.gang] }
+        let boundMembers = Dictionary(grouping: pods.filter { $0.gang != nil && $0.node != nil }, by: gang)
+        return pods.filter { pod in
+            guard pod.node == nil, let end = pod.endSeconds, let others = boundMembers[gang(of: pod)] else {
+                return true
+            }
+            return !others.contains {
+                $0.submitSeconds <= max(end - 1, pod.submitSeconds)
+                    && end + Self.gatheringSeconds < $0.endSeconds ?? .max
+            }
+        }
     }
 
     private func awaits(_ pod: RecordedPod, minimum: Int?) -> Bool {

@@ -56,7 +56,10 @@ struct ObservedWork {
     func number(of pod: RecordedPod) -> Int? { pod.node.flatMap { self.nodeNumbers[$0] } }
 
     func hasOtherRules(_ job: ObservedJob) -> Bool {
-        job.pods.contains { self.history.shapes[$0.shapeIndex].hasOtherRules }
+        job.pods.contains { pod in
+            let shape = self.history.shapes[pod.shapeIndex]
+            return shape.hasOtherRules || job.isAddition && shape.requiresDomain
+        }
     }
 
     func isService(_ job: ObservedJob) -> Bool { self.history.shapes[job.pods[0].shapeIndex].isService }
