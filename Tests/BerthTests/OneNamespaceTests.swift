@@ -106,7 +106,8 @@ struct OneNamespaceTests {
 
     @Test("the queue of a namespace that the user may not read is an error")
     func forbidden() async throws {
-        await #expect(throws: KubernetesError.self) { try await self.respond { $0.listQueue(in: "default") } }
+        let response = try await self.respond { $0.listQueue(in: "default") }
+        #expect(response.status == .unavailable && response.standardError.contains("name your own with -n"))
     }
 
     @Test(

@@ -207,7 +207,7 @@ struct PageAccessTests {
         let response = try await explain(name, in: "ml")
         #expect(response.status == .somethingPending && response.standardOutput.contains("  p  NoNodes: none\n"))
         #expect(try await explain("none", in: "ml").status == .badInput)
-        await #expect(throws: KubernetesError.self) { try await explain("g", in: "web") }
-        await #expect(throws: KubernetesError.self) { try await explain("web/g", in: "web") }
+        #expect(try await explain("g", in: "web").status == .unavailable)
+        #expect(try await explain("web/g", in: "web").status == .unavailable)
     }
 }

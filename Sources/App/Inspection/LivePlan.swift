@@ -50,9 +50,12 @@ package struct LivePlan {
         do throws(KubernetesError) {
             read = try await ClusterReader(client).contents(readsClaims: readsClaims, progress: self.run.progress)
         } catch {
-            guard error.status?.code == 403, let reported = await ReportedStatus.respond(to: self.run.request, client)
-            else { throw error }
-            return reported
+            guard error.status?.code == 403 else { throw error }
+            let request = self.run.request
+            if let reported = await ReportedStatus.respond(to: request, client) { return reported }
+            guard request.listsQueue || request.explain != nil else { throw error }
+            let cause = "cannot list the pods of that namespace; name your own with -n"
+            return .failed(.unavailable, ["error: \(cause)", "The whole cluster cannot be read either: \(error)"])
         }
         if written.health.policy.remembersFaults {
             read.objects += await ClusterReader(client).memories(labeled: FaultMemoryObject.label)

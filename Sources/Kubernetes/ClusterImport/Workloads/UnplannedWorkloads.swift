@@ -14,7 +14,7 @@ struct UnplannedWorkloads {
     {
         let makers = Makers(known)
         let suspended = known.filter { Self.isSuspended($0) && !makers.isMade($0) && !running.contains($0.workloadID) }
-        self.add(suspended, "(suspended); to include them, set suspend: false in a copy of the manifest")
+        self.add(suspended, "(suspended); they start with suspend: false; to plan them, set that in a copy")
         let paused = known.filter(\.isPausedBeforeItsStart)
         self.add(paused, "(paused); to include them, set paused: false in a copy of the manifest")
         let workloads = known.filter { Self.isWorkload($0) && !Self.isFinished($0) && !makers.isMade($0) }
