@@ -59,7 +59,7 @@ final class ComparisonPagesTests {
     func invalidFile() async throws {
         try FileManager.default.createDirectory(atPath: self.folder, withIntermediateDirectories: true)
         try Data("{".utf8).write(to: URL(filePath: self.folder + "/history.json"))
-        #expect(try await self.comparison()?["jobs"] == 0)
+        #expect(try await self.comparison()?["warning"]?.string?.contains("was invalid") == true)
         let names = try FileManager.default.contentsOfDirectory(atPath: self.folder).sorted()
         #expect(names.map { $0.prefix(20) } == ["history.json", "history.json.invalid"])
     }

@@ -123,6 +123,24 @@ struct ComparisonTests {
         #expect(try story.comparison()["longestWaitSeconds"] == [3600, 0])
     }
 
+    @Test("a binding during the deletion of a stuck gang is no start")
+    func cancelledGang() throws {
+        var story = Story(.a)
+        story.addGang("g", minimum: 2)
+        story.add(.gpu("g-0", count: 8, group: "g"), at: 100, bound: ("a", 100), end: 1000)
+        story.add(.gpu("g-1", count: 8, group: "g"), at: 100, bound: ("a", 1001), end: 1001)
+        let comparison = try story.comparison()
+        #expect(comparison["jobsNotStarted"] == [1, 1] && comparison["longestWaitSeconds"] == [901, 901])
+    }
+
+    @Test("a wait beside a free node is no gain, because a quota may have caused it")
+    func quota() throws {
+        var story = Story(.a)
+        story.add(.gpu("held", count: 8), at: 100, bound: ("a", 1000), end: 2000)
+        let comparison = try story.comparison()
+        #expect(comparison["meanWaitSeconds"] == [900, 900] && comparison.assumes("had room (1)"))
+    }
+
     @Test("a service that starts earlier does not end earlier")
     func service() throws {
         var pod = PodState.gpu("large", count: 8)

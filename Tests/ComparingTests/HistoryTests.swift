@@ -44,7 +44,7 @@ struct HistoryTests {
     @Test(
         "refuses a damaged file, and names the cause",
         arguments: [
-            ("history/v1", "history/v9", "the format berth.dev/history/v9"), ("]", "", "no complete JSON"),
+            ("history/v1", "history/v9", "the format berth.dev/history/v9"), ("]", "", "cut off"),
             (#""shapeIndex":4"#, #""shapeIndex":5"#, "in pods.5"), (#""uid""#, #""id""#, "no pods.0.uid"),
             ("1800000550", "-9223372036854775808", "in pods.5"), ("1800001000", "9223372036854775807", "not in order"),
         ])

@@ -22,7 +22,7 @@ struct CompareCommand: AsyncParsableCommand {
     @Option(
         name: [.customShort("f"), .customLong("filename")], help: "A history, saved from the controller's /history.",
         completion: .file())
-    var file: String?
+    var files: [String] = []
 
     @Option(name: .customLong("config"), help: "The berth.yaml for -f.", completion: .file())
     var configurationFile: String?
@@ -37,16 +37,17 @@ struct CompareCommand: AsyncParsableCommand {
     var output = ComparisonFormat.table
 
     func validate() throws {
-        guard (self.controller == nil) != (self.file == nil) else {
+        guard (self.controller == nil) != self.files.isEmpty else {
             throw ValidationError(
                 "give either -f, or --controller http://localhost:8080 after "
                     + "kubectl -n berth-system port-forward svc/berth 8080")
         }
+        if self.files.count > 1 { throw ValidationError("-f takes one history") }
         if self.controller != nil, self.configurationFile != nil {
             throw ValidationError("--config needs -f: save the controller's /history to a file")
         }
         try PlanSource.validate(
-            files: self.file.map { [$0] } ?? [], namesCluster: self.kubeconfig != nil || self.context != nil)
+            files: self.files, namesCluster: self.kubeconfig != nil || self.context != nil)
     }
 
     func run() async throws { throw Terminal.write(await self.respond()) }
@@ -54,11 +55,14 @@ struct CompareCommand: AsyncParsableCommand {
     private func respond() async -> CommandResponse {
         let progress = ProgressLine(afterSeconds: 1)
         defer { progress.finish() }
-        if let file {
+        if let file = self.files.first {
             return CompareRun.respond(
                 toFileAt: file, configurationFile: self.configurationFile, as: self.output, progress: progress.show)
         }
-        return await PlanSource.ask(self.controller ?? "", kubeconfig: self.kubeconfig, context: self.context) {
+        var address = self.controller ?? ""
+        // Users copy the address from their browser.
+        if address.hasSuffix(ComparisonFormat.html.path) { address.removeLast(ComparisonFormat.html.path.count) }
+        return await PlanSource.ask(address, kubeconfig: self.kubeconfig, context: self.context) {
             await RemoteExplanation.get(self.output.path, $0, at: $1, $2, progress: progress.show)
         }
     }

@@ -13,7 +13,7 @@ extension History {
         }
         let data = Data(bytes)
         guard let header = try? JSONDecoder().decode(Header.self, from: data) else {
-            throw refusal("no complete JSON object")
+            throw refusal("text that is cut off, joined from several files, or no JSON")
         }
         guard header.format == Self.currentFormat else {
             throw refusal(header.format.map { "the format \($0.prefix(40))" } ?? "other JSON")
@@ -55,6 +55,8 @@ extension History {
                 Set(node.facts.devices.map(\.resource)).count == node.facts.devices.count
             else { return "invalid times, devices or an invalid price in nodes.\(index)" }
         }
+        let runs = self.pods.compactMap { pod in pod.boundSeconds.map { "\(pod.uid) \($0) \(pod.endSeconds ?? 0)" } }
+        guard Set(runs).count == runs.count else { return "the same pod twice" }
         return self.pods.firstIndex { pod in
             !ascend([pod.submitSeconds, pod.boundSeconds, pod.endSeconds])
                 || !self.shapes.indices.contains(pod.shapeIndex) || (pod.node == nil) != (pod.boundSeconds == nil)

@@ -36,6 +36,8 @@ package struct History: Codable, Equatable, Sendable {
     package var nodes: [RecordedNode] = []
     package var shapes: [PodShape] = []
     package var pods: [RecordedPod] = []
+    /// What has gone wrong with the history's file, for the readers of the comparison.
+    package var warning: String?
 
     package var topology: Topology {
         Topology(levels: self.levels.map { TopologyLevel(name: $0.name, labelKey: $0.labelKey) })

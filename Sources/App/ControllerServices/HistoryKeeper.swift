@@ -13,6 +13,8 @@ final class HistoryKeeper: Service, Sendable {
     private let recorder: Mutex<HistoryRecorder>
     private let path: String?
     private let lock: FolderLock?
+    private let hasLostHistory: Bool
+    private let hasFailedToSave = Atomic(false)
     private let journal: Journal
     private let thread = Background("history")
 
@@ -20,12 +22,14 @@ final class HistoryKeeper: Service, Sendable {
     init(folder: String?, settings: BerthConfiguration, journal: Journal) async throws(InputError) {
         let path = folder.map { "\($0)/history.json" }
         self.lock = if let folder { try await Self.prepare(folder) } else { nil }
+        let hadFile = path.map { FileManager.default.fileExists(atPath: $0) } ?? false
         let earlier = try path.flatMap { path throws(InputError) in try Self.read(path, journal) }
         let prices = NodePrices(NodePoolBuilder(configuration: settings, topology: Topology()).pools().pools)
         self.recorder = Mutex(
             HistoryRecorder(continuing: earlier, queue: settings.queue) { node in
                 prices.dollarsPerHour(of: node) ?? Self.priceOfCards(of: node, prices)
             })
+        self.hasLostHistory = hadFile && earlier == nil
         self.path = path
         self.journal = journal
     }
@@ -33,7 +37,16 @@ final class HistoryKeeper: Service, Sendable {
     private static var now: Int64 { Int64(Date().timeIntervalSince1970) }
 
     /// Nil until the cluster has been listed.
-    var history: History? { self.recorder.withLock { $0.history(atSeconds: Self.now) } }
+    var history: History? {
+        var history = self.recorder.withLock { $0.history(atSeconds: Self.now) }
+        history?.warning = self.warning.map { "\($0); see the controller's log" }
+        return history
+    }
+
+    private var warning: String? {
+        if self.hasFailedToSave.load(ordering: .relaxed) { return "the history cannot be saved, so a restart loses it" }
+        return self.hasLostHistory ? "the saved history was invalid, so a new one has begun" : nil
+    }
 
     func take(_ events: [Event]) { self.recorder.withLock { $0.take(events, atSeconds: Self.now) } }
 
@@ -49,10 +62,13 @@ final class HistoryKeeper: Service, Sendable {
     }
 
     private func save() {
-        guard let history = self.history, let path = self.path else { return }
+        guard var history = self.history, let path = self.path else { return }
+        history.warning = nil
         do {
             try Data(history.bytes()).write(to: URL(filePath: path), options: .atomic)
+            self.hasFailedToSave.store(false, ordering: .relaxed)
         } catch {
+            self.hasFailedToSave.store(true, ordering: .relaxed)
             self.journal.log(.warning, "cannot save the history", [("path", path), ("error", "\(error)")])
         }
     }

@@ -29,7 +29,8 @@ extension Comparison {
                 "GPU pods that were already running", "keep their nodes and their ends"),
             Self.note(
                 batch.count { $0.startSeconds == nil || $0.endSeconds == nil }, "Jobs that did not finish",
-                (guess ?? "run to the end") + ". Waits count only to the end of the history"),
+                (guess ?? "run to the end")
+                    + ", but no longer than until their deletion. Waits count only to the end of the history"),
             Self.note(work.jobs.count - batch.count, "Services", "end when they really did, whenever they start"),
             Self.note(
                 self.observed.schedule.jobs.count(where: \.hasStartedInPart), "Gangs that started in part",
@@ -42,8 +43,11 @@ extension Comparison {
                 "Jobs with rules about other pods, host ports, local volumes, claims or subgroups",
                 "are placed without these rules, but start no earlier than they really did"),
             Self.note(
-                self.berth.schedule.jobs.count { $0.waits.count > 1 }, "Jobs that Berth evicts",
-                "wait again, and go on from a checkpoint"),
+                work.jobs.count(where: work.wasHeldBack), "Jobs that waited although their nodes had room",
+                "start no earlier than they really did, because a quota may have held them"),
+            Self.note(
+                self.evictedCount, "Jobs that Berth evicts",
+                "wait again, and lose the time of capacity.lostWorkHours and capacity.restartHours"),
             Self.note(work.impossibleJobCount, "Jobs whose pods fit no node, even an empty one", "are left out"),
             Self.note(work.claimingPodCount, "Pods that get their devices through ResourceClaims", "are left out"),
         ]
@@ -68,7 +72,9 @@ extension Comparison {
             Self.note(unpricedCount, "Nodes without a known machine type or GPU model", "have no price"),
             Self.note(
                 gaps.count, "Times without a running dry run",
-                "are skipped, \(Figure.duration(Double(gapSeconds))) in all"),
+                "are skipped, \(Figure.duration(Double(gapSeconds))) in all. Waits and runs across them are shorter on both sides"
+            ),
+            "Differences of up to 5 %, or of a second or two for each job, count as none.",
         ]
     }
 }

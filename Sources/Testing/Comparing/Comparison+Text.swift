@@ -32,9 +32,12 @@ extension Comparison {
             return ("Berth would have gained nothing on these jobs.", titles(.worse) ?? "")
         }
         let answer = "With Berth, jobs would have waited \(wait.verdict == .same ? "as long" : wait.change) on average."
+        let evictions =
+            self.evictedCount > 0 ? "Berth would have evicted \(AmountText.count(self.evictedCount, "job"))." : nil
+        let costs = [titles(.worse), evictions].compactMap(\.self)
         return switch wait.verdict {
-        case .better: (answer, titles(.worse) ?? "No figure is worse.")
-        case .same: (answer, [better, titles(.worse)].compactMap(\.self).joined(separator: " "))
+        case .better: (answer, costs.isEmpty ? "No figure is clearly worse." : costs.joined(separator: " "))
+        case .same: (answer, ([better] + costs).joined(separator: " "))
         case .worse: (answer, better)
         }
     }
@@ -51,6 +54,7 @@ extension Comparison {
             detail.isEmpty ? answer : "\(answer) \(detail)",
             "\(self.summary), until \(UTCCalendar.text(secondsSince1970: self.history.endSeconds)).",
         ]
+        if let warning = self.history.warning { lines.append("Warning: \(warning).") }
         if !self.work.jobs.isEmpty {
             let rows = self.figures.map { [$0.title, $0.text($0.observed), $0.text($0.berth), $0.change] }
             lines += [""] + TextTable.lines(["", "OBSERVED", "WITH BERTH", ""], rows, lastIsText: true)
@@ -94,7 +98,8 @@ extension Comparison {
             .init("summary", .string(self.summary)), .init("jobs", .integer(self.work.jobs.count)),
             .init("gangs", .integer(self.gangs.count)), .init("nodes", .integer(self.work.nodes.count)),
             .init("figures", .object(self.figures.map(Self.member))), .init("assumptions", .strings(self.assumptions)),
-            .init("time", .object(time)), .init("plots", .object(plots)),
+            .init("warning", .optional(self.history.warning)), .init("time", .object(time)),
+            .init("plots", .object(plots)),
         ])
     }
 }

@@ -40,6 +40,9 @@ struct Comparison {
     /// The positions of the jobs with several pods.
     var gangs: [Int] { self.work.jobs.indices.filter { self.work.jobs[$0].pods.count > 1 } }
 
+    /// The number of jobs that Berth evicts in the replay.
+    var evictedCount: Int { self.berth.schedule.jobs.count { $0.waits.count > 1 } }
+
     private static func mean(_ values: [Int]) -> Double? {
         values.isEmpty ? nil : Double(values.reduce(0, +)) / Double(values.count)
     }
@@ -106,7 +109,7 @@ struct Comparison {
                 hasPrices ? $0.timeline.total(.idleDollars) : nil
             },
             nodes,
-            self.figure("nodesInUseUSD", "cost of the nodes in use", .dollars, noise: 0.5) {
+            self.figure("nodesInUseUSD", "cost of the nodes in use", .dollars, noise: 0.05) {
                 hasPrices ? $0.timeline.total(.nodeDollars) : nil
             },
         ]

@@ -39,7 +39,21 @@ struct ObservedJob {
             newestByGang[gang] = index
             endByGang[gang] = max(endByGang[gang] ?? 0, pod.endSeconds ?? .max)
         }
-        return jobs
+        return jobs.map(\.withoutBindingsDuringDeletion)
+    }
+
+    /// While a stuck gang is deleted, a pending member can get the node of a deleted one. That is no start.
+    private var withoutBindingsDuringDeletion: ObservedJob {
+        guard let start = self.startSeconds, let end = self.endSeconds, self.firstEndSeconds <= start,
+            10 * (end - self.firstEndSeconds) < start - self.firstBoundSeconds
+        else { return self }
+        var job = ObservedJob()
+        job.isAddition = self.isAddition
+        for var pod in self.pods {
+            if pod.boundSeconds ?? 0 >= self.firstEndSeconds { (pod.boundSeconds, pod.node) = (nil, nil) }
+            job.add(pod)
+        }
+        return job
     }
 
     /// Leaves out the members that were deleted without a node while their gang went on. With them, the gang would seem

@@ -21,6 +21,8 @@ struct ObservedWork {
     private(set) var impossibleJobCount = 0
     /// For each shape, a node that could run it when empty.
     private var suitableNodes: [Int: NodeState] = [:]
+    /// By node name: when a pod ended there, or the node changed.
+    private var changeSeconds: [String?: [Int64]] = [:]
 
     init(_ recorded: History) {
         let (history, topology) = (recorded.withoutGaps, recorded.topology)
@@ -31,7 +33,9 @@ struct ObservedWork {
         self.nodes = newest.sorted { $0.key < $1.key }.map(\.value)
         self.nodeNumbers = Dictionary(uniqueKeysWithValues: zip(newest.keys.sorted(), 0...))
         var placed: [RecordedPod] = []
+        for node in history.nodes { self.changeSeconds[node.name, default: []].append(node.startSeconds) }
         for pod in history.pods {
+            if let end = pod.endSeconds { self.changeSeconds[pod.node, default: []].append(end) }
             let (shape, template) = (history.shapes[pod.shapeIndex], self.templates[pod.shapeIndex])
             let hasKnownNode = self.number(of: pod) != nil
             let usesPlugin = !template.deviceRequests.isEmpty && (hasKnownNode || pod.node == nil)
@@ -62,11 +66,20 @@ struct ObservedWork {
         }
     }
 
+    /// Whether the job waited for over a minute although its nodes had room all the time, as under a quota.
+    func wasHeldBack(_ job: ObservedJob) -> Bool {
+        guard let start = job.startSeconds, start - job.submitSeconds > 60 else { return false }
+        // The watch of nodes may lag behind that of pods.
+        let wait = job.submitSeconds + 1...start + 5
+        return !job.pods.contains { self.changeSeconds[$0.node, default: []].contains(where: wait.contains) }
+    }
+
     func isService(_ job: ObservedJob) -> Bool { self.history.shapes[job.pods[0].shapeIndex].isService }
 
     /// When the replay may start the job. A rule that the history lacks may have caused all of the real wait.
     func releaseSeconds(of job: ObservedJob) -> Int64 {
-        self.hasOtherRules(job) ? job.startSeconds ?? self.span.upperBound + 1 : job.submitSeconds
+        self.hasOtherRules(job) || self.wasHeldBack(job)
+            ? job.startSeconds ?? self.span.upperBound + 1 : job.submitSeconds
     }
 
     /// The thousandths of GPUs that the pod takes on the node, or else on one that suits it. A MIG slice is one GPU.

@@ -52,10 +52,11 @@ function figureRow({ title, verdict, texts }) {
   return element('tr', { class: verdict }, element('th', { scope: 'row' }, title), texts.map(text => element('td', {}, text)));
 }
 
-function drawComparison({ answer, detail, summary, jobs, figures, assumptions, time, plots }) {
+function drawComparison({ answer, detail, summary, warning, jobs, figures, assumptions, time, plots }) {
   find('#when').textContent = `Dry run from ${clock(time.startSeconds)} to ${clock(time.endSeconds)}`;
   find('#headline').append(`${answer} `, element('span', {}, detail));
   find('#remarks').textContent = `${summary}.`;
+  if (warning) find('header').append(element('p', { id: 'warning' }, `Warning: ${warning}.`));
   find('#assumptions ul').append(...assumptions.map(text => element('li', {}, text)));
   find('#figures tbody').append(...Object.values(figures).map(figureRow));
   find('#figures').hidden = find('#plots').hidden = jobs === 0;
