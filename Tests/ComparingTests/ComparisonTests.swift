@@ -141,6 +141,13 @@ struct ComparisonTests {
         #expect(comparison["meanWaitSeconds"] == [900, 900] && comparison.assumes("had room (1)"))
     }
 
+    @Test("brief jobs get a caution, because the replay binds pods at once", arguments: [20, 600])
+    func briefJobs(seconds: Int64) throws {
+        var story = Story(.a)
+        story.add(.gpu("pod", count: 1), at: 100, bound: ("a", 100), end: 100 + seconds)
+        #expect(try story.comparison().assumes("optimistic") == (seconds == 20))
+    }
+
     @Test("a service that starts earlier does not end earlier")
     func service() throws {
         var pod = PodState.gpu("large", count: 8)

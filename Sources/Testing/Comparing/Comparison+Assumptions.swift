@@ -23,7 +23,11 @@ extension Comparison {
         let guess = self.usualRunSeconds.map {
             "run twice as long as they were seen to, and at least the median of \(Figure.duration(Double($0)))"
         }
+        let brevity =
+            "Most jobs ran for under five minutes, so the replay is optimistic: behind Berth's gate, a busy control "
+            + "plane can take seconds to bind a pod, and its GPUs are idle meanwhile."
         return [
+            self.usualRunSeconds ?? .max < 300 ? brevity : nil,
             Self.note(
                 work.fixedPods.count { !work.templates[$0.shapeIndex].deviceRequests.isEmpty },
                 "GPU pods that were already running", "keep their nodes and their ends"),
