@@ -15,7 +15,8 @@ imagePullSecrets: []
 # Plan and explain, and write nothing.
 dryRun: false
 history:
-  # Keeps a dry run's history on a 1 GiB volume of the default storage class. The dry run then has one replica.
+  # Keeps a dry run's history on a 1 GiB volume of the default storage class. The dry run then has one replica. Turn it off after
+  # the switch.
   persistent: false
   # The same, with your own PersistentVolumeClaim.
   existingClaim: ""
@@ -70,7 +71,7 @@ affinity: {}
 podLabels: {}
 # Annotations of the controller's pods.
 podAnnotations: {}
-# Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns.
+# Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns. Outside OpenShift, `history` sets `fsGroup`.
 podSecurityContext: {}
 serviceAccount:
   # For example `eks.amazonaws.com/role-arn`.

@@ -1,4 +1,4 @@
-{{- /* What `berth check` needs besides the controller's rights. Helm grants it only while `helm test` runs. */}}
+{{- /* What `berth check` needs besides the controller's rights. `helm test` grants it, and removes it at its end. */}}
 
 {{- /* A namespace whose pods get the gate. */}}
 {{- define "berth.trialNamespace" -}}
