@@ -75,6 +75,9 @@ class Cluster:
             raise Failure(f"{' '.join(map(str, command))} exited with {done.returncode}: {done.stdout}{done.stderr}")
         return done.stdout
 
+    def patch(self, path: str, patch: Json) -> None:
+        self.plane.call("PATCH", path, patch, "application/merge-patch+json")
+
     def explain(self, subject: str) -> str:
         # 3: some pods are pending.
         return self.run(self.folder / "berth", "explain", subject, codes=(0, 3))
@@ -97,7 +100,8 @@ class Cluster:
         until("Berth's controller leads", lambda: self.is_rolled_out(earlier))
 
     def controller_pods(self) -> list[Json]:
-        return self.plane.call("GET", f"/api/v1/namespaces/{NAMESPACE}/pods")["items"]
+        path = f"/api/v1/namespaces/{NAMESPACE}/pods?labelSelector=app.kubernetes.io/name=berth"
+        return self.plane.call("GET", path)["items"]
 
     def is_rolled_out(self, earlier_pods: set[str]) -> bool:
         for pod in (pods := self.controller_pods()):
@@ -109,8 +113,9 @@ class Cluster:
         is_current = status.get("observedGeneration") == deployment["metadata"]["generation"] and all(
             status.get(key) == 1 for key in ("replicas", "updatedReplicas", "readyReplicas"))
         leases = self.plane.call("GET", f"/apis/coordination.k8s.io/v1/namespaces/{NAMESPACE}/leases")["items"]
-        return is_current and len(pods) == 1 and any(
-            pods[0]["metadata"]["name"] in lease["spec"].get("holderIdentity", "") for lease in leases)
+        is_dry_run = "--dry-run" in deployment["spec"]["template"]["spec"]["containers"][0]["args"]
+        return is_current and len(pods) == 1 and (is_dry_run or any(
+            pods[0]["metadata"]["name"] in lease["spec"].get("holderIdentity", "") for lease in leases))
 
     def controller_log(self, pod: Json) -> str:
         return self.plane.text(f"/api/v1/namespaces/{NAMESPACE}/pods/{pod['metadata']['name']}/log")

@@ -70,7 +70,7 @@ def prepare(needs_torch: bool) -> int:
 
 def copy_logs(state: pathlib.Path, folder: pathlib.Path) -> None:
     folder.mkdir(parents=True, exist_ok=True)
-    for log in [*state.glob("*.log"), *state.glob("*/*.log")]:
+    for log in [*state.glob("*.log"), *state.glob("*.html"), *state.glob("history/*"), *state.glob("*/*.log")]:
         shutil.copy(log, folder / "-".join(log.relative_to(state).parts))
 
 

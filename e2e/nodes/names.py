@@ -1,6 +1,7 @@
 """The names of Berth's interface that the plays rely on."""
 
 GATE = "berth.dev/placement"
+RACK = "topology.kubernetes.io/rack"
 
 # Annotations of pods.
 POD_GROUP = "berth.dev/pod-group"

@@ -9,10 +9,12 @@ import time
 from collections.abc import Callable
 
 import binding_plays
+import check_play
 import idle_plays
 import memory_plays
 import numa_plays
 import refusal_plays
+import switch_play
 import training_play
 from cluster import Cluster, Failure
 from real_plane import Refused
@@ -33,6 +35,8 @@ PLAYS: dict[str, Callable[[Scene], None]] = {
     "binding-policy": binding_plays.policy,
     "binding-copied-pin": binding_plays.copied_pin,
     "training": training_play.interruption,
+    "check": check_play.broken_set_ups,
+    "switch": switch_play.observe_then_place,
 }
 SHOWN_POD_COUNT = 8
 

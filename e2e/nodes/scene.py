@@ -79,6 +79,8 @@ class Scene:
         # The last state of every pod, also of deleted ones. A thread fills both.
         self.seen: dict[str, Json] = {}
         self.deleted: set[str] = set()
+        # When the watch first showed each pod as "created", as "bound", and in each phase.
+        self.times: dict[tuple[str, str], float] = {}
         self.is_over = False
         version = self.plane.call("GET", PODS)["metadata"]["resourceVersion"]
         threading.Thread(target=self.follow, args=[version], daemon=True).start()
@@ -87,6 +89,8 @@ class Scene:
         for change, pod in self.plane.watch(PODS, version):
             if self.is_over:
                 return
+            for step in ("created", "bound" if pod["spec"].get("nodeName") else "created", pod["status"]["phase"]):
+                self.times.setdefault((name_of(pod), step), time.monotonic())
             self.seen[name_of(pod)] = pod
             if change == "DELETED":
                 self.deleted.add(name_of(pod))
