@@ -14,6 +14,12 @@ imagePullSecrets: []
 
 # Plan and explain, and write nothing.
 dryRun: false
+history:
+  # Keeps a dry run's history on a 1 GiB volume of the default storage class. The dry run then has one replica. Turn it off after
+  # the switch.
+  persistent: false
+  # The same, with your own PersistentVolumeClaim.
+  existingClaim: ""
 # Berth places every new pod that requests or claims an accelerator, see docs/guides/pack-gpus.md. No effect in a dry run.
 packGPUs: false
 # The namespaces of `packGPUs`. Empty selects all.
@@ -65,7 +71,7 @@ affinity: {}
 podLabels: {}
 # Annotations of the controller's pods.
 podAnnotations: {}
-# Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns.
+# Additions such as `fsGroup`. The user is the image's, 65532, or the one that OpenShift assigns. Outside OpenShift, `history` sets `fsGroup`.
 podSecurityContext: {}
 serviceAccount:
   # For example `eks.amazonaws.com/role-arn`.

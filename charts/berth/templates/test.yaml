@@ -1,5 +1,5 @@
 {{- if include "berth.runsHooks" . }}
-# `helm test`: the controller answers from its newest plan, which knows this pod.
+# `helm test`: `berth check`, with the controller's account, environment and files.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -9,10 +9,10 @@ metadata:
     {{- include "berth.podLabels" (list . "berth-test") | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    # The pod stays, for `helm test --logs`.
+    helm.sh/hook-delete-policy: before-hook-creation
 spec:
-  # The plan may be a moment older than the pod.
-  restartPolicy: OnFailure
+  restartPolicy: Never
   {{- with .Values.imagePullSecrets }}
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
@@ -25,7 +25,6 @@ spec:
   tolerations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  # The controller answers only a token that may list pods.
   serviceAccountName: berth
   {{- with (.Values.affinity).nodeAffinity }}
   affinity:
@@ -35,17 +34,34 @@ spec:
   securityContext:
     {{- include "berth.podSecurityContext" . | nindent 4 }}
   containers:
-    - name: explain
+    - name: check
       image: {{ include "berth.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
-      # 3: explained, and other pods of the cluster are pending.
-      command: [sh, -c, "berth explain {{ .Release.Namespace }}/berth-test --controller=http://berth:8080 || [ $? -eq 3 ]"]
+      args:
+        - check
+        - --namespace={{ .Release.Namespace }}
+        - --trial-namespace={{ include "berth.trialNamespace" . }}
+        - --config=/etc/berth/berth.yaml
+      {{- with .Values.env }}
+      env:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       resources:
         requests: {cpu: 10m, memory: 64Mi}
-        limits: {memory: 256Mi}
+        limits: {memory: 512Mi}
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+      volumeMounts:
+        - {name: configuration, mountPath: /etc/berth, readOnly: true}
+        {{- with .Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  volumes:
+    - {name: configuration, configMap: {name: berth}}
+    {{- with .Values.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
 {{- end }}
