@@ -9,7 +9,10 @@ extension PlanningCycle {
     /// Adds to the plan the nodes on which members of pending gangs would fit. Also counts the free devices that cannot
     /// be used, because their node is closed, or because no pending pod fits there.
     mutating func addFreeCapacity(to plan: inout Plan) {
-        for (index, node) in self.snapshot.nodes.enumerated() where node.isClosed {
+        let snapshot = self.snapshot
+        let closedNodes = NodeBitset(capacity: self.state.nodeCount) { snapshot.nodes[$0].isClosed }
+        for index in snapshot.nodes.indices where closedNodes.contains(index) {
+            let node = snapshot.nodes[index]
             let (idle, all) = self.state.deviceCounts(on: index)
             guard all > 0 else { continue }
             var closed = ClosedNode(
@@ -30,12 +33,13 @@ extension PlanningCycle {
         var previous: (group: PodGroupKey, key: RefusalKey, domain: TopologyDomain?)?
         // Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for
         // the rest of its gang.
-        for (pending, pod) in zip(plan.pending, pods) {
-            guard let group = pending.group, let pod, self.snapshot.pods[pod].schedulingPhase == .pending else {
+        for (position, pod) in pods.enumerated() {
+            guard let group = plan.pending[position].group, let pod, snapshot.pods[pod].schedulingPhase == .pending
+            else {
                 continue
             }
             let key = RefusalKey(pod, &self.state)
-            let domain = pending.evidence.domains.first?.domain
+            let domain = plan.pending[position].evidence.domains.first?.domain
             if let previous, previous == (group, key, domain) { continue }
             previous = (group, key, domain)
             if known[key] == nil {
@@ -53,14 +57,15 @@ extension PlanningCycle {
         }
         for index in plan.groups.indices {
             guard let nodes = nodesByGroup[plan.groups[index].group] else { continue }
+            plan.groups[index].fittingNodeCount = nodes.count
             nodes.forEach { node in
-                plan.groups[index].fittingNodeCount += 1
                 guard plan.groups[index].fittingNodes.count < Plan.listedNodeLimit else { return }
-                plan.groups[index].fittingNodes.append(self.snapshot.nodes[node].name)
+                plan.groups[index].fittingNodes.append(snapshot.nodes[node].name)
             }
         }
-        guard pods.contains(where: { $0.map { self.snapshot.pods[$0].deviceCount > 0 } ?? false }) else { return }
-        for (index, node) in self.snapshot.nodes.enumerated() where !node.isClosed {
+        guard pods.contains(where: { $0.map { snapshot.pods[$0].deviceCount > 0 } ?? false }) else { return }
+        for index in snapshot.nodes.indices
+        where !closedNodes.contains(index) && self.state.deviceCounts(on: index).idle > 0 {
             for (resource, idle) in self.state.idleDevicesByResource(on: index)
             where !usable.contains(resource, on: index) {
                 plan.summary.unusableAccelerators += idle
