@@ -64,7 +64,13 @@ struct NodeSearch {
             return self.nodeByClaims(in: candidates, &state)
         }
         guard let packed = self.packedNode(in: candidates, &state) else { return nil }
-        return self.nodeWithSimilarSizes(insteadOf: packed, in: candidates, state) ?? packed
+        return self.refined(packed, in: candidates, &state)
+    }
+
+    /// The packed node, or one that leaves more to gangs or to pods of other sizes.
+    fileprivate func refined(_ packed: Candidate, in candidates: NodeBitset, _ state: inout SolverState) -> Candidate {
+        let found = self.nodeThatSparesRacks(insteadOf: packed, in: candidates, &state) ?? packed
+        return self.nodeWithSimilarSizes(insteadOf: found, in: candidates, state) ?? found
     }
 
     /// The node that the fill plan suggests, or else the fullest.
@@ -191,6 +197,6 @@ extension SolverState {
         let candidates = healthy ?? allowed
         guard let place = search.ownPlace(in: candidates, self) else { return nil }
         let packed = search.nodeThatSparesEmptyNodes(insteadOf: place, in: candidates, &self) ?? place
-        return search.nodeWithSimilarSizes(insteadOf: packed, in: candidates, self) ?? packed
+        return search.refined(packed, in: candidates, &self)
     }
 }

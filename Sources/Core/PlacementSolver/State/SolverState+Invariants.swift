@@ -28,6 +28,7 @@ extension SolverState {
         precondition(self.claims.isEqual(to: compiled.claims), "claimed devices differ")
         precondition(self.claimedByPod == compiled.claimedByPod, "pods' claimed devices differ")
         precondition(self.groups.isEqual(to: compiled.groups), "groups or their members differ")
+        precondition(self.racks?.emptyNodes == compiled.racks?.emptyNodes, "empty nodes differ")
         precondition(self.exclusiveOwners == compiled.exclusiveOwners, "owners of exclusive domains differ")
         precondition(
             self.occupancy.indexes.units.map(\.contents) == compiled.occupancy.indexes.units.map(\.contents),

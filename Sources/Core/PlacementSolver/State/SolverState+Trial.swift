@@ -132,6 +132,7 @@ extension SolverState {
     mutating func reindex(_ node: Int) {
         let claimable = self.claims.isEmpty ? nil : self.claimableDeviceCounts(on: node)
         self.occupancy.reindex(node, self.cluster, claimable: claimable)
+        if self.racks != nil, case let isEmpty = self.isEmpty(node) { self.racks?.update(node, isEmpty: isEmpty) }
         if !self.claimFailures.isEmpty { self.updateClaimFailures(on: node) }
     }
 }

@@ -25,6 +25,7 @@ public struct SolverState: Sendable {
     var classes: PodClasses
     var counters = PodCounters()
     var occupancy: Occupancy
+    var racks: RackIndex?
 
     // MARK: Claimed devices
 
@@ -69,6 +70,7 @@ public struct SolverState: Sendable {
         self.classes = PodClasses(podCount: snapshot.pods.count)
         self.occupancy = Occupancy(snapshot, self.cluster, hasClaimableDevices: hasClaimableDevices)
         self.bookFacts()
+        self.racks = RackIndex(self.domainDivisions())
         for node in 0..<self.nodeCount { self.reindex(node) }
         self.counters.compileHeldTerms(self.occupancy.places.nodeByPod, in: snapshot)
         self.claimFactsOfExclusiveGroups()
