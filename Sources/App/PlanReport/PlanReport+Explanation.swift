@@ -177,6 +177,9 @@ extension PlanReport {
             let level = self.snapshot.topology.noun(for: wish.axis)
             columns.add("topology", "\(wish.isRequired ? "required" : "preferred"): one \(level)")
         }
+        if let end = group.topologyWaitEndSeconds {
+            columns.add("topology wait", "the preferred level counts as required until \(WaitText.time(end))")
+        }
         if let axis = group.exclusiveAxis {
             columns.add("exclusive", "one gang per \(self.snapshot.topology.noun(for: axis))")
         }

@@ -10,7 +10,7 @@ extension ReasonText {
         }
         return pending.fix.map { fix in
             (self.shareAdvice(fix, pending) ?? self.correction(fix, pending)
-                ?? self.computeDomainAdvice(fix, pending)
+                ?? self.topologyWaitAdvice(fix, pending) ?? self.computeDomainAdvice(fix, pending)
                 ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)
                 + (pending.fixTakesPlannedRoom ? "; this plan uses that capacity for other workloads" : "")
@@ -26,6 +26,18 @@ extension ReasonText {
             return nil
         }
         return "give each pod a claim of its own"
+    }
+
+    /// The fix for a gang whose preferred domain counts as required for now.
+    private func topologyWaitAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
+        guard case .widenTopology = fix, let gang = pending.group.flatMap(self.snapshot.group),
+            let end = gang.topologyWaitEndSeconds
+        else { return nil }
+        let advice =
+            "wait until \(WaitText.time(end)), or remove berth.dev/topology-wait: "
+            + "the gang may then start outside its preferred domain"
+        let requiresMore = gang.topology.count(where: \.isRequired) > 1
+        return requiresMore ? "\(advice); if that is not enough, \(self.message(for: fix))" : advice
     }
 
     /// The fix for a gang that Berth keeps in one NVLink domain although its manifest does not require that.

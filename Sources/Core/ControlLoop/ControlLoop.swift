@@ -32,6 +32,7 @@ public struct ControlLoop: Sendable {
     var outbox: Outbox
     var decisions: PodDecisions
     var gathering: GatheringGroups
+    var topologyWaits = TopologyWaits()
     var preemptions = Preemptions()
     var holds = Holds()
     var lateMembers = LateMembers()

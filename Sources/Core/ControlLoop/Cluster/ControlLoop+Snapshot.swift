@@ -11,6 +11,7 @@ extension ControlLoop {
     /// - Complexity: O(*k* log *n*) for *k* compared objects out of *n*.
     mutating func updateSnapshot(_ now: Instant) -> SnapshotChanges? {
         let decided = self.decidedFacts(now)
+        self.reviewTopologyWaits(now)
         guard !self.kept.isDiscarded else {
             let (snapshot, missing) = self.rebuiltSnapshot(decided, now)
             self.kept.replace(by: snapshot)
@@ -22,8 +23,8 @@ extension ControlLoop {
         let missing = self.missingGroups(after: changes)
         var regrouping = SnapshotChanges()
         for key in self.kept.changedGroups.union(missing.symmetricDifference(self.kept.missingGroups)) {
-            regrouping.note(
-                missing.contains(key) ? PodGroup(missing: key) : self.groups[key], for: key, in: self.kept.snapshot)
+            let group = self.groups[key].map { self.topologyWaits.planned($0, among: self.gangs) }
+            regrouping.note(missing.contains(key) ? PodGroup(missing: key) : group, for: key, in: self.kept.snapshot)
         }
         self.kept.apply(regrouping)
         (changes.changedGroups, changes.removedGroups) = (regrouping.changedGroups, regrouping.removedGroups)
@@ -41,9 +42,10 @@ extension ControlLoop {
     ) -> (snapshot: ClusterSnapshot, missingGroups: Set<PodGroupKey>) {
         let pods = self.pods.values.compactMap { self.fact($0, decided, now) } + decided.standIns.values
         let missing = Set(pods.lazy.compactMap(\.group)).subtracting(self.groups.keys)
+        let groups = self.groups.values.map { self.topologyWaits.planned($0, among: self.gangs) }
         let snapshot = ClusterSnapshot(
             nodes: self.nodes.values.map { Self.state($0, decided) }, pods: pods,
-            groups: self.groups.values + missing.map(PodGroup.init(missing:)), topology: self.topology,
+            groups: groups + missing.map(PodGroup.init(missing:)), topology: self.topology,
             budgets: self.budgets)
         return (snapshot, missing)
     }

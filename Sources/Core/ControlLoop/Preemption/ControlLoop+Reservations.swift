@@ -54,9 +54,12 @@ extension ControlLoop {
         } ?? false
     }
 
-    /// When a workload has waited too long, a pod may first be preempted, or a gang stops waiting for moves.
+    /// When a workload has waited too long, a pod may first be preempted, or a gang stops waiting for moves or a domain.
     var queueDeadlines: [Instant] {
-        [self.placer.nextOverdueSeconds, self.published?.plan.reviewSeconds].compactMap { seconds in
+        let ends = [
+            self.placer.nextOverdueSeconds, self.published?.plan.reviewSeconds, self.topologyWaits.nextEndSeconds,
+        ]
+        return ends.compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
         } + [self.moves.deadline, self.newNodeGraceDeadline].compactMap(\.self)
     }

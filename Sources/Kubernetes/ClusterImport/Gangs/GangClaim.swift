@@ -26,6 +26,8 @@ struct GangDeclaration {
     /// requests.
     var minPods = 0
     var topology: [TopologyConstraint] = []
+    /// The text of `berth.dev/topology-wait`.
+    var topologyWait: String?
     var exclusiveAxis: TopologyAxis?
     var problem: String?
     /// The kind of the object, such as `PodGroup`, that the pods refer to but the input lacks; nil if none is missing.

@@ -20,6 +20,7 @@ struct GangNode {
     var isEvictedWhole = false
     var isNVLinkInferred = false
     var spareNodes = 0
+    var topologyWaitSeconds: Int64 = 0
     var children: [GangNode] = []
     /// Sorted by key.
     var members: [Member] = []
@@ -36,6 +37,11 @@ struct GangNode {
 
     /// The first problem of the group or its subgroups. A gang does not start as long as any part of it has one.
     var anyProblem: String? { self.problem ?? self.children.lazy.compactMap(\.anyProblem).first }
+
+    /// Whether the group or a subgroup has a preferred level.
+    var prefersDomain: Bool {
+        self.topology.contains { !$0.isRequired } || self.children.contains(where: \.prefersDomain)
+    }
 
     /// Whether a problem or a topology constraint excludes nodes for the members. Even a single pod then has to be
     /// treated as a gang.

@@ -14,6 +14,8 @@ struct GangTreeBuilder {
     /// Declarations that could not be followed exactly.
     private(set) var notes: [GangNote] = []
     private(set) var nodeCountsByDomain: [ObjectKey: Int] = [:]
+    /// The texts of `berth.dev/topology-wait` on the members, their workloads and their groups.
+    private var waits: Set<String> = []
 
     init(conventions: GangConventions, identity: GangIdentity) {
         self.conventions = conventions
@@ -36,6 +38,7 @@ struct GangTreeBuilder {
         root.collapse()
         root.makeRanksUnique()
         root.spareNodes = Self.largest(BerthKeys.spareNodes, entries.map(\.pod)) ?? 0
+        self.addTopologyWait(to: &root, member: entries[0].pod)
         // The workload decides, also if another convention declares the gang.
         let member = entries[0].pod
         let rule = (self.conventions.workloadClaim(of: member)?.identity ?? self.identity).source.rule
@@ -87,9 +90,13 @@ struct GangTreeBuilder {
         }
     }
 
-    private func fill(_ node: inout GangNode, with pods: [Pod], _ declaration: GangDeclaration) {
+    private mutating func fill(_ node: inout GangNode, with pods: [Pod], _ declaration: GangDeclaration) {
         let ranks = RankHint.ranks(of: pods)
         let wishes = pods.map(self.conventions.wish)
+        for pod in pods {
+            let wait = self.conventions.topologyWait(of: pod) ?? declaration.topologyWait
+            if let wait { self.waits.insert(wait) }
+        }
         node.members = pods.indices.map { index in
             GangNode.Member(
                 pod: pods[index], wish: wishes[index],
@@ -110,6 +117,26 @@ struct GangTreeBuilder {
             node.divide([chunks])
         } else if !node.bindTPUSlices(self.conventions) {
             for rule in TopologyRule.all { rule.divide(&node, self.conventions) }
+        }
+    }
+
+    /// The longest stated wait counts. One that cannot apply gets a warning, and the gang starts without it.
+    private mutating func addTopologyWait(to root: inout GangNode, member: Pod) {
+        for text in self.waits.sorted() where !["0", "0s", "0m", "0h", "0d"].contains(text) {
+            let expected: String
+            if !root.prefersDomain {
+                expected = "a preferred level to wait for, such as \(BerthKeys.topologyPreferred): rack"
+            } else if member.metadata.labels[KueueKeys.podSet] != nil {
+                // Its pods are created after the admission, and would wait beside the nodes that are kept for them.
+                expected = "a workload that Kueue does not admit"
+            } else if let seconds = DeadlineAnnotations.seconds(text) {
+                root.topologyWaitSeconds = max(root.topologyWaitSeconds, seconds)
+                continue
+            } else {
+                expected = "a duration such as 30m"
+            }
+            let found = "\(BerthKeys.topologyWait) \"\(text.prefix(80))\", which is ignored"
+            self.notes.append(GangNote(pod: member, found: found, expected: expected))
         }
     }
 

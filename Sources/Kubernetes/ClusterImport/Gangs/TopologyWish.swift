@@ -109,6 +109,21 @@ extension GangConventions {
         return own
     }
 
+    /// The text of `berth.dev/topology-wait` on the pod, or else on its workload.
+    func topologyWait(of pod: Pod) -> String? {
+        let metadata = pod.metadata
+        func wait(ofA kind: String, named name: String) -> String? {
+            let workload = WorkloadID(namespace: metadata.planNamespace, kind: kind, name: name)
+            return self.catalog.annotations(of: workload)[BerthKeys.topologyWait]
+        }
+        if let own = metadata.annotations[BerthKeys.topologyWait] { return own }
+        if let owner = metadata.controller, let text = wait(ofA: owner.kind, named: owner.name) { return text }
+        for (kind, label) in WorkloadRule.podLabels {
+            if let name = metadata.labels[label], let text = wait(ofA: kind.name, named: name) { return text }
+        }
+        return nil
+    }
+
     private func wish(ofA kind: String, named name: String, of pod: Pod) -> TopologyWish {
         let workload = WorkloadID(namespace: pod.metadata.planNamespace, kind: kind, name: name)
         return TopologyWish(self.catalog.annotations(of: workload), by: TopologyRule.ofWorkloads)

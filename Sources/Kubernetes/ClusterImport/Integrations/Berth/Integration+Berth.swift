@@ -24,4 +24,5 @@ enum BerthKeys {
     static let spareNodes = "berth.dev/spare-nodes"
     static let topologyRequired = "berth.dev/topology-required"
     static let topologyPreferred = "berth.dev/topology-preferred"
+    static let topologyWait = "berth.dev/topology-wait"
 }

@@ -8,6 +8,7 @@ extension GangConventions {
             minMember: declared.minMember.map { max(1, $0) },
             desiredMembers: self.workloadDeclaration(of: group.members)?.desiredMembers)
         declaration.topology = TopologyWish(declared.metadata.annotations).levels.constraints(self.topology)
+        declaration.topologyWait = declared.metadata.annotations[BerthKeys.topologyWait]
         if declared.hasErrors, declared.minMember == nil {
             declaration.problem = "the PodGroup's minMember cannot be read"
         }

@@ -1,0 +1,58 @@
+import SchedulingModel
+
+/// The gangs that wait for their preferred topology domain. The snapshot shows that domain as required meanwhile, so
+/// placing, preempting, reserving, buying and explaining need no rule of their own.
+///
+/// A wait counts from the creation of the oldest member, so it survives a restart. It ends when a member has a node.
+/// A gang that Berth has restarted does not wait again.
+struct TopologyWaits: Sendable {
+    /// By gang, in seconds since 1970.
+    private var endSeconds: [PodGroupKey: Int64] = [:]
+
+    var nextEndSeconds: Int64? { self.endSeconds.values.min() }
+
+    /// - Parameter touched: The groups that have changed, or of which a member has.
+    /// - Returns: The gangs whose wait has begun, moved or ended.
+    fileprivate mutating func review(
+        _ touched: [PodGroupKey], restarted: [PodGroupKey: Int64], in cluster: ObservedState, atSeconds now: Int64
+    ) -> [PodGroupKey] {
+        let due = self.endSeconds.filter { $0.value <= now }.keys
+        return Set(touched.map(cluster.gangs.gang(of:)) + due).filter { gang in
+            let end = restarted[gang] == nil ? Self.endSeconds(of: gang, in: cluster, atSeconds: now) : nil
+            return exchange(&self.endSeconds[gang], with: end) != end
+        }
+    }
+
+    private static func endSeconds(of gang: PodGroupKey, in cluster: ObservedState, atSeconds now: Int64) -> Int64? {
+        guard let wait = cluster.groups[gang]?.topologyWaitSeconds, wait > 0 else { return nil }
+        let members = cluster.gangs.groups(of: gang).flatMap { cluster.members(of: $0.key) }
+            .filter { !$0.state.isTerminating }
+        guard !members.isEmpty, members.allSatisfy({ $0.state.node == nil && $0.pinnedNode == nil }) else { return nil }
+        // A dry run plans pods that do not exist yet.
+        let end = (members.compactMap(\.state.waitingSinceSeconds).min() ?? now).addingSaturated(wait)
+        return end > now ? end : nil
+    }
+
+    /// The group as the planner must see it: while its gang waits, its first preferred level is required.
+    func planned(_ group: PodGroup, among gangs: GangDirectory) -> PodGroup {
+        guard !self.endSeconds.isEmpty, let end = self.endSeconds[gangs.gang(of: group.key)] else { return group }
+        var group = group
+        group.topologyWaitEndSeconds = end
+        if let first = group.topology.firstIndex(where: { !$0.isRequired }) { group.topology[first].isRequired = true }
+        return group
+    }
+}
+
+extension ControlLoop {
+    /// Call it before the snapshot is updated.
+    mutating func reviewTopologyWaits(_ now: Instant) {
+        let (cluster, seconds) = (self.cluster, self.configuration.wallTime(at: now).seconds)
+        var touched = Array(self.kept.changedGroups)
+        if self.kept.isDiscarded { touched += cluster.groups.keys }
+        touched += self.kept.changedPods.compactMap { cluster.pods[$0]?.state.group }
+        let restarted = self.holds.restartedGangs
+        for gang in self.topologyWaits.review(touched, restarted: restarted, in: cluster, atSeconds: seconds) {
+            for group in cluster.gangs.groups(of: gang) { self.kept.noteChange(of: group.key) }
+        }
+    }
+}

@@ -1,0 +1,87 @@
+import Testing
+
+@testable import CommandIO
+@testable import Inspection
+
+@Suite("A stated wait for the preferred domain")
+struct TopologyWaitTests {
+    private static let preference = "berth.dev/topology-preferred: example.com/rack"
+
+    /// Plans on two nodes in different racks, an hour after 2026-01-01T00:00:00Z.
+    private static func plan(_ objects: [String]) -> (isPlaced: Bool, text: String) {
+        let nodes = ["a", "b"].map { name in
+            """
+            apiVersion: v1
+            kind: Node
+            metadata: {name: \(name), labels: {example.com/rack: \(name)}}
+            status: {allocatable: {pods: 110, nvidia.com/gpu: 8}}
+            """
+        }
+        let file = InputFile(name: "cluster.yaml", bytes: Array((nodes + objects).joined(separator: "\n---\n").utf8))
+        let response = PlanRun(request: PlanRun.Request(atSeconds: 1_767_229_200)).respond(to: [file])
+        let words = (response.standardOutput + response.standardError).split(whereSeparator: \.isWhitespace)
+        return (response.status == .success, words.joined(separator: " "))
+    }
+
+    private static func gang(_ annotations: String, labels: String = "", firstNode: String? = nil) -> [String] {
+        [firstNode, nil].enumerated().map { rank, node in
+            """
+            apiVersion: v1
+            kind: Pod
+            metadata:
+              name: g-\(rank)
+              creationTimestamp: '2026-01-01T00:00:00Z'
+              labels: {\(labels)}
+              annotations: {berth.dev/pod-group: g, berth.dev/min-member: '2', \(annotations)}
+            spec:
+              \(node.map { "nodeName: \($0)" } ?? "schedulerName: berth")
+              containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: 8}}}]
+            """
+        }
+    }
+
+    @Test("keeps the gang pending, and the plan says until when")
+    func waits() {
+        let (isPlaced, text) = Self.plan(Self.gang("\(Self.preference), berth.dev/topology-wait: 90m"))
+        #expect(!isPlaced && text.contains("wait until 2026-01-01T01:30:00Z"), "\(text)")
+    }
+
+    @Test("may stand on a workload whose pods do not exist yet")
+    func workload() {
+        let job = """
+            apiVersion: batch/v1
+            kind: Job
+            metadata: {name: j, annotations: {berth.dev/topology-wait: 5m}}
+            spec:
+              parallelism: 2
+              completions: 2
+              completionMode: Indexed
+              template:
+                metadata: {annotations: {berth.dev/pod-group: g, \(Self.preference)}}
+                spec:
+                  restartPolicy: Never
+                  containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: 8}}}]
+            """
+        let (isPlaced, text) = Self.plan([job])
+        #expect(!isPlaced && text.contains("wait until 2026-01-01T01:05:00Z"), "\(text)")
+    }
+
+    @Test("is over after its time, or once a member runs", arguments: [("1h", nil), ("0s", nil), ("9h", "a")])
+    func over(wait: String, node: String?) {
+        let gang = Self.gang("\(Self.preference), berth.dev/topology-wait: \(wait)", firstNode: node)
+        let (isPlaced, text) = Self.plan(gang)
+        #expect(isPlaced && !text.contains("topology-wait"), "\(text)")
+    }
+
+    @Test(
+        "is ignored with a warning if it cannot apply",
+        arguments: [
+            ("\(Self.preference), berth.dev/topology-wait: soon", "", "a duration such as 30m"),
+            ("berth.dev/topology-wait: 9h", "", "a preferred level"),
+            ("\(Self.preference), berth.dev/topology-wait: 9h", "kueue.x-k8s.io/podset: main", "Kueue does not admit"),
+        ])
+    func ignored(annotations: String, labels: String, warning: String) {
+        let (isPlaced, text) = Self.plan(Self.gang(annotations, labels: labels))
+        #expect(isPlaced && text.contains(warning), "\(text)")
+    }
+}
