@@ -49,6 +49,8 @@ struct JobsRunTests {
                   GPU-hours idle while jobs waited      0               0
                   gangs that started in part            0               0
                   racks per gang                        -               -
+                  gang time in fewest racks, %          -               -
+                  gang time in fewest blocks, %         -               -
                   The model places pods one by one, oldest first, each on the emptiest node, and reserves nothing.
 
                 Waits by size, in hours

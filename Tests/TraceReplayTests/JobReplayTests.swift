@@ -20,6 +20,28 @@ struct JobReplayTests {
         return try replay.run()
     }
 
+    @Test(
+        "a gang waits for one rack until one is free, or until its stated time is over",
+        arguments: [(0, 100, 2), (600, 700, 2), (7200, 3600, 1)] as [(Int64, Int64, Int)])
+    func topologyWait(seconds: Int64, start: Int64, rackCount: Int) throws {
+        let jobs = [
+            Self.job("a", at: 0, for: 3600, gpus: 48), Self.job("b", at: 0, for: 3600, gpus: 48),
+            Self.job("c", at: 100, for: 3600, gpus: 32),
+        ]
+        let outcomes = try Self.replay(jobs, nodes: 16) { $0.topologyWaitSeconds = seconds }
+        #expect(outcomes[2].runs.map(\.startSeconds) == [start])
+        let figures = GangFigures(outcomes)
+        #expect(figures.shareInFewestRacks == (rackCount == 1 ? 1 : 0.75) && figures.shareInFewestBlocks == 1)
+    }
+
+    @Test("a stream of small jobs leaves whole racks to later gangs")
+    func wholeRacks() throws {
+        var jobs = [Self.job("first", at: 0, for: 9000, gpus: 16)]
+        jobs += (0..<24).map { Self.job("small-\($0)", at: Int64(10 + $0), for: 9000, gpus: 1 << ($0 % 4)) }
+        jobs += (0..<4).map { Self.job("gang-\($0)", at: 100, for: 9000, gpus: 64) }
+        #expect(GangFigures(try Self.replay(jobs, nodes: 48)).shareInFewestRacks == 1)
+    }
+
     @Test("a fault ends a gang, which waits for the repair and repeats some of its work")
     func fault() throws {
         let outcomes = try Self.replay([Self.job("gang", at: 0, for: 36_000, gpus: 16)], nodes: 2) {

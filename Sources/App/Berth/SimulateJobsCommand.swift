@@ -46,6 +46,9 @@ struct SimulateJobsCommand: ParsableCommand {
     @Flag(help: "Let each job declare its true run time. Without this, the loop does not know when a job will end.")
     var declaredRunTimes = false
 
+    @Option(help: "Let each gang wait up to this many seconds for one rack, or for one block if it is larger.")
+    var topologyWait: Int64 = 0
+
     @Option(help: "Write each job's start in seconds and its nodes to this CSV file.", completion: .file())
     var schedule: String?
 
@@ -71,6 +74,9 @@ struct SimulateJobsCommand: ParsableCommand {
         guard (1...1_000_000).contains(self.servers ?? 1) else {
             throw ValidationError("--servers must be from 1 to 1000000.")
         }
+        guard (0...604_800).contains(self.topologyWait) else {
+            throw ValidationError("--topology-wait must be from 0 to 604800.")
+        }
         if self.faults != nil, self.nodes == nil || self.spot != nil || self.ledger != nil {
             throw ValidationError("--faults buys no nodes. Give --nodes, and leave out --spot and --ledger.")
         }
@@ -87,6 +93,7 @@ struct SimulateJobsCommand: ParsableCommand {
         run.configurationFile = self.config
         run.scheduleFile = self.schedule
         run.declaresRunTimes = self.declaredRunTimes
+        run.topologyWaitSeconds = self.topologyWait
         run.faults = self.faults.map { FaultTrials(file: $0, serverCount: self.servers, seed: self.seed) }
         run.seed = self.seed
         run.output = self.output

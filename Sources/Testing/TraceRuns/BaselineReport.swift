@@ -35,6 +35,12 @@ struct BaselineReport {
                 title: "gangs that started in part", key: "gangsStartedInPart", decimals: 0,
                 value: Double(gangs.startedInPartCount)),
             Figure(title: "racks per gang", key: "racksPerGang", decimals: 2, value: gangs.meanRackCount),
+            Figure(
+                title: "gang time in fewest racks, %", key: "gangTimeInFewestRacksPercent", decimals: 1,
+                value: gangs.shareInFewestRacks.map { $0 * 100 }),
+            Figure(
+                title: "gang time in fewest blocks, %", key: "gangTimeInFewestBlocksPercent", decimals: 1,
+                value: gangs.shareInFewestBlocks.map { $0 * 100 }),
         ]
     }
 

@@ -5,6 +5,7 @@ package import SchedulingModel
 /// A job that fits on one node is one pod. A larger one is a gang of whole nodes.
 package struct JobCluster: Sendable {
     package static let nodesPerRack = 8
+    static let nodesPerBlock = 32
 
     package let nodeCount: Int
     package let gpusPerNode: Int
@@ -44,26 +45,26 @@ package struct JobCluster: Sendable {
 
     // MARK: Nodes
 
-    private static let rackLabel = "berth.dev/rack"
+    private static let rackTopology = Topology(
+        levels: ["block", "rack"].map { TopologyLevel(name: $0, labelKey: "berth.dev/\($0)") })
 
     static let zoneLabel = "topology.kubernetes.io/zone"
 
     /// The topology of a cluster with pools. Its own nodes make one more zone.
     package static let zoneTopology = Topology(levels: [TopologyLevel(name: "zone", labelKey: Self.zoneLabel)])
 
-    var topology: Topology {
-        self.pools.isEmpty
-            ? Topology(levels: [TopologyLevel(name: "rack", labelKey: Self.rackLabel)]) : Self.zoneTopology
-    }
+    var topology: Topology { self.pools.isEmpty ? Self.rackTopology : Self.zoneTopology }
 
     func node(_ index: Int, isFaulty: Bool = false) -> NodeState {
-        let domain = self.pools.isEmpty ? "rack-" + Self.padded(index / Self.nodesPerRack) : "(own)"
+        let (block, rack) = (Self.padded(index / Self.nodesPerBlock), Self.padded(index / Self.nodesPerRack))
+        let path = self.pools.isEmpty ? ["block-" + block, "rack-" + rack] : ["(own)"]
         let pool = DevicePool(
             resource: self.resource, kind: .exclusive, product: "GPU", deviceCount: self.gpusPerNode, chooser: .planner)
         var node = NodeState(
-            name: NodeName("node-" + Self.padded(index)), labels: [self.topology.levels[0].labelKey: domain],
+            name: NodeName("node-" + Self.padded(index)),
+            labels: Dictionary(uniqueKeysWithValues: zip(self.topology.levels.map(\.labelKey), path)),
             allocatable: ResourceAmounts([.pods: 110, self.resource: Int64(self.gpusPerNode)]), devicePools: [pool],
-            topologyPath: [domain])
+            topologyPath: path)
         if isFaulty { node.healthFacts.reports = [HealthReport(.fault, signal: "Fault", text: "Fault=True")] }
         return node
     }
@@ -84,6 +85,13 @@ package struct JobCluster: Sendable {
                 rank: group == nil ? nil : rank)
         }
         return (group, pods)
+    }
+
+    /// Lets a gang wait for one rack, or for one block if it is larger. A gang that exceeds a block does not wait.
+    static func preferOneDomain(_ group: inout PodGroup?, waitingSeconds seconds: Int64) {
+        guard seconds > 0, let size = group?.minMember, size <= Self.nodesPerBlock else { return }
+        group?.topology = [TopologyConstraint(axis: .level(size <= Self.nodesPerRack ? 1 : 0), isRequired: false)]
+        group?.topologyWaitSeconds = seconds
     }
 
     /// Gives a job's pods what they need on bought nodes: one zone, the pools' tolerations, and an identity that

@@ -25,6 +25,8 @@ extension JobReplay {
         package var configuration: ControlLoopConfiguration
         /// Whether the pods tell the loop how long they will run.
         package var declaresRunTimes = false
+        /// How long each gang waits for one rack or block.
+        package var topologyWaitSeconds: Int64 = 0
         /// Whether each large gang asks for one spare node.
         package var asksForSpares = false
         /// In any order. Those of one node do not overlap.

@@ -34,6 +34,7 @@ package struct JobReplay {
     private let cluster: JobCluster
     private let declaresRunTimes: Bool
     private let asksForSpares: Bool
+    private let topologyWaitSeconds: Int64
     private let calmSecondsBetweenAnalyses: Int64
     /// Until when analyses follow each other at the usual pace.
     private var hurriesUntilSeconds = Int64.min
@@ -72,6 +73,7 @@ package struct JobReplay {
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
         self.asksForSpares = setup.asksForSpares
+        self.topologyWaitSeconds = setup.topologyWaitSeconds
         self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
         self.checkpoints = setup.checkpoints
         self.loop = ControlLoop(configuration: configuration)
@@ -302,6 +304,7 @@ package struct JobReplay {
             of: self.outcomes[job].job, named: "job-\(JobCluster.padded(job))-\(self.version)",
             createdAt: Self.epochSeconds + self.now)
         if self.asksForSpares, self.outcomes[job].job.isLarge { group?.spareNodes = 1 }
+        JobCluster.preferOneDomain(&group, waitingSeconds: self.topologyWaitSeconds)
         for rank in states.indices where self.declaresRunTimes { states[rank].runTime.estimateSeconds = seconds }
         if let deadline = self.outcomes[job].job.deadlineSeconds {
             // A template's annotations do not change with the job's progress.
