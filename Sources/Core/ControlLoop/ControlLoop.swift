@@ -33,6 +33,7 @@ public struct ControlLoop: Sendable {
     var decisions: PodDecisions
     var directReleases = DirectReleases()
     var gathering: GatheringGroups
+    var topologyWaits = TopologyWaits()
     var preemptions = Preemptions()
     var preemptionCounts = PreemptionCounts()
     var holds = Holds()

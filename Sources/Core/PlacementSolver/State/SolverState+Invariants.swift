@@ -32,6 +32,7 @@ extension SolverState {
         precondition(self.terminatingPods() == compiled.terminatingPods(), "terminating pods differ")
         precondition(self.counters.heldCounts == compiled.counters.heldCounts, "counts of anti-affinity differ")
         precondition(self.groups.isEqual(to: compiled.groups), "groups or their members differ")
+        precondition(self.racks?.emptyNodes == compiled.racks?.emptyNodes, "empty nodes differ")
         precondition(self.exclusiveOwners == compiled.exclusiveOwners, "owners of exclusive domains differ")
         precondition(
             self.occupancy.indexes.units.map(\.contents) == compiled.occupancy.indexes.units.map(\.contents),

@@ -59,6 +59,7 @@ extension SolverState {
         self.everyNode = NodeBitset(capacity: self.nodeCount) { _ in true }
         self.claims = ClaimLedger(self.snapshot.nodes)
         self.occupancy.renumber(moves, self.snapshot, cluster)
+        self.racks = RackIndex(self.domainDivisions())
         self.settle(
             self.podsWithoutNode().compactMap { pod in
                 self.snapshot.pods[pod].node.flatMap(self.snapshot.nodeIndex).map { Resident(pod: pod, node: $0) }

@@ -25,6 +25,7 @@ public struct SolverState: Sendable {
     var classes: PodClasses
     var counters = PodCounters()
     var occupancy: Occupancy
+    var racks: RackIndex?
 
     // MARK: Claimed devices
 
@@ -72,6 +73,7 @@ public struct SolverState: Sendable {
         self.classes = PodClasses(podCount: snapshot.pods.count)
         self.occupancy = Occupancy(snapshot, self.cluster, hasClaimableDevices: hasClaimableDevices)
         self.bookFacts()
+        self.racks = RackIndex(self.domainDivisions())
         for node in 0..<self.nodeCount { self.reindex(node) }
         for pod in snapshot.pods.indices where snapshot.pods[pod].keepsOthersAway {
             self.counters.add(pod, self.occupancy.places.nodeByPod, in: snapshot)
