@@ -32,7 +32,7 @@ struct DirectReleaseTests {
         ObservedPod(state: .gpu("rival", count: 1, on: "n29"), uid: "rival", version: 1, mechanism: .scheduler))
 
     private static func verbs(_ actions: [Action]) -> [String: Int] {
-        Dictionary(actions.steps.map { (String($0.prefix { $0 != " " }), 1) }, uniquingKeysWith: +)
+        Dictionary(actions.map { (String("\($0.kind)".prefix(while: \.isLetter)), 1) }, uniquingKeysWith: +)
     }
 
     /// Lets pods arrive and go, and counts their first calls.
