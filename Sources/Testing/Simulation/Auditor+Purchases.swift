@@ -116,7 +116,8 @@ extension Auditor {
         }
         for claim in claims.values where claim.phase != .closing && !known.endedTokens.contains(claim.token) {
             let isLate = published.atMillis - claim.sinceMillis >= replica.loop.configuration.joinMillis
-            guard assumptions.countsUncertainNodes || !isLate,
+            // The nodes of a replacement are kept for the pods that it was bought for.
+            guard assumptions.countsUncertainNodes || !isLate && claim.replaces == nil,
                 let pool = (assumptions.trustsSettings ? world.store.pools : world.cloud.pools)
                     .first(where: { $0.name == claim.pool })
             else {
