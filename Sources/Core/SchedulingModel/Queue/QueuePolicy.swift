@@ -61,7 +61,7 @@ extension PodState {
         set { self.ownStorage().fields.mayBorrow = newValue }
     }
 
-    /// How many predecessors of the pod Berth has preempted or moved in a row. Only the control loop sets this.
+    /// How many predecessors of the pod were evicted in a row, for any cause. Only the control loop sets this.
     package var preemptionCount: Int {
         get { Int(self.storage.fields.preemptionCount) }
         set { self.ownStorage().fields.preemptionCount = UInt8(clamping: newValue) }
