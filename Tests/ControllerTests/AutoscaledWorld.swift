@@ -61,9 +61,10 @@ final class AutoscaledWorld: Sendable {
 
     /// Waits until all bought nodes and the objects that recorded them are deleted.
     func waitUntilGivenBack(_ objects: ResourcePath) async throws {
-        let launches = ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "berth-system")
         try await eventually("no claim, node or launch is left") {
-            let counts = (try await self.count(objects), try await self.count(.nodes), try await self.count(launches))
+            let counts = (
+                try await self.count(objects), try await self.count(.nodes), try await self.client.launchClaimCount()
+            )
             return counts == (0, 0, 0)
         }
     }

@@ -162,6 +162,12 @@ func eventually(_ what: String, _ isSo: () async throws -> Bool) async throws {
 }
 
 extension KubernetesClient {
+    /// The launch claims in Berth's namespace, without its other ConfigMaps.
+    func launchClaimCount() async throws -> Int {
+        let claims = ListSelection(labelSelector: LaunchClaimObject.label)
+        return try await self.list(LaunchClaimObject.collection("berth-system"), claims).objects.count
+    }
+
     /// The zones of the nodes that the pods are pinned to. Pods without a pin are left out.
     func zonesOfPins(of names: [String]) async throws -> [String] {
         let nodes = try await self.list(.nodes).objects

@@ -117,9 +117,8 @@ struct ClusterAPIControllerTests {
             let left = try await world.count(World.path("machines"))
             return size == 0 && left == 0
         }
-        let claims = ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "berth-system")
         try await eventually("no claim and no node is left") {
-            let (claims, nodes) = (try await world.count(claims), try await world.count(.nodes))
+            let (claims, nodes) = (try await world.client.launchClaimCount(), try await world.count(.nodes))
             return claims == 0 && nodes == 0
         }
         #expect(world.bearer.forbidden.isEmpty)
