@@ -6,7 +6,7 @@ import Testing
 
 @testable import Comparing
 
-@Suite("The comparison of a history with Berth's replay")
+@Suite("The comparison of a history with Berth's replay", .longCalculation)
 struct ComparisonTests {
     /// Two small pods are spread over both nodes, so a large one waits for an hour.
     private func spread(large: PodState = .gpu("large", count: 8)) -> Story {

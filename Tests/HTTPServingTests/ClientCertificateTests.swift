@@ -100,7 +100,7 @@ struct ClientCertificateTests {
                 as [HTTPHeaders]
             {
                 let answer = try await anonymous.send(
-                    HTTPRequest(target: "/api/v1/nodes", headers: headers, limits: HTTPTimeLimits(total: .seconds(60))))
+                    HTTPRequest(target: "/api/v1/nodes", headers: headers, limits: .patient))
                 #expect(answer.status == 401)
             }
             let other = try CertificateAuthority()

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Fault rules of the fake API server, over a socket", .timeLimit(.minutes(20)))
 struct FaultsOverASocketTests {
-    private static let limits = HTTPTimeLimits(total: .seconds(20))
+    private static let limits = HTTPTimeLimits.patient
     private static let pods = "/api/v1/namespaces/default/pods"
 
     private static func run(

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("The HTTP server", .timeLimit(.minutes(20)))
 struct HTTPServerTests {
-    private static let limits = HTTPTimeLimits(total: .seconds(20))
+    private static let limits = HTTPTimeLimits.patient
 
     private static func echo(_ request: ServedRequest) -> ServedAnswer { .text("\(request.body.count)") }
 

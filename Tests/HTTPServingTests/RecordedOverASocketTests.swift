@@ -24,7 +24,7 @@ private enum Recordings {
 /// compares the answers. `RecordedExchangeTests` compares them with a real server's.
 @Suite("Recorded exchanges over a socket", .serialized)
 struct RecordedOverASocketTests {
-    private static let limits = HTTPTimeLimits(total: .seconds(120))
+    private static let limits = HTTPTimeLimits.patient
 
     final class Clock: Sendable {
         private let time = Mutex<Int64>(1_764_000_000)

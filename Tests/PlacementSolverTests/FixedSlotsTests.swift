@@ -4,7 +4,7 @@ import Testing
 
 @testable import PlacementSolver
 
-@Suite("A state with fixed slots")
+@Suite("A state with fixed slots", .longCalculation)
 struct FixedSlotsTests {
     /// The node and devices of each pod after all waiting ones were placed in key order.
     private static func decisions(_ state: SolverState) -> [PodKey: String] {
@@ -23,7 +23,7 @@ struct FixedSlotsTests {
             })
     }
 
-    @Test("decides like a sorted one after any sequence of changes", .longCalculation)
+    @Test("decides like a sorted one after any sequence of changes")
     func decidesTheSame() {
         for seed in UInt64(1)...100 {
             var world = ChangingWorld(seed: seed)

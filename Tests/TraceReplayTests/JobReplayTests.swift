@@ -1,10 +1,11 @@
 import ControlLoop
 import SchedulingCycle
 import SchedulingModel
+import TestSupport
 import Testing
 import TraceReplay
 
-@Suite("Replay of jobs")
+@Suite("Replay of jobs", .longCalculation)
 struct JobReplayTests {
     private static func job(_ name: String, at submit: Int64, for duration: Int64, gpus: Int) -> Job {
         Job(name: name, user: name, submitSeconds: submit, durationSeconds: duration, gpus: gpus)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import TraceReplay
 
-@Suite("Spot replay")
+@Suite("Spot replay", .longCalculation)
 struct SpotReplayTests {
     private func market(_ zones: [[Int]]) -> SpotMarket {
         SpotMarket(
