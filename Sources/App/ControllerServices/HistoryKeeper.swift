@@ -8,6 +8,14 @@ import SchedulingModel
 import Services
 import Synchronization
 
+#if canImport(Glibc)
+import Glibc
+#elseif canImport(Musl)
+import Musl
+#elseif canImport(Darwin)
+import Darwin
+#endif
+
 /// Keeps a dry run's history within its limits. With a folder, it also saves the history each minute and at shutdown.
 final class HistoryKeeper: Service, Sendable {
     private let recorder: Mutex<HistoryRecorder>
@@ -69,7 +77,10 @@ final class HistoryKeeper: Service, Sendable {
             self.hasFailedToSave.store(false, ordering: .relaxed)
         } catch {
             self.hasFailedToSave.store(true, ordering: .relaxed)
-            self.journal.log(.warning, "cannot save the history", [("path", path), ("error", "\(error)")])
+            let cause = ((error as? CocoaError)?.underlying as? POSIXError).map {
+                String(cString: strerror($0.code.rawValue))
+            }
+            self.journal.log(.warning, "cannot save the history", [("path", path), ("error", cause ?? "\(error)")])
         }
     }
 
