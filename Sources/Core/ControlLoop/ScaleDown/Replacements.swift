@@ -14,6 +14,8 @@ struct Replacements: Sendable {
     private(set) var nextSurvey: Instant?
     /// Until when a workload is not tried again, by its first node. A trial costs a plan of the whole cluster.
     private var pauseEnds: [NodeName: Instant] = [:]
+    /// The pauses during which the cluster has changed, so that the next trial may pass.
+    private var worthRetrying: Set<NodeName> = []
 
     private static let trialsPerSurvey = 4
     /// How often a young workload is looked at, because its move pays more with its age.
@@ -31,8 +33,11 @@ struct Replacements: Sendable {
     mutating func survey(
         _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, mayBuy: Bool, _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
-        self.nextSurvey = nil
         self.pauseEnds = self.pauseEnds.filter { $0.value > view.now }
+        // The end of one pause is no change. Otherwise two paused workloads would wake each other for ever.
+        let followsChange = view.now < self.nextSurvey ?? .max
+        self.worthRetrying = Set(self.pauseEnds.keys.filter { followsChange || self.worthRetrying.contains($0) })
+        self.nextSurvey = nil
         guard view.launches.areListed(view.templates.pools) else { return [] }
         var trials = Trials(plan: plan, snapshot: snapshot, view: view)
         let awaiting = view.launches.all.filter(view.awaitsMove)
@@ -79,8 +84,7 @@ struct Replacements: Sendable {
         for first in view.nodesWithCheaperOfferings where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
-            // The change that has caused this survey may let the next trial pass.
-            self.look(at: self.pauseEnds[first])
+            if self.worthRetrying.contains(first) { self.look(at: self.pauseEnds[first]) }
             guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, let workload = view.workload(on: first)
             else { continue }
             if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
