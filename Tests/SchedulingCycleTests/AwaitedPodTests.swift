@@ -57,6 +57,17 @@ struct AwaitedPodTests {
         #expect(plan.placedNames == (isService ? ["young"] : []))
     }
 
+    @Test("an elastic gang with a reserved node gives its extra member up for another gang")
+    func elastic() throws {
+        var cluster = QueuedCluster(nodes: 3)
+        self.addGang("a", on: [], waiting: 4, to: &cluster)
+        cluster.groups[0].minMember = 2
+        self.addGang("b", on: [], waiting: 1, to: &cluster)
+        let bought = StandIn(for: .gang(cluster.groups[0].key), because: .newNodes)
+        cluster.pods.append(cluster.pods[0].standingIn(bought, number: 0, on: NodeName("n0"), cluster.policy))
+        #expect(try cluster.plan().placedNames.sorted() == ["a-0", "a-1", "b-0"])
+    }
+
     @Test("a reservation stays on a node that it has begun to drain, unless another is clearly ahead")
     func staying() throws {
         for (hours, node) in [(11, "n0"), (13, "n1")] {

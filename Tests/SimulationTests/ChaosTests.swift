@@ -34,6 +34,7 @@ struct ChaosTests {
                 why: "beside room kept on time-sliced cards other cards were named than the plugin would give"
             ),
             (2_809, "two workloads whose replacement did not fit woke each other for ever"),
+            (5_074, "an elastic gang with reserved nodes was assigned twice when it gave up a member"),
             (2_002_110, "room that kube-scheduler had made for a pod of its own was filled with less important work"),
             (4_000_038, "the extender kept a pod off its planned node, since room was kept there for another"),
             (7_000_666, "room kept for a pod was given to another of equal priority that came first"),

@@ -4,10 +4,18 @@ import SchedulingModel
 /// Gangs of one priority that this plan has given more members than their minimum.
 struct ExtraMembers {
     /// The gangs, in the order in which they were placed.
-    var gangs: [(group: Int, pods: [Int])] = []
+    private(set) var gangs: [(group: Int, pods: [Int])] = []
+    private var groups: Set<Int> = []
     /// How many more times the cycle may try to place a gang by removing extra members. Each trial places the pods of
     /// `gangs` again.
     var trialsLeft = 32
+
+    /// A gang may have two turns: one on the nodes that are reserved for it, and one in the order.
+    mutating func add(_ group: Int, _ pods: [Int]) {
+        if self.groups.insert(group).inserted { self.gangs.append((group, pods)) }
+    }
+
+    mutating func removeAll() { (self.gangs, self.groups) = ([], []) }
 }
 
 extension PlanningCycle {
@@ -27,7 +35,7 @@ extension PlanningCycle {
         self.explainer.forget(pods.filter { self.state.node(of: $0) != nil })
         self.explainer.forgetRefusals()
         self.fillPlanIsDue = true
-        self.extraMembers.gangs.append((group, pods))
+        self.extraMembers.add(group, pods)
         for gang in self.extraMembers.gangs { self.placeGroup(gang.group, gang.pods) }
         // The plan lists the members of a gang together.
         let moved = self.extraMembers.gangs.flatMap(\.pods)

@@ -88,7 +88,7 @@ struct PlanningCycle {
     /// Tries each unit of one priority once. Returns those that found no node.
     private mutating func placed(_ units: ArraySlice<DemandUnit>, priority: Int) -> [DemandUnit] {
         if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
-        self.extraMembers.gangs = []
+        self.extraMembers.removeAll()
         self.reserveForStandIns(downTo: priority)
         let units = self.replacingStandIns(by: units)
         if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(units) }
@@ -129,7 +129,7 @@ struct PlanningCycle {
             if case .noRoom = self.placeGroup(group, unit.pods) {
                 self.placeInsteadOfExtraMembers(group, unit.pods)
             } else if !self.extraMembers(of: group).isEmpty {
-                self.extraMembers.gangs.append((group, unit.pods))
+                self.extraMembers.add(group, unit.pods)
             }
             return unit.pods.allSatisfy { self.state.node(of: $0) != nil }
         }
