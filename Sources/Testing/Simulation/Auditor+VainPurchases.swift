@@ -26,9 +26,10 @@ extension Auditor {
             node.machine.flatMap { cloud.instances[$0] }.map { $0.bornMillis <= time } ?? false
         }
         let pods = purchase.pods.compactMap { snapshot.podIndex(of: $0).map { snapshot.pods[$0] } }
-        // While a DaemonSet is rolled out, the nodes can contradict each other.
+        // While a DaemonSet is rolled out, the nodes can contradict each other. A terminating pod shows nothing,
+        // because its DaemonSet may be gone.
         let isShown = seen.allSatisfy { node in
-            let daemons = snapshot.pods.filter { $0.node == node.name && $0.isDaemonOrStaticPod }
+            let daemons = snapshot.pods.filter { $0.node == node.name && $0.isDaemonOrStaticPod && !$0.isTerminating }
             return !pods.contains { pod in
                 let isSelected = pod.constraints.nodeSelector.allSatisfy { real.labels[$0.key] == $0.value }
                 return real.takes(pod, beside: daemons) && (isSelected || !isSettled)
