@@ -40,6 +40,17 @@ struct MonthlyLimitTests {
         #expect(Self.left(loop) == (isWritten ? 100_000_000 : 60_000_000))
     }
 
+    @Test("the record is not written before the machines are known", arguments: [false, true])
+    func earlyRead(hasListed: Bool) {
+        var loop = Self.loop()
+        if !hasListed {
+            loop = ControlLoop(configuration: loop.configuration)
+            _ = loop.step([.leadershipGained], atMillis: 0)
+        }
+        loop.receive(spending: .read(MonthlySpending(atSeconds: Self.start - 3600)), atMillis: 0)
+        #expect((loop.step([], atMillis: 0).spendingStoreCall != nil) == hasListed)
+    }
+
     @Test("a record from the future does not stop the count")
     func future() {
         var record = MonthlySpending(atSeconds: 4_000_000_000)

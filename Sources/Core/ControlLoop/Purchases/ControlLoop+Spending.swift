@@ -16,8 +16,8 @@ extension ControlLoop {
         self.monthlyLimit.take(
             result, perHourMicroUSD: rate, atSeconds: self.configuration.wallTime(at: self.now).seconds)
         if self.declare(self.monthlyLimit.configured) { self.outbox.requestCycle() }
-        // Only the leader knows the machines.
-        guard case .read = result, self.isLeader, let record = self.monthlyLimit.record else { return }
+        // Only a leader that has read the launch claims knows the machines.
+        guard case .read = result, self.isLeader, self.hasSynced, let record = self.monthlyLimit.record else { return }
         self.monthlyLimit.beginWrite()
         self.outbox.ask(spending: .write(record))
     }
