@@ -1,13 +1,14 @@
 import CommandIO
 import Foundation
+import TestSupport
 import Testing
 import TraceRuns
 
-@Suite("berth simulate jobs with pools")
+@Suite("berth simulate jobs with pools", .longCalculation)
 struct BillRunTests {
     /// - Parameter capacity: The spot machines of the only zone in each hour. Nil: no traces.
     private func replay(
-        _ jobs: String, capacity: [Int]?, trace: String = "Z0.json", pool: String = ""
+        _ jobs: String, capacity: [Int]?, trace: String = "Z0.json", pool: String = "", mark: String = ""
     ) throws -> (response: CommandResponse, machines: [[String]], runs: [[String]]) {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent("bill-\(UUID())").path
         try FileManager.default.createDirectory(atPath: "\(folder)/spot", withIntermediateDirectories: true)
@@ -28,7 +29,7 @@ struct BillRunTests {
             """
         let files = [
             "berth.yaml": settings, "jobs.csv": "submit_s,duration_s,gpus\n" + jobs,
-            "spot/\(trace)": #"{"metadata": {"gap_seconds": 3600}, "data": \#(capacity ?? [])}"#,
+            "spot/\(trace)": mark + #"{"metadata": {"gap_seconds": 3600}, "data": \#(capacity ?? [])}"#,
         ]
         for (name, text) in files { try text.write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8) }
         var run = JobsRun(jobsFile: "\(folder)/jobs.csv", nodeCount: nil)
@@ -48,6 +49,19 @@ struct BillRunTests {
         #expect(
             response.standardOutput.contains("cost 163 USD, 63.64 % less than without spot"),
             "\(response.standardOutput)")
+    }
+
+    @Test("a trace may begin with a byte order mark")
+    func byteOrderMark() throws {
+        #expect(try self.replay("0,600,8\n", capacity: [1], mark: "\u{FEFF}").runs.count == 1)
+    }
+
+    @Test("the output says why a comparison or a job is missing")
+    func omissions() throws {
+        let spotOnly = try self.replay("0,600,8\n", capacity: nil, pool: "capacityTypes: [spot]").response
+        #expect(spotOnly.standardOutput.contains("The pools cannot run these jobs without spot"))
+        let small = try self.replay("0,600,16\n", capacity: nil, pool: "maxNodes: 1").response
+        #expect(small.standardError.contains("maxNodes"))
     }
 
     @Test("a gang falls back to on demand, moves once when spot returns, and the old machines go")

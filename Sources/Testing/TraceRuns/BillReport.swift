@@ -14,6 +14,8 @@ struct BillReport {
         if let onDemand, onDemand.usd > 0 {
             let change = NumberText.percent(abs(1 - self.bill.usd / onDemand.usd))
             verdict += ", \(change) \(self.bill.usd <= onDemand.usd ? "less" : "more") than without spot"
+        } else if self.onDemand == nil, self.bill.shares.spot > 0 {
+            verdict += ". The pools cannot run these jobs without spot, so there is no comparison"
         }
         let rows = [("as configured", self.bill)] + (self.onDemand.map { [("without spot", $0)] } ?? [])
         let cells = rows.map { name, bill in

@@ -114,11 +114,12 @@ package struct JobsRun {
     ) throws(InputError) -> [Job] {
         let most = cluster.largestJobGPUs
         let jobs = list.jobs.filter { $0.gpus > 0 && $0.gpus <= most }
+        let limit = cluster.pools.isEmpty ? "the cluster" : "the pools' maxNodes allow"
         let leftOut = [
             (list.textLineCount, "lines of text below a table"), (list.repeatedCount, "repeated rows"),
             (list.neverStartedCount, "jobs that never started"), (list.withoutEndCount, "jobs without an end"),
             (list.jobs.count { $0.gpus == 0 }, "jobs without GPUs"),
-            (list.jobs.count { $0.gpus > most }, "jobs that are larger than the cluster"),
+            (list.jobs.count { $0.gpus > most }, "jobs that are larger than \(limit)"),
         ].filter { $0.0 > 0 }
         guard !jobs.isEmpty else {
             let reasons = leftOut.map { "; \($1): \($0)" }.joined()

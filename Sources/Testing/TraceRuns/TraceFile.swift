@@ -20,7 +20,7 @@ enum TraceFile {
 
     static func json(_ text: String, of path: String) throws(InputError) -> JSONValue {
         do throws(JSONSyntaxError) {
-            return try JSONDocument.parse(text).root
+            return try JSONDocument.parse(String(text.unicodeScalars.drop { $0 == "\u{FEFF}" })).root
         } catch {
             let place = error.offset.map { "at byte \($0) " } ?? ""
             throw InputError(path: path, found: place + error.found, expected: error.expected)
