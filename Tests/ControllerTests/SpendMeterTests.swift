@@ -1,5 +1,6 @@
 import ClusterImport
 import ControlLoop
+import PlanReport
 import SchedulingModel
 import Testing
 
@@ -59,6 +60,9 @@ struct SpendMeterTests {
                 return abs((usd("idle_") - idle) / (usd("") - spent) - 0.5) < 0.01
             }
             #expect(usd("repeated_") == 0)
+            let earlier = usd("")
+            try await Task.sleep(for: .milliseconds(50))
+            #expect(await world.controller.savings()?.spentUSD ?? 0 > earlier)
             try await world.interrupt(try #require(try await world.runs("half")))
             try await eventually("the lost work is counted") { usd("repeated_") > 0 }
         }

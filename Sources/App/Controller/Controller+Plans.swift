@@ -15,12 +15,12 @@ extension Controller {
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
         let (configuration, isDryRun, earlier) = (self.configuration, self.options.isDryRun, self.report)
-        let savings = self.spending.savings
+        let savings = self.savings()
         let report = await self.analysisThread.run { [published] in
             metrics.show(published.plan)
             metrics.showQueue(of: published.plan, atSeconds: published.wallSeconds)
             var report = PlanReport(published, settings: settings)
-            (report.queued, report.savings) = (queued, savings.spentUSD > 0 ? savings : nil)
+            (report.queued, report.savings) = (queued, savings)
             if isDryRun { report.estimatePacking(settings, after: earlier) }
             report.warnOfUngatedClaims(configuration) { cache.object(.pods, $0) }
             return report

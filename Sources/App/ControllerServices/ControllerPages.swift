@@ -121,12 +121,14 @@ struct ControllerPages: Sendable {
 
     private var newestDocument: PageDocument? {
         get async {
-            guard let cycle = await self.controller.published?.cycle, let report = await self.controller.report else {
+            guard let cycle = await self.controller.published?.cycle, var report = await self.controller.report else {
                 return nil
             }
-            return self.documents.document(of: cycle) {
-                report.pageDocument(
-                    title: self.title, atSeconds: Int64(Date().timeIntervalSince1970), refresh: Self.refresh)
+            report.savings = await self.controller.savings()
+            let now = Int64(Date().timeIntervalSince1970)
+            // Machines cost money also while no plan changes.
+            return self.documents.document(of: cycle, inMinute: report.savings == nil ? 0 : now / 60) {
+                report.pageDocument(title: self.title, atSeconds: now, refresh: Self.refresh)
             }
         }
     }
@@ -202,12 +204,14 @@ extension ServedAnswer {
 
 /// Caches the web page's data for the newest plan, so that all browsers share one copy.
 private final class PageDocuments: Sendable {
-    private let newest = Mutex<(cycle: UInt64, document: PageDocument)?>(nil)
+    private let newest = Mutex<(cycle: UInt64, minute: Int64, document: PageDocument)?>(nil)
 
-    func document(of cycle: UInt64, orWrite write: () -> PageDocument) -> PageDocument {
-        if let known = self.newest.withLock({ $0 }), known.cycle == cycle { return known.document }
+    func document(of cycle: UInt64, inMinute minute: Int64, orWrite write: () -> PageDocument) -> PageDocument {
+        if let known = self.newest.withLock({ $0 }), (known.cycle, known.minute) == (cycle, minute) {
+            return known.document
+        }
         let document = write()
-        self.newest.withLock { $0 = (cycle, document) }
+        self.newest.withLock { $0 = (cycle, minute, document) }
         return document
     }
 }

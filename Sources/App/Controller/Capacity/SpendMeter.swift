@@ -1,6 +1,6 @@
 import ControlLoop
 import KubernetesAPI
-import PlanReport
+package import PlanReport
 import SchedulingModel
 
 /// Adds up the cost of bought machines as price multiplied by time. A machine counts from the provider's response to
@@ -71,6 +71,12 @@ extension Controller {
         for machines in held {
             self.metrics.add(.machineEvents, Self.labels(machines) + [MachineEvent.Kind.lost.title], by: 0)
         }
+    }
+
+    /// What the machines have cost until now; nil if there were none.
+    package func savings() -> Savings? {
+        self.settleSpending()
+        return self.spending.savings.spentUSD > 0 ? self.spending.savings : nil
     }
 
     /// Adds the work that pods lose when they leave bought nodes for a lower price, or because of an interruption.
