@@ -32,7 +32,7 @@ extension Auditor {
         let pods = Self.futurePods(published, taken, moving: replica.loop.movingGangs)
         // A purchase is only reported if it is unnecessary under every assumption.
         let futures = Assumptions.all(
-            trustingSettings: world.nodesFallShort || !world.daemonSets.isEmpty ? [false, true] : [false]
+            trusting: world.nodesFallShort || !world.daemonSets.isEmpty ? Assumptions.Trust.allCases : [.nothing]
         ).map {
             assumptions in
             ClusterSnapshot(
@@ -65,16 +65,16 @@ extension Auditor {
         /// Whether the replica still expects to use machines that missed their join timeout, and nodes that are being
         /// scaled down.
         let countsUncertainNodes: Bool
-        /// Whether the replica still expects new nodes to match the pool's configuration, because it has seen no node
-        /// that differs.
-        let trustsSettings: Bool
+        let trust: Trust
 
-        static func all(trustingSettings: [Bool]) -> [Self] {
-            trustingSettings.flatMap { trusts in
+        /// How far the replica still expects new nodes to match the pool's configuration. It learns their amounts from
+        /// the first node, but waits for labels that may come late.
+        enum Trust: CaseIterable { case nothing, labels, settings }
+
+        static func all(trusting levels: [Trust]) -> [Self] {
+            levels.flatMap { trust in
                 [false, true].flatMap { uses in
-                    [false, true].map {
-                        Self(usesEmptyingNodes: uses, countsUncertainNodes: $0, trustsSettings: trusts)
-                    }
+                    [false, true].map { Self(usesEmptyingNodes: uses, countsUncertainNodes: $0, trust: trust) }
                 }
             }
         }
@@ -95,7 +95,10 @@ extension Auditor {
     ) -> [NodeState] {
         var nodes = Dictionary(published.snapshot.nodes.map { ($0.name, $0) }) { $1 }
         let known = replica.purchases
-        let leaving = known.endedMachines.union(replica.view.claims.values.flatMap { $0.machines(.leaving) })
+        // A node that waits for its removal by cluster-autoscaler can be taken back.
+        let reusesLeaving = assumptions.countsUncertainNodes && world.store.pools.contains(where: \.reusesLeavingNodes)
+        let leaving =
+            reusesLeaving ? [] : known.endedMachines.union(replica.view.claims.values.flatMap { $0.machines(.leaving) })
         // For each launch claim, use the newer of the watched version and the version that the replica last wrote. The
         // watch may not show the replica's own write yet.
         let claims = replica.view.claims.merging(known.asked) { $0.version > $1.version ? $0 : $1 }
@@ -118,7 +121,7 @@ extension Auditor {
             let isLate = published.atMillis - claim.sinceMillis >= replica.loop.configuration.joinMillis
             // The nodes of a replacement are kept for the pods that it was bought for.
             guard assumptions.countsUncertainNodes || !isLate && claim.replaces == nil,
-                let pool = (assumptions.trustsSettings ? world.store.pools : world.cloud.pools)
+                let pool = (assumptions.trust == .settings ? world.store.pools : world.cloud.pools)
                     .first(where: { $0.name == claim.pool })
             else {
                 continue
@@ -136,11 +139,14 @@ extension Auditor {
                 let name = name ?? NodeName("(launch \(claim.token) \(index))")
                 if !assumptions.countsUncertainNodes, nodes[name] != nil { continue }
                 nodes[name] = pool.expectedNode(claim.offering, as: name, launch: claim.token)
+                if assumptions.trust == .labels, world.nodesFallShort {
+                    nodes[name]?.labels[SimulatedWorkload.promisedLabel] = "yes"
+                }
             }
         }
         for name in taken { nodes[name] = nil }
         let pods = Set(published.snapshot.pods.map(\.key))
-        return nodes.values.map { world.completed($0, beside: pods, byTemplates: assumptions.trustsSettings) }
+        return nodes.values.map { world.completed($0, beside: pods, byTemplates: assumptions.trust == .settings) }
     }
 
     /// The pods as they will be after the plan. Assigned pods are on their nodes, and preempting pods are on the nodes
