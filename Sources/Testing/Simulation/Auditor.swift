@@ -89,13 +89,14 @@ struct Auditor {
     /// Checks that the pods Berth placed on a node fit the node's largest allocatable amounts of the last minute. Only
     /// resources that the new pod requests are checked. Other resources may be overcommitted by pods that were pinned
     /// to an earlier node with the same name. The simulated kube-scheduler binds every released pod that fits. So a pod
-    /// that is still unbound after `leavingMillis` is stuck, and no longer counts.
+    /// that is still unbound after `pinMillis`, or a member after `leavingMillis`, is stuck and no longer counts.
     mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
         self.placedMillis[newcomer.pod] = now
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
         let name = newcomer.node
-        let heldSince = now - ControlLoopConfiguration().leavingMillis
+        let times = ControlLoopConfiguration()
         let ours = store.pods.values.filter { pod in
+            let heldSince = now - (pod.state.group == nil ? times.pinMillis : times.leavingMillis)
             let isHeld = self.placedMillis[pod.key] ?? now > heldSince
             return pod.isPlacedByBerth && (pod.state.node ?? (isHeld ? pod.observed.pinnedNode : nil)) == name
         }
