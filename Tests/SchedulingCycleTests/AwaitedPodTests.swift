@@ -68,6 +68,15 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().placedNames.sorted() == ["a-0", "a-1", "b-0"])
     }
 
+    @Test("a loan ends soon after the borrower's own estimate, in case the awaited pods end early")
+    func briefLoan() throws {
+        var cluster = QueuedCluster(nodes: 1)
+        cluster.run("day", 4, on: "n0") { $0.runTime.estimateSeconds = 25 * QueuedCluster.hour }
+        cluster.gang("w", nodes: 1, hours: 48)
+        cluster.wait("brief", 1, hours: 0) { $0.runTime.estimateSeconds = 60 }
+        #expect(try cluster.plan().assignments.map(\.borrowedUntilSeconds) == [Self.now + 660])
+    }
+
     @Test("a reservation stays on a node that it has begun to drain, unless another is clearly ahead")
     func staying() throws {
         for (hours, node) in [(11, "n0"), (13, "n1")] {

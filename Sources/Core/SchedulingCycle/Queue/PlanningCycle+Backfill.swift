@@ -55,13 +55,19 @@ extension PlanningCycle {
             guard let until = self.holds.all[hold].lendsUntilSeconds else { continue }
             let rule = self.waitRule(for: self.holds.all[hold].unit)
             for pod in borrowers where !rule.canEvict(self.snapshot.pods[pod]) {
-                guard self.snapshot.pods[pod].runTime.latestEnd(atSeconds: self.rules.now) ?? .max > until else {
-                    continue
-                }
-                self.holds.borrowedUntilSeconds[pod] = min(until, self.holds.borrowedUntilSeconds[pod] ?? until)
+                let runTime = self.snapshot.pods[pod].runTime
+                guard runTime.latestEnd(atSeconds: self.rules.now) ?? .max > until else { continue }
+                self.holds.borrowedUntilSeconds[pod] = min(
+                    until, self.latestLoanEnd(for: runTime), self.holds.borrowedUntilSeconds[pod] ?? .max)
             }
         }
         return placed.count == unit.pods.count
+    }
+
+    /// The awaited pods may end early, so a loan also follows the borrower's own estimate. It may overrun by as much again, and
+    /// by at least ten minutes for its start.
+    private func latestLoanEnd(for runTime: RunTime) -> Int64 {
+        runTime.expectedEnd(atSeconds: self.rules.now).map { $0.addingSaturated(max(600, $0 - self.rules.now)) } ?? .max
     }
 
     /// Tells the units that only a reservation keeps from starting whose reservation that is.
