@@ -184,9 +184,12 @@ extension PlanReport {
             columns.add("exclusive", "one gang per \(self.snapshot.topology.noun(for: axis))")
         }
         if group.spareNodes > 0 {
-            let nodes = self.plan.reservations.filter { $0.group == group.key && $0.cause == .spare }.flatMap(\.nodes)
+            let spares = self.plan.reservations.filter { $0.group == group.key && $0.cause == .spare }
+            let (nodes, busy) = (spares.flatMap(\.nodes), spares.contains { !$0.awaitedPods.isEmpty })
             columns.add(
-                "spare nodes", "\(group.spareNodes) wanted; kept: \(nodes.isEmpty ? "none" : Self.list(ofNodes: nodes))"
+                "spare nodes",
+                "\(group.spareNodes) wanted; kept: \(nodes.isEmpty ? "none" : Self.list(ofNodes: nodes))"
+                    + (busy ? "; other pods must leave first" : "")
             )
         }
         if let problem = group.problem { columns.add("problem", problem) }

@@ -61,6 +61,7 @@ extension PlanningCycle {
     private mutating func findObstacles(_ waiting: inout [Waiting]) {
         let holders = Set(self.holds.all.map(\.unit.subject))
         var open = waiting.indices.filter { waiting[$0].obstacle == nil && !holders.contains(waiting[$0].unit.subject) }
+        open.removeAll { self.endOfTopologyWait(of: waiting[$0], ifFittingOn: \.all) != nil }
         guard !open.isEmpty else { return }
         var state = self.state
         let begun = Set(open.map { waiting[$0].unit.subject })

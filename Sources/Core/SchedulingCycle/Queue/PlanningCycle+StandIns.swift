@@ -30,9 +30,7 @@ extension PlanningCycle {
     mutating func reserveAfterSpares(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
         var test = EndingTest()
         let spares = self.holds.all.filter { $0.cause == .spare && $0.unit.priority <= unit.priority }.map { hold in
-            let gang = hold.standIn?.workload.gang.flatMap(self.snapshot.groupIndex)
-            let members = gang.map { self.state.groups.pods(below: $0) } ?? []
-            return (hold: hold, members: members.filter { self.snapshot.pods[$0].node != nil })
+            (hold: hold, members: self.runningMembers(ofSpare: hold))
         }.filter { !$0.members.isEmpty && $0.members.allSatisfy { test.willEnd($0, in: self.state) } }
         guard !spares.isEmpty else { return false }
         swap(&self.holds.hopeless, &self.holds.hopelessWithoutSpares)
@@ -44,6 +42,12 @@ extension PlanningCycle {
             found.awaited += cycle.snapshot.inKeyOrder(Array(Set(members).subtracting(found.awaited)))
             return cycle.hold(found, for: unit, becauseOf: cause)
         }
+    }
+
+    func runningMembers(ofSpare hold: NodeHolds.Hold) -> [Int] {
+        let gang = hold.standIn?.workload.gang.flatMap(self.snapshot.groupIndex)
+        let members = gang.map { self.state.groups.pods(below: $0) } ?? []
+        return members.filter { self.snapshot.pods[$0].node != nil }
     }
 
     /// Calls `body` while the capacity of these stand-ins is free, and then reserves what is left of it again.

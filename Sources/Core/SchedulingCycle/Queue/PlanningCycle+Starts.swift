@@ -11,7 +11,8 @@ extension PlanningCycle {
         func devices(_ position: Int) -> Double { Double(waiting[position].unit.ticket.thousandths) / 1000 }
         let inLine = waiting.indices.filter { [nil, .awaitsTermination].contains(waiting[$0].obstacle) }
         let places = QueuePlaces(inLine.map { ($0, waiting[$0].nodes, devices($0)) })
-        let (holderStarts, held) = self.addStartsOfHolders(among: waiting, to: &queue)
+        let (holderStarts, reserved) = self.addStartsOfHolders(among: waiting, to: &queue)
+        let held = reserved + self.spares(aheadOf: waiting)
         let nodeCount = self.state.nodeCount
         var ofCluster: StartEstimate??
         for (line, (nodes, workloads)) in places.lines.enumerated() {
@@ -32,10 +33,13 @@ extension PlanningCycle {
                 var start = holderStarts[position] ?? Delay()
                 if holderStarts[position] == nil, waiting[position].obstacle == nil {
                     let isSmall = unit.ticket.smallKind != nil
-                    let last = schedule?.start(ofPodCount: count, thousandths: size, at: position, passes: isSmall)
+                    let last = schedule?.start(
+                        ofPodCount: count, thousandths: size, within: self.lastingAxis(of: unit), at: position,
+                        passes: isSmall)
                     start = last?.delay ?? start
-                    if var guess = estimate?.start(needing: scale * (ahead.devices + devices(position))) {
-                        if isSmall {
+                    let waitEnd = self.endOfTopologyWait(of: waiting[position], ifFittingOn: \.idle)
+                    if var guess = waitEnd ?? estimate?.start(needing: scale * (ahead.devices + devices(position))) {
+                        if isSmall, waitEnd == nil {
                             // Small workloads pass the others most of the time.
                             smallDevices += devices(position)
                             guess.likely = estimate?.start(needing: scale * smallDevices).likely ?? guess.likely
@@ -113,6 +117,42 @@ extension PlanningCycle {
             delay.latest = Double(last - now)
         }
         return delay
+    }
+
+    /// A spare is free when the last member of its gang has ended. Higher priorities may take it before.
+    private func spares(aheadOf waiting: [Waiting]) -> [StatedSchedule.Held] {
+        let (pods, now) = (self.snapshot.pods, self.rules.now)
+        return self.holds.all.filter { $0.cause == .spare }.flatMap { hold -> [StatedSchedule.Held] in
+            let ends = self.runningMembers(ofSpare: hold).compactMap { pod in
+                pods[pod].runTime.delayUntilEnd(atSeconds: now).map { (pod: pod, delay: $0) }
+            }
+            guard let last = ends.max(by: { $0.delay.likely < $1.delay.likely }) else { return [] }
+            let position = waiting.partitionPoint { $0.unit.priority > hold.unit.priority } - 1
+            return zip(hold.pods, hold.nodes).map { pod, node in
+                let end = StatedSchedule.Release(
+                    delay: last.delay, pod: last.pod, thousandths: pods[pod].deviceThousandths)
+                return StatedSchedule.Held(position: position, node: node, release: end)
+            }
+        }
+    }
+
+    /// The axis on which a gang requires one domain, unless it does so only during a stated wait.
+    private func lastingAxis(of unit: DemandUnit) -> TopologyAxis? {
+        guard case .group(let top) = unit.subject else { return nil }
+        let gang = self.state.groups.groups[top]
+        return gang.topologyWaitEndSeconds == nil ? gang.topology.first(where: \.isRequired)?.axis : nil
+    }
+
+    /// When a gang stops waiting for its preferred domain, if these devices of its nodes are then enough.
+    func endOfTopologyWait(of waiting: Waiting, ifFittingOn devices: ((idle: Int, all: Int)) -> Int) -> Delay? {
+        guard case .group(let top) = waiting.unit.subject,
+            let end = self.state.groups.groups[top].topologyWaitEndSeconds
+        else { return nil }
+        let (count, size) = self.neededPods(of: waiting.unit)
+        var places = 0
+        waiting.nodes.forEach { places += devices(self.state.deviceCounts(on: $0)) * 1000 / max(1, size) }
+        let seconds = Double(max(0, end - self.rules.now))
+        return places >= count ? Delay(likely: seconds, latest: seconds) : nil
     }
 
     /// When a waiting pod frees its devices again, at the earliest.

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// The earliest starts on one set of nodes that stated run times, reservations and the order of the queue allow.
 ///
-/// It counts devices and ignores other constraints. A pod that states no run time delays nothing here, because
+/// It counts devices, and ignores all constraints but a required domain. A pod that states no run time delays nothing here, because
 /// `StartEstimate` covers it.
 ///
 /// Protocol of use: call `start`, then `admit`, for each workload in the order of the queue.
@@ -23,13 +23,23 @@ struct StatedSchedule {
         let release: Release
     }
 
-    /// For each node, the devices that are free, and the ends of its running pods.
-    private var nodes: [(node: Int, free: Int, releases: [Release])] = []
+    private struct Demand: Hashable {
+        let thousandths: Int
+        let axis: TopologyAxis?
+        /// How many of `held` count.
+        let heldCount: Int
+    }
+
+    /// The devices that are free, and the ends of the running pods.
+    private typealias Node = (node: Int, free: Int, releases: [Release])
+
+    private var nodes: [Node] = []
     private let held: [Held]
     /// The devices that no admitted workload has taken. The next to become free is last.
     private var pool: [Release] = []
-    /// When a first, second, … pod of a size fits. By the size, and the number of `held` that count.
-    private var fits: [[Int]: [Release]] = [:]
+    private let states: [NodeState]
+    /// When a first, second, … pod fits.
+    private var fits: [Demand: [Release]] = [:]
     private var admittedCount = 0
 
     /// Workloads behind this many do not delay each other, which bounds the time for a long backlog.
@@ -38,6 +48,7 @@ struct StatedSchedule {
     private static let leastThousandths = 250
 
     init(on nodes: NodeBitset, of state: SolverState, held: [Held], atSeconds now: Int64) {
+        self.states = state.snapshot.nodes
         self.held = held.filter { nodes.contains($0.node) }
         nodes.forEach { node in
             let pods = state.pods(on: node).filter { state.snapshot.pods[$0].deviceCount > 0 }
@@ -63,11 +74,15 @@ struct StatedSchedule {
     /// The last end that a workload waits for: until enough nodes have capacity for its pods, and until those ahead of it
     /// leave enough devices.
     ///
-    /// - Parameter passes: Whether the workload is likely to pass those ahead of it.
-    mutating func start(ofPodCount count: Int, thousandths: Int, at position: Int, passes: Bool) -> Release {
+    /// - Parameters:
+    ///   - axis: The pods must be in one of its domains.
+    ///   - passes: Whether the workload is likely to pass those ahead of it.
+    mutating func start(
+        ofPodCount count: Int, thousandths: Int, within axis: TopologyAxis?, at position: Int, passes: Bool
+    ) -> Release {
         let size = max(thousandths, Self.leastThousandths)
-        let key = [size, self.held.count { $0.position < position }]
-        let fits = self.fits[key] ?? self.fits(ofSize: size, at: position)
+        let key = Demand(thousandths: size, axis: axis, heldCount: self.held.count { $0.position < position })
+        let fits = self.fits[key] ?? self.fits(ofSize: size, within: axis, at: position)
         self.fits[key] = fits
         let onNodes = fits.dropFirst(count - 1).first ?? Release(thousandths: 0)
         var needed = count * thousandths
@@ -98,9 +113,24 @@ struct StatedSchedule {
         self.pool.insert(end, at: self.pool.partitionPoint { $0.delay.likely > end.delay.likely })
     }
 
-    private func fits(ofSize size: Int, at position: Int) -> [Release] {
+    /// For each number of pods, the domain counts that has the capacity first.
+    private func fits(ofSize size: Int, within axis: TopologyAxis?, at position: Int) -> [Release] {
         let held = Dictionary(grouping: self.held.filter { $0.position < position }, by: \.node)
-        return self.nodes.flatMap { node, free, releases in
+        guard let axis else { return Self.fits(ofSize: size, on: self.nodes, beside: held) }
+        let domains = Dictionary(grouping: self.nodes) { self.states[$0.node].domain(on: axis) }
+        var soonest: [Release] = []
+        for nodes in domains.values.sorted(by: { $0[0].node < $1[0].node }) {
+            let fits = Self.fits(ofSize: size, on: nodes, beside: held)
+            for (index, fit) in zip(soonest.indices, fits) where Release.precedes(fit, soonest[index]) {
+                soonest[index] = fit
+            }
+            soonest += fits.dropFirst(soonest.count)
+        }
+        return soonest
+    }
+
+    private static func fits(ofSize size: Int, on nodes: [Node], beside held: [Int: [Held]]) -> [Release] {
+        nodes.flatMap { node, free, releases in
             let reserved = held[node]?.map(\.release) ?? []
             var free = free - reserved.reduce(0) { $0 + $1.thousandths }
             var fits: [Release] = []
