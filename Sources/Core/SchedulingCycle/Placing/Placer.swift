@@ -32,6 +32,8 @@ package struct Placer: Sendable {
     private var admittedGroups = AdmittedGroups()
     /// The nodes that the last plan assigned or reserved.
     private var plannedNodes: [PodKey: NodeName] = [:]
+    /// How many plans have withdrawn places since the cluster last changed.
+    private var revisionCount = 0
     /// How many workloads all plans so far have tried.
     package private(set) var trialCount = 0
 
@@ -42,6 +44,9 @@ package struct Placer: Sendable {
     /// The most workloads that stay active only because they would fit once the terminating pods are gone. One such
     /// pod can give hope to a whole backlog.
     private static let patientLimit = 32
+    /// After so many revisions the plan stays until the next change. Two plans can alternate for ever where nobody carries
+    /// them out, as in a dry run or a standby replica.
+    private static let revisionLimit = 8
 
     package init(configuration: PlannerConfiguration) {
         var configuration = configuration
@@ -58,6 +63,7 @@ package struct Placer: Sendable {
     /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node renumbers the others.
     package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot())
+        if !changes.isEmpty { self.revisionCount = 0 }
         var facts = changes
         (facts.pods, facts.removedPods) = ([], [])
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
@@ -296,13 +302,9 @@ package struct Placer: Sendable {
 
     /// Moves the workloads that got no capacity to the backlog.
     private mutating func settle(_ round: PlacementRound, _ rules: QueueRules) {
-        self.keeper.settle(round.plan.queueReservations)
-        for (key, node) in self.plannedNodes where round.nodes[key] != node {
-            let pod = self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
-            // The last plan may have refused other workloads because of this pod.
-            guard pod?.node != node else { continue }
-            if let pod, !pod.keepsOthersAway { self.gain.note(node) } else { self.gain.noteEverywhere() }
-        }
+        let mayRevise = self.revisionCount < Self.revisionLimit
+        self.keeper.settle(round.plan.queueReservations, triesOthers: mayRevise)
+        if mayRevise { self.noteWithdrawnPlaces(round) }
         self.plannedNodes = round.nodes
         var patient: Set<Workload> = []
         for key in round.patientPods where patient.count < Self.patientLimit {
@@ -327,6 +329,16 @@ package struct Placer: Sendable {
                 workload, as: WorkloadForm(workload, pending: pending, isSpecial: isSpecial, self.directory),
                 with: ticket)
         }
+    }
+
+    /// The last plan may have refused other workloads because of a pod that this one puts elsewhere.
+    private mutating func noteWithdrawnPlaces(_ round: PlacementRound) {
+        for (key, node) in self.plannedNodes where round.nodes[key] != node {
+            let pod = self.state.snapshot.podIndex(of: key).map { self.state.snapshot.pods[$0] }
+            guard pod?.node != node else { continue }
+            if let pod, !pod.keepsOthersAway { self.gain.note(node) } else { self.gain.noteEverywhere() }
+        }
+        if !self.gain.isEmpty { self.revisionCount += 1 }
     }
 
     // MARK: The fill plan

@@ -45,9 +45,9 @@ struct ReservationKeeper: Sendable {
     }
 
     /// Stores the reservations of a round.
-    mutating func settle(_ reservations: [Reservation]) {
+    mutating func settle(_ reservations: [Reservation], triesOthers: Bool) {
         // The next workload may reserve in place of one that has started, or beside a new one.
-        if Set(reservations.map(\.workload)) != Set(self.memory.reservations.map(\.workload)) {
+        if triesOthers, Set(reservations.map(\.workload)) != Set(self.memory.reservations.map(\.workload)) {
             self.wantsCandidates = true
         }
         self.memory = QueueMemory(reservations: reservations, isSettled: true)
