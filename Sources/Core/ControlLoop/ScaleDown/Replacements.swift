@@ -30,13 +30,14 @@ struct Replacements: Sendable {
     /// - Parameters:
     ///   - reserved: Nodes that other pods will need. They are not replaced.
     ///   - mayBuy: False while a limit of the pools keeps pods waiting.
+    ///   - isNews: Whether the cluster may have changed since the last survey.
     mutating func survey(
-        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, mayBuy: Bool, _ view: ClusterView
+        _ plan: Plan, _ snapshot: ClusterSnapshot, besides reserved: Set<NodeName>, mayBuy: Bool, isNews: Bool,
+        _ view: ClusterView
     ) throws(RefusedPlan) -> [Proposal] {
         self.pauseEnds = self.pauseEnds.filter { $0.value > view.now }
         // The end of one pause is no change. Otherwise two paused workloads would wake each other for ever.
-        let followsChange = view.now < self.nextSurvey ?? .max
-        self.worthRetrying = Set(self.pauseEnds.keys.filter { followsChange || self.worthRetrying.contains($0) })
+        self.worthRetrying = Set(self.pauseEnds.keys.filter { isNews || self.worthRetrying.contains($0) })
         self.nextSurvey = nil
         guard view.launches.areListed(view.templates.pools) else { return [] }
         var trials = Trials(plan: plan, snapshot: snapshot, view: view)

@@ -131,7 +131,8 @@ private struct Draft {
         let isBuying = purchases?.purchases.isEmpty == false
         self.add(try self.loop.consolidation.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(
-            try self.loop.replacements.survey(plan, snapshot, besides: reserved, mayBuy: !isLimited, self.view))
+            try self.loop.replacements.survey(
+                plan, snapshot, besides: reserved, mayBuy: !isLimited, isNews: isNews, self.view))
 
         var decision = outlook.decision(purchases, self.view)
         decision.keptNodes = self.loop.consolidation.keptNodes(self.view)

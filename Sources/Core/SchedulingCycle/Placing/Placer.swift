@@ -63,7 +63,10 @@ package struct Placer: Sendable {
     /// - Complexity: O(*k* log *n*) for *k* changes. Adding or removing a node renumbers the others.
     package mutating func take(_ snapshot: @autoclosure () -> ClusterSnapshot, after changes: SnapshotChanges?) {
         let changes = changes ?? self.allChanges(to: snapshot())
-        if !changes.isEmpty { self.revisionCount = 0 }
+        if !changes.isEmpty, exchange(&self.revisionCount, with: 0) >= Self.revisionLimit {
+            // Make up for the trials that the limit has left out.
+            self.gain.noteEverywhere()
+        }
         var facts = changes
         (facts.pods, facts.removedPods) = ([], [])
         (facts.groups, facts.changedGroups, facts.removedGroups) = (nil, [], [])
