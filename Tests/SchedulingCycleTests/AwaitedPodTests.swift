@@ -68,12 +68,14 @@ struct AwaitedPodTests {
         #expect(try cluster.plan().placedNames.sorted() == ["a-0", "a-1", "b-0"])
     }
 
-    @Test("a loan ends soon after the borrower's own estimate, in case the awaited pods end early")
-    func briefLoan() throws {
+    @Test(
+        "a loan ends soon after the borrower's own estimate, in case the awaited pods end early",
+        arguments: [nil, 72_000])
+    func briefLoan(limit: Int64?) throws {
         var cluster = QueuedCluster(nodes: 1)
         cluster.run("day", 4, on: "n0") { $0.runTime.estimateSeconds = 25 * QueuedCluster.hour }
         cluster.gang("w", nodes: 1, hours: 48)
-        cluster.wait("brief", 1, hours: 0) { $0.runTime.estimateSeconds = 60 }
+        cluster.wait("brief", 1, hours: 0) { ($0.runTime.estimateSeconds, $0.runTime.limitSeconds) = (60, limit) }
         #expect(try cluster.plan().assignments.map(\.borrowedUntilSeconds) == [Self.now + 660])
     }
 

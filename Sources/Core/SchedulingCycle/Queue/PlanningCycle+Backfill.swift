@@ -56,9 +56,9 @@ extension PlanningCycle {
             let rule = self.waitRule(for: self.holds.all[hold].unit)
             for pod in borrowers where !rule.canEvict(self.snapshot.pods[pod]) {
                 let runTime = self.snapshot.pods[pod].runTime
-                guard runTime.latestEnd(atSeconds: self.rules.now) ?? .max > until else { continue }
-                self.holds.borrowedUntilSeconds[pod] = min(
-                    until, self.latestLoanEnd(for: runTime), self.holds.borrowedUntilSeconds[pod] ?? .max)
+                let end = rule.canRecall(self.snapshot.pods[pod]) ? min(until, self.latestLoanEnd(for: runTime)) : until
+                guard runTime.latestEnd(atSeconds: self.rules.now) ?? .max > end else { continue }
+                self.holds.borrowedUntilSeconds[pod] = min(end, self.holds.borrowedUntilSeconds[pod] ?? end)
             }
         }
         return placed.count == unit.pods.count
