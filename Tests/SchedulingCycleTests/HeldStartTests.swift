@@ -33,6 +33,17 @@ struct HeldStartTests {
         #expect(try cluster.plan().entry("w")?.likelySeconds == Self.now + 1800)
     }
 
+    @Test("the end of that wait promises no GPUs of a service, or of a gang ahead")
+    func takenAfterWait() throws {
+        var cluster = self.cluster(racks: "ab")
+        cluster.gang("younger", nodes: 2, hours: 0)
+        cluster.groups[1].topology = cluster.groups[0].topology
+        for gang in 0...1 { cluster.groups[gang].topologyWaitEndSeconds = Self.now + 1800 }
+        #expect(try cluster.plan().queue.map(\.likelySeconds) == [Self.now + 1800, nil])
+        cluster.run("chat", 8, on: "n0") { $0.runTime.isService = true }
+        #expect(try cluster.plan().entry("w")?.start == .unknown(.heldForGood))
+    }
+
     @Test("a spare is free when its gang ends")
     func spare() throws {
         var cluster = QueuedCluster(nodes: 2)

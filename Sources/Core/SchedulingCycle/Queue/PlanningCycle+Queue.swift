@@ -61,7 +61,6 @@ extension PlanningCycle {
     private mutating func findObstacles(_ waiting: inout [Waiting]) {
         let holders = Set(self.holds.all.map(\.unit.subject))
         var open = waiting.indices.filter { waiting[$0].obstacle == nil && !holders.contains(waiting[$0].unit.subject) }
-        open.removeAll { self.endOfTopologyWait(of: waiting[$0], ifFittingOn: \.all) != nil }
         guard !open.isEmpty else { return }
         var state = self.state
         let begun = Set(open.map { waiting[$0].unit.subject })
@@ -75,7 +74,9 @@ extension PlanningCycle {
                 }
             }
             var known: [WorkloadKey: Bool] = [:]
+            var idle = IdlePlaces()
             open = open.filter { position in
+                guard self.topologyWait(of: waiting[position], in: state, &idle) == nil else { return false }
                 let unit = waiting[position].unit
                 let key = WorkloadKey(unit, &state)
                 if let fits = key.flatMap({ known[$0] }) { return !fits }

@@ -14,6 +14,7 @@ extension PlanningCycle {
         let (holderStarts, reserved) = self.addStartsOfHolders(among: waiting, to: &queue)
         let held = reserved + self.spares(aheadOf: waiting)
         let nodeCount = self.state.nodeCount
+        var idle = IdlePlaces()
         var ofCluster: StartEstimate??
         for (line, (nodes, workloads)) in places.lines.enumerated() {
             // Rare lines with many nodes share the estimate for the whole cluster, in proportion to their nodes.
@@ -36,8 +37,8 @@ extension PlanningCycle {
                     let last = schedule?.start(
                         ofPodCount: count, thousandths: size, within: self.lastingAxis(of: unit), at: position,
                         passes: isSmall)
-                    start = last?.delay ?? start
-                    let waitEnd = self.endOfTopologyWait(of: waiting[position], ifFittingOn: \.idle)
+                    let waitEnd = self.topologyWait(of: waiting[position], behind: ahead.devices, in: self.state, &idle)
+                    start = (last?.delay ?? start).notBefore(waitEnd ?? Delay())
                     if var guess = waitEnd ?? estimate?.start(needing: scale * (ahead.devices + devices(position))) {
                         if isSmall, waitEnd == nil {
                             // Small workloads pass the others most of the time.
@@ -143,16 +144,17 @@ extension PlanningCycle {
         return gang.topologyWaitEndSeconds == nil ? gang.topology.first(where: \.isRequired)?.axis : nil
     }
 
-    /// When a gang stops waiting for its preferred domain, if these devices of its nodes are then enough.
-    func endOfTopologyWait(of waiting: Waiting, ifFittingOn devices: ((idle: Int, all: Int)) -> Int) -> Delay? {
-        guard case .group(let top) = waiting.unit.subject,
-            let end = self.state.groups.groups[top].topologyWaitEndSeconds
+    /// The time left in a gang's wait for its preferred domain. Nil if it has no such wait, or if the idle devices are
+    /// too few for it and those ahead of it.
+    func topologyWait(
+        of waiting: Waiting, behind devices: Double = 0, in state: SolverState, _ idle: inout IdlePlaces
+    ) -> Delay? {
+        guard case .group(let top) = waiting.unit.subject, let end = state.groups.groups[top].topologyWaitEndSeconds
         else { return nil }
         let (count, size) = self.neededPods(of: waiting.unit)
-        var places = 0
-        waiting.nodes.forEach { places += devices(self.state.deviceCounts(on: $0)) * 1000 / max(1, size) }
+        let placesLeft = idle.count(ofSize: size, on: waiting.nodes, in: state) - count
         let seconds = Double(max(0, end - self.rules.now))
-        return places >= count ? Delay(likely: seconds, latest: seconds) : nil
+        return Double(placesLeft * size) >= devices * 1000 ? Delay(likely: seconds, latest: seconds) : nil
     }
 
     /// When a waiting pod frees its devices again, at the earliest.

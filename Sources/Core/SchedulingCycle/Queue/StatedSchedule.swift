@@ -113,7 +113,7 @@ struct StatedSchedule {
         self.pool.insert(end, at: self.pool.partitionPoint { $0.delay.likely > end.delay.likely })
     }
 
-    /// For each number of pods, the domain counts that has the capacity first.
+    /// For each number of pods, uses the domain that has the capacity for them first.
     private func fits(ofSize size: Int, within axis: TopologyAxis?, at position: Int) -> [Release] {
         let held = Dictionary(grouping: self.held.filter { $0.position < position }, by: \.node)
         guard let axis else { return Self.fits(ofSize: size, on: self.nodes, beside: held) }
