@@ -89,14 +89,18 @@ struct Auditor {
     /// Checks that the pods Berth placed on a node fit the node's largest allocatable amounts of the last minute. Only
     /// resources that the new pod requests are checked. Other resources may be overcommitted by pods that were pinned
     /// to an earlier node with the same name. The simulated kube-scheduler binds every released pod that fits. So a pod
-    /// that is still unbound after `pinMillis`, or a member after `leavingMillis`, is stuck and no longer counts.
+    /// that is still unbound after `leavingMillis` is stuck, and no longer counts. A single pod that does not fit is
+    /// stuck after `pinMillis`.
     mutating func checkRoom(for newcomer: Assignment, _ store: SimulatedStore, atMillis now: Int64) {
         self.placedMillis[newcomer.pod] = now
         guard now > self.forgiveUntilMillis, let requests = store.pods[newcomer.pod]?.state.requests else { return }
         let name = newcomer.node
         let times = ControlLoopConfiguration()
+        var free = self.allocatable[name]?.last?.amounts ?? ResourceAmounts()
+        for pod in store.pods.values where pod.state.node == name { free.subtract(pod.state.requests) }
         let ours = store.pods.values.filter { pod in
-            let heldSince = now - (pod.state.group == nil ? times.pinMillis : times.leavingMillis)
+            let fits = pod.state.requests.entries.allSatisfy { $0.amount <= free[$0.name] }
+            let heldSince = now - (pod.state.group == nil && !fits ? times.pinMillis : times.leavingMillis)
             let isHeld = self.placedMillis[pod.key] ?? now > heldSince
             return pod.isPlacedByBerth && (pod.state.node ?? (isHeld ? pod.observed.pinnedNode : nil)) == name
         }
