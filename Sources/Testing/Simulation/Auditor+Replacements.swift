@@ -23,7 +23,7 @@ extension Auditor {
         }
     }
 
-    /// Checks that a replacement costs less than the machine that it replaces, by the machine or by the device. Berth may
+    /// Checks that a replacement costs less than what it replaces: by the machine, by the device or by the gang. Berth may
     /// leave spot machines for dearer ones only if the cloud has taken such machines away, or refused them.
     mutating func checkSaving(of claim: LaunchClaim, _ world: ChaosWorld) {
         guard let old = claim.replaces.flatMap({ world.cloud.instances[MachineID($0.rawValue)] }),
@@ -33,7 +33,15 @@ extension Auditor {
         else { return }
         self.replacementTokens.insert(claim.token)
         let (before, after) = (from.pricePerHourMicroUSD, to.pricePerHourMicroUSD)
-        let isCheaper = after < before || after * from.deviceCount < before * to.deviceCount
+        let pods = world.store.pods.values.map(\.state)
+        let gangs = Set(pods.filter { $0.node == claim.replaces }.compactMap(\.group))
+        let ofGangs = Set(pods.filter { $0.group.map(gangs.contains) ?? false }.compactMap(\.node)).compactMap { node in
+            offerings.first { $0.key == world.cloud.instances[MachineID(node.rawValue)]?.offering }?
+                .pricePerHourMicroUSD
+        }
+        let isCheaper =
+            after < before || after * from.deviceCount < before * to.deviceCount
+            || after * Int64(claim.count) < ofGangs.reduce(0, +)
         let hasEnded = world.cloud.instances.values.contains { $0.offering == old.offering && $0.isGone }
         if !isCheaper, old.offering.capacityType != .spot || !hasEnded {
             self.report("\(claim.token) replaces \(old.id) by \(claim.offering), which saves nothing, at \(world.now)")
