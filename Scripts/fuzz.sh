@@ -50,11 +50,14 @@ declare -A programs=([manifest]=ManifestFuzz [watch]=WatchFuzz [kubeconfig]=Kube
 # LeakSanitizer would report what the Swift runtime keeps for its own lifetime.
 # Recording the stack of each allocation takes a quarter of the time; the replay of a failure has them.
 export ASAN_OPTIONS=detect_leaks=0:malloc_context_size=0
-fuzz() {
+build() {
     local target=$1 source=${programs[$1]}
     swiftc "${swift_flags[@]}" -module-name "$source" -emit-object -o "$scratch/$source.o" "Fuzz/$source.swift"
     swiftc -sanitize=fuzzer,address -use-ld=lld "$scratch/$source.o" "$scratch"/objects/*.o -lsimdjson -lcurl -lstdc++ \
         -o "$scratch/$target-fuzz"
+}
+fuzz() {
+    local target=$1
     mkdir -p "$scratch/corpus-$target"
     dictionary=()
     [ ! -f "Fuzz/$target.dict" ] || dictionary=("-dict=Fuzz/$target.dict")
@@ -74,6 +77,8 @@ fuzz() {
 }
 
 for target in "${targets[@]}"; do : "${programs[$target]:?no such target: $target}"; done
+# Links that run side by side sometimes lose the Swift libraries.
+for target in "${targets[@]}"; do build "$target"; done
 pids=()
 for target in "${targets[@]}"; do
     fuzz "$target" &
