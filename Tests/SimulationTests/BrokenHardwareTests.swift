@@ -23,10 +23,18 @@ struct BrokenHardwareTests {
         ] {
             #expect(outcomes.contains { $0.faults[fault] != nil }, "\(fault)")
         }
-        let uses: [KeyPath<HealthCounts, Int>] = [
-            \.repairs, \.evictionsForRepairs, \.placementsOnSpares, \.purchasesOfSpares,
-        ]
+        let uses: [KeyPath<HealthCounts, Int>] = [\.repairs, \.evictionsForRepairs, \.placementsOnSpares]
         for use in uses { #expect(outcomes.contains { $0.healthCounts[keyPath: use] > 0 }, "\(use)") }
+    }
+
+    @Test("every rule holds when a gang on bought nodes gets a spare")
+    func boughtSpare() throws {
+        var options = ChaosOptions()
+        (options.hasBrokenHardware, options.hasSpotShortages, options.seller) = (true, true, .cloud)
+        (options.nodesFallShort, options.deviceClaims) = (false, false)
+        let outcome = [UInt64(1), 5, 6, 10].lazy.map { ChaosRun.run(seed: $0, options: options) }
+            .first { $0.healthCounts.purchasesOfSpares > 0 }
+        #expect(try #require(outcome).finding == nil)
     }
 
     @Test(
