@@ -24,11 +24,9 @@ extension PlanningCycle {
         of top: Int, pods: [Int], _ known: inout AllReducePredictor?, _ ranks: inout MemberRanks
     ) -> GroupPlacement {
         let group = self.state.groups.groups[top]
-        var placed: [Int] = []
-        for pod in pods where self.state.node(of: pod) != nil { placed.append(pod) }
-        let states = self.snapshot.pods
+        let placed = pods.filter { self.state.node(of: $0) != nil }
         var result = GroupPlacement(
-            group: group.key, memberCount: pods.count { states[$0].isMember }, minMember: group.minMember,
+            group: group.key, memberCount: pods.count { self.snapshot.pods[$0].isMember }, minMember: group.minMember,
             placedCount: placed.count)
         result.minPods = self.state.groups.podMinimum(of: top)
         guard !placed.isEmpty else { return result }

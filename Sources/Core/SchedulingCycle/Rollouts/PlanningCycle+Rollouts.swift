@@ -8,11 +8,9 @@ extension PlanningCycle {
         guard self.configuration.explains else { return }
         let pods = self.snapshot.pods
         let patient = Set(self.reservations.pods + self.reservations.patientPods)
-        var waiting: [Int] = []
-        // A closure would copy the solver's state for each pod.
-        for pod in self.state.podsWithoutNode() {
-            guard let rollout = pods[pod].rollout, self.state.node(of: pod) == nil else { continue }
-            if !patient.contains(pod), rollout.replacesGangs || pods[pod].group == nil { waiting.append(pod) }
+        let waiting = self.state.podsWithoutNode().filter { pod in
+            guard let rollout = pods[pod].rollout, self.state.node(of: pod) == nil else { return false }
+            return !patient.contains(pod) && (rollout.replacesGangs || pods[pod].group == nil)
         }
         guard !waiting.isEmpty else { return }
         let namespaces = Set(waiting.map { pods[$0].key.namespace })
