@@ -64,9 +64,11 @@ extension PlanningCycle {
             }
         }
         guard pods.contains(where: { $0.map { snapshot.pods[$0].deviceCount > 0 } ?? false }) else { return }
+        // Each use of `self.state` in the loop would copy it.
+        let state = self.state
         for index in snapshot.nodes.indices
-        where !closedNodes.contains(index) && self.state.deviceCounts(on: index).idle > 0 {
-            for (resource, idle) in self.state.idleDevicesByResource(on: index)
+        where !closedNodes.contains(index) && state.deviceCounts(on: index).idle > 0 {
+            for (resource, idle) in state.idleDevicesByResource(on: index)
             where !usable.contains(resource, on: index) {
                 plan.summary.unusableAccelerators += idle
             }
