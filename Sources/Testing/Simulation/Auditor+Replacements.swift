@@ -35,13 +35,14 @@ extension Auditor {
         let (before, after) = (from.pricePerHourMicroUSD, to.pricePerHourMicroUSD)
         let pods = world.store.pods.values.map(\.state)
         let gangs = Set(pods.filter { $0.node == claim.replaces }.compactMap(\.group))
-        let ofGangs = Set(pods.filter { $0.group.map(gangs.contains) ?? false }.compactMap(\.node)).compactMap { node in
+        let gangPrices = Set(pods.filter { $0.group.map(gangs.contains) ?? false }.compactMap(\.node)).compactMap {
+            node in
             offerings.first { $0.key == world.cloud.instances[MachineID(node.rawValue)]?.offering }?
                 .pricePerHourMicroUSD
         }
         let isCheaper =
             after < before || after * from.deviceCount < before * to.deviceCount
-            || after * Int64(claim.count) < ofGangs.reduce(0, +)
+            || after * Int64(claim.count) < gangPrices.reduce(0, +)
         let hasEnded = world.cloud.instances.values.contains { $0.offering == old.offering && $0.isGone }
         if !isCheaper, old.offering.capacityType != .spot || !hasEnded {
             self.report("\(claim.token) replaces \(old.id) by \(claim.offering), which saves nothing, at \(world.now)")

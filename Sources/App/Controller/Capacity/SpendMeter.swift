@@ -52,7 +52,7 @@ struct SpendMeter {
 }
 
 extension Controller {
-    /// Updates the cost counters. Called after every event, and before the metrics are read.
+    /// Updates the cost counters. Called after every event, and before the metrics or the savings are read.
     public func settleSpending() {
         guard self.buysNodes else { return }
         let held = self.loop.heldMachines

@@ -44,8 +44,8 @@ package struct Placer: Sendable {
     /// The most workloads that stay active only because they would fit once the terminating pods are gone. One such
     /// pod can give hope to a whole backlog.
     private static let patientLimit = 32
-    /// After so many revisions the plan stays until the next change. Two plans can alternate for ever where nobody carries
-    /// them out, as in a dry run or a standby replica.
+    /// The most revisions between two changes of the cluster. A dry run or a standby replica applies no plan, so two
+    /// plans could otherwise alternate for ever.
     private static let revisionLimit = 8
 
     package init(configuration: PlannerConfiguration) {

@@ -1,7 +1,7 @@
 import PlacementSolver
 
-/// Counts the pods for which nodes have idle devices, whatever else these pods need. A backlog repeats its questions, so the
-/// answers are kept: use one value for one state.
+/// Counts how many pods of one size fit on idle devices, and ignores their other needs. The counts are cached, so
+/// create a new value when the state changes.
 struct IdlePlaces {
     private var counts: [NodeBitset: [Int: Int]] = [:]
 

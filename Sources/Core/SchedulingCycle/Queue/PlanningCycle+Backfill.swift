@@ -64,8 +64,8 @@ extension PlanningCycle {
         return placed.count == unit.pods.count
     }
 
-    /// The awaited pods may end early, so a loan also follows the borrower's own estimate. It may overrun by as much again, and
-    /// by at least ten minutes for its start.
+    /// The borrower's estimated end, plus that estimate again or ten minutes, whichever is longer. This limit matters if
+    /// the awaited pods end early.
     private func latestLoanEnd(for runTime: RunTime) -> Int64 {
         runTime.expectedEnd(atSeconds: self.rules.now).map { $0.addingSaturated(max(600, $0 - self.rules.now)) } ?? .max
     }
