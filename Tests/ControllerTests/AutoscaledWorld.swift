@@ -63,7 +63,7 @@ final class AutoscaledWorld: Sendable {
     func waitUntilGivenBack(_ objects: ResourcePath) async throws {
         try await eventually("no claim, node or launch is left") {
             let counts = (
-                try await self.count(objects), try await self.count(.nodes), try await self.client.launchClaimCount()
+                try await self.count(objects), try await self.count(.nodes), try await self.client.launchClaims().count
             )
             return counts == (0, 0, 0)
         }

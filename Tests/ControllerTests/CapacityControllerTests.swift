@@ -73,7 +73,7 @@ struct CapacityControllerTests {
         try await eventually("two machines are bought") { await world.cloud.boughtCount == 2 }
         let machines = try await world.cloud.machines(of: "gpus")
         #expect(machines.map(\.offering.zone) == ["eu-west-1b", "eu-west-1b"])
-        try await eventually("one claim is written") { try await world.client.launchClaimCount() == 1 }
+        try await eventually("one claim is written") { try await world.client.launchClaims().count == 1 }
         for machine in machines { try await world.client.join(machine) }
         try await eventually("both pods are pinned") {
             let pins = [try await world.pin(of: "a"), try await world.pin(of: "b")]
@@ -83,7 +83,7 @@ struct CapacityControllerTests {
         #expect(boughtCount == 2)
         for pod in ["a", "b"] { try await world.client.delete(.pod("default", pod)) }
         try await eventually("the machines are given back") { try await world.cloud.machines(of: "gpus").isEmpty }
-        try await eventually("no claim is left") { try await world.client.launchClaimCount() == 0 }
+        try await eventually("no claim is left") { try await world.client.launchClaims().count == 0 }
         #expect(world.transport.forbidden.isEmpty)
         try await self.checkMoney(world.controller)
         running.cancel()

@@ -163,9 +163,9 @@ func eventually(_ what: String, _ isSo: () async throws -> Bool) async throws {
 
 extension KubernetesClient {
     /// The launch claims in Berth's namespace, without its other ConfigMaps.
-    func launchClaimCount() async throws -> Int {
+    func launchClaims() async throws -> [ManifestObject] {
         let claims = ListSelection(labelSelector: LaunchClaimObject.label)
-        return try await self.list(LaunchClaimObject.collection("berth-system"), claims).objects.count
+        return try await self.list(LaunchClaimObject.collection("berth-system"), claims).objects
     }
 
     /// The zones of the nodes that the pods are pinned to. Pods without a pin are left out.

@@ -118,7 +118,7 @@ struct ClusterAPIControllerTests {
             return size == 0 && left == 0
         }
         try await eventually("no claim and no node is left") {
-            let (claims, nodes) = (try await world.client.launchClaimCount(), try await world.count(.nodes))
+            let (claims, nodes) = (try await world.client.launchClaims().count, try await world.count(.nodes))
             return claims == 0 && nodes == 0
         }
         #expect(world.bearer.forbidden.isEmpty)

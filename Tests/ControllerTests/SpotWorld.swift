@@ -220,8 +220,7 @@ final class SpotWorld: Sendable {
     }
 
     func claims() async throws -> [LaunchClaim] {
-        let path = ResourcePath(apiVersion: "v1", plural: "configmaps", namespace: "berth-system")
-        return try await self.client.list(path).objects.compactMap(LaunchClaimObject.claim)
+        try await self.client.launchClaims().compactMap(LaunchClaimObject.claim)
     }
 
     /// Whether the log has a line with this message.
