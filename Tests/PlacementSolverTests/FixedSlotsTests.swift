@@ -51,7 +51,11 @@ struct FixedSlotsTests {
     func nodesComeAndGo(seed: UInt64) {
         var generator = SeededGenerator(seed: seed)
         func node(_ number: Int) -> NodeState {
-            .gpu("n\(number)", count: generator.pick([4, 8]), path: [generator.pick(["r1", "r2", "r3"])])
+            var node = NodeState.gpu("n\(number)", count: generator.pick([4, 8]))
+            // Racks come and go with their nodes, and some nodes have no label.
+            let rack = generator.int(in: 0...12)
+            node.topologyPath = [rack == 0 ? nil : "r\(rack)"]
+            return node
         }
         let pods = (0..<60).map { PodState.gpu("p\($0)", count: 1 + $0 % 2, on: "n\($0 % 30)") }
         let topology = Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")])

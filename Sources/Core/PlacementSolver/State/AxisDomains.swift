@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// The nodes' domains on one topology axis, numbered in `TopologyDomain` order.
-struct AxisDomains {
+struct AxisDomains: Equatable {
     let axis: TopologyAxis
     let domainByNode: [Int32]
     let domains: [TopologyDomain]
@@ -37,6 +37,38 @@ struct AxisDomains {
         self.domains = sorted.map { met[$0] }
         self.domainByNode = byNode.map { position[Int($0)] }
         self.unlabeledNodes = unlabeled.isEmpty ? nil : unlabeled
+    }
+
+    /// The domains after nodes have joined or left. Only the new nodes are read.
+    init(_ nodes: [NodeState], after moves: NodeMoves, from earlier: AxisDomains) {
+        let (axis, known) = (earlier.axis, earlier.domains)
+        func position(of domain: TopologyDomain, in sorted: [TopologyDomain]) -> Int {
+            ClusterSnapshot.position(in: sorted.count) { sorted[$0] < domain } ?? sorted.count
+        }
+        var isUsed = [Bool](repeating: false, count: known.count)
+        for case let source? in moves.sources { isUsed[Int(earlier.domainByNode[source])] = true }
+        var added: [(position: Int, domain: TopologyDomain)] = []
+        for domain in Set(moves.joined.map { nodes[$0].domain(on: axis) }).sorted(by: >) {
+            let place = position(of: domain, in: known)
+            if place < known.count, known[place] == domain {
+                isUsed[place] = true
+            } else {
+                added.append((place, domain))
+            }
+        }
+        var (domains, numbers) = ([TopologyDomain](), [Int32]())
+        for place in 0...known.count {
+            while added.last?.position == place { domains.append(added.removeLast().domain) }
+            numbers.append(Int32(domains.count))
+            if place < known.count, isUsed[place] { domains.append(known[place]) }
+        }
+        var unlabeled = NodeBitset(capacity: nodes.count)
+        earlier.unlabeledNodes?.forEach { if let node = moves.targets[$0] { unlabeled.insert(node) } }
+        for node in moves.joined where !nodes[node].isLabeled(for: axis) { unlabeled.insert(node) }
+        (self.axis, self.domains, self.unlabeledNodes) = (axis, domains, unlabeled.isEmpty ? nil : unlabeled)
+        self.domainByNode = moves.renumbering(earlier.domainByNode.map { numbers[Int($0)] }) {
+            Int32(position(of: nodes[$0].domain(on: axis), in: domains))
+        }
     }
 
     /// Whether labels prove that the node is in the domain of the previous node. False does not prove the opposite.

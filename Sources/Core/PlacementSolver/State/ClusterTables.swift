@@ -42,32 +42,40 @@ struct ClusterTables: Sendable {
         self.init(
             snapshot, resources: Self.requestedResources(snapshot),
             replacedResources: hasClaimableDevices ? Self.replacedResources(snapshot) : [],
-            nodesByPath: paths.indices.sorted { Self.precedes((paths[$0], $0), (paths[$1], $1)) })
+            nodesByPath: paths.indices.sorted { Self.precedes((paths[$0], $0), (paths[$1], $1)) },
+            nodeKinds: NodeKinds(snapshot.nodes))
+        for node in snapshot.nodes.indices { self.writeAllocatable(of: node, in: snapshot.nodes) }
     }
 
     /// The tables after nodes have joined or left. No pod is read, and only the new nodes are sorted.
     init(_ snapshot: ClusterSnapshot, after moves: NodeMoves, from earlier: ClusterTables) {
         var byPath = earlier.nodesByPath.compactMap { moves.targets[$0] }
-        for node in moves.sources.indices where moves.sources[node] == nil {
+        for node in moves.joined {
             let position = ClusterSnapshot.position(in: byPath.count) {
                 Self.precedes((snapshot.path(of: byPath[$0]), byPath[$0]), (snapshot.path(of: node), node))
             }
             byPath.insert(node, at: position ?? byPath.count)
         }
         self.init(
-            snapshot, resources: earlier.resources, replacedResources: earlier.replacedResources, nodesByPath: byPath)
+            snapshot, resources: earlier.resources, replacedResources: earlier.replacedResources, nodesByPath: byPath,
+            nodeKinds: NodeKinds(snapshot.nodes, after: moves, from: earlier.nodeKinds))
+        moves.copyRows(of: earlier.allocatable, to: &self.allocatable, rowCount: earlier.rowCount)
+        for node in moves.joined { self.writeAllocatable(of: node, in: snapshot.nodes) }
+        self.axes = earlier.axes.mapValues { AxisDomains(snapshot.nodes, after: moves, from: $0) }
         self.requestCounts = earlier.requestCounts
     }
 
     private init(
-        _ snapshot: ClusterSnapshot, resources: [ResourceName], replacedResources: Set<ResourceName>, nodesByPath: [Int]
+        _ snapshot: ClusterSnapshot, resources: [ResourceName], replacedResources: Set<ResourceName>,
+        nodesByPath: [Int],
+        nodeKinds: NodeKinds
     ) {
         self.resources = resources
         self.rowCount = self.resources.count
         self.rowByResource = Dictionary(uniqueKeysWithValues: self.resources.enumerated().map { ($1, $0) })
         self.levelRow = self.rowByResource[.cpu] ?? 0
         self.allocatable = [Int64](repeating: 0, count: self.rowCount * snapshot.nodes.count)
-        self.nodeKinds = NodeKinds(snapshot.nodes)
+        self.nodeKinds = nodeKinds
         let poolResources = Set(self.nodeKinds.examples.flatMap(\.devicePools).map(\.resource)).sorted()
         self.poolRowByResource = Dictionary(uniqueKeysWithValues: poolResources.enumerated().map { ($1, $0) })
         self.replacedResources = replacedResources
@@ -78,7 +86,6 @@ struct ClusterTables: Sendable {
         self.nodesByPath = nodesByPath
         self.nodesAlongTree = self.hasNVLinkDomains ? Self.joiningNVLinkDomains(nodesByPath, snapshot) : nodesByPath
         self.treePosition = Self.positions(self.nodesAlongTree)
-        for node in snapshot.nodes.indices { self.writeAllocatable(of: node, in: snapshot.nodes) }
     }
 
     /// The most demands whose allowed nodes are kept.

@@ -19,27 +19,23 @@ struct DeviceTable: Sendable {
     /// By pool; nil unless a device plugin picks the pool's devices. Empty if the cluster has no such pool.
     private(set) var budgets: [SlotBudget?]
 
-    init(_ nodes: [NodeState], rowByResource: [ResourceName: Int]) {
+    init(_ nodes: NodeKinds, rowByResource: [ResourceName: Int]) {
         var kinds: [DevicePool] = []
         var kindByPool: [Int32] = []
         var firstPool: [Int32] = [0]
         var firstDevice: [Int32] = [0]
         var known: [DevicePool: Int32] = [:]
-        for node in nodes.indices {
-            for pool in nodes[node].devicePools {
-                // Most nodes have the same pool as the previous one.
-                let kind: Int32
-                if let last = kindByPool.last, kinds[Int(last)] == pool {
-                    kind = last
-                } else if let found = known[pool] {
-                    kind = found
-                } else {
-                    kind = Int32(kinds.count)
-                    known[pool] = kind
-                    kinds.append(pool)
-                }
-                kindByPool.append(kind)
-                firstDevice.append((firstDevice.last ?? 0) + Int32(clamping: max(0, pool.deviceCount)))
+        let poolsByNodeKind = nodes.examples.map { node in
+            node.devicePools.map { pool -> (kind: Int32, deviceCount: Int32) in
+                let kind = known[pool] ?? Int32(kinds.count)
+                if known.updateValue(kind, forKey: pool) == nil { kinds.append(pool) }
+                return (kind, Int32(clamping: max(0, pool.deviceCount)))
+            }
+        }
+        for nodeKind in nodes.kindByNode {
+            for pool in poolsByNodeKind[Int(nodeKind)] {
+                kindByPool.append(pool.kind)
+                firstDevice.append((firstDevice.last ?? 0) + pool.deviceCount)
             }
             firstPool.append(Int32(kindByPool.count))
         }

@@ -56,6 +56,18 @@ struct NodeKinds: Sendable {
         }
     }
 
+    /// The kinds after nodes have joined or left. Only the new nodes are read, and one of each earlier kind.
+    init(_ nodes: [NodeState], after moves: NodeMoves, from earlier: NodeKinds) {
+        (self.kindByNode, self.examples, self.numbers) = ([], [], [:])
+        var successors = [Int32?](repeating: nil, count: earlier.examples.count)
+        for (node, source) in moves.sources.enumerated() {
+            let before = source.map { Int(earlier.kindByNode[$0]) }
+            let kind = before.flatMap { successors[$0] } ?? self.kind(of: nodes[node])
+            if let before { successors[before] = kind }
+            self.kindByNode.append(kind)
+        }
+    }
+
     /// Records a changed node. Kinds without nodes are kept.
     mutating func update(_ index: Int, to node: NodeState) {
         if Key(self.examples[Int(self.kindByNode[index])]) == Key(node) { return }

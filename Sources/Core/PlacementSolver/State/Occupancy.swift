@@ -17,7 +17,7 @@ struct Occupancy: Sendable {
     /// Creates the state of the cluster with no pods booked.
     init(_ snapshot: ClusterSnapshot, _ cluster: ClusterTables, hasClaimableDevices: Bool) {
         self.free = cluster.allocatable
-        self.devices = DeviceTable(snapshot.nodes, rowByResource: cluster.poolRowByResource)
+        self.devices = DeviceTable(cluster.nodeKinds, rowByResource: cluster.poolRowByResource)
         self.places = PodPlaces(nodeCount: snapshot.nodes.count, podCount: snapshot.pods.count)
         self.indexes = NodeIndexes(
             nodeCount: snapshot.nodes.count, poolRowCount: cluster.poolRowByResource.count,
@@ -182,12 +182,10 @@ struct Occupancy: Sendable {
 
     /// Follows nodes that have joined or left. These must be empty, and the caller must update the indexes.
     mutating func renumber(_ moves: NodeMoves, _ snapshot: ClusterSnapshot, _ cluster: ClusterTables) {
-        let (free, rowCount) = (exchange(&self.free, with: cluster.allocatable), cluster.rowCount)
-        for case (let node, let source?) in moves.sources.enumerated() {
-            for row in 0..<rowCount { self.free[node * rowCount + row] = free[source * rowCount + row] }
-        }
+        let free = exchange(&self.free, with: cluster.allocatable)
+        moves.copyRows(of: free, to: &self.free, rowCount: cluster.rowCount)
         let devices = exchange(
-            &self.devices, with: DeviceTable(snapshot.nodes, rowByResource: cluster.poolRowByResource))
+            &self.devices, with: DeviceTable(cluster.nodeKinds, rowByResource: cluster.poolRowByResource))
         self.places.renumber(moves, pools: self.devices.copyLoads(from: devices, moves))
         self.ports.renumber(moves)
         self.volumes.renumber(moves)

@@ -132,7 +132,7 @@ struct PodPlaces: Sendable {
 
     /// - Parameter pools: The new number of each pool.
     mutating func renumber(_ moves: NodeMoves, pools: [Int32]) {
-        self.firstPodOnNode = moves.sources.map { $0.map { self.firstPodOnNode[$0] } ?? -1 }
+        self.firstPodOnNode = moves.renumbering(self.firstPodOnNode) { _ in -1 }
         for pod in self.nodeByPod.indices where self.nodeByPod[pod] >= 0 {
             self.nodeByPod[pod] = Int32(moves.targets[Int(self.nodeByPod[pod])] ?? -1)
             if self.bookings[pod].pool >= 0 { self.bookings[pod].pool = pools[Int(self.bookings[pod].pool)] }

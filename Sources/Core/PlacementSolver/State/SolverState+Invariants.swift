@@ -28,6 +28,8 @@ extension SolverState {
         precondition(self.claims.isEqual(to: compiled.claims), "claimed devices differ")
         precondition(self.claimedByPod == compiled.claimedByPod, "pods' claimed devices differ")
         precondition(self.cluster.nodesAlongTree == compiled.cluster.nodesAlongTree, "the order of the nodes differs")
+        var (updated, fresh) = (self, compiled)
+        precondition(updated.domainDivisions() == fresh.domainDivisions(), "topology domains differ")
         precondition(self.podsWithoutNode() == compiled.podsWithoutNode(), "pods without a node differ")
         precondition(self.terminatingPods() == compiled.terminatingPods(), "terminating pods differ")
         precondition(self.counters.heldCounts == compiled.counters.heldCounts, "counts of anti-affinity differ")

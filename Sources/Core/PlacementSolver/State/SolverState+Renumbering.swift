@@ -6,13 +6,16 @@ struct NodeMoves {
     private(set) var sources: [Int?] = []
     /// For each earlier index the new one; nil for a node that has left.
     private(set) var targets: [Int?]
+    /// The new indexes of the nodes that have joined.
+    let joined: [Int]
 
     /// - Parameters:
     ///   - left: Earlier indexes.
     ///   - joined: New indexes.
     init(earlierCount: Int, left: [Int], joined: [Int]) {
         self.targets = Array(repeating: nil, count: earlierCount)
-        var (left, joined) = (left.sorted()[...], joined.sorted()[...])
+        self.joined = joined.sorted()
+        var (left, joined) = (left.sorted()[...], self.joined[...])
         for source in 0...earlierCount {
             while joined.first == self.sources.count {
                 joined.removeFirst()
@@ -27,6 +30,18 @@ struct NodeMoves {
         }
     }
 
+    /// - Parameter new: The value of a node that has joined.
+    func renumbering<Value>(_ byNode: [Value], new: (Int) -> Value) -> [Value] {
+        self.sources.indices.map { node in self.sources[node].map { byNode[$0] } ?? new(node) }
+    }
+
+    /// Copies the amounts of the nodes that stay, in tables with `rowCount` amounts for each node.
+    func copyRows(of earlier: [Int64], to amounts: inout [Int64], rowCount: Int) {
+        for case (let node, let source?) in self.sources.enumerated() {
+            for row in 0..<rowCount { amounts[node * rowCount + row] = earlier[source * rowCount + row] }
+        }
+    }
+
     func renumbering<Value>(_ byNode: [Int: Value]) -> [Int: Value] {
         Dictionary(uniqueKeysWithValues: byNode.compactMap { node, value in self.targets[node].map { ($0, value) } })
     }
@@ -38,7 +53,7 @@ extension SolverState {
     /// Carries out the changes that add or remove nodes. A node with other devices or domains leaves and joins.
     ///
     /// - Returns: False if the state must be compiled again. Only its snapshot is valid then.
-    /// - Complexity: O(nodes), and two numbers for each pod.
+    /// - Complexity: A few numbers for each node, and two for each pod.
     mutating func renumberNodes(for changes: SnapshotChanges) -> Bool {
         var turnover = SnapshotChanges()
         turnover.nodes = changes.nodes.filter { !self.hasNode(shapedLike: $0) }
@@ -57,7 +72,6 @@ extension SolverState {
         guard cluster.poolRowByResource == self.cluster.poolRowByResource else { return false }
         (self.cluster, self.nodeCount) = (cluster, self.snapshot.nodes.count)
         self.everyNode = NodeBitset(capacity: self.nodeCount) { _ in true }
-        self.claims = ClaimLedger(self.snapshot.nodes)
         self.occupancy.renumber(moves, self.snapshot, cluster)
         self.racks = RackIndex(self.domainDivisions())
         self.settle(
