@@ -74,18 +74,19 @@ struct ReservationTests {
         #expect(try cluster.plan().reservedNodes == [["n1"]])
     }
 
-    @Test("two workloads reserve on each kind of nodes")
+    @Test("three workloads reserve on each kind of nodes")
     func hardware() throws {
-        var cluster = QueuedCluster(nodes: 6)
-        for node in 0..<6 {
-            cluster.nodes[node].labels["kind"] = "k\(node / 3)"
+        var cluster = QueuedCluster(nodes: 8)
+        for node in 0..<8 {
+            cluster.nodes[node].labels["kind"] = "k\(node / 4)"
             cluster.run("runs\(node)", 1, on: "n\(node)")
             cluster.gang("g\(node)", nodes: 1, hours: 50 - Int64(node)) {
-                $0.constraints.nodeSelector = ["kind": "k\(node / 3)"]
+                $0.constraints.nodeSelector = ["kind": "k\(node / 4)"]
             }
         }
-        #expect(try cluster.plan().reservations.map(\.group?.name) == ["g0", "g1", "g3", "g4"])
-        #expect(try cluster.placer().cluster.reservations.map(\.group?.name) == ["g0", "g1", "g3", "g4"])
+        let holders: [String?] = ["g0", "g1", "g2", "g4", "g5", "g6"]
+        #expect(try cluster.plan().reservations.map(\.group?.name) == holders)
+        #expect(try cluster.placer().cluster.reservations.map(\.group?.name) == holders)
     }
 
     @Test("a reservation stays within the required rack")

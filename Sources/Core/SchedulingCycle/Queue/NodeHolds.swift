@@ -46,12 +46,17 @@ struct NodeHolds {
     var borrowedUntilSeconds: [Int: Int64] = [:]
     /// The nodes that a workload with a reservation could use.
     private var wanted: NodeBitset?
-    /// The nodes that one such workload could use that is expected to start soon, and those that two could. No third one
-    /// waits for the pods there. On the job lists a second reservation costs nothing, but without a limit reservations
-    /// idle the cluster, and the mean wait grows by a third.
-    private var drainingOnce: NodeBitset?
-    private var claimed: NodeBitset?
+    /// Element *k* has the nodes that more than *k* such workloads could use, counting those that are expected to start
+    /// soon.
+    private var draining: [NodeBitset?] = Array(repeating: nil, count: NodeHolds.holderLimit)
     private var suitableByShape: [Int: NodeBitset] = [:]
+
+    /// The most workloads that wait for the pods on one kind of nodes. With fewer the longest wait grows, and with more
+    /// the mean wait does.
+    static let holderLimit = 3
+
+    /// The nodes on which no further workload may wait for pods.
+    private var claimed: NodeBitset? { self.draining[Self.holderLimit - 1] }
 
     /// The nodes on which a pod with devices of the unit could run if they were empty.
     mutating func suitableNodes(of unit: DemandUnit, in state: inout SolverState) -> NodeBitset {
@@ -91,11 +96,12 @@ struct NodeHolds {
         hold.mayBeDisplaced = self.wanted.map { hold.nodes.contains(where: $0.contains) } ?? false
         self.wanted.formUnion(nodes)
         guard startsSoon, !hold.cause.isUrgent else { return }
-        if var twice = self.drainingOnce {
-            twice.formIntersection(nodes)
-            self.claimed.formUnion(twice)
+        for count in self.draining.indices.dropFirst().reversed() {
+            guard var shared = self.draining[count - 1] else { continue }
+            shared.formIntersection(nodes)
+            self.draining[count].formUnion(shared)
         }
-        self.drainingOnce.formUnion(nodes)
+        self.draining[0].formUnion(nodes)
     }
 }
 

@@ -10,7 +10,7 @@ extension PlanningCycle {
     ///
     /// 1. Gangs that have lost members are placed or reserve nodes. Pods with a nominated node follow.
     /// 2. If one of the next has reserved nodes already, small pods take their share of the other nodes.
-    /// 3. Workloads that have waited too long follow, oldest first. The first two that do not fit reserve nodes.
+    /// 3. Workloads that have waited too long follow, oldest first. The first three that do not fit reserve nodes.
     /// 4. The others take turns.
     /// 5. Those that still wait may borrow reserved nodes, preempt, or reserve nodes against lower priorities.
     mutating func placedInOrder(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {

@@ -3,7 +3,7 @@ import SchedulingModel
 
 /// Reserves nodes for workloads that would otherwise lose each freed device to smaller or newer ones.
 extension PlanningCycle {
-    /// A reservation that waits longer than this for a pod does not count towards the limit of two.
+    /// A reservation that waits longer than this for a pod does not count towards `NodeHolds.holderLimit`.
     private static let longDrainSeconds: Int64 = 86_400
 
     /// Places the workloads that go ahead of the order, or reserves nodes for them.
@@ -115,16 +115,20 @@ extension PlanningCycle {
         return self.run(search, first: nodes.filter(near.contains), then: nodes)
     }
 
-    /// Searches the few `near` nodes, and all `nodes` only if these are not enough.
+    /// Searches the few `near` nodes, and all `nodes` only if the workload cannot keep its own. It would otherwise take a
+    /// node that happens to have changed, and move again after the next analysis.
     private mutating func run(
         _ search: ReservationSearch, first near: [Int], then nodes: [Int]
     ) -> ReservationSearch.Result? {
         var found = near.isEmpty ? nil : self.reservations.trying(on: &self.state) { search.run(on: near, &$0) }
-        guard found == nil, !nodes.isEmpty, self.holds.searchesLeft > 0 else { return found }
+        if let found, found.places.allSatisfy({ search.favoured.contains($0.node) }) { return found }
+        let own = near.filter(search.favoured.contains)
+        let isDisplaced = found == nil || self.reservations.trying(on: &self.state) { search.run(on: own, &$0) } == nil
+        guard isDisplaced, !nodes.isEmpty, self.holds.searchesLeft > 0 else { return found }
         var searchesLeft = self.holds.searchesLeft
         _ = self.holds.hopeless.attempt(search.unit, in: &self.state) { [reservations = self.reservations] state in
             searchesLeft -= 1
-            found = reservations.trying(on: &state) { search.run(on: nodes, &$0) }
+            found = reservations.trying(on: &state) { search.run(on: nodes, &$0) } ?? found
             return found != nil
         }
         self.holds.searchesLeft = searchesLeft

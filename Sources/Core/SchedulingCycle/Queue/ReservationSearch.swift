@@ -5,8 +5,10 @@ import SchedulingModel
 ///
 /// Each pod that can end gets the time by which it and the earlier pods of its node are expected to be gone. The search
 /// removes pods in the order of these times until the workload fits. Without stated run times that picks the nodes on
-/// which the fewest pods must end. A reservation moves only if other nodes are expected to be free sooner. A move gives up the
-/// devices that are idle already, so a guess must promise to halve the wait.
+/// which the fewest pods must end. Among nodes that are free equally soon, a gang takes those in the fewest racks.
+///
+/// A reservation that moves gives up the devices that are idle already. So it moves only if stated run times promise to
+/// save a quarter of the wait, or a guess promises to halve it.
 struct ReservationSearch {
     struct Result {
         /// In the order of placement.
@@ -29,29 +31,57 @@ struct ReservationSearch {
     /// - Returns: Nil if the workload does not fit even after all these pods have ended.
     /// - Complexity: O(*p* log *p*) for *p* pods on `nodes`, and O(log *p*) trial placements.
     func run(on nodes: [Int], _ state: inout SolverState) -> Result? {
-        let start = state.checkpoint
-        defer { state.rollback(to: start) }
         let ending = self.endingPods(on: nodes, state)
-        // The first `gone` pods are removed, and are not enough. The first `enough` are known to be.
-        var (gone, step) = (0, 1)
-        var best: (enough: Int, places: [(pod: Int, node: Int)])?
-        while gone < best.map({ $0.enough - 1 }) ?? ending.count {
-            let count = best.map { (gone + $0.enough) / 2 } ?? min(gone + step, ending.count)
-            let before = state.checkpoint
-            for entry in ending[gone..<count] { state.release(entry.pod) }
-            let placed = self.unit.subject.place(on: &state)
-            if placed.isEmpty {
-                (gone, step) = (count, step * 2)
-            } else {
-                best = (count, placed.compactMap { pod in state.node(of: pod).map { (pod, $0) } })
-                state.rollback(to: before)
-            }
-        }
-        guard let best else { return nil }
+        guard let soonest = self.firstFit(after: ending[...], &state, where: { _ in true }) else { return nil }
+        let best = self.closerFit(than: soonest, after: ending, &state) ?? soonest
         let used = Set(best.places.map(\.node))
         return Result(
             places: self.keepingNominations(best.places, &state),
             awaited: ending[..<best.enough].filter { used.contains($0.node) }.map(\.pod))
+    }
+
+    /// The places that the workload gets once the first `enough` pods have ended.
+    private typealias Fit = (enough: Int, places: [(pod: Int, node: Int)])
+
+    /// Places in the fewest racks that are expected to be free as soon as the scattered ones. The idle nodes among those
+    /// can then run other work.
+    private func closerFit(than fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
+        let last = ending[fit.enough - 1].rank
+        let equals = ending.prefix { ($0.rank.lacksDevices, $0.rank.seconds) <= (last.lacksDevices, last.seconds) }
+        guard fit.places.count > 1, equals.count > fit.enough, let level = state.snapshot.topology.levels.indices.last
+        else { return nil }
+        let rackByNode = state.domainNumbers(.level(level))
+        let rackSize = Dictionary(rackByNode.lazy.map { ($0, 1) }, uniquingKeysWith: +).values.max() ?? 1
+        func areClose(_ nodes: [Int]) -> Bool {
+            (Set(nodes.map { rackByNode[$0] }).count - 1) * rackSize < Set(nodes).count
+        }
+        return areClose(fit.places.map(\.node)) ? nil : self.firstFit(after: equals, &state, where: areClose)
+    }
+
+    /// Removes the pods in their order until the workload gets nodes that suit. All changes are rolled back.
+    private func firstFit(
+        after ending: ArraySlice<Ending>, _ state: inout SolverState, where suit: ([Int]) -> Bool
+    ) -> Fit? {
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        // The first `gone` pods are removed, and are not enough. The first `enough` are known to be.
+        var (gone, step) = (0, 1)
+        var best: Fit?
+        while gone < best.map({ $0.enough - 1 }) ?? ending.count {
+            let count = best.map { (gone + $0.enough) / 2 } ?? min(gone + step, ending.count)
+            let before = state.checkpoint
+            for entry in ending[gone..<count] { state.release(entry.pod) }
+            let emptied = state.checkpoint
+            let places = self.unit.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod, $0) } }
+            if !places.isEmpty, suit(places.map(\.1)) {
+                best = (count, places)
+                state.rollback(to: before)
+            } else {
+                (gone, step) = (count, step * 2)
+                state.rollback(to: emptied)
+            }
+        }
+        return best
     }
 
     private struct Ending {
@@ -87,10 +117,9 @@ struct ReservationSearch {
             }
             for (pod, size, seconds, isStated) in pods {
                 if isStated { stated = max(stated, seconds) } else { unknown = unknown.addingSaturated(seconds) }
-                let rank = (
-                    size == 0 ? 1 : 0, stated.addingSaturated(isNew == 1 ? unknown : unknown / 2), isNew, busyness
-                )
-                ending.append(Ending(pod: pod, node: node, rank: rank))
+                let wait =
+                    isNew == 1 ? stated.addingSaturated(unknown) : (stated - stated / 4).addingSaturated(unknown / 2)
+                ending.append(Ending(pod: pod, node: node, rank: (size == 0 ? 1 : 0, wait, isNew, busyness)))
             }
         }
         return ending.sorted { $0.rank < $1.rank }

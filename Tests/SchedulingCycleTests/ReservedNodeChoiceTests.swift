@@ -1,0 +1,47 @@
+import SchedulingCycle
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Which nodes a workload reserves")
+struct ReservedNodeChoiceTests {
+    /// Each node is full for this many more hours, or empty for 0. Two nodes make a rack.
+    private static func cluster(busyHours: [Int64]) -> QueuedCluster {
+        var cluster = QueuedCluster(nodes: 0)
+        cluster.topology = Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")])
+        cluster.nodes = busyHours.indices.map { .gpu("n\($0)", count: 8, rack: "r\($0 / 2)") }
+        for (node, hours) in busyHours.enumerated() where hours > 0 {
+            cluster.run("runs\(node)", 8, on: "n\(node)") { $0.runTime.limitSeconds = (hours + 1) * QueuedCluster.hour }
+        }
+        return cluster
+    }
+
+    @Test("a gang reserves one rack if that costs no time, and leaves the idle node to others", arguments: [2, 3])
+    func oneRack(hours: Int64) throws {
+        var cluster = Self.cluster(busyHours: [0, 9, 2, hours])
+        cluster.gang("g", nodes: 2, hours: 48)
+        cluster.wait("other", 8, hours: 1)
+        let plan = try cluster.plan()
+        #expect(plan.reservedNodes == [hours == 2 ? ["n2", "n3"] : ["n0", "n2"]])
+        #expect(plan.placedNames == (hours == 2 ? ["other"] : []))
+    }
+
+    @Test("a reservation moves only if that saves a quarter of the stated wait", arguments: [5, 7])
+    func clearGain(hours: Int64) throws {
+        var cluster = Self.cluster(busyHours: [8, hours])
+        cluster.gang("g", nodes: 1, hours: 48) { $0.nominatedNode = NodeName("n0") }
+        #expect(try cluster.plan().reservedNodes == [[hours == 5 ? "n1" : "n0"]])
+    }
+
+    @Test("a workload that loses its node reserves the best one at once, not one that has just changed")
+    func displaced() throws {
+        var cluster = Self.cluster(busyHours: [1, 9, 2])
+        cluster.gang("g", nodes: 1, hours: 48)
+        var placer = try cluster.placer().cluster
+        #expect(placer.reservations.flatMap(\.nodes) == [NodeName("n0")])
+        cluster.nodes[0].taints = [Taint(key: "repair", effect: .noSchedule)]
+        cluster.nodes[1].labels["changed"] = "true"
+        try placer.change { $0.nodes = Array(cluster.nodes[...1]) }
+        #expect(placer.reservations.flatMap(\.nodes) == [NodeName("n2")])
+    }
+}
