@@ -26,6 +26,14 @@ struct ReservedNodeChoiceTests {
         #expect(plan.placedNames == (hours == 2 ? ["other"] : []))
     }
 
+    @Test("a large rack that the gang cannot use does not change how many racks it needs")
+    func unusableRack() throws {
+        var cluster = Self.cluster(busyHours: [0, 9, 2, 2, 2, 2])
+        cluster.nodes += (0..<8).map { .gpu("small\($0)", count: 1, rack: "large") }
+        cluster.gang("g", nodes: 4, hours: 48)
+        #expect(try cluster.plan().reservedNodes == [["n2", "n3", "n4", "n5"]])
+    }
+
     @Test("a reservation moves only if that saves a quarter of the stated wait", arguments: [5, 7])
     func clearGain(hours: Int64) throws {
         var cluster = Self.cluster(busyHours: [8, hours])

@@ -5,10 +5,10 @@ import SchedulingModel
 ///
 /// Each pod that can end gets the time by which it and the earlier pods of its node are expected to be gone. The search
 /// removes pods in the order of these times until the workload fits. Without stated run times that picks the nodes on
-/// which the fewest pods must end. Among nodes that are free equally soon, a gang takes those in the fewest racks.
+/// which the fewest pods must end. A gang takes the fewest possible racks if that costs no time.
 ///
-/// A reservation that moves gives up the devices that are idle already. So it moves only if stated run times promise to
-/// save a quarter of the wait, or a guess promises to halve it.
+/// A reservation that moves gives up the devices that are idle already. So its own nodes count with three quarters of a
+/// stated wait, and with half of a guessed one.
 struct ReservationSearch {
     struct Result {
         /// In the order of placement.
@@ -47,11 +47,13 @@ struct ReservationSearch {
     /// can then run other work.
     private func closerFit(than fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
         let last = ending[fit.enough - 1].rank
-        let equals = ending.prefix { ($0.rank.lacksDevices, $0.rank.seconds) <= (last.lacksDevices, last.seconds) }
+        let equals = ending.prefix { $0.rank.lacksDevices == 0 && $0.rank.seconds <= last.seconds }
         guard fit.places.count > 1, equals.count > fit.enough, let level = state.snapshot.topology.levels.indices.last
         else { return nil }
         let rackByNode = state.domainNumbers(.level(level))
-        let rackSize = Dictionary(rackByNode.lazy.map { ($0, 1) }, uniquingKeysWith: +).values.max() ?? 1
+        var sizes: [Int32: Int] = [:]
+        state.suitableNodes(of: fit.places[0].pod).forEach { sizes[rackByNode[$0], default: 0] += 1 }
+        let rackSize = sizes.values.max() ?? 1
         func areClose(_ nodes: [Int]) -> Bool {
             (Set(nodes.map { rackByNode[$0] }).count - 1) * rackSize < Set(nodes).count
         }
