@@ -65,10 +65,10 @@ struct ClusterTables: Sendable {
         self.requestCounts = earlier.requestCounts
     }
 
+    /// Leaves the allocatable amounts at 0.
     private init(
         _ snapshot: ClusterSnapshot, resources: [ResourceName], replacedResources: Set<ResourceName>,
-        nodesByPath: [Int],
-        nodeKinds: NodeKinds
+        nodesByPath: [Int], nodeKinds: NodeKinds
     ) {
         self.resources = resources
         self.rowCount = self.resources.count

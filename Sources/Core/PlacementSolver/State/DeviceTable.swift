@@ -19,20 +19,20 @@ struct DeviceTable: Sendable {
     /// By pool; nil unless a device plugin picks the pool's devices. Empty if the cluster has no such pool.
     private(set) var budgets: [SlotBudget?]
 
-    init(_ nodes: NodeKinds, rowByResource: [ResourceName: Int]) {
+    init(_ nodeKinds: NodeKinds, rowByResource: [ResourceName: Int]) {
         var kinds: [DevicePool] = []
         var kindByPool: [Int32] = []
         var firstPool: [Int32] = [0]
         var firstDevice: [Int32] = [0]
         var known: [DevicePool: Int32] = [:]
-        let poolsByNodeKind = nodes.examples.map { node in
+        let poolsByNodeKind = nodeKinds.examples.map { node in
             node.devicePools.map { pool -> (kind: Int32, deviceCount: Int32) in
                 let kind = known[pool] ?? Int32(kinds.count)
                 if known.updateValue(kind, forKey: pool) == nil { kinds.append(pool) }
                 return (kind, Int32(clamping: max(0, pool.deviceCount)))
             }
         }
-        for nodeKind in nodes.kindByNode {
+        for nodeKind in nodeKinds.kindByNode {
             for pool in poolsByNodeKind[Int(nodeKind)] {
                 kindByPool.append(pool.kind)
                 firstDevice.append((firstDevice.last ?? 0) + pool.deviceCount)

@@ -53,7 +53,7 @@ extension SolverState {
     /// Carries out the changes that add or remove nodes. A node with other devices or domains leaves and joins.
     ///
     /// - Returns: False if the state must be compiled again. Only its snapshot is valid then.
-    /// - Complexity: A few numbers for each node, and two for each pod.
+    /// - Complexity: O(nodes), and two numbers for each pod.
     mutating func renumberNodes(for changes: SnapshotChanges) -> Bool {
         var turnover = SnapshotChanges()
         turnover.nodes = changes.nodes.filter { !self.hasNode(shapedLike: $0) }

@@ -43,12 +43,12 @@ struct ReservationSearch {
     /// The places that the workload gets once the first `enough` pods have ended.
     private typealias Fit = (enough: Int, places: [(pod: Int, node: Int)])
 
-    /// Places in the fewest racks that are expected to be free as soon as the scattered ones. The idle nodes among those
-    /// can then run other work.
+    /// A fit in the fewest possible racks that is expected no later than `fit`. Nil if there is none, or if `fit` is one
+    /// already. Idle nodes in other racks can then run other work.
     private func closerFit(than fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
         let last = ending[fit.enough - 1].rank
-        let equals = ending.prefix { $0.rank.lacksDevices == 0 && $0.rank.seconds <= last.seconds }
-        guard fit.places.count > 1, equals.count > fit.enough, let level = state.snapshot.topology.levels.indices.last
+        let noLater = ending.prefix { $0.rank.lacksDevices == 0 && $0.rank.seconds <= last.seconds }
+        guard fit.places.count > 1, noLater.count > fit.enough, let level = state.snapshot.topology.levels.indices.last
         else { return nil }
         let rackByNode = state.domainNumbers(.level(level))
         var sizes: [Int32: Int] = [:]
@@ -57,7 +57,7 @@ struct ReservationSearch {
         func areClose(_ nodes: [Int]) -> Bool {
             (Set(nodes.map { rackByNode[$0] }).count - 1) * rackSize < Set(nodes).count
         }
-        return areClose(fit.places.map(\.node)) ? nil : self.firstFit(after: equals, &state, where: areClose)
+        return areClose(fit.places.map(\.node)) ? nil : self.firstFit(after: noLater, &state, where: areClose)
     }
 
     /// Removes the pods in their order until the workload gets nodes that suit. All changes are rolled back.
