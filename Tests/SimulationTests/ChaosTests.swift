@@ -74,4 +74,11 @@ struct ChaosTests {
         options.hasEverything = true
         #expect(ChaosRun.run(seed: 133, options: options).finding == nil)
     }
+
+    @Test("new nodes may be kept for a request of Kueue, whose gang has no pods yet", .allSeedsOnly)
+    func keptForRequest() {
+        var options = ChaosOptions()
+        options.hasEverything = true
+        #expect(ChaosRun.run(seed: 92081, options: options).finding == nil)
+    }
 }

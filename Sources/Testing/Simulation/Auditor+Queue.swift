@@ -45,7 +45,9 @@ extension Auditor {
             doubts.append("\(entry.name) is first and waits past its bound without a reservation")
         }
         for held in decided.plan.reservations {
-            guard let gang = held.standIn?.workload.gang, leader.view.groups[gang] == nil else { continue }
+            guard let gang = held.standIn?.workload.gang, leader.view.groups[gang] == nil,
+                !leader.requests.watched.values.contains(where: { $0.group.key == gang })
+            else { continue }
             doubts.append("capacity is kept for gang \(gang), which is gone")
         }
         let waiting = decided.plan.reservations.filter { $0.standIn == nil }.flatMap(\.places).map(\.pod)
