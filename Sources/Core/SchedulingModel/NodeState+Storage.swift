@@ -1,12 +1,14 @@
 extension NodeState {
+    /// Fields that passes over a whole cluster read are usable inline, which saves a call and a retain for each read.
+    @usableFromInline
     struct Fields: Hashable, Sendable {
-        var name: NodeName
+        @usableFromInline var name: NodeName
         var labels: [String: String]
-        var taints: [Taint]
-        var allocatable: ResourceAmounts
-        var devicePools: [DevicePool]
-        var topologyPath: [String?]
-        var nvlinkDomain: String?
+        @usableFromInline var taints: [Taint]
+        @usableFromInline var allocatable: ResourceAmounts
+        @usableFromInline var devicePools: [DevicePool]
+        @usableFromInline var topologyPath: [String?]
+        @usableFromInline var nvlinkDomain: String?
         var providerID: String?
         var refusesDisruption = false
         var creationSeconds: Int64 = 0
@@ -22,7 +24,7 @@ extension NodeState {
         var numa: NUMALayout?
     }
 
-    typealias Storage = SharedStorage<Fields>
+    @usableFromInline typealias Storage = SharedStorage<Fields>
 
     mutating func ownStorage() -> Storage { Storage.own(&self.storage) }
 }

@@ -2,10 +2,10 @@
 ///
 /// Copies share their storage until one of them is changed, so a copy costs one reference.
 public struct NodeState: Hashable, Sendable {
-    var storage: Storage
+    @usableFromInline var storage: Storage
 
     public var name: NodeName {
-        get { self.storage.fields.name }
+        @inlinable get { self.storage.fields.name }
         set { self.ownStorage().fields.name = newValue }
     }
     public var labels: [String: String] {
@@ -14,27 +14,27 @@ public struct NodeState: Hashable, Sendable {
     }
     /// Includes `Taint.unschedulable` for a cordoned node and `Taint.notReady` for one that is not ready.
     public var taints: [Taint] {
-        get { self.storage.fields.taints }
+        @inlinable get { self.storage.fields.taints }
         set { self.ownStorage().fields.taints = newValue }
     }
     /// Every resource that the node offers to pods, including `pods`. This is `status.allocatable`, because
     /// `status.capacity` also counts unhealthy devices.
     public var allocatable: ResourceAmounts {
-        get { self.storage.fields.allocatable }
+        @inlinable get { self.storage.fields.allocatable }
         set { self.ownStorage().fields.allocatable = newValue }
     }
     /// At most one pool per resource name.
     public var devicePools: [DevicePool] {
-        get { self.storage.fields.devicePools }
+        @inlinable get { self.storage.fields.devicePools }
         set { self.ownStorage().fields.devicePools = newValue }
     }
     /// One value per level of the snapshot's topology; nil if the label is missing.
     public var topologyPath: [String?] {
-        get { self.storage.fields.topologyPath }
+        @inlinable get { self.storage.fields.topologyPath }
         set { self.ownStorage().fields.topologyPath = newValue }
     }
     public var nvlinkDomain: String? {
-        get { self.storage.fields.nvlinkDomain }
+        @inlinable get { self.storage.fields.nvlinkDomain }
         set { self.ownStorage().fields.nvlinkDomain = newValue }
     }
     /// `spec.providerID`: the cloud's name for the machine. Nil if not set.

@@ -1,19 +1,21 @@
 extension PodState {
+    /// Fields that passes over a whole cluster read are usable inline, which saves a call and a retain for each read.
+    @usableFromInline
     struct Fields: Hashable, Sendable {
-        var key: PodKey
-        var schedulingPhase: SchedulingPhase
+        @usableFromInline var key: PodKey
+        @usableFromInline var schedulingPhase: SchedulingPhase
         var labels: [String: String]
         var creationSeconds: Int64
-        var priority: Int32
-        var requests: ResourceAmounts
-        var deviceRequests: [DeviceRequest]
-        var knownDevices: [DeviceAssignment]
+        @usableFromInline var priority: Int32
+        @usableFromInline var requests: ResourceAmounts
+        @usableFromInline var deviceRequests: [DeviceRequest]
+        @usableFromInline var knownDevices: [DeviceAssignment]
         var claimedDevices: [ClaimedDevice] = []
         var boxedConstraints: ConstraintsBox?
-        var group: PodGroupKey?
+        @usableFromInline var group: PodGroupKey?
         var rank: Int?
-        var isTerminating: Bool
-        var nominatedNode: NodeName?
+        @usableFromInline var isTerminating: Bool
+        @usableFromInline var nominatedNode: NodeName?
         var mayPreempt: Bool
         var isDaemonOrStaticPod: Bool
         var isProtected: Bool = false
@@ -34,7 +36,7 @@ extension PodState {
         var boxedOrigins: DemandOriginsBox?
     }
 
-    typealias Storage = SharedStorage<Fields>
+    @usableFromInline typealias Storage = SharedStorage<Fields>
 
     mutating func ownStorage() -> Storage { Storage.own(&self.storage) }
 }

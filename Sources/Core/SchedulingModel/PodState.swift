@@ -19,14 +19,14 @@ public struct PodState: Hashable, Sendable {
         package static let awaitingMembers = Self.gatedElsewhere(gate: "")
     }
 
-    var storage: Storage
+    @usableFromInline var storage: Storage
 
     public var key: PodKey {
-        get { self.storage.fields.key }
+        @inlinable get { self.storage.fields.key }
         set { self.ownStorage().fields.key = newValue }
     }
     public var schedulingPhase: SchedulingPhase {
-        get { self.storage.fields.schedulingPhase }
+        @inlinable get { self.storage.fields.schedulingPhase }
         set { self.ownStorage().fields.schedulingPhase = newValue }
     }
     public var labels: [String: String] {
@@ -39,24 +39,24 @@ public struct PodState: Hashable, Sendable {
         set { self.ownStorage().fields.creationSeconds = newValue }
     }
     public var priority: Int32 {
-        get { self.storage.fields.priority }
+        @inlinable get { self.storage.fields.priority }
         set { self.ownStorage().fields.priority = newValue }
     }
     /// Effective requests: containers, init containers, sidecars and overhead. `pods`, which is always 1, is left out.
     public var requests: ResourceAmounts {
-        get { self.storage.fields.requests }
+        @inlinable get { self.storage.fields.requests }
         set { self.ownStorage().fields.requests = newValue }
     }
     /// The pod's device requests: the device resources in `requests`, and requests made by annotation.
     public var deviceRequests: [DeviceRequest] {
-        get { self.storage.fields.deviceRequests }
+        @inlinable get { self.storage.fields.deviceRequests }
         set { self.ownStorage().fields.deviceRequests = newValue }
     }
     /// The devices that the API reports for the pod, or that are reserved for it on the node that it is pinned to. If
     /// the list is empty, the planner infers the devices from the node's allocation rule. The devices count as
     /// allocated only while the pod has a node.
     public var knownDevices: [DeviceAssignment] {
-        get { self.storage.fields.knownDevices }
+        @inlinable get { self.storage.fields.knownDevices }
         set { self.ownStorage().fields.knownDevices = newValue }
     }
     /// Devices that the pod holds through its claims, by position in its node's inventory. Empty if the pod has no
@@ -118,7 +118,7 @@ public struct PodState: Hashable, Sendable {
     }
     /// The leaf group that the pod is a member of.
     public var group: PodGroupKey? {
-        get { self.storage.fields.group }
+        @inlinable get { self.storage.fields.group }
         set { self.ownStorage().fields.group = newValue }
     }
     /// The pod's position in the group's ring. For a pod without a group, its position in the order in which its
@@ -129,12 +129,12 @@ public struct PodState: Hashable, Sendable {
     }
     /// Whether the pod is being deleted. It holds its resources until it is gone.
     public var isTerminating: Bool {
-        get { self.storage.fields.isTerminating }
+        @inlinable get { self.storage.fields.isTerminating }
         set { self.ownStorage().fields.isTerminating = newValue }
     }
     /// The node where a preemptor waits for its victims to terminate. Other pods may still be placed there.
     public var nominatedNode: NodeName? {
-        get { self.storage.fields.nominatedNode }
+        @inlinable get { self.storage.fields.nominatedNode }
         set { self.ownStorage().fields.nominatedNode = newValue }
     }
     /// Whether the pod may preempt others (`preemptionPolicy` is not `Never`).
@@ -205,7 +205,7 @@ public struct PodState: Hashable, Sendable {
                 nominatedNode: nominatedNode, mayPreempt: mayPreempt, isDaemonOrStaticPod: isDaemonOrStaticPod))
     }
 
-    public var node: NodeName? {
+    @inlinable public var node: NodeName? {
         if case .bound(let node) = self.schedulingPhase { node } else { nil }
     }
 
