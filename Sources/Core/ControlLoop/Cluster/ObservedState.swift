@@ -27,6 +27,8 @@ struct ObservedState: Sendable {
     private(set) var nominees: Set<PodKey> = []
     /// Pods that another scheduler may bind to any node at any moment.
     private(set) var rivals: Set<PodKey> = []
+    /// Pods that are stalled, or that their controlling pod may be waiting for.
+    private(set) var stalledOrAwaited: Set<PodKey> = []
 
     var groups: [PodGroupKey: PodGroup] { self.gangs.groups }
 
@@ -83,6 +85,11 @@ struct ObservedState: Sendable {
         let waiting = new?.state.node == nil ? new : nil
         if waiting?.state.nominatedNode != nil { self.nominees.insert(key) } else { self.nominees.remove(key) }
         if waiting?.isRival == true { self.rivals.insert(key) } else { self.rivals.remove(key) }
+        if let state = new?.state, state.stall != nil || state.isControlledByPod {
+            self.stalledOrAwaited.insert(key)
+        } else {
+            self.stalledOrAwaited.remove(key)
+        }
     }
 
     /// - Returns: Whether the group has changed.

@@ -49,7 +49,7 @@ struct IdleHolders: Sendable {
     private static func stalls(_ view: ClusterView) -> (pods: [StalledPod], workers: [PodGroupKey: [PodState]]) {
         var stalls: [PodKey: Stall] = [:]
         var children: [ControllerKey: [ObservedPod]] = [:]
-        for pod in view.pods.values {
+        for pod in view.cluster.stalledOrAwaited.compactMap({ view.pods[$0] }) {
             if let stall = pod.state.stall { stalls[pod.state.key] = stall }
             if pod.state.isControlledByPod { children[pod.state.controller, default: []].append(pod) }
         }

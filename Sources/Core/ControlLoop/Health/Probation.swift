@@ -45,24 +45,24 @@ extension Probation {
     /// Exempts the gangs that have started, because their other members would be idle while a successor waits. Also
     /// exempts the gangs that would not fit on the other nodes even after all jobs there have ended.
     ///
-    /// - Complexity: O(pods). If `isActive`, also one trial placement for each waiting large gang.
+    /// - Complexity: O(members of gangs). If `isActive`, also O(pods) and one trial placement for each waiting large gang.
     init(isActive: Bool, beside spares: Spares, _ view: ClusterView) {
         self.isActive = isActive
-        guard !view.groups.isEmpty else { return }
-        let pods = view.pods.values.compactMap { view.isLeaving($0) ? nil : $0.state }
-        let large = Set(
-            pods.compactMap { pod in
-                pod.group.flatMap { view.groups[$0] }.flatMap { Self.isLarge($0, with: pod) ? $0.key : nil }
-            })
+        let largeGroups = view.groups.values.filter { group in
+            view.cluster.members(of: group.key).contains { Self.isLarge(group, with: $0.state) && !view.isLeaving($0) }
+        }
+        let (large, gangs) = (Set(largeGroups.map(\.key)), view.gangs)
         guard !large.isEmpty else { return }
-        let gangs = view.gangs
-        let started = Set(pods.filter { $0.node != nil }.compactMap(gangs.gang(of:)))
+        let started = Set(large.map(gangs.gang(of:))).filter { gang in
+            view.stayingMembers(of: gang).contains { $0.state.node != nil }
+        }
         guard isActive else {
             // A successor must be exempt at the moment at which a probation begins, or other work takes the node.
             self.exempt = large.filter { started.contains(gangs.gang(of: $0)) }
             return
         }
         let waiting = Set(large.map(gangs.gang(of:))).subtracting(started)
+        let pods = view.pods.values.compactMap { view.isLeaving($0) ? nil : $0.state }
         let trial = pods.compactMap { pod -> PodState? in
             var pod = pod
             guard pod.node != nil else {

@@ -5,12 +5,15 @@ struct NodeEnds: Sendable {
     private var ends: [(seconds: Int64, node: Int)]
     private var secondsByNode: [Int: Int64]
 
-    init(_ nodes: [NodeState]) {
-        self.ends = nodes.indices.compactMap { node in nodes[node].endSeconds.map { ($0, node) } }.sorted(by: <)
+    /// - Parameter candidates: The nodes that may have an end.
+    init(_ nodes: [NodeState], among candidates: some Sequence<Int>) {
+        self.ends = candidates.compactMap { node in nodes[node].endSeconds.map { ($0, node) } }.sorted(by: <)
         self.secondsByNode = Dictionary(uniqueKeysWithValues: self.ends.map { ($0.node, $0.seconds) })
     }
 
     var isEmpty: Bool { self.ends.isEmpty }
+
+    var nodes: [Int] { self.ends.map(\.node) }
 
     func nodes(endingBefore seconds: Int64) -> [Int] { self.ends.prefix { $0.seconds < seconds }.map(\.node) }
 

@@ -19,6 +19,11 @@ struct RiskTiers: Sendable {
         self.index()
     }
 
+    init(_ nodes: [NodeState], after moves: NodeMoves, from earlier: RiskTiers) {
+        self.riskByNode = moves.renumbering(earlier.riskByNode) { nodes[$0].faultRisk }
+        self.index()
+    }
+
     var isEmpty: Bool { self.atMost.isEmpty }
 
     /// The nodes that are not unhealthy; nil if no node has a higher risk than usual.

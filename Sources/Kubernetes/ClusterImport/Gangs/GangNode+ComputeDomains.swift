@@ -61,14 +61,8 @@ extension IncrementalImporter {
     /// NVIDIA's driver before 25.8 does not start the containers until that many nodes have joined; later versions only
     /// report the difference.
     var computeDomainFindings: [Finding] {
-        if self.objects.isEmpty(.computeDomain) { return [] }
-        var counts: [ObjectKey: Int] = [:]
-        var waiting: Set<ObjectKey> = []
-        for gang in self.gangs.values where !gang.nodeCountsByDomain.isEmpty {
-            counts.merge(gang.nodeCountsByDomain, uniquingKeysWith: +)
-            if gang.hasDemand { waiting.formUnion(gang.nodeCountsByDomain.keys) }
-        }
-        return waiting.compactMap { key in
+        let counts = self.computeDomainUse.nodeCounts
+        return self.computeDomainUse.waitingGangCounts.keys.compactMap { key in
             guard let entry = self.objects.entry(key.kind, key.namespace, key.name),
                 let domain: ComputeDomain = entry.read(), domain.nodeCount > 0, domain.nodeCount != counts[key]
             else { return nil }

@@ -58,10 +58,12 @@ extension IncrementalImporter {
         self.gangDependencies.record(dependencies, of: gang, before: gang.dependencies)
         gang.dependencies = dependencies
         gang.root = root
+        self.computeDomainUse.count(gang, -1)
         gang.nodeCountsByDomain = root == nil ? [:] : builder.nodeCountsByDomain
         gang.hasDemand = gang.members.contains {
             $0.state.map { $0.schedulingPhase.countsForGangs && $0.node == nil } ?? false
         }
+        self.computeDomainUse.count(gang, 1)
         let notes = root != nil && gang.hasDemand ? builder.notes : []
         if !notes.isEmpty || !self.gangFindings.isEmpty {
             self.gangFindings[gang.identity] = notes.isEmpty ? nil : notes.compactMap(self.finding)

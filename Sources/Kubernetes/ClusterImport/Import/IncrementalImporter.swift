@@ -54,6 +54,7 @@ public final class IncrementalImporter {
 
     private(set) var findings: [ObjectKey: [Finding]] = [:]
     var gangFindings: [GangIdentity: [Finding]] = [:]
+    var computeDomainUse = ComputeDomainUse()
 
     /// - Parameter offers: How the cluster's nodes share devices, if the nodes are not among the objects, as when a
     ///   single pod is imported.
