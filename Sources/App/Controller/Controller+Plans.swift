@@ -14,17 +14,17 @@ extension Controller {
         guard published.isAccepted else { return }
         let (metrics, settings) = (self.metrics, self.observer.reportSettings)
         let (cache, queued) = (self.cache, await self.queuedWorkloads())
-        let (configuration, isDryRun, earlier) = (self.configuration, self.options.isDryRun, self.report)
+        let configuration = self.configuration
         let savings = self.savings()
-        let report = await self.analysisThread.run { [published] in
+        var report = await self.analysisThread.run { [published] in
             metrics.show(published.plan)
             metrics.showQueue(of: published.plan, atSeconds: published.wallSeconds)
             var report = PlanReport(published, settings: settings)
             (report.queued, report.savings) = (queued, savings)
-            if isDryRun { report.estimatePacking(settings, after: earlier) }
             report.warnOfUngatedClaims(configuration) { cache.object(.pods, $0) }
             return report
         }
+        if self.options.isDryRun { report.packing = await self.packing(of: report) }
         guard published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
         if let warning = report.ungatedClaims, self.report?.ungatedClaims == nil {
             self.journal.log(.warning, warning.message, [("objects", warning.objects.joined(separator: ", "))])

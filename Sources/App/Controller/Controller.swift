@@ -30,6 +30,7 @@ public actor Controller {
     private var importDue: (task: Task<Void, Never>, urgency: ImportPace.Urgency)?
     private var importPace = ImportPace()
     var jobs: [BackgroundJob.Kind: BackgroundJob] = [:]
+    var packingEstimates = PackingEstimates()
     let analysisThread = Background("analysis")
     let statusThread = Background("status")
     let fillThread = Background("fill-plan")
@@ -362,12 +363,14 @@ public actor Controller {
     func apply(_ event: Event) { self.apply([event]) }
 
     func apply(_ events: [Event]) {
-        let cycle = self.loop.placementCycle
-        if self.loop.isLeader { for record in PodRecord.all(in: events, self.loop) { self.journal.audit(record) } }
+        let cycle = self.loop.read(\.placementCycle)
+        if self.loop.isLeader {
+            for record in self.loop.read({ PodRecord.all(in: events, $0) }) { self.journal.audit(record) }
+        }
         let watch = Stopwatch()
         let output = self.loop.step(events, atMillis: self.nowMillis)
-        if self.loop.placementCycle != cycle {
-            if let outcome = self.loop.placementOutcome {
+        if self.loop.read(\.placementCycle) != cycle {
+            if let outcome = self.loop.read(\.placementOutcome) {
                 self.note(outcome.verdict, on: outcome.plan)
             } else if let published = self.loop.published {
                 self.noteWholePlan(published)
@@ -400,7 +403,7 @@ public actor Controller {
 
     func sleepUntilDeadline() {
         self.wake?.cancel()
-        let deadlines = [self.loop.nextDeadlineMillis, self.reporting.nextMillis].compactMap(\.self)
+        let deadlines = [self.loop.read(\.nextDeadlineMillis), self.reporting.nextMillis].compactMap(\.self)
         guard let deadline = deadlines.min(), !self.isStopping else { return }
         let wait = max(0, deadline - self.nowMillis)
         self.wake = Task {

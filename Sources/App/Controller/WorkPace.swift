@@ -16,8 +16,10 @@ package struct WorkPace: Sendable {
     static let placing = WorkPace(pauses: 2, allowance: .milliseconds(150), longestPause: .seconds(1))
     /// Quick analyses take a thirtieth of the time, and slow ones a sixth.
     static let analysis = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 5)
-    /// While no pod waits, slow analyses take a thirtieth of the time too.
-    static let routineAnalysis = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(30))
+    /// While no pod waits, analyses take a hundredth of the time.
+    static let routineAnalysis = WorkPace(pauses: 100, allowance: .zero, longestPause: .seconds(30))
+    /// A dry run's packing estimate takes a hundredth of the time, after its first 100 ms.
+    static let packingEstimate = WorkPace(pauses: 100, allowance: .seconds(10), longestPause: .seconds(600))
     /// An old fill plan does little harm, so slow ones pause longer.
     static let fillPlan = WorkPace(pauses: 30, allowance: .zero, longestPause: .seconds(1), leastPauses: 20)
     /// Preparing a plan for the extender takes about a fifth of the time at most.

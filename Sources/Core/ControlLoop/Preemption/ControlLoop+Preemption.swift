@@ -155,7 +155,7 @@ extension ControlLoop {
 
     /// When preemptors may choose victims again, and when terminating pods reach `leavingMillis`.
     var preemptionDeadlines: [Instant] {
-        self.preemptions.pauseEnds
-            + self.cluster.terminatingSince.values.map { $0 + self.configuration.leavingMillis }
+        let leavingMillis = self.configuration.leavingMillis
+        return self.preemptions.pauseEnds + self.cluster.terminatingSince.values.map { $0 + leavingMillis }
     }
 }

@@ -12,7 +12,7 @@ extension ControlLoop {
         if let pods = self.configuration.foreignPods { return pods }
         let (rivals, preempts) = (self.cluster.rivals, self.configuration.planner.preempts)
         guard preempts, rivals.count <= Self.rivalLimit else { return rivals }
-        return rivals.filter { self.pods[$0]?.isForeign(ifBerthPreempts: preempts) ?? true }
+        return rivals.filter { [pods = self.pods] in pods[$0]?.isForeign(ifBerthPreempts: preempts) ?? true }
     }
 
     /// The planner's configuration for the present cluster.

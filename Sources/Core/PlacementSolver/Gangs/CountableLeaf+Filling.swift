@@ -39,12 +39,11 @@ extension CountableLeaf {
         // in the tree.
         let scorer = NodePreferences(state.classes.shapes[self.shape].constraints)
         let hasPreferences = state.classes.rules[self.shape].hasPreferences
-        let preferences = nodes.map { hasPreferences ? scorer.score(of: state.snapshot.nodes[$0]) : 0 }
-        let ordered = nodes.indices.sorted { lhs, rhs in
-            let (left, right) = (nodes[lhs], nodes[rhs])
-            return (-preferences[lhs], state.bystanderUnits(node: left), state.cluster.treePosition[left])
-                < (-preferences[rhs], state.bystanderUnits(node: right), state.cluster.treePosition[right])
-        }.map { nodes[$0] }
+        let ranks = nodes.map { node in
+            let preference = hasPreferences ? scorer.score(of: state.snapshot.nodes[node]) : 0
+            return (-preference, state.bystanderUnits(node: node), state.cluster.treePosition[node])
+        }
+        let ordered = nodes.indices.sorted { ranks[$0] < ranks[$1] }.map { nodes[$0] }
         if state.classes.shapes[self.shape].prefersEmptyNodes {
             var left = count
             return ordered.sorted { state.bystanderUnits(node: $0) > state.bystanderUnits(node: $1) }.map { node in

@@ -194,7 +194,8 @@ final class CurlExchange {
     var deadline: ContinuousClock.Instant? {
         let limits = self.transfer.request.limits
         let idle = self.transfer.isPaused ? nil : limits.idle.map { self.lastActivity + $0 }
-        return [idle, limits.total.map { self.began + $0 }].compactMap(\.self).min()
+        guard let end = limits.total.map({ self.began + $0 }) else { return idle }
+        return min(end, idle ?? end)
     }
 
     /// Whether the timeout of `other` also affects this request: both use the same connection, or neither has a
