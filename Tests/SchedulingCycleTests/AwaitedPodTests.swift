@@ -57,6 +57,20 @@ struct AwaitedPodTests {
         #expect(plan.placedNames == (isService ? ["young"] : []))
     }
 
+    @Test("a reservation lasts while an awaited gang replaces a member", arguments: [0, 1])
+    func lostMember(successors: Int) throws {
+        var cluster = QueuedCluster(nodes: 3)
+        self.addGang("a", on: ["n0"], waiting: successors, to: &cluster)
+        cluster.groups[0].minMember = 2
+        let lost = StandIn(for: .gang(cluster.groups[0].key), because: .lostMember)
+        cluster.pods.append(cluster.pods[0].standingIn(lost, number: 0, on: NodeName("n1"), cluster.policy))
+        cluster.gang("w", nodes: 3, hours: 48)
+        cluster.wait("young", 8, hours: 0)
+        let plan = try cluster.plan()
+        #expect(plan.reservations.map(\.cause) == (successors == 0 ? [.lostMember, .longWait] : [.longWait]))
+        #expect(plan.assignments.count == successors && !plan.placedNames.contains("young"))
+    }
+
     @Test("an elastic gang with a reserved node gives its extra member up for another gang")
     func elastic() throws {
         var cluster = QueuedCluster(nodes: 3)

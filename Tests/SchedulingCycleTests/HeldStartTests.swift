@@ -44,8 +44,10 @@ struct HeldStartTests {
         #expect(try cluster.plan().entry("w")?.start == .unknown(.heldForGood))
     }
 
-    @Test("a spare is free when its gang ends")
-    func spare() throws {
+    @Test(
+        "the place of a spare or a lost member is free when its gang ends",
+        arguments: [Reservation.Cause.spare, .lostMember])
+    func spare(cause: Reservation.Cause) throws {
         var cluster = QueuedCluster(nodes: 2)
         let gang = PodGroupKey(namespace: "ml", name: "day")
         cluster.groups = [PodGroup(key: gang, minMember: 1)]
@@ -53,10 +55,23 @@ struct HeldStartTests {
             pod.group = gang
             pod.runTime.estimateSeconds = 25 * Self.hour
         }
-        let spare = StandIn(for: .gang(gang), because: .spare)
+        let spare = StandIn(for: .gang(gang), because: cause)
         cluster.pods.append(cluster.pods[0].standingIn(spare, number: 0, on: NodeName("n1"), cluster.policy))
         cluster.wait("w", 1, hours: 0)
         let entry = try #require(try cluster.plan().entry("w"))
         #expect(entry.likelySeconds == Self.now + 24 * Self.hour && entry.awaitedPod?.name == "day-0")
+    }
+
+    @Test("overdue pods are likely to follow each other on the node that is free first")
+    func inOrder() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        cluster.run("soon", 8, on: "n0") { $0.runTime.limitSeconds = 2 * Self.hour }
+        cluster.run("late", 8, on: "n1") { $0.runTime.limitSeconds = 21 * Self.hour }
+        for number in Int64(0)..<4 {
+            cluster.wait("w\(number)", 8, hours: 30 - number) { $0.runTime.limitSeconds = Self.hour }
+        }
+        let waits = try cluster.plan().queue.compactMap(\.likelySeconds).map { $0 - Self.now }
+        #expect(waits.count == 4 && zip(waits, waits.dropFirst()).allSatisfy(<), "\(waits)")
+        #expect(waits[1] == 2 * Self.hour)
     }
 }

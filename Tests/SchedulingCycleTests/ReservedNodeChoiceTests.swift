@@ -52,4 +52,34 @@ struct ReservedNodeChoiceTests {
         try placer.change { $0.nodes = Array(cluster.nodes[...1]) }
         #expect(placer.reservations.flatMap(\.nodes) == [NodeName("n2")])
     }
+
+    @Test("a gang whose rack goes to an older gang reserves the rack that this one has left")
+    func exchanged() throws {
+        var cluster = Self.cluster(busyHours: [0, 1, 4, 4])
+        cluster.wait("young", 8, hours: 1)
+        for (name, hours) in [("old", Int64(48)), ("next", 47)] {
+            cluster.gang(name, nodes: 2, hours: hours) { $0.runTime.limitSeconds = 24 * QueuedCluster.hour }
+        }
+        for group in cluster.groups.indices {
+            cluster.groups[group].topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
+        }
+        var placer = try cluster.placer().cluster
+        try placer.change { $0.removedPods = cluster.pods[1...2].map(\.key) }
+        #expect(placer.reservations.flatMap(\.awaitedPods).map(\.name) == ["runs1"])
+    }
+
+    @Test("an exclusive gang waits for all members of the gang that has its rack, and the next one waits behind it")
+    func exclusive() throws {
+        var cluster = Self.cluster(busyHours: [1, 2])
+        let owner = PodGroupKey(namespace: "ml", name: "owner")
+        cluster.groups = [PodGroup(key: owner, minMember: 2)]
+        for pod in cluster.pods.indices { cluster.pods[pod].group = owner }
+        cluster.gang("old", nodes: 1, hours: 48)
+        cluster.gang("next", nodes: 1, hours: 47)
+        for group in cluster.groups.indices { cluster.groups[group].exclusiveAxis = .level(0) }
+        let plan = try cluster.plan()
+        #expect(plan.reservations.map(\.name) == ["ml/old"])
+        #expect(plan.reservations.first?.awaitedPods.map(\.name) == ["runs0", "runs1"])
+        #expect(plan.queue.map(\.position) == [1, 2])
+    }
 }

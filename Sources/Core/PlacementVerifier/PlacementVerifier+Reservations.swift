@@ -9,20 +9,37 @@ extension PlacementVerifier {
         let reservations = plan.queueReservations
         guard !reservations.isEmpty else { return [] }
         let places = reservations.flatMap(\.places)
-        // The reservations of preemptors count too: a reserved pod may have affinity to a preemptor.
         let preemptors = plan.preemptions.flatMap(\.reservations)
         var served = Set((plan.assignments + preemptors).map(\.pod))
         var violations = places.filter { !served.insert($0.pod).inserted }.map {
             Violation(.reservedTwice, pod: $0.pod)
         }
         for reservation in reservations { violations += self.violations(of: reservation, atSeconds: now) }
+        // A workload that waits for a gang to end may count on the capacity that is kept for its lost members. So the two
+        // reservations need not fit at the same time.
+        let lost = Set(reservations.compactMap(\.gangWithLostMember))
+        let awaited = reservations.map { lost.isEmpty ? [] : self.gangs(awaitedBy: $0).intersection(lost) }
+        let ending = Set(awaited.joined())
+        let sooner = reservations.filter { $0.gangWithLostMember.map(ending.contains) == true }
+        let later = reservations.filter { $0.gangWithLostMember.map(ending.contains) != true }
+        return violations + self.roomViolations(of: later, among: later, in: plan)
+            + self.roomViolations(of: sooner, among: zip(reservations, awaited).filter(\.1.isEmpty).map(\.0), in: plan)
+    }
+
+    private func gangs(awaitedBy reservation: Reservation) -> Set<PodGroupKey> {
+        guard reservation.standIn == nil else { return [] }
+        return Set(self.pods(reservation.awaitedPods).compactMap(\.group).map(self.forest.root(of:)))
+    }
+
+    private func roomViolations(of checked: [Reservation], among all: [Reservation], in plan: Plan) -> [Violation] {
+        guard !checked.isEmpty else { return [] }
+        // The reservations of preemptors count too: a reserved pod may have affinity to a preemptor.
+        let places = plan.preemptions.flatMap(\.reservations) + all.flatMap(\.places)
         let gone = plan.reservations.flatMap { $0.awaitedPods + $0.borrowers }
-        let named = Set(places.map(\.pod))
-        let groups = Set(reservations.compactMap(\.group))
-        return violations
-            + self.roomViolations(of: preemptors + places, after: plan.assignments, without: Set(gone)).filter {
-                $0.pod.map(named.contains) ?? $0.group.map { groups.contains(self.forest.root(of: $0)) } ?? true
-            }
+        let (named, groups) = (Set(checked.flatMap(\.places).map(\.pod)), Set(checked.compactMap(\.group)))
+        return self.roomViolations(of: places, after: plan.assignments, without: Set(gone)).filter {
+            $0.pod.map(named.contains) ?? $0.group.map { groups.contains(self.forest.root(of: $0)) } ?? true
+        }
     }
 
     private func violations(of reservation: Reservation, atSeconds now: Int64) -> [Violation] {
@@ -52,4 +69,8 @@ extension PlacementVerifier {
         }
         return violations
     }
+}
+
+extension Reservation {
+    fileprivate var gangWithLostMember: PodGroupKey? { self.cause == .lostMember ? self.standIn?.workload.gang : nil }
 }

@@ -1,8 +1,8 @@
-import SchedulingModel
+package import SchedulingModel
 
 extension SolverState {
     /// Reserves the domains of placed members for every group of the subtree that needs exclusive domains.
-    mutating func claimExclusive(_ top: Int) {
+    package mutating func claimExclusive(_ top: Int) {
         for group in self.groups.subtree(of: top) { self.claimOwnDomains(group) }
     }
 
@@ -13,6 +13,22 @@ extension SolverState {
         for domain in Set(nodes.map { domains[$0] }).sorted() {
             self.claim(ExclusiveDomain(axis: axis, domain: domain), for: self.groups.groups[group].key)
         }
+    }
+
+    /// Gives each exclusive domain to a group that has a member there now. `release` alone frees no domain.
+    package mutating func reclaimExclusiveDomains() {
+        self.log.append(.unclaimed(exchange(&self.exclusiveOwners, with: [:])))
+        for group in self.groups.exclusiveGroups { self.claimOwnDomains(group) }
+    }
+
+    /// The axes on which the pod's group, or a group above it, needs a domain for itself.
+    package func exclusiveAxes(of pod: Int) -> [TopologyAxis] {
+        var (axes, group) = ([TopologyAxis](), self.groups.leafByPod[pod])
+        while group >= 0 {
+            if let axis = self.groups.groups[group].exclusiveAxis { axes.append(axis) }
+            group = self.groups.parentByGroup[group]
+        }
+        return axes
     }
 
     /// Whether any domain is currently reserved for a group.

@@ -68,6 +68,7 @@ extension SolverState {
                 self.place(pod, on: node, held)
                 if let place { self.fillPlan.take(place, for: pod) }
             case .claimed(let domain): self.exclusiveOwners[domain] = nil
+            case .unclaimed(let owners): self.exclusiveOwners = owners
             }
         }
     }
@@ -82,7 +83,7 @@ extension SolverState {
             switch entry {
             case .placed(let pod): placed.append(pod)
             case .released(let pod, _, _, _): placed.removeAll { $0 == pod }
-            case .claimed: break
+            case .claimed, .unclaimed: break
             }
         }
         return placed

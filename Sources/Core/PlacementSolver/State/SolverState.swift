@@ -57,6 +57,7 @@ public struct SolverState: Sendable {
         /// `place`: the place in the fill plan that the pod used.
         case released(pod: Int, node: Int, held: HeldDevices, place: FillPlan.PlaceReference?)
         case claimed(ExclusiveDomain)
+        case unclaimed([ExclusiveDomain: PodGroupKey])
     }
 
     /// A cluster without nodes and pods.

@@ -73,6 +73,7 @@ extension PlanningCycle {
                     state.release(pod)
                 }
             }
+            state.reclaimExclusiveDomains()
             var known: [WorkloadKey: Bool] = [:]
             var idle = IdlePlaces()
             open = open.filter { position in

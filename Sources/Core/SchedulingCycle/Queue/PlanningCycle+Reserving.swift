@@ -103,7 +103,8 @@ extension PlanningCycle {
         let favoured = Set(self.reservedNodes(of: unit))
         var search = ReservationSearch(
             unit: unit, rules: self.rules, favoured: favoured, reserved: Set(self.reservations.pods),
-            rule: self.waitRule(for: unit), hasRivals: !self.configuration.foreignPods.isEmpty)
+            survivors: unit.isBegun ? [:] : self.survivors, rule: self.waitRule(for: unit),
+            hasRivals: !self.configuration.foreignPods.isEmpty)
         let nodes = self.holds.openNodes(for: unit, isExempt: self.isExemptFromLimit(unit), in: &self.state)
         let isNew = self.keptReservation(of: unit) == nil
         let near = isNew ? [] : favoured.union(self.memory.changedNodes.compactMap(self.snapshot.nodeIndex))
@@ -121,9 +122,12 @@ extension PlanningCycle {
         _ search: ReservationSearch, first near: [Int], then nodes: [Int]
     ) -> ReservationSearch.Result? {
         var found = near.isEmpty ? nil : self.reservations.trying(on: &self.state) { search.run(on: near, &$0) }
-        if let found, found.places.allSatisfy({ search.favoured.contains($0.node) }) { return found }
+        // Its own nodes may just have gone to a workload ahead of it.
+        let isOvertaken = found?.awaited.contains { self.snapshot.pods[$0].schedulingPhase == .pending } == true
+        if let found, !isOvertaken, found.places.allSatisfy({ search.favoured.contains($0.node) }) { return found }
         let own = near.filter(search.favoured.contains)
-        let isDisplaced = found == nil || self.reservations.trying(on: &self.state) { search.run(on: own, &$0) } == nil
+        let isDisplaced =
+            found == nil || isOvertaken || self.reservations.trying(on: &self.state) { search.run(on: own, &$0) } == nil
         guard isDisplaced, !nodes.isEmpty, self.holds.searchesLeft > 0 else { return found }
         var searchesLeft = self.holds.searchesLeft
         _ = self.holds.hopeless.attempt(search.unit, in: &self.state) { [reservations = self.reservations] state in
@@ -145,7 +149,9 @@ extension PlanningCycle {
         guard !isAwaited, self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state) else {
             return false
         }
-        let awaited = self.waitRule(for: unit).blockers(among: found.awaited.map { self.snapshot.pods[$0] })
+        if case .group(let top) = unit.subject { self.state.claimExclusive(top) }
+        let running = self.replacingLostMembers(in: found.awaited)
+        let awaited = self.waitRule(for: unit).blockers(among: running.map { self.snapshot.pods[$0] })
         let ends = awaited.map { $0.runTime.expectedEnd(atSeconds: self.rules.now) }
         let startsSoon = zip(awaited, ends).allSatisfy { pod, end in
             // The age of a pod says less than a stated end.
@@ -156,10 +162,17 @@ extension PlanningCycle {
         self.holds.add(
             NodeHolds.Hold(
                 unit: unit, cause: cause, standIn: self.snapshot.pods[unit.pods[0]].standIn,
-                pods: found.places.map(\.pod), nodes: found.places.map(\.node), awaited: found.awaited,
+                pods: found.places.map(\.pod), nodes: found.places.map(\.node), awaited: running,
                 lendsUntilSeconds: ends.compactMap(\.self).max()), startsSoon: startsSoon, in: &self.state)
         self.fillPlanIsDue = true
         return true
+    }
+
+    /// The pods, with the running members of a gang in place of the stand-ins for its lost ones.
+    private func replacingLostMembers(in pods: [Int]) -> [Int] {
+        guard pods.contains(where: { self.snapshot.pods[$0].standIn != nil }) else { return pods }
+        let survivors = self.survivors
+        return self.snapshot.inKeyOrder(Array(Set(pods.flatMap { survivors[$0] ?? [$0] })))
     }
 
     private func isStaying(_ pod: Int, in unit: DemandUnit) -> Bool {

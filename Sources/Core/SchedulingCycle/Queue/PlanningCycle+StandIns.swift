@@ -28,9 +28,9 @@ extension PlanningCycle {
     ///
     /// Such a gang loses nothing: if a member fails, its successor goes before the unit.
     mutating func reserveAfterSpares(for unit: DemandUnit, becauseOf cause: Reservation.Cause) -> Bool {
-        var test = EndingTest()
+        var test = EndingTest(reserved: Set(self.reservations.pods))
         let spares = self.holds.all.filter { $0.cause == .spare && $0.unit.priority <= unit.priority }.map { hold in
-            (hold: hold, members: self.runningMembers(ofSpare: hold))
+            (hold: hold, members: self.runningMembers(beside: hold))
         }.filter { !$0.members.isEmpty && $0.members.allSatisfy { test.willEnd($0, in: self.state) } }
         guard !spares.isEmpty else { return false }
         swap(&self.holds.hopeless, &self.holds.hopelessWithoutSpares)
@@ -44,7 +44,18 @@ extension PlanningCycle {
         }
     }
 
-    func runningMembers(ofSpare hold: NodeHolds.Hold) -> [Int] {
+    /// See `ReservationSearch.survivors`.
+    var survivors: [Int: [Int]] {
+        var survivors: [Int: [Int]] = [:]
+        for hold in self.holds.all where hold.standIn?.cause == .lostMember {
+            let members = self.runningMembers(beside: hold)
+            for pod in hold.pods { survivors[pod] = members }
+        }
+        return survivors
+    }
+
+    /// The running members of the gang for whose stand-ins capacity is reserved.
+    func runningMembers(beside hold: NodeHolds.Hold) -> [Int] {
         let gang = hold.standIn?.workload.gang.flatMap(self.snapshot.groupIndex)
         let members = gang.map { self.state.groups.pods(below: $0) } ?? []
         return members.filter { self.snapshot.pods[$0].node != nil }
@@ -80,8 +91,8 @@ extension PlanningCycle {
     private mutating func reserve(forStandIns unit: DemandUnit) {
         guard let standIn = self.snapshot.pods[unit.pods[0]].standIn else { return }
         let rule = self.waitRule(for: unit)
-        var test = EndingTest()
         let reserved = Set(self.reservations.pods)
+        var test = EndingTest(reserved: reserved)
         let nodes = unit.pods.map { self.snapshot.pods[$0].nominatedNode.flatMap(self.snapshot.nodeIndex) }
         // For each node, the pods that the stand-ins may wait for. The one to wait for first is last.
         var awaitable: [Int: [Int]] = [:]

@@ -12,7 +12,7 @@ extension PlanningCycle {
         let inLine = waiting.indices.filter { [nil, .awaitsTermination].contains(waiting[$0].obstacle) }
         let places = QueuePlaces(inLine.map { ($0, waiting[$0].nodes, devices($0)) })
         let (holderStarts, reserved) = self.addStartsOfHolders(among: waiting, to: &queue)
-        let held = reserved + self.spares(aheadOf: waiting)
+        let held = reserved + self.standIns(aheadOf: waiting)
         let nodeCount = self.state.nodeCount
         var idle = IdlePlaces()
         var ofCluster: StartEstimate??
@@ -33,7 +33,7 @@ extension PlanningCycle {
                 let (unit, (count, size)) = (waiting[position].unit, self.neededPods(of: waiting[position].unit))
                 var start = holderStarts[position] ?? Delay()
                 if holderStarts[position] == nil, waiting[position].obstacle == nil {
-                    let isSmall = unit.ticket.smallKind != nil
+                    let isSmall = unit.ticket.smallKind != nil && !self.rules.isOverdue(unit.ticket)
                     let last = schedule?.start(
                         ofPodCount: count, thousandths: size, within: self.lastingAxis(of: unit), at: position,
                         passes: isSmall)
@@ -47,10 +47,25 @@ extension PlanningCycle {
                         }
                         self.report(guess, after: last, of: unit, to: &queue[position])
                     }
+                } else if holderStarts[position] != nil, schedule?.isFullyStated == true {
+                    let last = schedule?.start(
+                        ofPodCount: count, thousandths: size, within: self.lastingAxis(of: unit), at: position,
+                        passes: false)
+                    if let last { self.advance(&start, to: last, in: &queue[position]) }
                 }
                 schedule?.admit(until: self.end(of: unit.pods[0], after: start, thousandths: count * size))
             }
         }
+    }
+
+    /// A holder starts before its reserved nodes are free if a workload ahead of it has started and ended by then.
+    private func advance(_ start: inout Delay, to last: StatedSchedule.Release, in entry: inout QueueEntry) {
+        guard let pod = last.pod.map({ self.snapshot.pods[$0] }), pod.node == nil, pod.runTime.isStated,
+            last.delay.likely < start.likely, case .estimate = entry.start
+        else { return }
+        (start.earliest, start.likely) = (min(start.earliest, last.delay.earliest), last.delay.likely)
+        entry.awaitedPod = pod.key
+        self.report(start, to: &entry)
     }
 
     /// - Parameter last: The last stated end that the workload waits for.
@@ -120,11 +135,12 @@ extension PlanningCycle {
         return delay
     }
 
-    /// A spare is free when the last member of its gang has ended. Higher priorities may take it before.
-    private func spares(aheadOf waiting: [Waiting]) -> [StatedSchedule.Held] {
+    /// The capacity of a spare or a lost member is free when its gang has ended. Higher priorities may take it before.
+    private func standIns(aheadOf waiting: [Waiting]) -> [StatedSchedule.Held] {
         let (pods, now) = (self.snapshot.pods, self.rules.now)
-        return self.holds.all.filter { $0.cause == .spare }.flatMap { hold -> [StatedSchedule.Held] in
-            let ends = self.runningMembers(ofSpare: hold).compactMap { pod in
+        return self.holds.all.filter { [.spare, .lostMember].contains($0.standIn?.cause) }.flatMap {
+            hold -> [StatedSchedule.Held] in
+            let ends = self.runningMembers(beside: hold).compactMap { pod in
                 pods[pod].runTime.delayUntilEnd(atSeconds: now).map { (pod: pod, delay: $0) }
             }
             guard let last = ends.max(by: { $0.delay.likely < $1.delay.likely }) else { return [] }

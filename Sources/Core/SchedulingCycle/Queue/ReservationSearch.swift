@@ -23,6 +23,8 @@ struct ReservationSearch {
     let favoured: Set<Int>
     /// Pods that are booked for other waiting workloads.
     let reserved: Set<Int>
+    /// The stand-ins of lost members, each with the running members of its gang. Its capacity is free when these have ended.
+    let survivors: [Int: [Int]]
     var rule: WaitRule
     /// Whether pods wait for kube-scheduler. It gives them free devices before a new reservation reaches it.
     let hasRivals: Bool
@@ -34,10 +36,28 @@ struct ReservationSearch {
         let ending = self.endingPods(on: nodes, state)
         guard let soonest = self.firstFit(after: ending[...], &state, where: { _ in true }) else { return nil }
         let best = self.closerFit(than: soonest, after: ending, &state) ?? soonest
-        let used = Set(best.places.map(\.node))
         return Result(
             places: self.keepingNominations(best.places, &state),
-            awaited: ending[..<best.enough].filter { used.contains($0.node) }.map(\.pod))
+            awaited: Self.pods(of: ending[..<best.enough], inTheWayOf: best.places, &state))
+    }
+
+    /// The pods on the nodes of these places, and those whose gangs have an exclusive domain that the places need.
+    private static func pods(
+        of ending: ArraySlice<Ending>, inTheWayOf places: [(pod: Int, node: Int)], _ state: inout SolverState
+    ) -> [Int] {
+        let nodes = Set(places.map(\.node))
+        var domains: [TopologyAxis: Set<Int32>] = [:]
+        for (pod, node) in places {
+            for axis in state.exclusiveAxes(of: pod) {
+                domains[axis, default: []].insert(state.domainNumbers(axis)[node])
+            }
+        }
+        return ending.filter { entry in
+            nodes.contains(entry.node)
+                || state.exclusiveAxes(of: entry.pod).contains {
+                    domains[$0]?.contains(state.domainNumbers($0)[entry.node]) == true
+                }
+        }.map(\.pod)
     }
 
     /// The places that the workload gets once the first `enough` pods have ended.
@@ -69,10 +89,12 @@ struct ReservationSearch {
         // The first `gone` pods are removed, and are not enough. The first `enough` are known to be.
         var (gone, step) = (0, 1)
         var best: Fit?
+        let isExclusive = self.unit.pods.contains { !state.exclusiveAxes(of: $0).isEmpty }
         while gone < best.map({ $0.enough - 1 }) ?? ending.count {
             let count = best.map { (gone + $0.enough) / 2 } ?? min(gone + step, ending.count)
             let before = state.checkpoint
             for entry in ending[gone..<count] { state.release(entry.pod) }
+            if isExclusive { state.reclaimExclusiveDomains() }
             let emptied = state.checkpoint
             let places = self.unit.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod, $0) } }
             if !places.isEmpty, suit(places.map(\.1)) {
@@ -94,19 +116,13 @@ struct ReservationSearch {
     }
 
     private func endingPods(on nodes: [Int], _ state: SolverState) -> [Ending] {
-        var (ending, test) = ([Ending](), EndingTest())
+        var (ending, test) = ([Ending](), EndingTest(reserved: self.reserved))
         for node in nodes.sorted() {
             let pods = state.pods(on: node).compactMap {
                 pod -> (pod: Int, size: Int, seconds: Int64, isStated: Bool)? in
-                let running = state.snapshot.pods[pod]
-                let size = running.deviceThousandths
-                guard !self.reserved.contains(pod), !self.unit.isOwn(pod, in: state) else { return nil }
-                if running.isLeaving || self.rule.canEvict(running) { return (pod, size, 0, true) }
-                guard test.willEnd(pod, in: state) else { return nil }
-                guard let end = self.rule.limiting(running).runTime.expectedEnd(atSeconds: self.rules.now) else {
-                    return (pod, size, self.rules.assumedSeconds(of: running), false)
+                self.wait(for: pod, state, &test).map {
+                    (pod, state.snapshot.pods[pod].deviceThousandths, $0.seconds, $0.isStated)
                 }
-                return (pod, size, end - self.rules.now, true)
             }.sorted { lhs, rhs in
                 if (lhs.size == 0) != (rhs.size == 0) { return rhs.size == 0 }
                 // Equal pods stay in key order.
@@ -125,6 +141,23 @@ struct ReservationSearch {
             }
         }
         return ending.sorted { $0.rank < $1.rank }
+    }
+
+    /// How long the pod is expected to hold its capacity. Nil if the workload may not wait for it.
+    private func wait(for pod: Int, _ state: SolverState, _ test: inout EndingTest) -> (seconds: Int64, isStated: Bool)?
+    {
+        if let members = self.survivors[pod] {
+            let waits = members.compactMap { self.wait(for: $0, state, &test) }
+            return waits.count == members.count ? waits.max { $0.seconds < $1.seconds } : nil
+        }
+        guard !self.reserved.contains(pod), !self.unit.isOwn(pod, in: state) else { return nil }
+        let running = state.snapshot.pods[pod]
+        if running.isLeaving || self.rule.canEvict(running) { return (0, true) }
+        guard test.willEnd(pod, in: state) else { return nil }
+        guard let end = self.rule.limiting(running).runTime.expectedEnd(atSeconds: self.rules.now) else {
+            return (self.rules.assumedSeconds(of: running), false)
+        }
+        return (end - self.rules.now, true)
     }
 
     /// Lets equal members exchange their nodes, so that each keeps the node to which it is nominated. Otherwise one

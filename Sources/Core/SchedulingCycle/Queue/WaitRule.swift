@@ -48,15 +48,24 @@ struct WaitRule {
 
 /// Tells the pods that will end by themselves from the others.
 struct EndingTest {
+    private let reserved: Set<Int>
     private var isBegunByGang: [Int: Bool] = [:]
+
+    /// - Parameter reserved: The pods that are booked, but do not start yet.
+    init(reserved: Set<Int>) { self.reserved = reserved }
 
     /// A service does not end, and neither does a member of a gang that waits for its other members.
     mutating func willEnd(_ pod: Int, in state: SolverState) -> Bool {
         guard !state.snapshot.pods[pod].runsForGood else { return false }
         let top = state.groups.topGroupByPod[pod]
         guard top >= 0 else { return true }
-        let isBegun = self.isBegunByGang[top] ?? state.isBegun(top)
+        let isBegun = self.isBegunByGang[top] ?? (state.isBegun(top) && !self.becomesWhole(top, in: state))
         self.isBegunByGang[top] = isBegun
         return !isBegun
+    }
+
+    private func becomesWhole(_ top: Int, in state: SolverState) -> Bool {
+        let placed = state.groups.pods(below: top).count { state.node(of: $0) != nil && !self.reserved.contains($0) }
+        return placed >= state.groups.podMinimum(of: top)
     }
 }
