@@ -71,6 +71,18 @@ struct AwaitedPodTests {
         #expect(plan.assignments.count == successors && !plan.placedNames.contains("young"))
     }
 
+    @Test("the placer may reserve a lost member's node without the nodes of the other members")
+    func lostMemberAlone() throws {
+        var cluster = QueuedCluster(nodes: 2)
+        self.addGang("a", on: ["n0"], waiting: 0, to: &cluster)
+        cluster.groups[0].minMember = 2
+        cluster.nodes[0].taints = [Taint(key: "repair", effect: .noSchedule)]
+        let lost = StandIn(for: .gang(cluster.groups[0].key), because: .lostMember)
+        cluster.pods.append(cluster.pods[0].standingIn(lost, number: 0, on: NodeName("n1"), cluster.policy))
+        cluster.gang("w", nodes: 1, hours: 48)
+        #expect(try cluster.placer().cluster.reservations.map(\.cause) == [.lostMember, .longWait])
+    }
+
     @Test("an elastic gang with a reserved node gives its extra member up for another gang")
     func elastic() throws {
         var cluster = QueuedCluster(nodes: 3)

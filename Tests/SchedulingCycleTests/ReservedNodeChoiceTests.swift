@@ -82,4 +82,20 @@ struct ReservedNodeChoiceTests {
         #expect(plan.reservations.first?.awaitedPods.map(\.name) == ["runs0", "runs1"])
         #expect(plan.queue.map(\.position) == [1, 2])
     }
+
+    @Test("an exclusive gang waits for a launcher on a node that it cannot use, and the owner does not grow meanwhile")
+    func exclusiveBesideLauncher() throws {
+        var cluster = Self.cluster(busyHours: [0, 2])
+        cluster.nodes.append(.gpu("small", count: 2, rack: "r0"))
+        cluster.run("launcher", 1, on: "small")
+        cluster.wait("extra", 1, hours: 0)
+        let owner = PodGroupKey(namespace: "ml", name: "owner")
+        cluster.groups = [PodGroup(key: owner, minMember: 2)]
+        for pod in cluster.pods.indices { cluster.pods[pod].group = owner }
+        cluster.gang("old", nodes: 1, hours: 48)
+        for group in cluster.groups.indices { cluster.groups[group].exclusiveAxis = .level(0) }
+        let plan = try cluster.plan()
+        #expect(plan.reservations.flatMap(\.awaitedPods).map(\.name) == ["launcher", "runs1"])
+        #expect(plan.placedNames.isEmpty)
+    }
 }

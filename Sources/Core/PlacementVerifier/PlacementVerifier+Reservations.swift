@@ -18,7 +18,7 @@ extension PlacementVerifier {
         // A workload that waits for a gang to end may count on the capacity that is kept for its lost members. So the two
         // reservations need not fit at the same time.
         let lost = Set(reservations.compactMap(\.gangWithLostMember))
-        let awaited = reservations.map { lost.isEmpty ? [] : self.gangs(awaitedBy: $0).intersection(lost) }
+        let awaited = reservations.map { held in lost.filter { self.isAwaited($0, by: held) } }
         let ending = Set(awaited.joined())
         let sooner = reservations.filter { $0.gangWithLostMember.map(ending.contains) == true }
         let later = reservations.filter { $0.gangWithLostMember.map(ending.contains) != true }
@@ -26,9 +26,13 @@ extension PlacementVerifier {
             + self.roomViolations(of: sooner, among: zip(reservations, awaited).filter(\.1.isEmpty).map(\.0), in: plan)
     }
 
-    private func gangs(awaitedBy reservation: Reservation) -> Set<PodGroupKey> {
-        guard reservation.standIn == nil else { return [] }
-        return Set(self.pods(reservation.awaitedPods).compactMap(\.group).map(self.forest.root(of:)))
+    /// Whether the reservation waits for all running members of the gang.
+    private func isAwaited(_ gang: PodGroupKey, by reservation: Reservation) -> Bool {
+        guard reservation.standIn == nil else { return false }
+        let running = self.forest.members(under: gang).map { self.snapshot.pods[$0] }.filter {
+            $0.node != nil && !$0.isTerminating
+        }
+        return !running.isEmpty && Set(running.map(\.key)).isSubset(of: reservation.awaitedPods)
     }
 
     private func roomViolations(of checked: [Reservation], among all: [Reservation], in plan: Plan) -> [Violation] {

@@ -2,17 +2,29 @@ package import SchedulingModel
 
 extension SolverState {
     /// Reserves the domains of placed members for every group of the subtree that needs exclusive domains.
-    package mutating func claimExclusive(_ top: Int) {
+    mutating func claimExclusive(_ top: Int) {
         for group in self.groups.subtree(of: top) { self.claimOwnDomains(group) }
     }
 
     private mutating func claimOwnDomains(_ group: Int) {
         guard let axis = self.groups.groups[group].exclusiveAxis else { return }
-        let domains = self.domainNumbers(axis)
         let nodes = self.groups.pods(below: group).compactMap { self.node(of: $0) }
-        for domain in Set(nodes.map { domains[$0] }).sorted() {
+        for domain in Set(nodes.map { self.domainNumber(of: $0, on: axis) }).sorted() {
             self.claim(ExclusiveDomain(axis: axis, domain: domain), for: self.groups.groups[group].key)
         }
+    }
+
+    /// One element of `domainNumbers`, which makes an array of all nodes for the host axis.
+    package mutating func domainNumber(of node: Int, on axis: TopologyAxis) -> Int32 {
+        axis == .host ? Int32(node) : self.domainNumbers(axis)[node]
+    }
+
+    /// Like `claimExclusive`, but also takes the domains that other groups have. Those can place no more members there.
+    package mutating func takeOverExclusiveDomains(_ top: Int) {
+        let owners = exchange(&self.exclusiveOwners, with: [:])
+        self.log.append(.unclaimed(owners))
+        self.claimExclusive(top)
+        self.exclusiveOwners.merge(owners) { new, _ in new }
     }
 
     /// Gives each exclusive domain to a group that has a member there now. `release` alone frees no domain.

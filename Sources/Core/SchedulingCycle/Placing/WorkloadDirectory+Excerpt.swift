@@ -16,7 +16,8 @@ extension WorkloadDirectory {
         }
         var keys = Set(assignments.map(\.pod))
         let (assigned, targets) = (pods(keys), Set(assignments.map(\.node)))
-        let groups = Set(assigned.compactMap(self.gangs.gang(of:))).flatMap(self.gangs.groups(of:))
+        let incomplete = assigned.compactMap { $0.standIn?.cause == .lostMember ? $0.standIn?.workload.gang : nil }
+        let groups = Set(assigned.compactMap(self.gangs.gang(of:)) + incomplete).flatMap(self.gangs.groups(of:))
         let sharesDevices = assigned.contains(where: \.claimsDevices) && nodes(targets).contains(where: \.sharesDevices)
         guard !sharesDevices, !assigned.contains(where: \.reachesWholeCluster),
             groups.allSatisfy({ $0.exclusiveAxis == nil }), let related = self.pods(relatedTo: assigned, in: snapshot)

@@ -57,7 +57,8 @@ extension PlanningCycle {
         let awaited = kept.awaitedPods.compactMap(self.snapshot.podIndex)
         // An awaited pod may have lost a node that the last round gave it.
         guard places.count == kept.places.count, !awaited.contains(where: self.isWaiting) else { return false }
-        return self.hold(ReservationSearch.Result(places: places, awaited: awaited), for: unit, becauseOf: cause)
+        let lost = self.survivors.filter { Set($0.value).isSubset(of: awaited) }.keys.sorted()
+        return self.hold(ReservationSearch.Result(places: places, awaited: awaited + lost), for: unit, becauseOf: cause)
     }
 
     private func isWaiting(_ pod: Int) -> Bool {
@@ -122,7 +123,7 @@ extension PlanningCycle {
         _ search: ReservationSearch, first near: [Int], then nodes: [Int]
     ) -> ReservationSearch.Result? {
         var found = near.isEmpty ? nil : self.reservations.trying(on: &self.state) { search.run(on: near, &$0) }
-        // Its own nodes may just have gone to a workload ahead of it.
+        // An earlier workload may have taken the reserved nodes in this round.
         let isOvertaken = found?.awaited.contains { self.snapshot.pods[$0].schedulingPhase == .pending } == true
         if let found, !isOvertaken, found.places.allSatisfy({ search.favoured.contains($0.node) }) { return found }
         let own = near.filter(search.favoured.contains)
@@ -149,7 +150,7 @@ extension PlanningCycle {
         guard !isAwaited, self.reservations.reserve(found.places, awaiting: found.awaited, in: &self.state) else {
             return false
         }
-        if case .group(let top) = unit.subject { self.state.claimExclusive(top) }
+        if case .group(let top) = unit.subject { self.state.takeOverExclusiveDomains(top) }
         let running = self.replacingLostMembers(in: found.awaited)
         let awaited = self.waitRule(for: unit).blockers(among: running.map { self.snapshot.pods[$0] })
         let ends = awaited.map { $0.runTime.expectedEnd(atSeconds: self.rules.now) }

@@ -48,13 +48,13 @@ extension PlanningCycle {
     var survivors: [Int: [Int]] {
         var survivors: [Int: [Int]] = [:]
         for hold in self.holds.all where hold.standIn?.cause == .lostMember {
-            let members = self.runningMembers(beside: hold)
-            for pod in hold.pods { survivors[pod] = members }
+            let members = self.runningMembers(beside: hold).filter { !self.snapshot.pods[$0].isTerminating }
+            for pod in hold.pods where !members.isEmpty { survivors[pod] = members }
         }
         return survivors
     }
 
-    /// The running members of the gang for whose stand-ins capacity is reserved.
+    /// The running members of the hold's gang.
     func runningMembers(beside hold: NodeHolds.Hold) -> [Int] {
         let gang = hold.standIn?.workload.gang.flatMap(self.snapshot.groupIndex)
         let members = gang.map { self.state.groups.pods(below: $0) } ?? []

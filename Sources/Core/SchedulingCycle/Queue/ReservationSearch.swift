@@ -23,7 +23,8 @@ struct ReservationSearch {
     let favoured: Set<Int>
     /// Pods that are booked for other waiting workloads.
     let reserved: Set<Int>
-    /// The stand-ins of lost members, each with the running members of its gang. Its capacity is free when these have ended.
+    /// The stand-ins of lost members, each with the running members of its gang.
+    /// A stand-in's capacity is free when these have ended.
     let survivors: [Int: [Int]]
     var rule: WaitRule
     /// Whether pods wait for kube-scheduler. It gives them free devices before a new reservation reaches it.
@@ -33,12 +34,24 @@ struct ReservationSearch {
     /// - Returns: Nil if the workload does not fit even after all these pods have ended.
     /// - Complexity: O(*p* log *p*) for *p* pods on `nodes`, and O(log *p*) trial placements.
     func run(on nodes: [Int], _ state: inout SolverState) -> Result? {
-        let ending = self.endingPods(on: nodes, state)
+        let ending = self.endingPods(on: self.addingExclusiveGangs(to: nodes, state), state)
         guard let soonest = self.firstFit(after: ending[...], &state, where: { _ in true }) else { return nil }
         let best = self.closerFit(than: soonest, after: ending, &state) ?? soonest
         return Result(
             places: self.keepingNominations(best.places, &state),
             awaited: Self.pods(of: ending[..<best.enough], inTheWayOf: best.places, &state))
+    }
+
+    private func isExclusive(in state: SolverState) -> Bool {
+        self.unit.pods.contains { !state.exclusiveAxes(of: $0).isEmpty }
+    }
+
+    /// Adds the other nodes of the exclusive gangs on these nodes, if the workload may need their domains.
+    private func addingExclusiveGangs(to nodes: [Int], _ state: SolverState) -> [Int] {
+        guard self.isExclusive(in: state) else { return nodes }
+        let pods = nodes.flatMap { state.pods(on: $0) }.filter { !state.exclusiveAxes(of: $0).isEmpty }
+        let members = Set(pods.map { state.groups.topGroupByPod[$0] }).flatMap { state.groups.pods(below: $0) }
+        return Array(Set(nodes + members.compactMap(state.node(of:))))
     }
 
     /// The pods on the nodes of these places, and those whose gangs have an exclusive domain that the places need.
@@ -49,13 +62,13 @@ struct ReservationSearch {
         var domains: [TopologyAxis: Set<Int32>] = [:]
         for (pod, node) in places {
             for axis in state.exclusiveAxes(of: pod) {
-                domains[axis, default: []].insert(state.domainNumbers(axis)[node])
+                domains[axis, default: []].insert(state.domainNumber(of: node, on: axis))
             }
         }
         return ending.filter { entry in
             nodes.contains(entry.node)
                 || state.exclusiveAxes(of: entry.pod).contains {
-                    domains[$0]?.contains(state.domainNumbers($0)[entry.node]) == true
+                    domains[$0]?.contains(state.domainNumber(of: entry.node, on: $0)) == true
                 }
         }.map(\.pod)
     }
@@ -89,7 +102,7 @@ struct ReservationSearch {
         // The first `gone` pods are removed, and are not enough. The first `enough` are known to be.
         var (gone, step) = (0, 1)
         var best: Fit?
-        let isExclusive = self.unit.pods.contains { !state.exclusiveAxes(of: $0).isEmpty }
+        let isExclusive = self.isExclusive(in: state)
         while gone < best.map({ $0.enough - 1 }) ?? ending.count {
             let count = best.map { (gone + $0.enough) / 2 } ?? min(gone + step, ending.count)
             let before = state.checkpoint

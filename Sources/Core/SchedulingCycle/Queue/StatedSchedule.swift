@@ -41,8 +41,8 @@ struct StatedSchedule {
     /// When a first, second, … pod fits.
     private var fits: [Demand: [Release]] = [:]
     private var admittedCount = 0
-    /// Whether every running pod that can end states its run time.
-    private(set) var isFullyStated = false
+    /// Whether every pod with devices that can end states its run time.
+    private(set) var isFullyStated = true
 
     /// Workloads behind this many do not delay each other, which bounds the time for a long backlog.
     private static let admissionLimit = 2000
@@ -58,13 +58,13 @@ struct StatedSchedule {
             let releases = pods.filter { !state.snapshot.pods[$0].runsForGood }.map { index in
                 let pod = state.snapshot.pods[index]
                 let delay = pod.isLeaving ? nil : pod.runTime.delayUntilEnd(atSeconds: now)
+                if delay == nil, !pod.isLeaving { self.isFullyStated = false }
                 return Release(
                     delay: delay ?? Delay(), pod: delay == nil ? nil : index, thousandths: pod.deviceThousandths)
             }
             self.nodes.append((node, state.deviceCounts(on: node).all * 1000 - used, releases))
         }
         let releases = self.nodes.flatMap(\.releases)
-        self.isFullyStated = releases.allSatisfy { $0.pod != nil }
         let atOnce =
             self.nodes.reduce(0) { $0 + max(0, $1.free) }
             + releases.reduce(0) { $0 + ($1.pod == nil ? $1.thousandths : 0) }
