@@ -81,4 +81,11 @@ struct ChaosTests {
         options.hasEverything = true
         #expect(ChaosRun.run(seed: 92081, options: options).finding == nil)
     }
+
+    @Test("a node near its known end may be replaced before the watch shows its taint", .allSeedsOnly)
+    func replacedBeforeTaint() {
+        var options = ChaosOptions()
+        options.hasEverything = true
+        #expect(ChaosRun.run(seed: 92116, options: options).finding == nil)
+    }
 }

@@ -28,7 +28,7 @@ extension Auditor {
         var replica = replica
         // A launch whose claim is deleted in the same step no longer counts.
         replica.purchases.note(actions.filter { if case .forget = $0.kind { true } else { false } })
-        let taken = replica.takenNodes
+        let taken = replica.takenNodes.union(replica.purchases.interrupted.filter { replica.view.nodes[$0] != nil })
         let pods = Self.futurePods(published, taken, moving: replica.loop.movingGangs)
         // A purchase is only reported if it is unnecessary under every assumption.
         let futures = Assumptions.all(

@@ -21,6 +21,8 @@ extension SimulatedReplica {
         private(set) var endedMachines: Set<MachineID> = []
         /// The nodes for which the process has requested the taint `emptying`.
         private(set) var emptying: Set<NodeName> = []
+        /// The nodes that the process has asked to close for an interruption. No notice comes before a known end.
+        private(set) var interrupted: Set<NodeName> = []
         private var launchedTokens: Set<String> = []
         fileprivate var everAsked: Set<String> = []
 
@@ -36,6 +38,8 @@ extension SimulatedReplica {
                 case .forget(let claim): self.endedTokens.insert(claim.token)
                 case .taint(let node, let taint, let isPresent) where taint.key == Taint.scaleDown.key:
                     if taint == .emptying, isPresent { self.emptying.insert(node) } else { self.emptying.remove(node) }
+                case .taint(let node, let taint, let isPresent) where taint.key == Taint.interruptionKey:
+                    if taint.isHard, isPresent { self.interrupted.insert(node) } else { self.interrupted.remove(node) }
                 case .delete(_, let machines): self.endedMachines.formUnion(machines)
                 case .taint, .list, .mark: break
                 }
