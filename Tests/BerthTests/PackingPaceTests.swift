@@ -33,5 +33,5 @@ struct PackingPaceTests {
 
 extension Controller {
     /// Starts a pause of two seconds.
-    fileprivate func noteSlowEstimate() { self.packingEstimates.pace.took(.milliseconds(120), until: .now) }
+    fileprivate func noteSlowEstimate() { self.packingSchedule.pace.took(.milliseconds(120), until: .now) }
 }

@@ -2,7 +2,7 @@ import ControlLoop
 import PlanReport
 
 /// Decides when a dry run estimates the gain of packing again. An estimate plans all running GPU pods several times.
-struct PackingEstimates {
+struct PackingSchedule {
     var pace = WorkPace.packingEstimate
     /// Asks for an analysis at the end of the pause, because the cluster may be quiet by then. Nil unless the published
     /// estimate is older than its report.
@@ -12,10 +12,10 @@ struct PackingEstimates {
 extension Controller {
     /// A new estimate for the report or, during a pause, the last one.
     func packing(of report: PlanReport) async -> PackingGain? {
-        let refresh = self.packingEstimates.refresh.take()
+        let refresh = self.packingSchedule.refresh.take()
         refresh?.cancel()
-        if let start = self.packingEstimates.pace.nextStart, start > .now {
-            self.packingEstimates.refresh = Task { [weak self] in
+        if let start = self.packingSchedule.pace.nextStart, start > .now {
+            self.packingSchedule.refresh = Task { [weak self] in
                 do { try await Task.sleep(until: start) } catch { return }
                 await self?.analyzeAgain()
             }
@@ -28,7 +28,7 @@ extension Controller {
             report.estimatePacking(settings, after: earlier)
             return (report.packing, watch.cpuTime)
         }
-        self.packingEstimates.pace.took(time, until: .now)
+        self.packingSchedule.pace.took(time, until: .now)
         return packing
     }
 

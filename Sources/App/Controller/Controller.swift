@@ -30,7 +30,7 @@ public actor Controller {
     private var importDue: (task: Task<Void, Never>, urgency: ImportPace.Urgency)?
     private var importPace = ImportPace()
     var jobs: [BackgroundJob.Kind: BackgroundJob] = [:]
-    var packingEstimates = PackingEstimates()
+    var packingSchedule = PackingSchedule()
     let analysisThread = Background("analysis")
     let statusThread = Background("status")
     let fillThread = Background("fill-plan")

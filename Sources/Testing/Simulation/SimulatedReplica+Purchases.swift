@@ -21,7 +21,7 @@ extension SimulatedReplica {
         private(set) var endedMachines: Set<MachineID> = []
         /// The nodes for which the process has requested the taint `emptying`.
         private(set) var emptying: Set<NodeName> = []
-        /// The nodes that the process has asked to close for an interruption. No notice comes before a known end.
+        /// The nodes for which the process has requested a hard interruption taint. The watch may not show it yet.
         private(set) var interrupted: Set<NodeName> = []
         private var launchedTokens: Set<String> = []
         fileprivate var everAsked: Set<String> = []

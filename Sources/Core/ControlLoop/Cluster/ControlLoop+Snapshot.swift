@@ -139,6 +139,7 @@ extension ControlLoop {
     private func missingGroups(after changes: SnapshotChanges) -> Set<PodGroupKey> {
         let snapshot = self.kept.snapshot
         let named = self.kept.missingGroups.union(self.kept.changedGroups).union(changes.pods.compactMap(\.group))
+        // The closure below copies the loop, even for an empty set.
         guard !named.isEmpty else { return [] }
         return named.filter { group in
             self.groups[group] == nil

@@ -12,7 +12,7 @@ struct IdleHolders: Sendable {
 
     init() {}
 
-    /// - Complexity: O(pods).
+    /// - Complexity: O(pods) at most.
     init(_ view: ClusterView) {
         let now = view.wallSeconds
         let (stalls, workers) = Self.stalls(view)

@@ -44,7 +44,7 @@ struct ClusterTables: Sendable {
             replacedResources: hasClaimableDevices ? Self.replacedResources(snapshot) : [],
             nodesByPath: paths.indices.sorted { Self.precedes((paths[$0], $0), (paths[$1], $1)) },
             nodeKinds: NodeKinds(snapshot.nodes), riskTiers: RiskTiers(snapshot.nodes),
-            unusualNodes: snapshot.nodes.indices)
+            nodesToRead: snapshot.nodes.indices)
         for node in snapshot.nodes.indices { self.writeAllocatable(of: node, in: snapshot.nodes) }
     }
 
@@ -57,14 +57,14 @@ struct ClusterTables: Sendable {
             }
             byPath.insert(node, at: position ?? byPath.count)
         }
-        let unusual =
+        let readAgain =
             earlier.hasNVLinkDomains
             ? earlier.nodesByPath : Array(earlier.nodesWithAbandonedClaims.union(earlier.nodeEnds.nodes))
         self.init(
             snapshot, resources: earlier.resources, replacedResources: earlier.replacedResources, nodesByPath: byPath,
             nodeKinds: NodeKinds(snapshot.nodes, after: moves, from: earlier.nodeKinds),
             riskTiers: RiskTiers(snapshot.nodes, after: moves, from: earlier.riskTiers),
-            unusualNodes: unusual.compactMap { moves.targets[$0] } + moves.joined)
+            nodesToRead: readAgain.compactMap { moves.targets[$0] } + moves.joined)
         moves.copyRows(of: earlier.allocatable, to: &self.allocatable, rowCount: earlier.rowCount)
         for node in moves.joined { self.writeAllocatable(of: node, in: snapshot.nodes) }
         self.axes = earlier.axes.mapValues { AxisDomains(snapshot.nodes, after: moves, from: $0) }
@@ -72,10 +72,10 @@ struct ClusterTables: Sendable {
     }
 
     /// Leaves the allocatable amounts at 0.
-    /// - Parameter unusualNodes: The nodes that may have an end, abandoned claims or an NVLink domain.
+    /// - Parameter nodesToRead: The nodes that may have an end, abandoned claims or an NVLink domain.
     private init(
         _ snapshot: ClusterSnapshot, resources: [ResourceName], replacedResources: Set<ResourceName>,
-        nodesByPath: [Int], nodeKinds: NodeKinds, riskTiers: RiskTiers, unusualNodes: some Collection<Int>
+        nodesByPath: [Int], nodeKinds: NodeKinds, riskTiers: RiskTiers, nodesToRead: some Collection<Int>
     ) {
         self.resources = resources
         self.rowCount = self.resources.count
@@ -87,9 +87,9 @@ struct ClusterTables: Sendable {
         self.poolRowByResource = Dictionary(uniqueKeysWithValues: poolResources.enumerated().map { ($1, $0) })
         self.replacedResources = replacedResources
         self.riskTiers = riskTiers
-        self.nodeEnds = NodeEnds(snapshot.nodes, among: unusualNodes)
-        self.nodesWithAbandonedClaims = Set(unusualNodes.filter { snapshot.nodes[$0].hasAbandonedClaims })
-        self.hasNVLinkDomains = unusualNodes.contains { snapshot.nodes[$0].nvlinkDomain != nil }
+        self.nodeEnds = NodeEnds(snapshot.nodes, among: nodesToRead)
+        self.nodesWithAbandonedClaims = Set(nodesToRead.filter { snapshot.nodes[$0].hasAbandonedClaims })
+        self.hasNVLinkDomains = nodesToRead.contains { snapshot.nodes[$0].nvlinkDomain != nil }
         self.nodesByPath = nodesByPath
         self.nodesAlongTree = self.hasNVLinkDomains ? Self.joiningNVLinkDomains(nodesByPath, snapshot) : nodesByPath
         self.treePosition = Self.positions(self.nodesAlongTree)

@@ -19,7 +19,7 @@ extension SolverState {
         axis == .host ? Int32(node) : self.domainNumbers(axis)[node]
     }
 
-    /// Like `claimExclusive`, but also takes the domains that other groups have. Those can place no more members there.
+    /// Makes the gang the owner of the exclusive domains in which it has members. A former owner cannot grow there.
     package mutating func takeOverExclusiveDomains(_ top: Int) {
         let owners = exchange(&self.exclusiveOwners, with: [:])
         self.log.append(.unclaimed(owners))

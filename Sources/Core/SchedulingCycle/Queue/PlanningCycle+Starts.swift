@@ -33,14 +33,14 @@ extension PlanningCycle {
                 let (unit, (count, size)) = (waiting[position].unit, self.neededPods(of: waiting[position].unit))
                 var start = holderStarts[position] ?? Delay()
                 if holderStarts[position] == nil, waiting[position].obstacle == nil {
-                    let isSmall = unit.ticket.smallKind != nil && !self.rules.isOverdue(unit.ticket)
+                    let passesOthers = unit.ticket.smallKind != nil && !self.rules.isOverdue(unit.ticket)
                     let last = schedule?.start(
                         ofPodCount: count, thousandths: size, within: self.lastingAxis(of: unit), at: position,
-                        passes: isSmall)
+                        passes: passesOthers)
                     let waitEnd = self.topologyWait(of: waiting[position], behind: ahead.devices, in: self.state, &idle)
                     start = (last?.delay ?? start).notBefore(waitEnd ?? Delay())
                     if var guess = waitEnd ?? estimate?.start(needing: scale * (ahead.devices + devices(position))) {
-                        if isSmall, waitEnd == nil {
+                        if passesOthers, waitEnd == nil {
                             // Small workloads pass the others most of the time.
                             smallDevices += devices(position)
                             guess.likely = estimate?.start(needing: scale * smallDevices).likely ?? guess.likely

@@ -41,7 +41,7 @@ struct StatedSchedule {
     /// When a first, second, … pod fits.
     private var fits: [Demand: [Release]] = [:]
     private var admittedCount = 0
-    /// Whether every pod with devices that can end states its run time.
+    /// Whether all pods that will free devices state their run times.
     private(set) var isFullyStated = true
 
     /// Workloads behind this many do not delay each other, which bounds the time for a long backlog.
