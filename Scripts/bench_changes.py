@@ -1,17 +1,23 @@
 #!/usr/bin/env python3
 """Measures the controller's CPU time for one change, in a large cluster and in one of a tenth its size.
 
-Each node runs ten pods, of DaemonSets, Deployments, Jobs and gangs, and half of the GPUs are requested. The controller
-has its default settings. This script is its API server, on loopback.
+Each node runs ten pods, of DaemonSets, Deployments, Jobs and gangs, and half of the GPUs are requested. Nodes have NVLink
+domains, DRA devices and a host port in use. Every fourth Deployment has anti-affinity and a disruption budget. The
+controller has its default settings. This script is its API server, on loopback.
 
   pod      a Job is created, and its pod is created, bound and started; one after the other, at most ten a second
+  replica  the same for a further replica with anti-affinity, whose budget then changes
+  spread   the same, if the replica must also spread over the zones
+  gang     the same for a Job that is a gang of eight; at most two a second
+  urgent   the same for a pod that has to preempt another; at most one every two seconds
   status   a running pod gets a new status, and a node sends a heartbeat; ten a second
-  node     a node joins with the pods of its DaemonSets, one every two seconds; then these nodes leave
+  node     a node joins with its devices and daemons, and a new pod follows, every two seconds; then these nodes leave
 
 Analyses and fill plans cover the whole cluster and take a fixed share of the time, so the table shows the CPU time
 without and with them. Fewer cycles in the large cluster mean that changes had to share one.
 """
 import argparse
+import copy
 import dataclasses
 import pathlib
 import queue
@@ -21,13 +27,15 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 
-from harness import workloads
+from harness import production, workloads
 from harness.canned_server import CannedServer
-from harness.objects import OWN_BINDING, Object, heartbeat_status, node, pod, running_status
+from harness.objects import OWN_BINDING, Object, heartbeat_status, join_gang, node, pod, running_status
 from harness.processes import Controller, cpu_seconds, wait_until_quiet
 
-CHANGES = ["pod", "status", "node"]
+CHANGES = ["pod", "replica", "spread", "gang", "urgent", "status", "node"]
 PODS_PER_NODE = 10
+# What these pods leave of a node.
+FREE_CPU = 64
 # The controller imports a change after at most this time.
 IMPORT_PAUSE_SECONDS = 2
 # New pods are measured for longer, because their analyses pause for up to 30 s.
@@ -47,30 +55,67 @@ def started(pods: list[Object]) -> list[Object]:
     return [one | {"status": status} for one in pods]
 
 
+def daemons_on(names: list[str]) -> tuple[list[Object], list[Object]]:
+    """The DaemonSets and their pods. Those of the first have a host port."""
+    daemon_sets, daemons = workloads.daemon_sets(names)
+    return daemon_sets, [*map(production.with_host_port, daemons[:len(names)]), *daemons[len(names):]]
+
+
 class Run:
     """One controller in one cluster."""
 
     def __init__(self, berth: str, node_count: int, folder: pathlib.Path) -> None:
-        self.nodes = [node(index) for index in range(node_count)]
+        self.nodes = [production.with_nvlink_domain(node(index)) for index in range(node_count)]
         names = [one["metadata"]["name"] for one in self.nodes]
-        daemon_sets, daemons = workloads.daemon_sets(names)
+        self.daemon_sets, daemons = daemons_on(names)
         self.pods = [pod(f"pod-{index}", index // workloads.MIX_SIZE % 2, nodeName=names[index % node_count])
                      for index in range(PODS_PER_NODE * node_count - len(daemons))]
-        items = [*self.nodes, *daemon_sets, *workloads.own_running(self.pods), *started(daemons + self.pods)]
+        owners = workloads.own_running(self.pods)
+        firsts = range(workloads.MIX_SIZE, len(self.pods) - workloads.MIX_SIZE, 4 * workloads.MIX_SIZE)
+        self.services = [self.pods[first] for first in firsts]
+        """One replica of each Deployment that has anti-affinity."""
+        for replica in (one for first in firsts for one in self.pods[first:first + workloads.REPLICA_COUNT]):
+            production.keep_apart(replica)
+        items = [*self.nodes, production.DEVICE_CLASS, *map(production.network_cards, self.nodes), *self.daemon_sets,
+                 *owners, *(production.budget(one, 1) for one in self.services), *started(daemons + self.pods)]
         self.server = CannedServer(items, folder / "kubeconfig")
         self.controller = Controller(berth, folder / "kubeconfig")
 
-    def add_pod(self, number: int) -> None:
-        new = pod(f"new-{number}", 1, **OWN_BINDING)
-        self.server.put(workloads.job([new]))
-        self.server.put(new | {"status": {"phase": "Pending"}})
+    def start(self, pods: list[Object]) -> None:
+        for one in pods:
+            self.server.put(one | {"status": {"phase": "Pending"}})
         try:
-            bound = self.server.bound.get(timeout=120)
+            bound = [self.server.bound.get(timeout=120) for _ in pods]
         except queue.Empty:
-            sys.exit(f"the pod new-{number} was not bound within 120 s; is the cluster full?")
+            sys.exit(f"the pod {pods[0]['metadata']['name']} was not bound within 120 s; is the cluster full?")
         # A kubelet is never so quick that the start arrives with the binding.
         time.sleep(0.05)
-        self.server.put(*started([bound]))
+        for one in started(bound):
+            self.server.put(one)
+
+    def add_job(self, pods: list[Object]) -> None:
+        self.server.put(workloads.job(pods))
+        self.start(pods)
+
+    def add_pod(self, number: int) -> None:
+        self.add_job([pod(f"new-{number}", 1, **OWN_BINDING)])
+
+    def add_urgent_pod(self, number: int) -> None:
+        self.add_job([pod(f"urgent-{number}", 0, cpu=FREE_CPU + 1, priority=1000, **OWN_BINDING)])
+
+    def add_gang(self, number: int) -> None:
+        members = [pod(f"member-{number}-{rank}", 1, **OWN_BINDING) for rank in range(workloads.GANG_SIZE)]
+        self.add_job([join_gang(one, f"new-gang-{number}", len(members)) for one in members])
+
+    def add_replica(self, number: int, spreads: bool = False) -> None:
+        sibling = self.services[number % len(self.services)]["metadata"]
+        new = pod(f"{'spreading' if spreads else 'replica'}-{number}", 1, **OWN_BINDING)
+        new["metadata"] |= {key: copy.copy(sibling[key]) for key in ("namespace", "labels", "ownerReferences")}
+        production.keep_apart(new)
+        if spreads:
+            production.spread_over_zones(new)
+        self.start([new])
+        self.server.put(production.budget(new, 2 + number + spreads))
 
     def report_status(self, number: int) -> None:
         self.server.put(*started([self.pods[number % len(self.pods)]]))
@@ -79,13 +124,16 @@ class Run:
         self.server.put(reporting)
 
     def further_node(self, number: int) -> list[Object]:
-        """The node, and then its pods."""
-        further = node(len(self.nodes) + number)
-        return [further, *started(workloads.daemon_sets([further["metadata"]["name"]])[1])]
+        """The node, and then its devices and pods."""
+        further = production.with_nvlink_domain(node(len(self.nodes) + number))
+        return [further, production.network_cards(further), *started(daemons_on([further["metadata"]["name"]])[1])]
 
     def add_node(self, number: int) -> None:
         for item in self.further_node(number):
             self.server.put(item)
+        for daemon_set in self.daemon_sets:
+            self.server.put(daemon_set | {"status": {"desiredNumberScheduled": len(self.nodes) + number + 1}})
+        self.add_job([pod(f"follower-{number}", 1, **OWN_BINDING)])
 
     def remove_node(self, number: int) -> None:
         for item in reversed(self.further_node(number)):
@@ -103,12 +151,17 @@ class Run:
     def costs(self, changes: list[str], seconds: float) -> Iterator[tuple[str, Cost]]:
         rows: dict[str, list[tuple[str, Callable[[int], None], float]]] = {
             "pod": [("a new pod", self.add_pod, 0.1)],
+            "replica": [("a replica with anti-affinity", self.add_replica, 0.1)],
+            "spread": [("a replica that spreads", lambda number: self.add_replica(number, spreads=True), 0.1)],
+            "gang": [("a gang of 8", self.add_gang, 0.5)],
+            "urgent": [("a pod that preempts", self.add_urgent_pod, 2)],
             "status": [("a pod's status and a heartbeat", self.report_status, 0.1)],
-            "node": [("a node joins", self.add_node, IMPORT_PAUSE_SECONDS),
+            "node": [("a node joins, and a new pod", self.add_node, IMPORT_PAUSE_SECONDS),
                      ("a node leaves", self.remove_node, IMPORT_PAUSE_SECONDS)]}
         self.controller.wait_until_leading()
         # The first pod pays for what the controller prepares only once.
         self.add_pod(-1)
+        self.add_replica(-1, spreads=True)
         before = self.totals()
         for title, change, interval in (row for name in changes for row in rows[name]):
             print(f"{len(self.nodes):,} nodes, process {self.controller.process.pid}: {title}", file=sys.stderr)

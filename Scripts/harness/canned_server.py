@@ -14,14 +14,15 @@ from typing import Any
 from harness.objects import Object, now, path, plural
 
 PAGE_SIZE = 5000
-GROUPS = {"apps": ["daemonsets", "deployments", "replicasets"], "batch": ["jobs"]}
+GROUPS = {"apps": ["daemonsets", "deployments", "replicasets"], "batch": ["jobs"], "policy": ["poddisruptionbudgets"],
+          "resource.k8s.io": ["deviceclasses", "resourceclaims", "resourceclaimtemplates", "resourceslices"]}
 DISCOVERY: dict[str, Object] = {
     "/apis": {"groups": [{"name": group, "versions": [{"groupVersion": f"{group}/v1"}]} for group in GROUPS]},
     **{f"/apis/{group}/v1": {"resources": [{"name": name} for name in names]} for group, names in GROUPS.items()}}
 
 
 class CannedServer(http.server.ThreadingHTTPServer):
-    """Serves streaming lists, watches, bindings and Leases. Other writes succeed and change nothing."""
+    """Serves streaming lists, watches, bindings, evictions and Leases. Other writes succeed and change nothing."""
     request_queue_size = 64
 
     def __init__(self, items: Iterable[Object], kubeconfig: pathlib.Path) -> None:
@@ -97,6 +98,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             pod["metadata"].setdefault("annotations", {}).update(body["metadata"].get("annotations", {}))
             self.server.put(pod)
             self.server.bound.put(pod)
+        elif target.endswith("/eviction") and (victim := self.server.objects.get(target.removesuffix("/eviction"))):
+            self.server.delete(victim)
         elif "/leases" in target:
             self.server.put(body)
         self._answer(200, body)

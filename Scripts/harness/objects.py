@@ -55,7 +55,8 @@ def heartbeat_status() -> Object:
 
 
 def plural(item: Object) -> str:
-    return f"{item['kind'].lower()}s"
+    kind = item["kind"].lower()
+    return f"{kind}es" if kind.endswith("s") else f"{kind}s"
 
 
 def collection_path(item: Object) -> str:
