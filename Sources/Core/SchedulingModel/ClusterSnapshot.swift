@@ -23,8 +23,14 @@ public struct ClusterSnapshot: Hashable, Sendable {
         self.pods = pods
         self.groups = groups.sorted { $0.key < $1.key }
         self.topology = topology
-        self.budgets = budgets.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) }
+        self.budgets = Self.sorted(budgets)
         self.checkInvariants()
+    }
+
+    /// A sorted list keeps its storage, so that comparing it with its source is O(1).
+    static func sorted(_ budgets: [DisruptionBudget]) -> [DisruptionBudget] {
+        let sorted = budgets.sorted { $0.key < $1.key }
+        return sorted == budgets ? budgets : sorted
     }
 
     public func nodeIndex(of name: NodeName) -> Int? {

@@ -1,10 +1,11 @@
-/// A snapshot with its latest changes of pods and groups beside it.
+/// A snapshot with its latest changes of nodes, pods and groups beside it.
 ///
 /// Inserting a pod in a sorted snapshot moves all later ones, and first copies them if another thread reads the snapshot.
 /// So changes are collected, and merged only when their number is a fixed share of the pods.
 package struct PatchedSnapshot: Sendable {
     private var base: ClusterSnapshot
     /// Nil stands for a removed object.
+    private var nodes: [NodeName: NodeState?] = [:]
     private var pods: [PodKey: PodState?] = [:]
     private var groups: [PodGroupKey: PodGroup?] = [:]
 
@@ -13,7 +14,9 @@ package struct PatchedSnapshot: Sendable {
     package var topology: Topology { self.base.topology }
     package var budgets: [DisruptionBudget] { self.base.budgets }
 
-    package func node(_ name: NodeName) -> NodeState? { self.base.nodeIndex(of: name).map { self.base.nodes[$0] } }
+    package func node(_ name: NodeName) -> NodeState? {
+        self.nodes[name] ?? self.base.nodeIndex(of: name).map { self.base.nodes[$0] }
+    }
 
     package func pod(_ key: PodKey) -> PodState? {
         self.pods[key] ?? self.base.podIndex(of: key).map { self.base.pods[$0] }
@@ -31,21 +34,26 @@ package struct PatchedSnapshot: Sendable {
     }
 
     /// - Precondition: The changes list the differences of the groups, not all groups.
-    /// - Complexity: Amortized O(*k* log *n*) for *k* changed pods and groups.
+    /// - Complexity: Amortized O(*k* log *n*) for *k* changed objects.
     package mutating func apply(_ changes: SnapshotChanges) {
         precondition(changes.groups == nil, "the changes list all groups")
-        var rest = changes
-        (rest.pods, rest.removedPods, rest.changedGroups, rest.removedGroups) = ([], [], [], [])
+        var rest = SnapshotChanges()
+        (rest.topology, rest.budgets) = (changes.topology, changes.budgets)
         self.base.apply(rest)
+        for node in changes.nodes { self.nodes[node.name] = node }
+        for name in changes.removedNodes { self.nodes[name] = .some(nil) }
         for pod in changes.pods { self.pods[pod.key] = pod }
         for key in changes.removedPods { self.pods[key] = .some(nil) }
         for group in changes.changedGroups { self.groups[group.key] = group }
         for key in changes.removedGroups { self.groups[key] = .some(nil) }
-        if self.pods.count + self.groups.count > 4 + self.base.pods.count / 64 { self.merge() }
+        if self.nodes.count + self.pods.count + self.groups.count > 4 + self.base.pods.count / 64 { self.merge() }
     }
 
     private mutating func merge() {
         var changes = SnapshotChanges()
+        for (name, node) in exchange(&self.nodes, with: [:]) {
+            if let node { changes.nodes.append(node) } else { changes.removedNodes.append(name) }
+        }
         for (key, pod) in exchange(&self.pods, with: [:]) {
             if let pod { changes.pods.append(pod) } else { changes.removedPods.append(key) }
         }

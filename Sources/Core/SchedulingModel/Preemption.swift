@@ -1,24 +1,3 @@
-/// How many of its selected pods a PodDisruptionBudget currently allows to be evicted.
-public struct DisruptionBudget: Hashable, Sendable {
-    public var namespace: String
-    public var name: String
-    /// Nil selects no pod.
-    public var selector: LabelSelector?
-    /// `status.disruptionsAllowed`: the number of evictions that the API server currently allows.
-    public var disruptionsAllowed: Int
-
-    public init(namespace: String, name: String, selector: LabelSelector?, disruptionsAllowed: Int) {
-        self.namespace = namespace
-        self.name = name
-        self.selector = selector
-        self.disruptionsAllowed = disruptionsAllowed
-    }
-
-    public func covers(_ pod: PodState) -> Bool {
-        pod.key.namespace == self.namespace && self.selector?.matches(pod.labels) ?? false
-    }
-}
-
 /// Capacity that is freed for one pod or gang by evicting other pods, and then reserved for it.
 ///
 /// The preempting pods stay pending in this plan. They are ungated when a later plan places them, which happens only

@@ -68,6 +68,16 @@ extension ClusterSnapshot {
         return nil
     }
 
+    /// - Precondition: No node has this name.
+    /// - Returns: The node's index.
+    package mutating func insert(_ node: NodeState) -> Int {
+        let index = Self.position(in: self.nodes.count) { self.nodes[$0].name < node.name } ?? self.nodes.count
+        self.nodes.insert(node, at: index)
+        return index
+    }
+
+    package mutating func removeNode(at index: Int) { self.nodes.remove(at: index) }
+
     private mutating func replaceLists(_ changes: SnapshotChanges) {
         let (changed, removed) = changes.groupDifferences(from: self)
         if var slots = self.slots.take() {
@@ -78,7 +88,9 @@ extension ClusterSnapshot {
         }
         if let topology = changes.topology { self.topology = topology }
         if let budgets = changes.budgets {
-            self.budgets = budgets.sorted { ($0.namespace, $0.name) < ($1.namespace, $1.name) }
+            // Usually only one budget's count has changed.
+            let keepsOrder = budgets.elementsEqual(self.budgets) { $0 == $1 || $0.key == $1.key }
+            self.budgets = keepsOrder ? budgets : Self.sorted(budgets)
         }
     }
 

@@ -21,7 +21,7 @@ struct SnapshotDigest {
             for node in snapshot.nodes { self.objects &+= digest.of { $0.mix(node) } }
             for pod in snapshot.pods { self.objects &+= digest.of { $0.mix(pod) } }
             for group in snapshot.groups { self.objects &+= digest.of { $0.mix(group) } }
-            self.replaceBudgets(by: snapshot.budgets)
+            self.replaceBudgets([], by: snapshot.budgets)
         }
 
         /// - Parameter snapshot: The snapshot before the changes.
@@ -39,12 +39,16 @@ struct SnapshotDigest {
             for node in changes.nodes { self.objects &+= digest.of { $0.mix(node) } }
             for pod in changes.pods { self.objects &+= digest.of { $0.mix(pod) } }
             for group in changes.changedGroups { self.objects &+= digest.of { $0.mix(group) } }
-            if let budgets = changes.budgets { self.replaceBudgets(by: budgets) }
+            if let budgets = changes.budgets { self.replaceBudgets(snapshot.budgets, by: budgets) }
         }
 
-        private mutating func replaceBudgets(by budgets: [DisruptionBudget]) {
+        private mutating func replaceBudgets(_ old: [DisruptionBudget], by new: [DisruptionBudget]) {
             var digest = SnapshotDigest()
-            self.budgets = budgets.reduce(0) { sum, budget in sum &+ digest.of { $0.mix(budget) } }
+            for index in 0..<max(old.count, new.count) {
+                if index < min(old.count, new.count), old[index] == new[index] { continue }
+                if index < old.count { self.budgets &-= digest.of { $0.mix(old[index]) } }
+                if index < new.count { self.budgets &+= digest.of { $0.mix(new[index]) } }
+            }
         }
 
         /// The digest of the snapshot whose objects were added up.
