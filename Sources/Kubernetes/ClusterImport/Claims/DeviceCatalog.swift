@@ -12,6 +12,8 @@ final class DeviceCatalog {
     private var poolsByNode: [String: Set<PublishedPool.ID>] = [:]
     /// Pools with devices that several nodes can use.
     private var widePools: Set<PublishedPool.ID> = []
+    /// The pools that have devices.
+    private var poolsByDriver: [String: Set<PublishedPool.ID>] = [:]
     private var interests = ClaimInterests()
     private var builder: InventoryBuilder?
     /// The pods in each claim's `status.reservedFor`.
@@ -110,6 +112,8 @@ final class DeviceCatalog {
             .compactMap { self.objects.stored(.resourceSlice, "", $0) }
         let pool = slices.isEmpty ? nil : PublishedPool(id, slices)
         self.pools[id] = pool
+        let (had, has) = (before?.devices.isEmpty == false, pool?.devices.isEmpty == false)
+        self.poolsByDriver.move(id, from: had ? id.driver : nil, to: has ? id.driver : nil)
         for node in pool?.nodeNames ?? [] { self.poolsByNode[node, default: []].insert(id) }
         if pool?.reachesSeveralNodes ?? false { self.widePools.insert(id) }
         return [before, pool].compactMap(\.self).reduce(into: []) { nodes, pool in
@@ -153,9 +157,7 @@ final class DeviceCatalog {
 
     /// The accelerator vendors' DRA drivers that publish devices in this cluster.
     private var publishingDrivers: Set<String> {
-        Set(AcceleratorVendor.all.compactMap(\.driver)).filter { driver in
-            self.pools.contains { $0.key.driver == driver && !$0.value.devices.isEmpty }
-        }
+        Set(AcceleratorVendor.all.compactMap(\.driver)).filter { self.poolsByDriver[$0] != nil }
     }
 
     /// Predicts the devices that a new node of this machine type will publish; nil if it will publish none.

@@ -21,9 +21,9 @@ extension IncrementalImporter {
             ? !self.objects.saysNothing(about: .daemonSet) : sets.contains { $0.metadata.uid != nil }
         if !knowsAll {
             let known = Set(sets.map { PodKey(namespace: $0.metadata.planNamespace, name: $0.metadata.name) })
-            surroundings.daemons += self.daemonsByTheirPods().filter { !known.contains($0.key) }
+            surroundings.daemons += self.daemonsByTheirPods(except: known)
         }
-        if knowsAll || !sets.isEmpty || self.objects.nodeStates.contains(where: { $0.allocatable[.nvidiaGPU] > 0 }) {
+        if knowsAll || !sets.isEmpty || self.objects.offeredResources.contains(.nvidiaGPU) {
             surroundings.labelsGPUs =
                 self.gpuFeatureNodeCount > 0 || names.contains { $0.contains(Self.gpuFeatureAgent) }
         }
@@ -37,7 +37,7 @@ extension IncrementalImporter {
     /// - Parameter daemons: The names of the DaemonSets and their containers.
     private func claimableDevicesByMachine(beside daemons: [String]) -> [String: [String: DeviceInventory]] {
         guard !self.configuration.pools.isEmpty, self.devices.revision > 0 else { return [:] }
-        var served = Set(self.objects.nodeStates.flatMap(\.allocatable.entries).filter { $0.amount > 0 }.map(\.name))
+        var served = self.objects.offeredResources
         // In a cluster without GPU nodes, only the DaemonSet shows that a device plugin will run.
         if daemons.contains(where: { $0.contains("nvidia") && $0.contains("device-plugin") }) {
             served.insert(.nvidiaGPU)
@@ -82,16 +82,13 @@ extension IncrementalImporter {
     /// One predicted pod for each DaemonSet that is known only from its running pods. The DaemonSet controller replaces
     /// each pod's node affinity with the name of the pod's node, so the original affinity is unknown. A DaemonSet is
     /// therefore included only if it runs on every node that its pods' other constraints allow.
-    private func daemonsByTheirPods() -> [PodState] {
-        var pods: [PodKey: [PodState]] = [:]
-        for pod in self.pods.values.flatMap(\.values) {
-            guard let state = pod.state, state.node != nil, !state.isTerminating, let wire = pod.wire,
-                let owner = wire.metadata.controller, owner.kind == "DaemonSet"
-            else { continue }
-            pods[PodKey(namespace: state.key.namespace, name: owner.name), default: []].append(state)
-        }
-        let nodes = self.objects.nodeStates
-        return pods.compactMap { owner, states in
+    private func daemonsByTheirPods(except known: Set<PodKey>) -> [PodState] {
+        let unknown = self.podsByDaemonSet.filter { !known.contains($0.key) }
+        let nodes = unknown.isEmpty ? [] : self.objects.nodeStates
+        return unknown.compactMap { owner, names in
+            let states = names.compactMap { self.pods[owner.namespace]?[$0]?.state }.filter {
+                $0.node != nil && !$0.isTerminating
+            }
             guard var daemon = states.max(by: { ($0.creationSeconds, $0.key) < ($1.creationSeconds, $1.key) }) else {
                 return nil
             }
@@ -107,5 +104,12 @@ extension IncrementalImporter {
             }
             return isEverywhere ? daemon : nil
         }
+    }
+}
+
+extension Pod {
+    var daemonSet: PodKey? {
+        guard let owner = self.metadata.controller, owner.kind == "DaemonSet" else { return nil }
+        return PodKey(namespace: self.metadata.planNamespace, name: owner.name)
     }
 }

@@ -22,8 +22,11 @@ public final class IncrementalImporter {
     private(set) var declaredTopology = DeclaredTopology()
     private var mustReadDeclaredTopology = false
     private var offers: DeviceOffers
+    /// Sorted.
+    private(set) var budgets: [DisruptionBudget] = []
     /// By namespace and name.
     private(set) var pods: [String: [String: TrackedPod]] = [:]
+    private(set) var podsByDaemonSet: [PodKey: Set<String>] = [:]
     var gangs: [GangIdentity: TrackedGang] = [:]
     /// Gangs by `plainKey`, the key that a gang gets if no other gang has the same name.
     var namesakes: [PodGroupKey: [TrackedGang]] = [:]
@@ -158,7 +161,7 @@ public final class IncrementalImporter {
             dependencies.forEach(self.markWorkloadsStale)
         }
         // The empty list only marks the budgets as changed. `update` fills them in after all objects are stored.
-        if key.kind == .budget { changes.budgets = [] }
+        if key.kind == .budget, self.importBudget(key) { changes.budgets = [] }
         if key.kind == .daemonSet { self.surroundings = nil }
     }
 
@@ -190,9 +193,15 @@ public final class IncrementalImporter {
             + self.gangFindings.values.reduce(self.computeDomainFindings.count) { $0 + $1.count }
     }
 
-    var budgets: [DisruptionBudget] {
-        let budgets: [PodDisruptionBudget] = self.objects.all(.budget)
-        return budgets.map(DisruptionBudget.init)
+    /// - Returns: Whether the budget has changed. Most of its status does not matter here.
+    private func importBudget(_ key: ObjectKey) -> Bool {
+        let wire: PodDisruptionBudget? = self.objects.stored(.budget, key.namespace, key.name)
+        let (new, count) = (wire.map { [DisruptionBudget($0)] } ?? [], self.budgets.count)
+        let start = ClusterSnapshot.position(in: count) { self.budgets[$0].key < (key.namespace, key.name) } ?? count
+        let end = start < count && self.budgets[start].key == (key.namespace, key.name) ? start + 1 : start
+        guard self.budgets[start..<end] != new[...] else { return false }
+        self.budgets.replaceSubrange(start..<end, with: new)
+        return true
     }
 
     // MARK: Nodes
@@ -270,6 +279,7 @@ public final class IncrementalImporter {
         self.devices.noteUses(of: pod.wire)
         if isNewOrGone || before?.metadata != pod.wire?.metadata || before?.phase != pod.wire?.phase {
             self.notePod(at: pod.key, replacing: before, by: pod.wire)
+            self.podsByDaemonSet.move(key.name, from: before?.daemonSet, to: pod.wire?.daemonSet)
         }
     }
 

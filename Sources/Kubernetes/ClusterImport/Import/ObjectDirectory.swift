@@ -27,6 +27,7 @@ final class ObjectDirectory {
     /// By namespace and name. Empty dictionaries are removed.
     private var entries: [ObjectKind: [String: [String: Entry]]] = [:]
     private var nodes: [String: ImportedNode] = [:]
+    private var nodeCountByResource: [ResourceName: Int] = [:]
     private var cardsByNode: [String: [RegisteredDevice]] = [:]
     private var cordonedCardsByNode: [String: [RegisteredDevice]] = [:]
     private var knownOffers = DeviceOffers.Summary()
@@ -208,6 +209,9 @@ final class ObjectDirectory {
         return self.userCountByClaim[key, default: 0] > 1
     }
 
+    /// The resources of which some node has an allocatable amount.
+    var offeredResources: Set<ResourceName> { Set(self.nodeCountByResource.filter { $0.value > 0 }.keys) }
+
     /// All nodes that could be read.
     var nodeStates: [NodeState] { self.nodes.values.map(\.state) }
 
@@ -278,6 +282,11 @@ final class ObjectDirectory {
     func put(_ node: ImportedNode?, named name: String) -> [Dependency] {
         let changed = self.interconnects.replace(self.nodes[name]?.state, by: node?.state, named: name)
         let cards = self.cardsByNode[name]
+        for (counted, sign) in [(self.nodes[name], -1), (node, 1)] {
+            for entry in counted?.state.allocatable.entries ?? [] where entry.amount > 0 {
+                self.nodeCountByResource[entry.name, default: 0] += sign
+            }
+        }
         self.nodes[name] = node
         self.cardsByNode[name] = node.flatMap { $0.cards.isEmpty ? nil : $0.cards }
         self.cordonedCardsByNode[name] = self.cardsByNode[name].flatMap { $0.contains(where: \.isCordoned) ? $0 : nil }
