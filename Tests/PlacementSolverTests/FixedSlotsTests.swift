@@ -19,7 +19,7 @@ struct FixedSlotsTests {
         state.checkInvariants()
         return Dictionary(
             uniqueKeysWithValues: state.snapshot.pods.enumerated().map {
-                ($1.key, "\(state.node(of: $0) ?? -1) \(state.devices(of: $0))")
+                ($1.key, "\(state.node(of: $0) ?? -1) \(state.devices(of: $0)) \(state.claimedDevices(of: $0))")
             })
     }
 
@@ -29,6 +29,7 @@ struct FixedSlotsTests {
             var world = ChangingWorld(seed: seed)
             var state = SolverState(world.snapshot.withFixedSlots)
             for step in 0..<12 {
+                state.compileShapesOfDemand()
                 state.update(world.step())
                 state.checkEquals(SolverState(state.snapshot))
                 #expect(
@@ -53,23 +54,75 @@ struct FixedSlotsTests {
         func node(_ number: Int) -> NodeState {
             var node = NodeState.gpu("n\(number)", count: generator.pick([4, 8]))
             // Racks come and go with their nodes, and some nodes have no label.
-            let rack = generator.int(in: 0...12)
+            let rack = generator.int(in: 0...30)
             node.topologyPath = [rack == 0 ? nil : "r\(rack)"]
+            node.labels["row"] = generator.once(in: 9) ? nil : "\(generator.int(in: 0...60))"
+            node.nvlinkDomain = generator.once(in: 30) ? "l\(rack % 2)" : nil
+            node.endSeconds = generator.once(in: 5) ? Int64(rack) : nil
             return node
         }
-        let pods = (0..<60).map { PodState.gpu("p\($0)", count: 1 + $0 % 2, on: "n\($0 % 30)") }
+        let pods = (0..<110).map { number in
+            var pod = PodState.gpu("p\(number)", count: 1 + number % 2, on: number < 100 ? "n\(number % 96)" : nil)
+            pod.labels["app"] = "a\(number % 7)"
+            let own = LabelSelector([LabelRequirement(key: "app", .isIn(["a\(number % 7)"]))])
+            if number % 7 < 3 {
+                pod.constraints.requiredPodAntiAffinity = [
+                    PodAffinityTerm(selector: own, namespaces: nil, topologyKey: "row")
+                ]
+            }
+            if number % 3 == 0 { pod.constraints.hostPorts = [HostPort(port: 80)] }
+            return pod
+        }
         let topology = Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")])
-        var state = SolverState(
-            ClusterSnapshot(nodes: (0..<24).map(node), pods: pods, topology: topology).withFixedSlots)
+        // Near 64 nodes, the sets of nodes gain and lose a word.
+        var sorted = ClusterSnapshot(nodes: (0..<64).map(node), pods: pods, topology: topology)
+        var state = SolverState(sorted.withFixedSlots)
         for _ in 0..<20 {
             var changes = SnapshotChanges()
-            let number = generator.int(in: 0...29)
+            let number = generator.int(in: 0...95)
             (changes.nodes, changes.removedNodes) = (
-                [node(number), node((number + 1) % 30)], [NodeName("n\((number + 7) % 30)")]
+                [node(number), node((number + 40) % 96)], [NodeName("n\((number + 7) % 96)")]
             )
+            var relabeled = generator.pick(sorted.nodes)
+            relabeled.labels["row"] = "\(number % 5)"
+            if !(changes.nodes.map(\.name) + changes.removedNodes).contains(relabeled.name) {
+                changes.nodes.append(relabeled)
+            }
+            if generator.once(in: 2) { state.compileShapesOfDemand() }
             #expect(state.update(changes) == .inPlace)
-            state.checkInvariants()
+            sorted.apply(changes)
             state.checkEquals(SolverState(state.snapshot))
+            #expect(Self.decisions(state) == Self.decisions(SolverState(sorted)))
         }
+    }
+
+    @Test("is rarely compiled again when nodes with claimed devices leave and return")
+    func claimsComeAndGo() {
+        var inPlaceCount = 0
+        for seed in 0..<UInt64(100) {
+            var maker = ClaimWorldMaker(seed: seed)
+            let empty = maker.snapshot()
+            var placed = SolverState(empty)
+            var pods = empty.pods
+            for pod in placed.demand().dropLast(2) {
+                guard let place = placed.bestNode(for: pod) else { continue }
+                placed.assume(pod, place)
+                pods[pod].schedulingPhase = .bound(empty.nodes[place.node].name)
+                pods[pod].claimedDevices = placed.claimedDevices(of: pod)
+            }
+            var sorted = ClusterSnapshot(nodes: empty.nodes, pods: pods, groups: empty.groups)
+            var state = SolverState(sorted.withFixedSlots)
+            for node in empty.nodes where node.claimableDevices != nil {
+                var (leaving, joining) = (SnapshotChanges(), SnapshotChanges())
+                (leaving.removedNodes, joining.nodes) = ([node.name], [node])
+                for changes in [leaving, joining] {
+                    if state.update(changes) == .inPlace { inPlaceCount += 1 }
+                    sorted.apply(changes)
+                    state.checkEquals(SolverState(state.snapshot))
+                    #expect(Self.decisions(state) == Self.decisions(SolverState(sorted)), "seed \(seed)")
+                }
+            }
+        }
+        #expect(inPlaceCount > 150)
     }
 }

@@ -30,8 +30,10 @@ struct StateObservation: Equatable {
         self.loads = state.occupancy.devices.loads
         self.nodes = state.occupancy.places.nodeByPod
         self.devices = state.snapshot.pods.indices.map { state.devices(of: $0) }
-        self.ports = state.occupancy.ports.countsByNode.flatMap { node, counts in counts.map { "\(node): \($0)" } }
-            .sorted()
+        self.ports = (0..<state.nodeCount).flatMap { node in
+            state.occupancy.ports.countsByNode[node].map { "\(node): \($0)" }
+        }
+        .sorted()
         self.owners = state.exclusiveOwners.map { "\($0)" }.sorted()
         self.counts = state.counters.counters.map(\.countByDomain).sorted { $0.lexicographicallyPrecedes($1) }
         self.leaves = state.groups.leafByPod

@@ -1,8 +1,8 @@
 /// A set of node indices. A summary level makes it cheap to skip empty ranges.
 ///
-/// Iteration is in ascending index order. `capacity` is fixed at creation.
+/// Iteration is in ascending index order. `capacity` is the number of nodes.
 public struct NodeBitset: Hashable, Sendable {
-    public let capacity: Int
+    public private(set) var capacity: Int
     private var words: [UInt64]
     /// Bit *w* is set if `words[w]` is not zero.
     private var summary: [UInt64]
@@ -45,6 +45,20 @@ public struct NodeBitset: Hashable, Sendable {
     public mutating func remove(_ index: Int) {
         self.words[index >> 6] &= ~(1 << (index & 63))
         if self.words[index >> 6] == 0 { self.summary[index >> 12] &= ~(1 << ((index >> 6) & 63)) }
+    }
+
+    mutating func set(_ index: Int, to isMember: Bool) {
+        if isMember { self.insert(index) } else if self.contains(index) { self.remove(index) }
+    }
+
+    /// An inserted node is no member.
+    mutating func apply(_ shift: IndexShift) {
+        self.words.resize(to: self.capacity / 64 + 1, with: 0)
+        shift.apply(toBits: &self.words, in: self.words.indices)
+        self.capacity += shift.growth
+        self.words.resize(to: (self.capacity + 63) / 64, with: 0)
+        self.summary = Array(repeating: 0, count: (self.words.count + 63) / 64)
+        for word in self.words.indices where self.words[word] != 0 { self.summary[word >> 6] |= 1 << (word & 63) }
     }
 
     public mutating func formIntersection(_ other: NodeBitset) {

@@ -120,9 +120,3 @@ extension FixSearch {
         return pod
     }
 }
-
-extension NodeState {
-    /// Whether the node shares devices with other nodes. Adding a node like this one does not add more of these
-    /// devices.
-    var reachesSharedDevices: Bool { self.claimableDevices?.devices.contains(where: \.isReachedByOthers) ?? false }
-}

@@ -78,9 +78,17 @@ extension ClaimLedger {
 
     /// Whether both ledgers record the same use of every device.
     func isEqual(to other: ClaimLedger) -> Bool {
-        self.holders == other.holders && self.counters == other.counters && self.capacities == other.capacities
-            && self.idleByNode == other.idleByNode
-            && self.sharedClaims.mapValues(\.summary) == other.sharedClaims.mapValues(\.summary)
+        self.idleByNode == other.idleByNode && self.usesOfSharedClaims == other.usesOfSharedClaims
+            && self.layoutByNode.indices.allSatisfy { self.remaining(of: $0) == other.remaining(of: $0) }
+    }
+
+    /// Each claim's user count, then its devices. These are numbered by node, because slots depend on the history.
+    private var usesOfSharedClaims: [String: [Int]] {
+        let slots = self.layoutByNode.indices.flatMap {
+            self.slots[self.firstDevice[$0]...].prefix(self.layout(of: $0).deviceCount)
+        }
+        let numbers = Dictionary(zip(slots, 0...), uniquingKeysWith: min)
+        return self.sharedClaims.mapValues { [$0.userCount] + $0.slots.map { numbers[$0] ?? -1 }.sorted() }
     }
 
     /// Passes the node's layout and the use of its devices to a hash function.

@@ -11,31 +11,33 @@ struct ClaimLedger: Sendable {
         let slots: [Int]
         let devices: [ClaimedDevice]
         /// The node whose inventory the device positions in `devices` refer to.
-        let node: Int
+        var node: Int
         var userCount: Int
-
-        /// The user count and the sorted slots, for comparisons that ignore the order of booking.
-        var summary: [Int] { [self.userCount] + self.slots.sorted() }
     }
 
     /// Each different inventory once. The first one is empty, for nodes without devices.
-    let layouts: [InventoryLayout]
+    var layouts = [InventoryLayout(DeviceInventory(devices: []))]
+    var layoutUses: [ObjectIdentifier: (position: Int32, nodeCount: Int)] = [:]
     /// Empty if no node has devices.
-    let layoutByNode: [Int32]
+    var layoutByNode: [Int32] = []
     /// For each node, the position of its first device in `slots`. `firstCounter` is the same for `counterSlots`.
-    let firstDevice: [Int]
-    let firstCounter: [Int]
+    var firstDevice: [Int] = []
+    var firstCounter: [Int] = []
     /// The cluster-wide number (slot) of each device of each node. A device that several nodes reach has one slot.
-    let slots: [Int]
-    let counterSlots: [Int]
+    var slots: [Int] = []
+    var counterSlots: [Int] = []
+    /// The slots of the devices and counters that several nodes reach, by name.
+    var remoteSlots: [String: Int] = [:]
+    var remoteCounters: [String: Int] = [:]
+    var unusedSlotCount = 0
     /// For each slot, the position of the device's first entry in `capacities`.
-    let firstCapacity: [Int]
+    var firstCapacity: [Int] = []
 
-    private(set) var holders: [Int32]
-    private(set) var counters: [Int64]
-    private(set) var capacities: [Int64]
+    var holders: [Int32] = []
+    var counters: [Int64] = []
+    var capacities: [Int64] = []
     /// For each node, the number of free devices that no other node can use.
-    private(set) var idleByNode: [Int32]
+    var idleByNode: [Int32] = []
     private(set) var sharedClaims: [String: SharedClaim] = [:]
     /// Whether the input contradicts itself: pods that share a claim have different devices, or run on a node that
     /// cannot use the claim's devices. The result then depends on the order of booking.
@@ -44,48 +46,22 @@ struct ClaimLedger: Sendable {
     /// Whether no node has devices to claim.
     var isEmpty: Bool { self.layoutByNode.isEmpty }
     /// Whether a pod's claims can affect other nodes, because some devices are used by several nodes.
-    let hasRemoteDevices: Bool
+    var hasRemoteDevices: Bool { !self.remoteSlots.isEmpty }
 
     /// - Complexity: O(*n*) for *n* nodes without devices to claim; otherwise O(*n* + *d*) for *d* devices.
     init(_ nodes: [NodeState]) {
-        var layouts = [InventoryLayout(DeviceInventory(devices: []))]
-        guard nodes.indices.contains(where: { nodes[$0].claimableDevices != nil }) else {
-            self.layouts = layouts
-            (self.layoutByNode, self.firstDevice, self.firstCounter) = ([], [], [])
-            (self.slots, self.counterSlots, self.firstCapacity) = ([], [], [])
-            (self.holders, self.counters, self.capacities, self.idleByNode) = ([], [], [], [])
-            self.hasRemoteDevices = false
-            return
-        }
-        var positions: [ObjectIdentifier: Int32] = [:]
-        var plan = SlotPlan()
-        var layoutByNode: [Int32] = []
-        layoutByNode.reserveCapacity(nodes.count)
-        for node in nodes.indices {
-            var position: Int32 = 0
-            if let inventory = nodes[node].claimableDevices {
-                position = positions[ObjectIdentifier(inventory)] ?? Int32(layouts.count)
-                if Int(position) == layouts.count {
-                    positions[ObjectIdentifier(inventory)] = position
-                    layouts.append(InventoryLayout(inventory))
-                }
-            }
-            layoutByNode.append(position)
-            plan.add(layouts[Int(position)], of: nodes[node].name)
-        }
-        self.layouts = layouts
-        self.layoutByNode = layoutByNode
-        self.firstDevice = plan.firstDevice
-        self.firstCounter = plan.firstCounter
-        self.slots = plan.slots
-        self.counterSlots = plan.counterSlots
-        self.firstCapacity = plan.firstCapacity
-        self.holders = Array(repeating: 0, count: plan.firstCapacity.count)
-        self.counters = plan.counters
-        self.capacities = plan.capacities
-        self.idleByNode = plan.localCount
-        self.hasRemoteDevices = plan.hasRemoteDevices
+        guard nodes.indices.contains(where: { nodes[$0].claimableDevices != nil }) else { return }
+        for node in nodes.indices { self.insert(nodes[node], at: node) }
         for node in nodes.indices where !nodes[node].heldClaims.isEmpty { self.hold(nodes[node].heldClaims, on: node) }
+    }
+
+    /// A claim that outlasts its node is a contradiction.
+    mutating func renumberSharedClaims(_ shift: IndexShift) {
+        self.sharedClaims = self.sharedClaims.mapValues { claim in
+            var claim = claim
+            if let node = shift.moved(claim.node) { claim.node = node } else { self.hasContradictions = true }
+            return claim
+        }
     }
 
     // MARK: Booking

@@ -1,7 +1,7 @@
 import SchedulingModel
 
 /// What is left of one node's devices. Searches change their own copy.
-struct RemainingDevices {
+struct RemainingDevices: Equatable {
     /// For each device, the number of claims that hold it.
     var holders: [Int32]
     /// What is left of each counter of the inventory.

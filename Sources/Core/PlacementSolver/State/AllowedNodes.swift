@@ -1,16 +1,19 @@
 import SchedulingModel
 
 /// The nodes whose taints, health, labels, volumes and kinds of devices allow a pod, regardless of their free capacity.
-struct AllowedNodes {
+struct AllowedNodes: Equatable {
     private(set) var allowed: NodeBitset
     /// The allowed nodes on which the pod's requested devices are configured for sharing.
     private(set) var shared: NodeBitset
     /// Whether any allowed node has a soft taint that the pod does not tolerate.
-    private(set) var meetSoftTaints = false
+    var meetSoftTaints: Bool { !self.softlyTainted.isEmpty }
     /// Whether the kubelet of any allowed node may have to align the pod's devices.
-    private(set) var meetNUMAPolicies = false
+    var meetNUMAPolicies: Bool { !self.aligning.isEmpty }
     /// Whether a node that the pod could use has recently refused such a pod because of its NUMA policy.
-    let wasMisaligned: Bool
+    var wasMisaligned: Bool { !self.misaligned.isEmpty }
+    private var softlyTainted: NodeBitset
+    private var aligning: NodeBitset
+    private var misaligned: NodeBitset
 
     /// - Complexity: One check per kind of nodes. Selectors, volumes and node features are checked for each node.
     init(_ key: PodDemand, _ nodes: [NodeState], _ kinds: NodeKinds) {
@@ -18,25 +21,46 @@ struct AllowedNodes {
         let judgements = kinds.examples.map { KindJudgement(key, $0) }
         let looksAtEachNode =
             !constraints.selectsEveryNode || constraints.volumes != .none || !constraints.nodeFeatures.isEmpty
-        self.wasMisaligned =
-            judgements.contains(where: \.wasMisaligned)
-            && nodes.indices.contains {
-                judgements[Int(kinds.kindByNode[$0])].wasMisaligned && constraints.selects(nodes[$0])
+        let none = NodeBitset(capacity: nodes.count)
+        (self.allowed, self.shared, self.softlyTainted, self.aligning, self.misaligned) = (none, none, none, none, none)
+        for (node, kind) in kinds.kindByNode.enumerated() {
+            let judgement = judgements[Int(kind)]
+            if judgement.wasMisaligned, constraints.selects(nodes[node]) { self.misaligned.insert(node) }
+            if judgement.isAllowed, !looksAtEachNode || Self.selects(nodes[node], constraints) {
+                self.allow(node, judgement)
             }
-        self.allowed = NodeBitset(capacity: nodes.count)
-        self.shared = NodeBitset(capacity: nodes.count)
-        for (node, kind) in kinds.kindByNode.enumerated() where judgements[Int(kind)].isAllowed {
-            if looksAtEachNode {
-                let state = nodes[node]
-                guard constraints.selects(state), constraints.volumes.allow(state),
-                    constraints.missingFeature(of: state) == nil
-                else { continue }
-            }
-            self.allowed.insert(node)
-            if judgements[Int(kind)].isShared { self.shared.insert(node) }
-            self.meetSoftTaints = self.meetSoftTaints || judgements[Int(kind)].hasSoftTaint
-            if judgements[Int(kind)].isAligned { self.meetNUMAPolicies = true }
         }
+    }
+
+    private static func selects(_ node: NodeState, _ constraints: SchedulingConstraints) -> Bool {
+        constraints.selects(node) && constraints.volumes.allow(node) && constraints.missingFeature(of: node) == nil
+    }
+
+    @inline(__always)
+    private mutating func allow(_ node: Int, _ judgement: KindJudgement) {
+        self.allowed.insert(node)
+        if judgement.isShared { self.shared.insert(node) }
+        if judgement.hasSoftTaint { self.softlyTainted.insert(node) }
+        if judgement.isAligned { self.aligning.insert(node) }
+    }
+
+    /// `update` must follow for an inserted node.
+    mutating func apply(_ shift: IndexShift) { self.changeEachSet { $0.apply(shift) } }
+
+    /// Judges one node again.
+    mutating func update(_ index: Int, to node: NodeState, for key: PodDemand) {
+        self.changeEachSet { $0.set(index, to: false) }
+        let judgement = KindJudgement(key, node)
+        if judgement.wasMisaligned, key.constraints.selects(node) { self.misaligned.insert(index) }
+        if judgement.isAllowed, Self.selects(node, key.constraints) { self.allow(index, judgement) }
+    }
+
+    private mutating func changeEachSet(_ change: (inout NodeBitset) -> Void) {
+        change(&self.allowed)
+        change(&self.shared)
+        change(&self.softlyTainted)
+        change(&self.aligning)
+        change(&self.misaligned)
     }
 
     /// Removes all nodes that are not in `nodes`.

@@ -3,10 +3,13 @@ import SchedulingModel
 /// The nodes' domains on one topology axis, numbered in `TopologyDomain` order.
 struct AxisDomains: Equatable {
     let axis: TopologyAxis
-    let domainByNode: [Int32]
-    let domains: [TopologyDomain]
+    private(set) var domainByNode: [Int32]
+    private(set) var domains: [TopologyDomain]
     /// Nodes whose domain is unknown because they lack a label. Nil if there are none.
-    let unlabeledNodes: NodeBitset?
+    var unlabeledNodes: NodeBitset? { self.unlabeled.isEmpty ? nil : self.unlabeled }
+    private var unlabeled: NodeBitset
+    /// By domain.
+    private var nodeCounts: [Int]
 
     /// - Complexity: O(*n*). Skips the lookup for a node in the same domain as the previous node.
     init(axis: TopologyAxis, nodes: [NodeState]) {
@@ -36,39 +39,76 @@ struct AxisDomains: Equatable {
         self.axis = axis
         self.domains = sorted.map { met[$0] }
         self.domainByNode = byNode.map { position[Int($0)] }
-        self.unlabeledNodes = unlabeled.isEmpty ? nil : unlabeled
+        self.unlabeled = unlabeled
+        self.nodeCounts = self.domainByNode.reduce(into: Array(repeating: 0, count: met.count)) { $0[Int($1)] += 1 }
     }
 
-    /// The domains after nodes have joined or left. Only the new nodes are read.
-    init(_ nodes: [NodeState], after moves: NodeMoves, from earlier: AxisDomains) {
-        let (axis, known) = (earlier.axis, earlier.domains)
-        func position(of domain: TopologyDomain, in sorted: [TopologyDomain]) -> Int {
-            ClusterSnapshot.position(in: sorted.count) { sorted[$0] < domain } ?? sorted.count
+    /// The nodes by domain, then by index; and where each domain begins among them, with the end of the last.
+    var groupedNodes: (nodes: [Int], starts: [Int]) {
+        Self.grouping(self.domainByNode.indices, by: self.domainByNode, counts: self.nodeCounts)
+    }
+
+    /// Moves the nodes of each domain to the position of its first node.
+    ///
+    /// - Parameter order: All nodes.
+    func gathering(_ order: [Int]) -> [Int] {
+        var (ranks, counts) = ([Int32](repeating: -1, count: self.domains.count), [Int]())
+        for domain in order.lazy.map({ Int(self.domainByNode[$0]) }) where ranks[domain] < 0 {
+            ranks[domain] = Int32(counts.count)
+            counts.append(self.nodeCounts[domain])
         }
-        var isUsed = [Bool](repeating: false, count: known.count)
-        for case let source? in moves.sources { isUsed[Int(earlier.domainByNode[source])] = true }
-        var added: [(position: Int, domain: TopologyDomain)] = []
-        for domain in Set(moves.joined.map { nodes[$0].domain(on: axis) }).sorted(by: >) {
-            let place = position(of: domain, in: known)
-            if place < known.count, known[place] == domain {
-                isUsed[place] = true
-            } else {
-                added.append((place, domain))
-            }
+        return Self.grouping(order, by: self.domainByNode.map { ranks[Int($0)] }, counts: counts).nodes
+    }
+
+    /// A counting sort.
+    private static func grouping(
+        _ order: some Sequence<Int>, by groupByNode: [Int32], counts: [Int]
+    ) -> (nodes: [Int], starts: [Int]) {
+        let starts = counts.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1) }
+        var (nodes, next) = ([Int](repeating: 0, count: groupByNode.count), starts)
+        for node in order {
+            nodes[next[Int(groupByNode[node])]] = node
+            next[Int(groupByNode[node])] += 1
         }
-        var (domains, numbers) = ([TopologyDomain](), [Int32]())
-        for place in 0...known.count {
-            while added.last?.position == place { domains.append(added.removeLast().domain) }
-            numbers.append(Int32(domains.count))
-            if place < known.count, isUsed[place] { domains.append(known[place]) }
+        return (nodes, starts)
+    }
+
+    // MARK: Updates
+
+    mutating func apply(_ shift: IndexShift, _ nodes: [NodeState]) {
+        if !shift.isInsertion { self.leaveDomain(shift.index) }
+        shift.apply(to: &self.domainByNode, inserting: -1)
+        self.unlabeled.apply(shift)
+        if shift.isInsertion { self.enterDomain(shift.index, nodes[shift.index]) }
+    }
+
+    /// Records a changed node.
+    mutating func update(_ index: Int, to node: NodeState) {
+        guard self.domains[Int(self.domainByNode[index])] != node.domain(on: self.axis) else { return }
+        self.leaveDomain(index)
+        self.enterDomain(index, node)
+    }
+
+    private mutating func enterDomain(_ index: Int, _ node: NodeState) {
+        let (domain, count) = (node.domain(on: self.axis), self.domains.count)
+        let number = ClusterSnapshot.position(in: count) { self.domains[$0] < domain } ?? count
+        if number == count || self.domains[number] != domain {
+            self.domains.insert(domain, at: number)
+            self.nodeCounts.insert(0, at: number)
+            IndexShift(inserting: number).renumber(&self.domainByNode)
         }
-        var unlabeled = NodeBitset(capacity: nodes.count)
-        earlier.unlabeledNodes?.forEach { if let node = moves.targets[$0] { unlabeled.insert(node) } }
-        for node in moves.joined where !nodes[node].isLabeled(for: axis) { unlabeled.insert(node) }
-        (self.axis, self.domains, self.unlabeledNodes) = (axis, domains, unlabeled.isEmpty ? nil : unlabeled)
-        self.domainByNode = moves.renumbering(earlier.domainByNode.map { numbers[Int($0)] }) {
-            Int32(position(of: nodes[$0].domain(on: axis), in: domains))
-        }
+        self.domainByNode[index] = Int32(number)
+        self.nodeCounts[number] += 1
+        self.unlabeled.set(index, to: !node.isLabeled(for: self.axis))
+    }
+
+    private mutating func leaveDomain(_ index: Int) {
+        let number = Int(exchange(&self.domainByNode[index], with: -1))
+        self.nodeCounts[number] -= 1
+        guard self.nodeCounts[number] == 0 else { return }
+        self.domains.remove(at: number)
+        self.nodeCounts.remove(at: number)
+        IndexShift(removing: number).renumber(&self.domainByNode)
     }
 
     /// Whether labels prove that the node is in the domain of the previous node. False does not prove the opposite.

@@ -3,7 +3,7 @@ import SchedulingModel
 /// What the solver compiles from a snapshot and never changes while it places pods: resources, allocatable amounts and
 /// topology.
 ///
-/// Existing values change only when an update calls `refresh` or `forgetLabelAxes`.
+/// Existing values change only when an update calls `refresh`, `apply` or `orderNodes`.
 struct ClusterTables: Sendable {
     /// The resource of each row in the matrix of free amounts. Row 0 is `pods`.
     let resources: [ResourceName]
@@ -21,90 +21,58 @@ struct ClusterTables: Sendable {
     private(set) var nodeEnds: NodeEnds
     /// The number of pods that request each row's resource. Nil until an update needs it.
     private var requestCounts: [Int]?
-    /// For the demands that were placed since a node last changed.
-    private var allowedNodes: [PodDemand: AllowedNodes] = [:]
+    private var allowedNodes = AllowedNodesCache()
     /// The nodes on which a claim has devices and no pod.
     private(set) var nodesWithAbandonedClaims: Set<Int>
 
-    let hasNVLinkDomains: Bool
-    /// The nodes in the order of their paths, from the widest level.
-    private let nodesByPath: [Int]
+    var hasNVLinkDomains: Bool { !self.nodesInNVLinkDomains.isEmpty }
+    private var nodesInNVLinkDomains: NodeBitset
     /// The nodes in tree order. Nodes close to each other in this order are close in the topology.
-    let nodesAlongTree: [Int]
+    private(set) var nodesAlongTree: [Int] = []
     /// The position of each node in tree order.
-    let treePosition: [Int32]
+    private(set) var treePosition: [Int32] = []
     /// Compiled when first needed. The host axis is not included: there the node index is the domain.
     private var axes: [TopologyAxis: AxisDomains] = [:]
 
     /// - Parameter hasClaimableDevices: Whether pods can claim devices of any node.
     init(_ snapshot: ClusterSnapshot, hasClaimableDevices: Bool) {
-        let paths = snapshot.nodes.indices.map(snapshot.path)
-        self.init(
-            snapshot, resources: Self.requestedResources(snapshot),
-            replacedResources: hasClaimableDevices ? Self.replacedResources(snapshot) : [],
-            nodesByPath: paths.indices.sorted { Self.precedes((paths[$0], $0), (paths[$1], $1)) },
-            nodeKinds: NodeKinds(snapshot.nodes), riskTiers: RiskTiers(snapshot.nodes),
-            nodesToRead: snapshot.nodes.indices)
-        for node in snapshot.nodes.indices { self.writeAllocatable(of: node, in: snapshot.nodes) }
-    }
-
-    /// The tables after nodes have joined or left. No pod is read, and only the new nodes are sorted.
-    init(_ snapshot: ClusterSnapshot, after moves: NodeMoves, from earlier: ClusterTables) {
-        var byPath = earlier.nodesByPath.compactMap { moves.targets[$0] }
-        for node in moves.joined {
-            let position = ClusterSnapshot.position(in: byPath.count) {
-                Self.precedes((snapshot.path(of: byPath[$0]), byPath[$0]), (snapshot.path(of: node), node))
-            }
-            byPath.insert(node, at: position ?? byPath.count)
-        }
-        let readAgain =
-            earlier.hasNVLinkDomains
-            ? earlier.nodesByPath : Array(earlier.nodesWithAbandonedClaims.union(earlier.nodeEnds.nodes))
-        self.init(
-            snapshot, resources: earlier.resources, replacedResources: earlier.replacedResources, nodesByPath: byPath,
-            nodeKinds: NodeKinds(snapshot.nodes, after: moves, from: earlier.nodeKinds),
-            riskTiers: RiskTiers(snapshot.nodes, after: moves, from: earlier.riskTiers),
-            nodesToRead: readAgain.compactMap { moves.targets[$0] } + moves.joined)
-        moves.copyRows(of: earlier.allocatable, to: &self.allocatable, rowCount: earlier.rowCount)
-        for node in moves.joined { self.writeAllocatable(of: node, in: snapshot.nodes) }
-        self.axes = earlier.axes.mapValues { AxisDomains(snapshot.nodes, after: moves, from: $0) }
-        self.requestCounts = earlier.requestCounts
-    }
-
-    /// Leaves the allocatable amounts at 0.
-    /// - Parameter nodesToRead: The nodes that may have an end, abandoned claims or an NVLink domain.
-    private init(
-        _ snapshot: ClusterSnapshot, resources: [ResourceName], replacedResources: Set<ResourceName>,
-        nodesByPath: [Int], nodeKinds: NodeKinds, riskTiers: RiskTiers, nodesToRead: some Collection<Int>
-    ) {
-        self.resources = resources
+        let nodes = snapshot.nodes
+        self.resources = Self.requestedResources(snapshot)
         self.rowCount = self.resources.count
         self.rowByResource = Dictionary(uniqueKeysWithValues: self.resources.enumerated().map { ($1, $0) })
         self.levelRow = self.rowByResource[.cpu] ?? 0
-        self.allocatable = [Int64](repeating: 0, count: self.rowCount * snapshot.nodes.count)
-        self.nodeKinds = nodeKinds
-        let poolResources = Set(self.nodeKinds.examples.flatMap(\.devicePools).map(\.resource)).sorted()
-        self.poolRowByResource = Dictionary(uniqueKeysWithValues: poolResources.enumerated().map { ($1, $0) })
-        self.replacedResources = replacedResources
-        self.riskTiers = riskTiers
-        self.nodeEnds = NodeEnds(snapshot.nodes, among: nodesToRead)
-        self.nodesWithAbandonedClaims = Set(nodesToRead.filter { snapshot.nodes[$0].hasAbandonedClaims })
-        self.hasNVLinkDomains = nodesToRead.contains { snapshot.nodes[$0].nvlinkDomain != nil }
-        self.nodesByPath = nodesByPath
-        self.nodesAlongTree = self.hasNVLinkDomains ? Self.joiningNVLinkDomains(nodesByPath, snapshot) : nodesByPath
-        self.treePosition = Self.positions(self.nodesAlongTree)
+        self.allocatable = [Int64](repeating: 0, count: self.rowCount * nodes.count)
+        self.nodeKinds = NodeKinds(nodes)
+        self.poolRowByResource = Dictionary(uniqueKeysWithValues: zip(self.nodeKinds.poolResources.sorted(), 0...))
+        self.replacedResources = hasClaimableDevices ? Self.replacedResources(snapshot) : []
+        self.riskTiers = RiskTiers(nodes)
+        self.nodeEnds = NodeEnds(nodes)
+        self.nodesWithAbandonedClaims = Set(nodes.indices.filter { nodes[$0].hasAbandonedClaims })
+        self.nodesInNVLinkDomains = NodeBitset(capacity: nodes.count) { nodes[$0].nvlinkDomain != nil }
+        for node in nodes.indices { self.writeAllocatable(of: node, in: nodes) }
+        self.orderNodes(of: snapshot)
     }
 
-    /// The most demands whose allowed nodes are kept.
-    private static let keptDemandLimit = 1024
+    /// Follows a node that has joined or left. `orderNodes` must follow the last one.
+    mutating func apply(_ shift: IndexShift, _ nodes: [NodeState]) {
+        shift.apply(to: &self.allocatable, width: self.rowCount, inserting: 0)
+        self.nodeKinds.apply(shift, nodes)
+        self.riskTiers.apply(shift)
+        self.nodeEnds.apply(shift)
+        self.allowedNodes.note(.shifted(shift))
+        self.nodesWithAbandonedClaims = Set(self.nodesWithAbandonedClaims.compactMap(shift.moved))
+        for axis in Array(self.axes.keys) { self.axes[axis]?.apply(shift, nodes) }
+        self.nodesInNVLinkDomains.apply(shift)
+        guard shift.isInsertion else { return }
+        if nodes[shift.index].nvlinkDomain != nil { self.nodesInNVLinkDomains.insert(shift.index) }
+        self.refresh(shift.index, in: nodes)
+    }
 
     /// Only a state with fixed slots keeps the answer, because no other state is asked twice.
     mutating func allowedNodes(for demand: PodDemand, in snapshot: ClusterSnapshot) -> AllowedNodes {
-        if let known = self.allowedNodes[demand] { return known }
-        let nodes = AllowedNodes(demand, snapshot.nodes, self.nodeKinds)
-        if self.allowedNodes.count == Self.keptDemandLimit { self.allowedNodes = [:] }
-        if snapshot.hasFixedSlots { self.allowedNodes[demand] = nodes }
-        return nodes
+        snapshot.hasFixedSlots
+            ? self.allowedNodes.nodes(for: demand, snapshot.nodes, self.nodeKinds)
+            : AllowedNodes(demand, snapshot.nodes, self.nodeKinds)
     }
 
     // MARK: Amounts
@@ -122,7 +90,8 @@ struct ClusterTables: Sendable {
         self.nodeKinds.update(node, to: nodes[node])
         self.riskTiers.update(node, to: nodes[node].faultRisk)
         self.nodeEnds.update(node, to: nodes[node].endSeconds)
-        self.allowedNodes = [:]
+        self.allowedNodes.note(.changed(node))
+        for case .label(let key) in Array(self.axes.keys) { self.axes[.label(key)]?.update(node, to: nodes[node]) }
         if nodes[node].hasAbandonedClaims {
             self.nodesWithAbandonedClaims.insert(node)
         } else {
@@ -206,40 +175,12 @@ struct ClusterTables: Sendable {
         return built
     }
 
-    /// Drops the domains that depend on node labels alone, because nodes have changed.
-    mutating func forgetLabelAxes() {
-        if self.axes.isEmpty { return }
-        self.axes = self.axes.filter { axis, _ in
-            if case .label = axis { false } else { true }
-        }
-    }
-
-    private static func precedes(_ lhs: (path: [String], node: Int), _ rhs: (path: [String], node: Int)) -> Bool {
-        lhs.path != rhs.path ? lhs.path.lexicographicallyPrecedes(rhs.path) : lhs.node < rhs.node
-    }
-
-    /// Moves the nodes of each NVLink domain to the position of its first node.
-    private static func joiningNVLinkDomains(_ byPath: [Int], _ snapshot: ClusterSnapshot) -> [Int] {
-        var firstInDomain: [String: Int] = [:]
-        for (position, node) in byPath.enumerated() {
-            guard let domain = snapshot.nodes[node].nvlinkDomain else { continue }
-            firstInDomain[domain] = min(position, firstInDomain[domain] ?? position)
-        }
-        let anchors = byPath.enumerated().map { position, node in
-            snapshot.nodes[node].nvlinkDomain.flatMap { firstInDomain[$0] } ?? position
-        }
-        return byPath.indices.sorted { (anchors[$0], $0) < (anchors[$1], $1) }.map { byPath[$0] }
-    }
-
-    private static func positions(_ walk: [Int]) -> [Int32] {
-        var result = [Int32](repeating: 0, count: walk.count)
-        for (position, node) in walk.enumerated() { result[node] = Int32(position) }
-        return result
-    }
-}
-
-extension ClusterSnapshot {
-    fileprivate func path(of node: Int) -> [String] {
-        self.nodes[node].domain(on: .level(self.topology.levels.count - 1)).path
+    /// Sorts the nodes by their paths, from the widest level, and keeps each NVLink domain together.
+    mutating func orderNodes(of snapshot: ClusterSnapshot) {
+        let (nodes, narrowest) = (snapshot.nodes, snapshot.topology.levels.indices.last)
+        let byPath = narrowest.map { self.domains(on: .level($0), nodes).groupedNodes.nodes } ?? Array(nodes.indices)
+        self.nodesAlongTree = self.hasNVLinkDomains ? self.domains(on: .nvlink, nodes).gathering(byPath) : byPath
+        self.treePosition.resize(to: nodes.count, with: 0)
+        for (position, node) in self.nodesAlongTree.enumerated() { self.treePosition[node] = Int32(position) }
     }
 }

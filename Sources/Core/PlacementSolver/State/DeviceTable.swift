@@ -5,53 +5,68 @@ import SchedulingModel
 /// Each pool belongs to one node. Equal pools share a kind, so that their names and rules are stored only once.
 struct DeviceTable: Sendable {
     /// The distinct pools, as described in `NodeState`.
-    let kinds: [DevicePool]
-    let rules: [DeviceRule]
+    private(set) var kinds: [DevicePool] = []
+    private var rules: [DeviceRule] = []
     /// The solver's row of each kind's resource.
-    let rowByKind: [Int32]
-
-    /// Pools of node *n* are `firstPool[n] ..< firstPool[n + 1]`, in the node's order.
-    let firstPool: [Int32]
-    let kindByPool: [Int32]
+    private(set) var rowByKind: [Int32] = []
+    private var numberByKind: [DevicePool: Int32] = [:]
+    /// In the order in which the node lists them. A pool keeps its number when other nodes join or leave.
+    private var poolsByNode: [Range<Int32>] = []
+    private(set) var kindByPool: [Int32] = []
     /// Devices of pool *p* are `firstDevice[p] ..< firstDevice[p + 1]`.
-    let firstDevice: [Int32]
-    private(set) var loads: [DeviceLoad]
-    /// By pool; nil unless a device plugin picks the pool's devices. Empty if the cluster has no such pool.
-    private(set) var budgets: [SlotBudget?]
+    private var firstDevice: [Int32] = [0]
+    private(set) var loads: [DeviceLoad] = []
+    /// By pool; nil unless a device plugin picks the pool's devices. Empty if the cluster has had no such pool.
+    private(set) var budgets: [SlotBudget?] = []
+    /// The idle pools of nodes that have left, by their kinds. A node that joins takes them over.
+    private var vacantPools: [[Int32]: [Range<Int32>]] = [:]
 
     init(_ nodeKinds: NodeKinds, rowByResource: [ResourceName: Int]) {
-        var kinds: [DevicePool] = []
-        var kindByPool: [Int32] = []
-        var firstPool: [Int32] = [0]
-        var firstDevice: [Int32] = [0]
-        var known: [DevicePool: Int32] = [:]
-        let poolsByNodeKind = nodeKinds.examples.map { node in
-            node.devicePools.map { pool -> (kind: Int32, deviceCount: Int32) in
-                let kind = known[pool] ?? Int32(kinds.count)
-                if known.updateValue(kind, forKey: pool) == nil { kinds.append(pool) }
-                return (kind, Int32(clamping: max(0, pool.deviceCount)))
+        let kinds = nodeKinds.examples.map { self.kinds(of: $0.devicePools, rowByResource) }
+        self.poolsByNode = nodeKinds.kindByNode.map { self.appendPools(kinds[Int($0)]) }
+    }
+
+    // MARK: Nodes
+
+    mutating func insert(_ pools: [DevicePool], at node: Int, rowByResource: [ResourceName: Int]) {
+        let kinds = self.kinds(of: pools, rowByResource)
+        let numbers = self.vacantPools[kinds]?.popLast() ?? self.appendPools(kinds)
+        self.poolsByNode.insert(numbers, at: node)
+    }
+
+    /// - Precondition: The node's devices are idle.
+    mutating func remove(_ node: Int) {
+        let kinds = Array(self.kindByPool[self.pools(of: node)])
+        self.vacantPools[kinds, default: []].append(self.poolsByNode.remove(at: node))
+    }
+
+    private mutating func kinds(of pools: [DevicePool], _ rowByResource: [ResourceName: Int]) -> [Int32] {
+        pools.map { pool in
+            if let known = self.numberByKind[pool] { return known }
+            self.numberByKind[pool] = Int32(self.kinds.count)
+            self.kinds.append(pool)
+            self.rules.append(DeviceRule(pool))
+            self.rowByKind.append(Int32(rowByResource[pool.resource] ?? -1))
+            return Int32(self.kinds.count - 1)
+        }
+    }
+
+    private mutating func appendPools(_ kinds: [Int32]) -> Range<Int32> {
+        for kind in kinds {
+            let pool = self.kinds[Int(kind)]
+            if case let budget = SlotBudget(pool), budget != nil || self.hasBudgets {
+                self.budgets.resize(to: self.kindByPool.count, with: nil)
+                self.budgets.append(budget)
             }
-        }
-        for nodeKind in nodeKinds.kindByNode {
-            for pool in poolsByNodeKind[Int(nodeKind)] {
-                kindByPool.append(pool.kind)
-                firstDevice.append((firstDevice.last ?? 0) + pool.deviceCount)
+            if pool.memoryMiBByDevice.isEmpty {
+                self.loads += repeatElement(DeviceLoad(), count: max(0, pool.deviceCount))
+            } else {
+                self.loads += pool.idleLoads
             }
-            firstPool.append(Int32(kindByPool.count))
+            self.kindByPool.append(kind)
+            self.firstDevice.append(Int32(self.loads.count))
         }
-        self.kinds = kinds
-        self.rules = kinds.map(DeviceRule.init)
-        self.rowByKind = kinds.map { Int32(rowByResource[$0.resource] ?? -1) }
-        self.firstPool = firstPool
-        self.kindByPool = kindByPool
-        self.firstDevice = firstDevice
-        var loads = Array(repeating: DeviceLoad(), count: Int(firstDevice.last ?? 0))
-        for (pool, kind) in kindByPool.enumerated() where !kinds[Int(kind)].memoryMiBByDevice.isEmpty {
-            loads.replaceSubrange(Int(firstDevice[pool])..<Int(firstDevice[pool + 1]), with: kinds[Int(kind)].idleLoads)
-        }
-        self.loads = loads
-        let budgets = kinds.map(SlotBudget.init)
-        self.budgets = budgets.allSatisfy { $0 == nil } ? [] : kindByPool.map { budgets[Int($0)] }
+        return Int32(self.kindByPool.count - kinds.count)..<Int32(self.kindByPool.count)
     }
 
     // MARK: Looking
@@ -62,7 +77,9 @@ struct DeviceTable: Sendable {
     func budget(of pool: Int) -> SlotBudget? { self.hasBudgets ? self.budgets[pool] : nil }
 
     @inline(__always)
-    func pools(of node: Int) -> Range<Int> { Int(self.firstPool[node])..<Int(self.firstPool[node + 1]) }
+    func pools(of node: Int) -> Range<Int> {
+        Int(self.poolsByNode[node].lowerBound)..<Int(self.poolsByNode[node].upperBound)
+    }
 
     @inline(__always)
     func devices(of pool: Int) -> Range<Int> { Int(self.firstDevice[pool])..<Int(self.firstDevice[pool + 1]) }
@@ -222,23 +239,6 @@ struct DeviceTable: Sendable {
         let devices = self.devices(of: pool)
         guard (0..<devices.count).contains(assignment.index) else { return }
         self.loads[devices.lowerBound + assignment.index].comingCount += sign
-    }
-
-    /// Takes the loads and budgets of the nodes that an earlier table has too.
-    ///
-    /// - Returns: The new number of each earlier pool of these nodes.
-    mutating func copyLoads(from earlier: DeviceTable, _ moves: NodeMoves) -> [Int32] {
-        var numbers = [Int32](repeating: -1, count: earlier.kindByPool.count)
-        for case (let node, let source?) in moves.sources.enumerated() {
-            for (pool, old) in zip(self.pools(of: node), earlier.pools(of: source)) {
-                numbers[old] = Int32(pool)
-                for (device, load) in zip(self.devices(of: pool), earlier.devices(of: old)) {
-                    self.loads[device] = earlier.loads[load]
-                }
-                if self.hasBudgets, earlier.hasBudgets { self.budgets[pool] = earlier.budgets[old] }
-            }
-        }
-        return numbers
     }
 
     /// Books one assignment. It is ignored if the node does not have the resource or device.

@@ -54,6 +54,31 @@ struct FreeUnitIndex: Sendable {
         self.bucketByNode[node] = new
     }
 
+    /// An inserted node is in no bucket until `update`.
+    mutating func apply(_ shift: IndexShift) {
+        if !shift.isInsertion, case let bucket = Int(self.bucketByNode[shift.index]), bucket >= 0 {
+            self.remove(shift.index, from: bucket)
+        }
+        shift.apply(to: &self.bucketByNode, inserting: -1)
+        guard (self.bucketByNode.count + 63) / 64 == self.wordCount else { return self.resizeBuckets() }
+        for bucket in self.storage.indices where self.countByBucket[bucket] > 0 {
+            let place = Int(self.storage[bucket])
+            let (firstWord, firstSummary) = (place * self.wordCount, place * self.summaryCount)
+            shift.apply(toBits: &self.words, in: firstWord..<firstWord + self.wordCount)
+            for summary in 0..<self.summaryCount { self.summaries[firstSummary + summary] = 0 }
+            for word in 0..<self.wordCount where self.words[firstWord + word] != 0 {
+                self.summaries[firstSummary + word >> 6] |= 1 << UInt64(word & 63)
+            }
+        }
+    }
+
+    private mutating func resizeBuckets() {
+        let buckets = self.bucketByNode
+        self = FreeUnitIndex(nodeCount: buckets.count)
+        self.bucketByNode = buckets
+        for (node, bucket) in buckets.enumerated() where bucket >= 0 { self.insert(node, into: Int(bucket)) }
+    }
+
     private mutating func remove(_ node: Int, from bucket: Int) {
         let place = Int(self.storage[bucket])
         let word = place * self.wordCount + node >> 6

@@ -3,19 +3,22 @@ import SchedulingModel
 /// The nodes with a known end, earliest first.
 struct NodeEnds: Sendable {
     private var ends: [(seconds: Int64, node: Int)]
-    private var secondsByNode: [Int: Int64]
+    private var secondsByNode = NodeTable<Int64?>(empty: nil)
 
-    /// - Parameter candidates: The nodes that may have an end.
-    init(_ nodes: [NodeState], among candidates: some Sequence<Int>) {
-        self.ends = candidates.compactMap { node in nodes[node].endSeconds.map { ($0, node) } }.sorted(by: <)
-        self.secondsByNode = Dictionary(uniqueKeysWithValues: self.ends.map { ($0.node, $0.seconds) })
+    init(_ nodes: [NodeState]) {
+        self.ends = nodes.indices.compactMap { node in nodes[node].endSeconds.map { ($0, node) } }.sorted(by: <)
+        for (seconds, node) in self.ends { self.secondsByNode[node] = seconds }
     }
 
     var isEmpty: Bool { self.ends.isEmpty }
 
-    var nodes: [Int] { self.ends.map(\.node) }
-
     func nodes(endingBefore seconds: Int64) -> [Int] { self.ends.prefix { $0.seconds < seconds }.map(\.node) }
+
+    /// An inserted node has no end.
+    mutating func apply(_ shift: IndexShift) {
+        self.secondsByNode.apply(shift)
+        self.ends = self.ends.compactMap { seconds, node in shift.moved(node).map { (seconds, $0) } }
+    }
 
     /// - Complexity: O(1) if the node's end is unchanged, otherwise O(*n*).
     mutating func update(_ node: Int, to seconds: Int64?) {

@@ -18,13 +18,15 @@ struct NodeIndexes: Sendable {
     private(set) var claimable: FreeUnitIndex
     /// A cached hash of each node's free capacity; 0 if the node has changed since the hash was computed.
     private(set) var fingerprintByNode: [UInt64]
-    private let nodeCount: Int
+    private var nodeCount: Int
+    private let hasClaimableDevices: Bool
 
     /// The numbers of free and of all claimable devices of a node.
     typealias ClaimableCounts = (idle: Int, all: Int)
 
     init(nodeCount: Int, poolRowCount: Int, hasClaimableDevices: Bool) {
         self.nodeCount = nodeCount
+        self.hasClaimableDevices = hasClaimableDevices
         self.freeUnits = Array(repeating: 0, count: nodeCount * poolRowCount)
         self.units = Array(repeating: FreeUnitIndex(nodeCount: nodeCount), count: poolRowCount)
         self.parts = Array(repeating: nil, count: poolRowCount)
@@ -57,6 +59,19 @@ struct NodeIndexes: Sendable {
             total += counts.idle
         }
         self.bystanders.update(node: node, freeUnits: hasDevices ? 1 + total : 0, level: level)
+    }
+
+    /// `update` must follow for an inserted node.
+    mutating func apply(_ shift: IndexShift) {
+        for row in self.units.indices.reversed() {
+            shift.apply(to: &self.freeUnits, from: row * self.nodeCount, inserting: 0)
+            self.units[row].apply(shift)
+            self.parts[row]?.apply(shift)
+        }
+        self.bystanders.apply(shift)
+        if self.hasClaimableDevices { self.claimable.apply(shift) }
+        shift.apply(to: &self.fingerprintByNode, inserting: 0)
+        self.nodeCount += shift.growth
     }
 
     /// Builds the `PartIndex` of a row, unless it already exists.

@@ -3,11 +3,12 @@ import SchedulingModel
 /// Groups nodes with equal taints, health reports and devices, which is what most pods depend on. A cluster with many nodes but few
 /// kinds is then checked once per kind.
 struct NodeKinds: Sendable {
-    /// One per node, numbered from 0 in order of first appearance.
+    /// One per node. Each kind has a node.
     private(set) var kindByNode: [Int32]
-    /// The first node of each kind.
+    /// A node that is or was of each kind.
     private(set) var examples: [NodeState]
     private var numbers: [Key: Int32]
+    private var nodeCounts: [Int] = []
 
     private struct Key: Hashable {
         let taints: [Taint]
@@ -50,36 +51,51 @@ struct NodeKinds: Sendable {
         for index in nodes.indices {
             if index > 0, Self.isLikePrevious(index, in: nodes) {
                 self.kindByNode.append(self.kindByNode[index - 1])
+                self.nodeCounts[Int(self.kindByNode[index])] += 1
             } else {
-                self.kindByNode.append(self.kind(of: nodes[index]))
+                self.kindByNode.append(self.add(nodes[index]))
             }
         }
     }
 
-    /// The kinds after nodes have joined or left. Only the new nodes are read, and one of each earlier kind.
-    init(_ nodes: [NodeState], after moves: NodeMoves, from earlier: NodeKinds) {
-        (self.kindByNode, self.examples, self.numbers) = ([], [], [:])
-        var successors = [Int32?](repeating: nil, count: earlier.examples.count)
-        for (node, source) in moves.sources.enumerated() {
-            let before = source.map { Int(earlier.kindByNode[$0]) }
-            let kind = before.flatMap { successors[$0] } ?? self.kind(of: nodes[node])
-            if let before { successors[before] = kind }
-            self.kindByNode.append(kind)
+    /// The resources of the nodes' device pools.
+    var poolResources: Set<ResourceName> { Set(self.examples.flatMap(\.devicePools).map(\.resource)) }
+
+    mutating func apply(_ shift: IndexShift, _ nodes: [NodeState]) {
+        if shift.isInsertion {
+            self.kindByNode.insert(self.add(nodes[shift.index]), at: shift.index)
+        } else {
+            self.removeNode(ofKind: Int(self.kindByNode.remove(at: shift.index)))
         }
     }
 
-    /// Records a changed node. Kinds without nodes are kept.
+    /// Records a changed node.
     mutating func update(_ index: Int, to node: NodeState) {
-        if Key(self.examples[Int(self.kindByNode[index])]) == Key(node) { return }
-        self.kindByNode[index] = self.kind(of: node)
+        let old = Int(self.kindByNode[index])
+        if Key(self.examples[old]) == Key(node) { return }
+        self.kindByNode[index] = self.add(node)
+        self.removeNode(ofKind: old)
     }
 
-    private mutating func kind(of node: NodeState) -> Int32 {
+    /// - Returns: The node's kind.
+    private mutating func add(_ node: NodeState) -> Int32 {
         let key = Key(node)
-        if let known = self.numbers[key] { return known }
-        let next = Int32(self.examples.count)
-        self.numbers[key] = next
+        if let known = self.numbers[key] {
+            self.nodeCounts[Int(known)] += 1
+            return known
+        }
+        self.numbers[key] = Int32(self.examples.count)
         self.examples.append(node)
-        return next
+        self.nodeCounts.append(1)
+        return Int32(self.examples.count - 1)
+    }
+
+    private mutating func removeNode(ofKind kind: Int) {
+        self.nodeCounts[kind] -= 1
+        guard self.nodeCounts[kind] == 0 else { return }
+        self.nodeCounts.remove(at: kind)
+        self.numbers[Key(self.examples.remove(at: kind))] = nil
+        self.numbers = self.numbers.mapValues { $0 > kind ? $0 - 1 : $0 }
+        IndexShift(removing: kind).renumber(&self.kindByNode)
     }
 }

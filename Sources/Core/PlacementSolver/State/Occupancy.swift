@@ -180,17 +180,20 @@ struct Occupancy: Sendable {
 
     mutating func resize(podCount: Int) { self.places.resize(podCount: podCount) }
 
-    /// Follows nodes that have joined or left. These must be empty, and the caller must update the indexes.
-    mutating func renumber(_ moves: NodeMoves, _ snapshot: ClusterSnapshot, _ cluster: ClusterTables) {
-        let free = exchange(&self.free, with: cluster.allocatable)
-        moves.copyRows(of: free, to: &self.free, rowCount: cluster.rowCount)
-        let devices = exchange(
-            &self.devices, with: DeviceTable(cluster.nodeKinds, rowByResource: cluster.poolRowByResource))
-        self.places.renumber(moves, pools: self.devices.copyLoads(from: devices, moves))
-        self.ports.renumber(moves)
-        self.volumes.renumber(moves)
-        self.indexes = NodeIndexes(
-            nodeCount: snapshot.nodes.count, poolRowCount: cluster.poolRowByResource.count, hasClaimableDevices: false)
+    /// Follows a node that has joined, or an empty one that has left. `reindex` must follow for the first.
+    mutating func apply(_ shift: IndexShift, _ nodes: [NodeState], _ cluster: ClusterTables) {
+        shift.apply(to: &self.free, width: cluster.rowCount, inserting: 0)
+        if shift.isInsertion {
+            self.freeAmounts(of: shift.index, cluster)
+            self.devices.insert(
+                nodes[shift.index].devicePools, at: shift.index, rowByResource: cluster.poolRowByResource)
+        } else {
+            self.devices.remove(shift.index)
+        }
+        self.places.apply(shift)
+        self.ports.apply(shift)
+        self.volumes.apply(shift)
+        self.indexes.apply(shift)
     }
 
     /// Removes all pods from these nodes.

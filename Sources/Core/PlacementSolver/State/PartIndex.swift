@@ -45,6 +45,12 @@ struct PartIndex: Sendable {
         self.bucketsByNode[node] = bits
     }
 
+    mutating func apply(_ shift: IndexShift) {
+        if !shift.isInsertion { self.update(node: shift.index, bits: 0) }
+        shift.apply(to: &self.bucketsByNode, inserting: 0)
+        for bucket in self.buckets.indices { self.buckets[bucket].apply(shift) }
+    }
+
     /// The first node for which `fits` holds, among `allowed` nodes with a device in use that has about `size` or more
     /// left. The fullest bucket comes first, then the lowest index. A node may be tried more than once.
     @inline(__always)

@@ -44,6 +44,7 @@ struct PodCounter {
     let eligibleNodes: NodeBitset?
     /// Domains with an eligible node. Only set for topology spread.
     let eligibleDomains: [Int]
+    /// Domains that have appeared since the counter was made may be missing at the end.
     var countByDomain: [Int32]
     var total = 0
 
@@ -59,30 +60,13 @@ struct PodCounter {
         }
     }
 
+    func count(in domain: Int32) -> Int { domain < self.countByDomain.count ? Int(self.countByDomain[Int(domain)]) : 0 }
+
     mutating func add(_ delta: Int32, node: Int, domain: Int32) {
         if let eligibleNodes, !eligibleNodes.contains(node) { return }
         guard domain >= 0 else { return }
+        if domain >= self.countByDomain.count { self.countByDomain.resize(to: Int(domain) + 1, with: 0) }
         self.countByDomain[Int(domain)] += delta
         self.total += Int(delta)
-    }
-}
-
-/// The domains of one label key: a number per node, or -1 if the node lacks the label.
-struct LabelDomains {
-    let key: String
-    let domainByNode: [Int32]
-    let domainCount: Int
-
-    init(key: String, nodes: [NodeState]) {
-        var numbers: [String: Int32] = [:]
-        self.key = key
-        self.domainByNode = nodes.map { node in
-            guard let value = node.labels[key] else { return -1 }
-            if let known = numbers[value] { return known }
-            let next = Int32(numbers.count)
-            numbers[value] = next
-            return next
-        }
-        self.domainCount = numbers.count
     }
 }

@@ -72,7 +72,7 @@ extension PodCounters {
     /// The pods in the node's domain that a counter counts. Nil if the node lacks the label.
     func count(_ counter: Int, around node: Int) -> Int? {
         let domain = self.domain(counter, node)
-        return domain < 0 ? nil : Int(self.counters[counter].countByDomain[Int(domain)])
+        return domain < 0 ? nil : self.counters[counter].count(in: domain)
     }
 
     private func domain(_ counter: Int, _ node: Int) -> Int32 {

@@ -9,14 +9,14 @@ struct PodCounters: Sendable {
     private(set) var counters: [PodCounter] = []
     private(set) var labelDomains: [LabelDomains] = []
     /// Finds the counters of other pods' required anti-affinity terms that may match a pod.
-    private(set) var heldTerms = TermIndex()
+    private(set) var heldTerms = SelectorIndex<Int>()
 
     /// For each label key, how often the counters' terms select pods by it.
     private var selectionCounts: [String: Int] = [:]
     private var numberBySubject: [Key: Int] = [:]
     private var domainsByLabel: [String: Int] = [:]
     /// Finds the counters that may count a pod, by the terms that they match.
-    private var countedTerms = TermIndex()
+    private var countedTerms = SelectorIndex<Int>()
     /// The counter of pods that have each anti-affinity term.
     private var holdingCounters: [PodAffinityTerm: Int] = [:]
     private var holders: [PodAffinityTerm: Set<Int>] = [:]
@@ -32,8 +32,13 @@ struct PodCounters: Sendable {
     /// Whether any pod has required anti-affinity.
     var hasHeldTerms: Bool { !self.holdingCounters.isEmpty }
 
-    /// For each held term, its holders in each domain.
-    var heldCounts: [PodAffinityTerm: [Int32]] { self.holdingCounters.mapValues { self.counters[$0].countByDomain } }
+    /// For each held term, its holders in all domains, and then in the domain of each node.
+    var heldCounts: [PodAffinityTerm: [Int?]] {
+        self.holdingCounters.mapValues { counter in
+            let nodes = self.labelDomains[self.counters[counter].labelRow].domainByNode.indices
+            return [self.counters[counter].total] + nodes.map { self.count(counter, around: $0) }
+        }
+    }
 
     /// Whether a counter's term selects pods by this label.
     func selects(by key: String) -> Bool { self.selectionCounts[key, default: 0] > 0 }
@@ -57,9 +62,7 @@ struct PodCounters: Sendable {
         if let known = self.countersByPod[pod] { return known }
         let state = snapshot.pods[pod]
         var affected = self.countedTerms.candidates(for: state.labels).filter { self.counters[$0].counts(state) }
-        if state.keepsOthersAway {
-            affected += Set(state.constraints.requiredPodAntiAffinity.compactMap { self.holdingCounters[$0] }).sorted()
-        }
+        if state.keepsOthersAway { affected += self.holdingCounters(of: state) }
         self.countersByPod[pod] = affected
         return affected
     }
@@ -77,7 +80,7 @@ struct PodCounters: Sendable {
         while self.counters.count > self.holdingCounters.count {
             self.countSelections(of: self.counters.removeLast().subject, -1)
         }
-        (self.numberBySubject, self.countedTerms, self.countersByPod) = ([:], TermIndex(), [:])
+        (self.numberBySubject, self.countedTerms, self.countersByPod) = ([:], SelectorIndex<Int>(), [:])
     }
 
     /// Records a pod of the snapshot. Each of its required anti-affinity terms excludes matching pods from its domain.
@@ -105,16 +108,29 @@ struct PodCounters: Sendable {
         }
     }
 
-    /// Whether a node with these new labels is in the same domains as before.
-    func keepDomains(_ old: NodeState, _ new: NodeState) -> Bool {
-        self.labelDomains.allSatisfy { old.labels[$0.key] == new.labels[$0.key] }
+    /// Counts the held terms of recorded pods that get their node (`delta` 1), or lose it (`delta` -1).
+    mutating func countHeldTerms(of pods: [Int], on node: Int, _ delta: Int32, in snapshot: ClusterSnapshot) {
+        for pod in pods where snapshot.pods[pod].keepsOthersAway {
+            for counter in self.holdingCounters(of: snapshot.pods[pod]) { self.add(delta, to: counter, on: node) }
+        }
     }
 
-    /// Counts the held terms again, because the nodes' domains have changed.
-    mutating func recount(_ nodeByPod: [Int32], in snapshot: ClusterSnapshot) {
-        let old = exchange(&self, with: PodCounters())
-        (self.holders, self.podsByLabel) = (old.holders, old.podsByLabel)
-        for term in old.counters.flatMap(\.subject.terms) { self.addHoldingCounter(of: term, nodeByPod, in: snapshot) }
+    private func holdingCounters(of pod: PodState) -> Set<Int> {
+        Set(pod.constraints.requiredPodAntiAffinity.compactMap { self.holdingCounters[$0] })
+    }
+
+    /// Moves a node of the snapshot, with these pods, to the domains of its new labels.
+    mutating func update(_ index: Int, to node: NodeState, pods: [Int], in snapshot: ClusterSnapshot) {
+        let old = snapshot.nodes[index].labels
+        guard self.labelDomains.contains(where: { old[$0.key] != node.labels[$0.key] }) else { return }
+        self.countHeldTerms(of: pods, on: index, -1, in: snapshot)
+        for row in self.labelDomains.indices { self.labelDomains[row].update(index, to: node) }
+        self.countHeldTerms(of: pods, on: index, 1, in: snapshot)
+    }
+
+    /// - Precondition: No pod is counted on a removed node.
+    mutating func apply(_ shift: IndexShift, _ nodes: [NodeState]) {
+        for row in self.labelDomains.indices { self.labelDomains[row].apply(shift, nodes) }
     }
 
     private mutating func addHoldingCounter(
@@ -124,18 +140,18 @@ struct PodCounters: Sendable {
             .holding(term), topologyKey: term.topologyKey, eligible: nil, among: self.holders[term] ?? [], nodeByPod,
             in: snapshot)
         self.holdingCounters[term] = index
-        self.heldTerms.add(index, term)
+        self.heldTerms.add(index, term.selector)
     }
 
     /// The last counter takes the number of the removed one.
     private mutating func removeHoldingCounter(_ index: Int, of term: PodAffinityTerm) {
         (self.holders[term], self.holdingCounters[term]) = (nil, nil)
-        self.heldTerms.remove(index, term)
+        self.heldTerms.remove(index, term.selector)
         self.countSelections(of: .holding(term), -1)
         let last = self.counters.removeLast()
         guard index < self.counters.count, case .holding(let moved) = last.subject else { return }
-        self.heldTerms.remove(self.counters.count, moved)
-        self.heldTerms.add(index, moved)
+        self.heldTerms.remove(self.counters.count, moved.selector)
+        self.heldTerms.add(index, moved.selector)
         (self.counters[index], self.holdingCounters[moved]) = (last, index)
     }
 
@@ -194,7 +210,7 @@ struct PodCounters: Sendable {
             guard node >= 0, counter.counts(snapshot.pods[pod]) else { continue }
             counter.add(1, node: Int(node), domain: domains.domainByNode[Int(node)])
         }
-        if let term = subject.countedTerm { self.countedTerms.add(index, term) }
+        if let term = subject.countedTerm { self.countedTerms.add(index, term.selector) }
         self.countSelections(of: subject, 1)
         self.counters.append(counter)
         if subject.countedTerm != nil { self.numberBySubject[key] = index }

@@ -130,13 +130,10 @@ struct PodPlaces: Sendable {
         return residents
     }
 
-    /// - Parameter pools: The new number of each pool.
-    mutating func renumber(_ moves: NodeMoves, pools: [Int32]) {
-        self.firstPodOnNode = moves.renumbering(self.firstPodOnNode) { _ in -1 }
-        for pod in self.nodeByPod.indices where self.nodeByPod[pod] >= 0 {
-            self.nodeByPod[pod] = Int32(moves.targets[Int(self.nodeByPod[pod])] ?? -1)
-            if self.bookings[pod].pool >= 0 { self.bookings[pod].pool = pools[Int(self.bookings[pod].pool)] }
-        }
+    /// - Precondition: A removed node is empty.
+    mutating func apply(_ shift: IndexShift) {
+        shift.apply(to: &self.firstPodOnNode, inserting: -1)
+        shift.renumber(&self.nodeByPod)
     }
 
     /// - Precondition: The pods that are cut off have no node and no kind.

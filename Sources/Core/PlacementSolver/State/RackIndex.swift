@@ -1,7 +1,7 @@
 /// Orders racks by their number of empty nodes, which are the nodes whose devices are all idle. *Rack* stands for the
 /// narrowest topology domain, and *block* for the next wider one.
 ///
-/// It starts without empty nodes. `update` must follow every change of a node.
+/// `update` must follow every change of a node.
 struct RackIndex: Sendable {
     /// One search compares at most this many racks, and examines at most this many empty nodes.
     private static let comparedRackLimit = 16
@@ -9,7 +9,7 @@ struct RackIndex: Sendable {
 
     private let rackByNode: [Int32]
     private let blockByNode: [Int32]
-    private let nodesByRack: [[Int32]]
+    private let nodesByRack: (nodes: [Int], starts: [Int])
     private let everyRack: NodeBitset
     private(set) var emptyNodes: NodeBitset
     private var emptyCountByRack: [Int32]
@@ -20,18 +20,24 @@ struct RackIndex: Sendable {
     /// Nil unless there are several racks, and one of them has several nodes.
     ///
     /// - Parameter divisions: Widest first.
-    init?(_ divisions: [AxisDomains]) {
+    init?(_ divisions: [AxisDomains], emptyNodes: @autoclosure () -> NodeBitset) {
         let dividing = divisions.filter { $0.domains.count > 1 && $0.domains.count < $0.domainByNode.count }
         guard let racks = dividing.last else { return nil }
         let blocks = dividing.dropLast().last ?? racks
-        var nodesByRack = [[Int32]](repeating: [], count: racks.domains.count)
-        for (node, rack) in racks.domainByNode.enumerated() { nodesByRack[Int(rack)].append(Int32(node)) }
-        (self.rackByNode, self.blockByNode, self.nodesByRack) = (racks.domainByNode, blocks.domainByNode, nodesByRack)
-        self.everyRack = NodeBitset(capacity: nodesByRack.count) { _ in true }
-        self.emptyNodes = NodeBitset(capacity: racks.domainByNode.count)
-        self.emptyCountByRack = Array(repeating: 0, count: nodesByRack.count)
+        (self.rackByNode, self.blockByNode) = (racks.domainByNode, blocks.domainByNode)
+        self.nodesByRack = racks.groupedNodes
+        self.everyRack = NodeBitset(capacity: racks.domains.count) { _ in true }
+        self.emptyNodes = emptyNodes()
+        self.emptyCountByRack = Array(repeating: 0, count: racks.domains.count)
         self.emptyCountByBlock = Array(repeating: 0, count: blocks.domains.count)
-        self.racks = FreeUnitIndex(nodeCount: nodesByRack.count)
+        self.racks = FreeUnitIndex(nodeCount: racks.domains.count)
+        self.emptyNodes.forEach { node in
+            self.emptyCountByRack[Int(racks.domainByNode[node])] += 1
+            self.emptyCountByBlock[Int(blocks.domainByNode[node])] += 1
+        }
+        for (rack, count) in self.emptyCountByRack.enumerated() where count > 0 {
+            self.racks.update(node: rack, freeUnits: Int(count), level: 0)
+        }
     }
 
     mutating func update(_ node: Int, isEmpty: Bool) {
@@ -51,11 +57,12 @@ struct RackIndex: Sendable {
         _ = self.racks.firstFit(units: 1, level: 0, allowed: self.everyRack) { rack in
             let inRack = self.emptyCountByRack[rack]
             guard inRack <= best?.inRack ?? .max else { return true }
-            for node in self.nodesByRack[rack] where nodesLeft > 0 && self.emptyNodes.contains(Int(node)) {
+            let (nodes, starts) = self.nodesByRack
+            for node in nodes[starts[rack]..<starts[rack + 1]] where nodesLeft > 0 && self.emptyNodes.contains(node) {
                 nodesLeft -= 1
-                guard suits(Int(node)) else { continue }
-                let inBlock = self.emptyCountByBlock[Int(self.blockByNode[Int(node)])]
-                if inBlock < best?.inBlock ?? .max { best = (Int(node), inRack, inBlock) }
+                guard suits(node) else { continue }
+                let inBlock = self.emptyCountByBlock[Int(self.blockByNode[node])]
+                if inBlock < best?.inBlock ?? .max { best = (node, inRack, inBlock) }
                 racksLeft -= 1
                 break
             }
@@ -66,6 +73,13 @@ struct RackIndex: Sendable {
 }
 
 extension SolverState {
+    /// - Parameter emptyNodes: Nil if they are unknown.
+    mutating func indexRacks(emptyNodes: NodeBitset? = nil) {
+        let divisions = self.domainDivisions()
+        self.racks = RackIndex(
+            divisions, emptyNodes: emptyNodes ?? NodeBitset(capacity: self.nodeCount, where: self.isEmpty))
+    }
+
     /// Whether the node has devices, and all are idle.
     func isEmpty(_ node: Int) -> Bool {
         let (idle, all) = self.deviceCounts(on: node)

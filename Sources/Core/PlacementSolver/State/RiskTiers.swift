@@ -4,7 +4,7 @@ import SchedulingModel
 ///
 /// A fault interrupts a whole gang, so its cost grows with the gang. Small work therefore gets the recently repaired
 /// nodes first, and large gangs get them last. Unhealthy nodes are the last choice for all.
-struct RiskTiers: Sendable {
+struct RiskTiers: Equatable, Sendable {
     /// Work with at most this many devices is small.
     static let smallDeviceCount = 8
 
@@ -16,11 +16,6 @@ struct RiskTiers: Sendable {
 
     init(_ nodes: [NodeState]) {
         self.riskByNode = nodes.indices.map { nodes[$0].faultRisk }
-        self.index()
-    }
-
-    init(_ nodes: [NodeState], after moves: NodeMoves, from earlier: RiskTiers) {
-        self.riskByNode = moves.renumbering(earlier.riskByNode) { nodes[$0].faultRisk }
         self.index()
     }
 
@@ -43,6 +38,17 @@ struct RiskTiers: Sendable {
         guard self.riskByNode[node] != risk else { return }
         self.riskByNode[node] = risk
         self.index()
+    }
+
+    /// An inserted node has the usual risk.
+    mutating func apply(_ shift: IndexShift) {
+        if !shift.isInsertion { self.update(shift.index, to: .usual) }
+        shift.apply(to: &self.riskByNode, inserting: .usual)
+        self.recentlyRepaired?.apply(shift)
+        for (tier, most) in zip(self.atMost.indices, FaultRisk.allCases) {
+            self.atMost[tier].apply(shift)
+            if shift.isInsertion, .usual <= most { self.atMost[tier].insert(shift.index) }
+        }
     }
 
     private mutating func index() {

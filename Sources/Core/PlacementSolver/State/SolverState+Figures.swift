@@ -16,13 +16,10 @@ extension SolverState {
 
     /// The number of idle devices in the cluster, and of all devices.
     public func deviceCounts() -> (idle: Int, all: Int) {
-        var idle = 0
-        for load in self.occupancy.devices.loads where load.isIdle { idle += 1 }
-        var all = self.occupancy.devices.loads.count
-        if self.claims.isEmpty { return (idle, all) }
+        var (idle, all) = (0, 0)
         for node in 0..<self.nodeCount {
-            let cards = self.claims.cardCounts(on: node)
-            (idle, all) = (idle + cards.idle, all + cards.all)
+            let counts = self.deviceCounts(on: node)
+            (idle, all) = (idle + counts.idle, all + counts.all)
         }
         return (idle, all)
     }

@@ -18,8 +18,18 @@ extension SolverState {
         precondition(
             self.cluster.allocatable == compiled.cluster.allocatable && self.occupancy.free == compiled.occupancy.free,
             "free amounts differ")
-        precondition(self.occupancy.devices.loads == compiled.occupancy.devices.loads, "device loads differ")
-        precondition(self.occupancy.devices.budgets == compiled.occupancy.devices.budgets, "slot budgets differ")
+        for node in 0..<self.nodeCount {
+            precondition(
+                self.deviceLedgers(on: node) == compiled.deviceLedgers(on: node), "devices of node \(node) differ")
+        }
+        precondition(self.everyNode == compiled.everyNode, "the nodes differ")
+        precondition(self.cluster.riskTiers == compiled.cluster.riskTiers, "risks differ")
+        precondition(
+            self.cluster.nodeEnds.nodes(endingBefore: .max) == compiled.cluster.nodeEnds.nodes(endingBefore: .max),
+            "ends of nodes differ")
+        precondition(
+            self.cluster.nodesWithAbandonedClaims == compiled.cluster.nodesWithAbandonedClaims,
+            "abandoned claims differ")
         for pod in self.occupancy.places.bookings.indices {
             precondition(self.devices(of: pod) == compiled.devices(of: pod), "devices of pod \(pod) differ")
         }

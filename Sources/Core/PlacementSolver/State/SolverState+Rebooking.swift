@@ -6,16 +6,15 @@ extension SolverState {
     ///
     /// - Parameter newer: The updated snapshot, if the caller already has it.
     mutating func rebook(_ changes: SnapshotChanges, _ changed: ChangedPositions, _ newer: ClusterSnapshot?) {
-        let named = Set(changed.pods.compactMap(\.self) + changed.removedPods)
+        let named = changed.named
         let displaced = changed.displacedPods.filter { !named.contains($0) }
         let (leaving, arriving) = (displaced + named, changes.pods + displaced.map { self.snapshot.pods[$0] })
         let targets = arriving.map { $0.node.flatMap(self.snapshot.nodeIndex) }
         let nodes = self.snapshot.nodeIndexes(of: changes.nodes.map(\.name)).compactMap(\.self)
         let touched = Set(nodes + targets.compactMap(\.self) + leaving.compactMap(self.node(of:))).sorted()
-        let keepsDomains = zip(nodes, changes.nodes).allSatisfy {
-            self.counters.keepDomains(self.snapshot.nodes[$0], $1)
+        for (index, node) in zip(nodes, changes.nodes) {
+            self.counters.update(index, to: node, pods: self.pods(on: index), in: self.snapshot)
         }
-
         let detached = self.groups.detach(leaving, before: changes, in: self.snapshot)
         for node in nodes { self.releaseHeldClaims(of: node) }
         var residents = self.vacate(touched, forgetting: leaving)
@@ -29,7 +28,6 @@ extension SolverState {
         for case (let pod, let node?) in zip(pods, targets) { residents.append(Resident(pod: pod, node: node)) }
         self.settle(residents)
         for node in touched { self.reindex(node) }
-        if !keepsDomains { self.counters.recount(self.occupancy.places.nodeByPod, in: self.snapshot) }
         for pod in pods { self.counters.add(pod, self.occupancy.places.nodeByPod, in: self.snapshot) }
         self.exclusiveOwners = [:]
         self.claimFactsOfExclusiveGroups()
@@ -38,7 +36,7 @@ extension SolverState {
     /// Removes all pods from these nodes. The caller must update the indexes.
     ///
     /// - Returns: The removed pods that are not forgotten.
-    private mutating func vacate(_ nodes: [Int], forgetting pods: [Int]) -> [Resident] {
+    mutating func vacate(_ nodes: [Int], forgetting pods: [Int]) -> [Resident] {
         for pod in pods {
             self.counters.remove(pod, self.occupancy.places.nodeByPod, in: self.snapshot)
             self.occupancy.forgetKind(of: pod)
@@ -51,13 +49,12 @@ extension SolverState {
         return self.occupancy.clear(nodes, self.cluster)
     }
 
-    private mutating func releaseHeldClaims(of node: Int) {
+    mutating func releaseHeldClaims(of node: Int) {
         if !self.snapshot.nodes[node].heldClaims.isEmpty { self.claims.release(self.snapshot.nodes[node].heldClaims) }
     }
 
     private mutating func refreshNode(_ node: Int) {
         self.cluster.refresh(node, in: self.snapshot.nodes)
-        self.cluster.forgetLabelAxes()
         self.occupancy.freeAmounts(of: node, self.cluster)
         if !self.claims.isEmpty { self.claims.hold(self.snapshot.nodes[node].heldClaims, on: node) }
     }

@@ -41,7 +41,7 @@ extension SolverState {
         precondition(self.log.isEmpty, "cannot update with \(self.log.count) decisions in the log")
         self.forgetShapes()
         let changed = ChangedPositions(changes, in: self.snapshot)
-        guard self.canUpdateInPlace(changes, changed), self.renumberNodes(for: changes) else {
+        guard self.canUpdateInPlace(changes, changed), self.renumberNodes(for: changes, changed) else {
             if newer == nil { self.snapshot.apply(changes) }
             return self.compile(newer ?? self.snapshot)
         }
@@ -65,6 +65,9 @@ extension SolverState {
         let removedPods: [Int]
         /// The pods that may get other positions.
         let displacedPods: Range<Int>
+
+        /// The changed and the removed pods.
+        var named: Set<Int> { Set(self.pods.compactMap(\.self) + self.removedPods) }
 
         init(_ changes: SnapshotChanges, in snapshot: ClusterSnapshot) {
             self.pods = snapshot.podIndexes(of: changes.pods.map(\.key))

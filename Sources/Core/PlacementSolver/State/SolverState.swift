@@ -74,8 +74,8 @@ public struct SolverState: Sendable {
         self.classes = PodClasses(podCount: snapshot.pods.count)
         self.occupancy = Occupancy(snapshot, self.cluster, hasClaimableDevices: hasClaimableDevices)
         self.bookFacts()
-        self.racks = RackIndex(self.domainDivisions())
         for node in 0..<self.nodeCount { self.reindex(node) }
+        self.indexRacks()
         for pod in snapshot.pods.indices where snapshot.pods[pod].keepsOthersAway {
             self.counters.add(pod, self.occupancy.places.nodeByPod, in: snapshot)
         }

@@ -11,8 +11,8 @@ struct VolumeLedger: Sendable, Equatable {
         let taken: String?
     }
 
-    /// How often each volume is in use on a node. Unused volumes and nodes have no entry.
-    private var countsByNode: [Int: [Mount: Int]] = [:]
+    /// How often each volume is in use on a node. Unused volumes have no entry.
+    private var countsByNode = NodeTable<[Mount: Int]>(empty: [:])
     /// The number of pods for each `ReadWriteOncePod` claim in use. Existing pods may violate the limit of one.
     private var podsByClaim: [String: Int] = [:]
     private var takenVolumes: Set<String> = []
@@ -21,12 +21,12 @@ struct VolumeLedger: Sendable, Equatable {
     /// The number of pods that use each of these volumes.
     private var podsBySharedVolume: [String: Int] = [:]
 
-    mutating func renumber(_ moves: NodeMoves) { self.countsByNode = moves.renumbering(self.countsByNode) }
+    mutating func apply(_ shift: IndexShift) { self.countsByNode.apply(shift) }
 
     // MARK: Looking
 
     func rejection(of uses: [VolumeUse], on node: Int, _ state: NodeState) -> RejectionReason? {
-        let mounted = self.countsByNode[node] ?? [:]
+        let mounted = self.countsByNode[node]
         for use in uses {
             switch use {
             case .onePod(let claim):
@@ -101,7 +101,7 @@ struct VolumeLedger: Sendable, Equatable {
         let taken = self.choice(for: uses, on: state).taken
         for (position, use) in uses.enumerated() {
             let volume = taken.indices.contains(position) ? taken[position] : nil
-            self.countsByNode[node, default: [:]][Mount(use: use, taken: volume), default: 0] += 1
+            self.countsByNode[node][Mount(use: use, taken: volume), default: 0] += 1
             if let volume { self.takenVolumes.insert(volume) }
             if let volume, let claim = use.sharedClaim {
                 self.volumeBySharedClaim[claim] = volume
@@ -113,9 +113,7 @@ struct VolumeLedger: Sendable, Equatable {
 
     mutating func unmount(_ uses: [VolumeUse], from node: Int) {
         for use in uses {
-            guard let mounted = self.countsByNode[node], let mount = Self.mount(of: use, among: mounted) else {
-                continue
-            }
+            guard let mount = Self.mount(of: use, among: self.countsByNode[node]) else { continue }
             self.remove(mount, from: node)
         }
     }
@@ -128,9 +126,8 @@ struct VolumeLedger: Sendable, Equatable {
     }
 
     private mutating func remove(_ mount: Mount, from node: Int) {
-        guard let count = self.countsByNode[node]?[mount] else { return }
-        self.countsByNode[node]?[mount] = count > 1 ? count - 1 : nil
-        if self.countsByNode[node]?.isEmpty ?? false { self.countsByNode[node] = nil }
+        guard let count = self.countsByNode[node][mount] else { return }
+        self.countsByNode[node][mount] = count > 1 ? count - 1 : nil
         if let volume = mount.taken {
             let others = self.podsBySharedVolume[volume, default: 1] - 1
             self.podsBySharedVolume[volume] = others > 0 ? others : nil
@@ -145,7 +142,7 @@ struct VolumeLedger: Sendable, Equatable {
 
     /// Removes all uses of volumes on the node.
     mutating func clear(_ node: Int) {
-        for (mount, count) in self.countsByNode[node] ?? [:] {
+        for (mount, count) in self.countsByNode[node] {
             for _ in 0..<count { self.remove(mount, from: node) }
         }
     }
