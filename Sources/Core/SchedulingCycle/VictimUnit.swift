@@ -174,13 +174,12 @@ struct BudgetLedger {
 
     init(_ snapshot: ClusterSnapshot) {
         self.left = snapshot.budgets.map(\.disruptionsAllowed)
+        var selectors = SelectorIndex<Int>()
+        for (index, budget) in snapshot.budgets.enumerated() { selectors.add(index, budget.selector) }
         var budgetsByPod: [Int: [Int]] = [:]
-        let bound = snapshot.budgets.isEmpty ? [] : snapshot.pods.indices.filter { snapshot.pods[$0].node != nil }
-        let podsByNamespace = Dictionary(grouping: bound) { snapshot.pods[$0].key.namespace }
-        for (index, budget) in snapshot.budgets.enumerated() {
-            for pod in podsByNamespace[budget.namespace] ?? [] where budget.covers(snapshot.pods[pod]) {
-                budgetsByPod[pod, default: []].append(index)
-            }
+        for (index, pod) in (selectors.isEmpty ? [] : snapshot.pods).enumerated() where pod.node != nil {
+            let covering = selectors.candidates(for: pod.labels).filter { snapshot.budgets[$0].covers(pod) }
+            if !covering.isEmpty { budgetsByPod[index] = covering }
         }
         self.budgetsByPod = budgetsByPod
     }
