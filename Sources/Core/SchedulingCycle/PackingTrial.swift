@@ -60,7 +60,7 @@ package struct PackingTrial {
     private func plan(_ cluster: ClusterSnapshot) -> Plan? {
         var facts = Planner.prepared(SolverState(cluster), following: nil)
         let snapshot = facts.snapshot
-        return try? PlacementRound(&facts, self.configuration, QueueMemory(), atSeconds: 0) { _ in snapshot }.plan
+        return try? PlacementRound(&facts, self.configuration, QueueMemory(), atSeconds: 0) { _, _ in snapshot }.plan
     }
 
     private static func isWork(_ pod: PodState) -> Bool {

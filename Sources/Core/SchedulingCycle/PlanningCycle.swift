@@ -40,7 +40,7 @@ struct PlanningCycle {
     /// A cycle that explains and reports nothing. It keeps no second state, so its decisions copy no table.
     init(deciding state: consuming SolverState, _ configuration: PlannerConfiguration, atSeconds now: Int64) {
         self.rules = QueueRules(configuration, atSeconds: now)
-        self.state = state
+        self.state = consume state
         self.state.nowSeconds = now
         self.state.compileShapesOfDemand()
         self.configuration = configuration

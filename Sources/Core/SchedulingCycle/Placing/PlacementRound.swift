@@ -16,18 +16,21 @@ struct PlacementRound {
 
     /// Decides in the storage of `facts`, and rolls the decisions back.
     ///
-    /// - Parameter excerpt: The part of the cluster that can make these assignments invalid.
+    /// - Parameter excerpt: The part of the cluster that can make these assignments and evictions invalid.
     init(
         _ facts: inout SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64,
-        excerpt: ([Assignment]) -> ClusterSnapshot
+        excerpt: ([Assignment], [PodKey]) -> ClusterSnapshot
     ) throws(RefusedPlan) {
         let snapshot = facts.snapshot
         func verify(_ plan: Plan) -> [Violation] {
             // Unchanged reservations were verified when they were made.
             let reserves = plan.queueReservations != memory.reservations
-            let places = plan.assignments + (reserves ? plan.reservations.flatMap(\.places) : [])
+            let places =
+                plan.assignments
+                + (reserves ? plan.reservations.flatMap(\.places) : plan.preemptions.flatMap(\.reservations))
             guard reserves || !places.isEmpty || !plan.preemptions.isEmpty else { return [] }
-            let verifier = PlacementVerifier(snapshot: plan.preemptions.isEmpty ? excerpt(places) : snapshot)
+            let victims = plan.preemptions.flatMap(\.disruptions).flatMap(\.pods)
+            let verifier = PlacementVerifier(snapshot: excerpt(places, victims))
             return verifier.violations(ofDecisionsIn: plan)
                 + (reserves ? verifier.violations(ofReservationsIn: plan, atSeconds: now) : [])
         }

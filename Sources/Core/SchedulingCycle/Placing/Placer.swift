@@ -105,17 +105,18 @@ package struct Placer: Sendable {
 
     private mutating func noteNodes(_ changes: SnapshotChanges) {
         let known = self.state.snapshot
-        let keepsDevices = changes.nodes.allSatisfy { node in
-            known.nodeIndex(of: node.name).map { known.nodes[$0].devicePools == node.devicePools } ?? false
+        let named: [(NodeName, NodeState?)] =
+            changes.nodes.map { ($0.name, $0) } + changes.removedNodes.map { ($0, nil) }
+        for (name, new) in named {
+            let old = known.nodeIndex(of: name).map { known.nodes[$0] }
+            self.directory.neighbours.replace(name, old, by: new)
+            if old?.devicePools != new?.devicePools { self.fill.losePlan() }
+            if new != nil { self.gain.note(name) }
+            // The labels of a node say which pods share a domain with it, and a gang may have lost a member with its node.
+            if let old, old.labels != new?.labels { self.gain.noteEverywhere() }
         }
-        if !keepsDevices || !changes.removedNodes.isEmpty { self.fill.losePlan() }
-        for node in changes.nodes { self.gain.note(node.name) }
         if !changes.nodes.isEmpty { self.keeper.noteNewNodes() }
-        // The labels of a node say which pods share a domain with it, and a gang may have lost a member with its node.
-        let movesDomains = changes.nodes.contains { node in
-            known.nodeIndex(of: node.name).map { known.nodes[$0].labels != node.labels } ?? false
-        }
-        if movesDomains || changes.topology != nil || !changes.removedNodes.isEmpty { self.gain.noteEverywhere() }
+        if changes.topology != nil { self.gain.noteEverywhere() }
     }
 
     /// Records a new, changed or removed pod, and adds it to `facts` if the solver's state has to follow.
@@ -273,7 +274,7 @@ package struct Placer: Sendable {
         }
         let snapshot = state.snapshot
         return try PlacementRound(&state, configuration, memory, atSeconds: now) {
-            self.directory.excerpt(of: snapshot, for: $0)
+            self.directory.excerpt(of: snapshot, for: $0, evicting: $1)
         }
     }
 

@@ -1,69 +1,41 @@
 import SchedulingModel
 
 extension WorkloadDirectory {
-    /// With more assignments than this, comparing their affinities with other pods costs more than it saves.
-    private static let comparedPodLimit = 16
-
-    /// The part of the cluster that can make these assignments invalid: their pods, their nodes with all pods there,
-    /// their gangs, and the pods to which affinity or anti-affinity relates them. The whole cluster if a rule reaches
-    /// further.
+    /// The part of the cluster that can make these assignments and evictions invalid: their pods and gangs, the assigned
+    /// nodes with all pods there, and their `Neighbours`. The whole cluster if several nodes reach the claimed devices.
     ///
     /// It is for the verifier, so it uses none of the solver's indexes.
-    mutating func excerpt(of snapshot: ClusterSnapshot, for assignments: [Assignment]) -> ClusterSnapshot {
+    mutating func excerpt(
+        of snapshot: ClusterSnapshot, for assignments: [Assignment], evicting victims: [PodKey] = []
+    ) -> ClusterSnapshot {
         func pods(_ keys: Set<PodKey>) -> [PodState] { keys.compactMap(snapshot.podIndex).map { snapshot.pods[$0] } }
         func nodes(_ names: Set<NodeName>) -> [NodeState] {
             names.compactMap(snapshot.nodeIndex).map { snapshot.nodes[$0] }
         }
-        var keys = Set(assignments.map(\.pod))
-        let (assigned, targets) = (pods(keys), Set(assignments.map(\.node)))
-        let incomplete = assigned.compactMap { $0.standIn?.cause == .lostMember ? $0.standIn?.workload.gang : nil }
-        let groups = Set(assigned.compactMap(self.gangs.gang(of:)) + incomplete).flatMap(self.gangs.groups(of:))
-        let sharesDevices = assigned.contains(where: \.claimsDevices) && nodes(targets).contains(where: \.sharesDevices)
-        guard !sharesDevices, !assigned.contains(where: \.reachesWholeCluster),
-            groups.allSatisfy({ $0.exclusiveAxis == nil }), let related = self.pods(relatedTo: assigned, in: snapshot)
-        else { return snapshot }
-        keys.formUnion(related + targets.flatMap(self.boundPods(on:)))
-        keys.formUnion(Set(groups.map(\.key) + assigned.compactMap(\.group)).flatMap(self.members(of:)))
+        let assigned = pods(Set(assignments.map(\.pod)))
+        var names = Set(assignments.map(\.node))
+        if assigned.contains(where: \.claimsDevices), nodes(names).contains(where: \.sharesDevices) { return snapshot }
+
+        let decided = assigned + pods(Set(victims))
+        let groups = self.groups(around: decided, in: snapshot)
+        var keys = Set(decided.map(\.key) + names.flatMap(self.boundPods(on:)))
+        keys.formUnion(self.neighbours.pods(relatedTo: assigned, in: snapshot, unbound: self.unbound))
+        keys.formUnion(Set(groups.map(\.key) + decided.compactMap(\.group)).flatMap(self.members(of:)))
         let included = pods(keys)
+        names.formUnion(included.compactMap(\.node))
+        names.formUnion(self.neighbours.nodes(relatedTo: assigned, usedNodeCount: names.count, in: snapshot))
         return ClusterSnapshot(
-            nodes: nodes(targets.union(included.compactMap(\.node))), pods: included, groups: groups,
-            topology: snapshot.topology)
+            nodes: nodes(names), pods: included, groups: groups, topology: snapshot.topology,
+            budgets: victims.isEmpty ? [] : snapshot.budgets)
     }
 
-    /// The pods that match a required affinity or anti-affinity of these pods, and those whose anti-affinity matches
-    /// one of them. Nil if there are too many to compare.
-    ///
-    /// - Complexity: O(distinct terms of anti-affinity + related pods).
-    private mutating func pods(relatedTo assigned: [PodState], in snapshot: ClusterSnapshot) -> [PodKey]? {
-        let constraints = assigned.compactMap(\.boxedConstraints?.value)
-        let terms = Array(Set(constraints.flatMap { $0.requiredPodAffinity + $0.requiredPodAntiAffinity }))
-        guard assigned.count <= Self.comparedPodLimit else {
-            return terms.isEmpty ? Array(self.podsByAntiAffinity.values.joined()) : nil
-        }
-        let repelling = self.podsByAntiAffinity.flatMap { term, pods in
-            assigned.contains { $0.matches(term) } ? pods : []
-        }
-        return repelling + terms.flatMap { self.pods(matching: $0, in: snapshot) }
-    }
-}
-
-extension PodState {
-    func matches(_ term: PodAffinityTerm) -> Bool {
-        term.matches(namespace: self.key.namespace, labels: self.labels)
-    }
-
-    /// Whether the pod has a rule that depends on the whole cluster.
-    fileprivate var reachesWholeCluster: Bool {
-        guard let constraints = self.boxedConstraints?.value else { return false }
-        return constraints.topologySpread.contains(where: \.isRequired)
-            || constraints.volumeUses.contains(where: \.isDecidedClusterWide)
-            || constraints.deviceClaims.contains { $0.sharedName != nil }
-    }
-}
-
-extension NodeState {
-    /// Whether claims on other nodes can use up devices or counters of this one.
-    fileprivate var sharesDevices: Bool {
-        self.reachesSharedDevices || self.claimableDevices?.counters.contains(where: \.isReachedByOthers) ?? false
+    /// The groups of the pods' gangs, and of the gangs with which these compete for exclusive domains.
+    private func groups(around pods: [PodState], in snapshot: ClusterSnapshot) -> [PodGroup] {
+        let incomplete = pods.compactMap { $0.standIn?.cause == .lostMember ? $0.standIn?.workload.gang : nil }
+        let gangs = Set(pods.compactMap(self.gangs.gang(of:)) + incomplete)
+        let own = gangs.flatMap(self.gangs.groups(of:))
+        guard own.contains(where: { $0.exclusiveAxis != nil }) else { return own }
+        let rivals = snapshot.groups.filter { $0.exclusiveAxis != nil }.map { self.gangs.gang(of: $0.key) }
+        return gangs.union(rivals).flatMap(self.gangs.groups(of:))
     }
 }

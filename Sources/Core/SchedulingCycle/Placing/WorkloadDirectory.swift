@@ -3,13 +3,11 @@ import SchedulingModel
 /// The pods and groups of a cluster, by workload and by node.
 struct WorkloadDirectory: Sendable {
     private(set) var gangs = GangDirectory()
-    /// The pods that have each term of required anti-affinity.
-    private(set) var podsByAntiAffinity: [PodAffinityTerm: Set<PodKey>] = [:]
-    private var unbound: [PodKey: PodState] = [:]
+    var neighbours = Neighbours()
+    private(set) var unbound: [PodKey: PodState] = [:]
     private var unboundByLeaf: [PodGroupKey: Set<PodKey>] = [:]
     private var boundByLeaf: [PodGroupKey: Set<PodKey>] = [:]
     private var boundByNode: [NodeName: Set<PodKey>] = [:]
-    private var podsByLabel = PodsByLabel<PodKey>()
 
     // MARK: Changes
 
@@ -20,13 +18,7 @@ struct WorkloadDirectory: Sendable {
         self.unboundByLeaf.move(key, from: wasBound ? nil : old?.group, to: isBound ? nil : new?.group)
         self.boundByLeaf.move(key, from: wasBound ? old?.group : nil, to: isBound ? new?.group : nil)
         self.boundByNode.move(key, from: old?.node, to: new?.node)
-        self.podsByLabel.replace(key, old, by: new)
-        for term in old?.boxedConstraints?.value.requiredPodAntiAffinity ?? [] {
-            self.podsByAntiAffinity.move(key, from: term, to: nil)
-        }
-        for term in new?.boxedConstraints?.value.requiredPodAntiAffinity ?? [] {
-            self.podsByAntiAffinity.move(key, from: nil, to: term)
-        }
+        self.neighbours.replace(key, old, by: new)
     }
 
     /// Records new, changed and removed groups.
@@ -60,17 +52,6 @@ struct WorkloadDirectory: Sendable {
         case .gang(let gang):
             self.gangs.groups(of: gang).flatMap { self.unboundByLeaf[$0.key] ?? [] }.compactMap { self.unbound[$0] }
         }
-    }
-
-    /// The snapshot's pods that the term matches.
-    ///
-    /// - Parameter snapshot: Must have all bound pods.
-    mutating func pods(matching term: PodAffinityTerm, in snapshot: ClusterSnapshot) -> [PodKey] {
-        let keys = self.podsByLabel.candidates(for: term) { [unbound] in
-            (snapshot.pods + unbound.values).map { ($0.key, $0) }
-        }
-        let pods = keys?.compactMap(snapshot.podIndex).map { snapshot.pods[$0] } ?? snapshot.pods
-        return pods.filter { $0.matches(term) }.map(\.key)
     }
 
     func boundPods(on node: NodeName) -> Set<PodKey> { self.boundByNode[node] ?? [] }
