@@ -13,11 +13,14 @@ package final class Background: Sendable {
     var cpuTime: Duration { self.spent.withLock { $0 } }
 
     /// Runs one calculation after the other. Cancellation does not end a calculation.
-    package func run<Result: Sendable>(_ calculate: @escaping @Sendable () -> Result) async -> Result {
-        await withCheckedContinuation { continuation in
+    ///
+    /// Values that only the calculation holds are freed on this thread too, and count towards its time.
+    package func run<Result: Sendable>(_ calculate: consuming @escaping @Sendable () -> Result) async -> Result {
+        let handover = Mutex(Optional(consume calculate))
+        return await withCheckedContinuation { continuation in
             self.queue.async {
                 let watch = Stopwatch()
-                let result = calculate()
+                guard let result = handover.withLock({ $0.take()?() }) else { preconditionFailure("calculated twice") }
                 self.spent.withLock { $0 += watch.cpuTime }
                 continuation.resume(returning: result)
             }
@@ -25,7 +28,7 @@ package final class Background: Sendable {
     }
 
     /// Frees a large value on this thread, if the caller keeps no other reference.
-    func discard(_ value: consuming some Sendable) {
-        self.queue.async { [value] in withExtendedLifetime(value) {} }
+    func discard(_ value: consuming some Sendable) async {
+        await self.run { [value = consume value] in withExtendedLifetime(value) {} }
     }
 }

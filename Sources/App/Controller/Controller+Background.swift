@@ -24,9 +24,9 @@ struct BackgroundJob {
 /// Runs the slow work that the loop asks for, and passes the results back. Placements go on meanwhile.
 extension Controller {
     func startBackgroundWork() {
-        if self.loop.read(\.wantsAnalysis) { self.start(.analysis) }
-        if !self.loop.read(\.isAnalysisRoutine) { self.jobs[.analysis]?.routinePause?.cancel() }
-        if self.loop.read(\.wantsFillPlan) { self.start(.fillPlan) }
+        if self.loop.read({ $0.wantsAnalysis }) { self.start(.analysis) }
+        if !self.loop.read({ $0.isAnalysisRoutine }) { self.jobs[.analysis]?.routinePause?.cancel() }
+        if self.loop.read({ $0.wantsFillPlan }) { self.start(.fillPlan) }
     }
 
     /// Lets the analyses run without pauses for a while, so that an interrupted node's replacement is bought in time.

@@ -35,8 +35,9 @@ extension Controller {
             in: published, pools: self.buysNodes ? self.loop.declaredPools : [], atMillis: self.nowMillis,
             by: report.confined.sentence)
         if self.requestPath != nil { self.sleepUntilDeadline() }
-        self.analysisThread.discard(exchange(&self.accepted, with: (published, report)))
+        let former = exchange(&self.accepted, with: (published, report))
         self.reportHealth(report)
+        await self.analysisThread.discard(consume former)
     }
 
     /// Publishes the plan of a cycle that has planned the whole cluster.

@@ -363,14 +363,14 @@ public actor Controller {
     func apply(_ event: Event) { self.apply([event]) }
 
     func apply(_ events: [Event]) {
-        let cycle = self.loop.read(\.placementCycle)
+        let cycle = self.loop.read { $0.placementCycle }
         if self.loop.isLeader {
             for record in self.loop.read({ PodRecord.all(in: events, $0) }) { self.journal.audit(record) }
         }
         let watch = Stopwatch()
         let output = self.loop.step(events, atMillis: self.nowMillis)
-        if self.loop.read(\.placementCycle) != cycle {
-            if let outcome = self.loop.read(\.placementOutcome) {
+        if self.loop.read({ $0.placementCycle }) != cycle {
+            if let outcome = self.loop.read({ $0.placementOutcome }) {
                 self.note(outcome.verdict, on: outcome.plan)
             } else if let published = self.loop.published {
                 self.noteWholePlan(published)
@@ -403,7 +403,7 @@ public actor Controller {
 
     func sleepUntilDeadline() {
         self.wake?.cancel()
-        let deadlines = [self.loop.read(\.nextDeadlineMillis), self.reporting.nextMillis].compactMap(\.self)
+        let deadlines = [self.loop.read({ $0.nextDeadlineMillis }), self.reporting.nextMillis].compactMap(\.self)
         guard let deadline = deadlines.min(), !self.isStopping else { return }
         let wait = max(0, deadline - self.nowMillis)
         self.wake = Task {
@@ -424,7 +424,7 @@ public actor Controller {
 
     private func performQueued() {
         while self.running.count < self.options.parallelActions, !self.isStopping, let action = self.queue.popFirst() {
-            let known = self.loop.pod(action.target.key)?.state
+            let known = self.loop.read { $0.pod(action.target.key)?.state }
             let loss =
                 if case .evict = action.kind { self.loop.jobLoss(of: action.target.key) } else { JobLosses.Loss?.none }
             var performer = ActionPerformer(
