@@ -6,8 +6,9 @@ struct PreemptionRecord {
     var hasVictims = false
     /// Top-level groups that lose members. They get no new members in the same plan.
     var victimGroups: Set<Int> = []
-    /// This and `lowestPriority` take a pass over all pods, which a plan whose pods all fit does not need.
+    /// The lazy values take a pass over all budgets or pods, which a plan whose pods all fit does not need.
     lazy var budgets = BudgetLedger(self.snapshot)
+    lazy var hasCoveredPods = self.budgets.coversAnyPod
     var stepsLeft: Int
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
     /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
@@ -77,8 +78,11 @@ extension PlanningCycle {
         }
         guard !self.isAlreadySatisfied(unit) else { return false }
 
-        let search = mayEvict ? self.search(for: unit.subject, under: rule) : nil
-        guard let victims = self.victims(of: unit.subject, search) else {
+        // A preemptor comes here in every cycle until its victims are gone. It must not start a search each time.
+        let fits = self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0) }
+        if fits, mayEvict { self.preemption.stepsLeft -= 1 }
+        let search = mayEvict && !fits ? self.search(for: unit.subject, under: rule) : nil
+        guard let victims = fits ? [] : search.flatMap({ self.victims($0) }) else {
             let forbidden = search.flatMap { self.forbiddenEvictions($0) }
             if let forbidden { self.explainer.setFix(forbidden, of: pods) }
             if case .pod = unit.subject { self.preemption.hopeless[key] = .some(forbidden) }
@@ -98,13 +102,8 @@ extension PlanningCycle {
             stepLimit: max(1, self.preemption.stepsLeft / Self.shareOfSteps(subject)))
     }
 
-    /// Nil if no allowed evictions are enough. Empty if the subject fits once the leaving pods are gone.
-    ///
-    /// - Parameter search: Nil if the subject may evict nothing. That saves sorting all running pods.
-    private mutating func victims(of subject: DemandUnit.Subject, _ search: PreemptionSearch?) -> [VictimUnit]? {
-        guard let search else {
-            return self.reservations.looking(at: &self.state) { PreemptionSearch.fits(subject, on: &$0) } ? [] : nil
-        }
+    /// Nil if no allowed evictions are enough.
+    private mutating func victims(_ search: PreemptionSearch) -> [VictimUnit]? {
         let result = self.run(search)
         if result.limitReached { self.preemptionLimitReached = true }
         return result.victims
@@ -119,7 +118,7 @@ extension PlanningCycle {
     /// The evictions that would be enough if no disruption budget forbade them. The pending pod's explanation can then
     /// name the budget instead of recommending new nodes.
     private mutating func forbiddenEvictions(_ search: PreemptionSearch) -> Fix? {
-        guard self.configuration.searchesFixes, !self.preemption.budgets.isEmpty, self.preemption.stepsLeft > 0 else {
+        guard self.configuration.searchesFixes, self.preemption.hasCoveredPods, self.preemption.stepsLeft > 0 else {
             return nil
         }
         var search = search

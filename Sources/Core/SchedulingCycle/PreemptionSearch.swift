@@ -14,7 +14,7 @@ import SchedulingModel
 /// order of their cheapest victim. The search stops when that victim alone costs as much as the best set so far.
 struct PreemptionSearch {
     struct Result {
-        /// Nil if no allowed evictions are enough. Empty if the subject fits without evictions.
+        /// Nil if no allowed evictions are enough.
         var victims: [VictimUnit]?
         var stepCount = 0
         var limitReached = false
@@ -38,9 +38,9 @@ struct PreemptionSearch {
     private static let regionLimit = 64
 
     /// - Parameter state: The cluster without the pods that are already terminating. Unchanged on return.
+    /// - Precondition: The subject does not fit without evictions.
     func run(on state: inout SolverState) -> Result {
         var run = Run(search: self, stepsLeft: self.stepLimit)
-        if Self.fits(self.subject, on: &state) { return Result(victims: [], stepCount: 1) }
         switch self.subject {
         case .pod: self.lookOnNodes(&run, &state)
         case .group where self.stepLimit < Self.gangStepCount:
@@ -84,7 +84,7 @@ struct PreemptionSearch {
             if let best = run.best, best.cost <= unit.cost { return }
             for node in Set(unit.pods.compactMap { state.node(of: $0) }).subtracting(seen).sorted() {
                 seen.insert(node)
-                let units = (self.victims.positionsByNode[node] ?? []).filter(self.isOpen)
+                let units = self.victims.positionsByNode[node].filter(self.isOpen)
                 guard run.stepsLeft > 0 else {
                     run.limitReached = true
                     return
@@ -103,7 +103,9 @@ struct PreemptionSearch {
         for axis in [.host] + levels where regions.count < Self.regionLimit {
             let domains = state.domainNumbers(axis)
             var unitsByDomain = [[Int]](repeating: [], count: domains.count)
-            for (node, units) in self.victims.positionsByNode { unitsByDomain[Int(domains[node])] += units }
+            for (node, units) in self.victims.positionsByNode.enumerated() {
+                unitsByDomain[Int(domains[node])] += units
+            }
             for units in unitsByDomain where regions.count < Self.regionLimit {
                 let open = Set(units.filter { isOpen[$0] })
                 if !open.isEmpty { regions.append(Region(units: open.sorted())) }
@@ -163,8 +165,9 @@ struct PreemptionSearch {
         private func completed(_ units: [VictimUnit]) -> [VictimUnit] {
             let gangs = Set(units.filter { $0.kind == .gang }.map(\.group))
             guard !gangs.isEmpty else { return units }
+            let extra = gangs.flatMap { self.search.victims.shrinkPositionsByGroup[$0] ?? [] }.sorted()
             return units.filter { $0.kind != .shrink || !gangs.contains($0.group) }
-                + self.search.victims.units.filter { $0.kind == .shrink && gangs.contains($0.group) }
+                + extra.map { self.search.victims.units[$0] }
         }
 
         private mutating func isEnough(_ units: [VictimUnit], _ region: Region, _ state: inout SolverState) -> Bool {

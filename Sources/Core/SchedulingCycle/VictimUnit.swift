@@ -22,12 +22,14 @@ struct VictimUnits {
     /// Cheapest first. Ties are ordered by the key of the first pod.
     private(set) var units: [VictimUnit] = []
     /// Positions in `units` by node index, cheapest first.
-    private(set) var positionsByNode: [Int: [Int]] = [:]
+    private(set) var positionsByNode: [[Int]] = []
     /// The highest priority among the units of each gang.
     private(set) var highestPriorityByGroup: [Int: Int32] = [:]
-    /// For each unit, whether it is no longer a possible victim: it was already chosen, or this plan has changed its
-    /// gang.
-    private var isGone: [Bool] = []
+    /// The positions of each gang's units of kind `shrink`.
+    private(set) var shrinkPositionsByGroup: [Int: [Int]] = [:]
+    /// No longer possible victims: they were already chosen, or this plan has changed the gang.
+    private var goneGroups: Set<Int> = []
+    private var gonePods: Set<Int> = []
     private let snapshot: ClusterSnapshot
     private let losses: JobLosses
     private let rules: QueueRules
@@ -41,34 +43,44 @@ struct VictimUnits {
             self.add(.pod, [pod], group: -1)
         }
         for top in state.groups.topGroups { self.addGang(top, state) }
-        self.units.sort { [snapshot] in
-            $0.cost != $1.cost ? $0.cost < $1.cost : snapshot.precedes($0.pods[0], $1.pods[0])
-        }
-        self.isGone = Array(repeating: false, count: self.units.count)
+        self.units = Self.sorted(self.units, in: self.snapshot)
+        self.positionsByNode = Array(repeating: [], count: state.nodeCount)
         for (position, unit) in self.units.enumerated() {
-            for node in Set(unit.pods.compactMap { state.node(of: $0) }) {
-                self.positionsByNode[node, default: []].append(position)
+            for pod in unit.pods {
+                guard let node = state.node(of: pod), self.positionsByNode[node].last != position else { continue }
+                self.positionsByNode[node].append(position)
             }
+            if unit.kind == .shrink { self.shrinkPositionsByGroup[unit.group, default: []].append(position) }
             guard unit.group >= 0 else { continue }
             let highest = self.highestPriorityByGroup[unit.group, default: .min]
             self.highestPriorityByGroup[unit.group] = max(highest, unit.priority)
         }
     }
 
+    /// Sorts positions, because moving the units would take most of the time.
+    private static func sorted(_ units: [VictimUnit], in snapshot: ClusterSnapshot) -> [VictimUnit] {
+        let (costs, firsts) = (units.map(\.cost), units.map { $0.pods[0] })
+        return units.indices.sorted {
+            costs[$0] != costs[$1] ? costs[$0] < costs[$1] : snapshot.precedes(firsts[$0], firsts[$1])
+        }.map { units[$0] }
+    }
+
     /// Whether the unit may still be evicted. A gang is evicted as a whole, so one member of a higher priority protects
     /// it.
     func isOpen(_ position: Int, under rule: EvictionRule) -> Bool {
-        guard !self.isGone[position], rule.outranks(self.units[position].priority) else { return false }
+        guard rule.outranks(self.units[position].priority) else { return false }
+        let group = self.units[position].group
+        if group >= 0 ? self.goneGroups.contains(group) : self.gonePods.contains(self.units[position].pods[0]) {
+            return false
+        }
         return self.units[position].kind != .gang
-            || rule.outranks(self.highestPriorityByGroup[self.units[position].group, default: .min])
+            || rule.outranks(self.highestPriorityByGroup[group, default: .min])
     }
 
     /// Excludes the units of these groups and pods from now on.
     mutating func remove(groups: Set<Int>, pods: Set<Int>) {
-        for (position, unit) in self.units.enumerated() where !self.isGone[position] {
-            self.isGone[position] =
-                unit.group >= 0 ? groups.contains(unit.group) : unit.pods.contains(where: pods.contains)
-        }
+        self.goneGroups.formUnion(groups)
+        self.gonePods.formUnion(pods)
     }
 
     private func isEvictable(_ pod: Int) -> Bool {
@@ -110,17 +122,16 @@ struct VictimUnits {
         guard !pods.isEmpty else { return }
         self.units.append(
             VictimUnit(
-                kind: kind, group: group, pods: pods, priority: pods.map { self.snapshot.pods[$0].priority }.max() ?? 0,
+                kind: kind, group: group, pods: pods,
+                priority: pods.reduce(.min) { max($0, self.snapshot.pods[$1].priority) },
                 cost: self.addingJobs(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods)))
     }
 
     /// Adds the effect of all these evictions together on the victims' Jobs.
     func addingJobs(_ cost: DisruptionCost, evicting pods: [Int]) -> DisruptionCost {
         if self.losses.isEmpty { return cost }
-        let states = pods.lazy.map { self.snapshot.pods[$0] }
         var cost = cost
-        cost.endedJobs = self.losses.endedJobs(byEvicting: states).count
-        cost.jobWaitSeconds = self.losses.waitSeconds(afterEvicting: states)
+        (cost.endedJobs, cost.jobWaitSeconds) = self.losses.effect(ofEvicting: pods, in: self.snapshot.pods)
         return cost
     }
 }
@@ -137,7 +148,8 @@ extension JobLosses {
 extension VictimUnits {
     func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
         var cost = DisruptionCost()
-        for pod in pods.map({ self.snapshot.pods[$0] }) {
+        for index in pods {
+            let pod = self.snapshot.pods[index]
             var one = DisruptionCost()
             if isShrink {
                 one.shrunkPods = 1
@@ -154,49 +166,5 @@ extension VictimUnits {
             cost.add(one)
         }
         return cost
-    }
-}
-
-/// The evictions that disruption budgets still allow within one plan.
-struct BudgetLedger {
-    private var left: [Int]
-    /// The budgets that cover each pod. Pods without a budget are left out.
-    private let budgetsByPod: [Int: [Int]]
-
-    /// Whether no budget covers any pod.
-    var isEmpty: Bool { self.budgetsByPod.isEmpty }
-
-    /// A ledger without budgets: it allows all evictions.
-    init() {
-        self.left = []
-        self.budgetsByPod = [:]
-    }
-
-    init(_ snapshot: ClusterSnapshot) {
-        self.left = snapshot.budgets.map(\.disruptionsAllowed)
-        var selectors = SelectorIndex<Int>()
-        for (index, budget) in snapshot.budgets.enumerated() { selectors.add(index, budget.selector) }
-        var budgetsByPod: [Int: [Int]] = [:]
-        for (index, pod) in (selectors.isEmpty ? [] : snapshot.pods).enumerated() where pod.node != nil {
-            let covering = selectors.candidates(for: pod.labels).filter { snapshot.budgets[$0].covers(pod) }
-            if !covering.isEmpty { budgetsByPod[index] = covering }
-        }
-        self.budgetsByPod = budgetsByPod
-    }
-
-    /// A pod covered by two budgets may never be evicted, because the eviction API refuses it.
-    func allows(_ pods: [Int]) -> Bool {
-        var taken: [Int: Int] = [:]
-        for budgets in pods.lazy.compactMap({ self.budgetsByPod[$0] }) {
-            if budgets.count > 1 { return false }
-            taken[budgets[0], default: 0] += 1
-        }
-        return taken.allSatisfy { $0.value <= self.left[$0.key] }
-    }
-
-    mutating func spend(_ pods: [Int]) {
-        for pod in pods {
-            for budget in self.budgetsByPod[pod] ?? [] { self.left[budget] -= 1 }
-        }
     }
 }

@@ -93,6 +93,24 @@ public struct JobLosses: Sendable {
         }.max() ?? 0
     }
 
+    /// The number of `endedJobs`, and `waitSeconds`. Quick if the pods' failures all count together.
+    package func effect(ofEvicting victims: [Int], in pods: [PodState]) -> (endedJobCount: Int, waitSeconds: Int) {
+        var first: (account: Account, retries: JobRetries)?
+        var count = 0
+        for victim in victims where !pods[victim].isTerminating {
+            guard let retries = pods[victim].jobRetries else { continue }
+            let account = Account(pods[victim], retries)
+            if let first, first.account != account {
+                let states = victims.map { pods[$0] }
+                return (self.endedJobs(byEvicting: states).count, self.waitSeconds(afterEvicting: states))
+            }
+            (first, count) = (first ?? (account, retries), count + 1)
+        }
+        guard let (account, retries) = first else { return (0, 0) }
+        let wait = retries.waitSeconds(afterLosing: count + self.leaving[account, default: 0])
+        return (self.isEnded(account, (count, retries)) ? 1 : 0, wait)
+    }
+
     /// For each pod whether it can be evicted together with the others without failing its Job. Earlier pods take
     /// precedence.
     public func spared<Pods: Collection<PodState>>(_ pods: Pods) -> [Bool] {
