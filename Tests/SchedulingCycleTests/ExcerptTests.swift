@@ -14,7 +14,7 @@ struct ExcerptTests {
         _ = directory.replaceGroups(by: snapshot.groups, removing: [])
         for pod in snapshot.pods { directory.replace(pod.key, nil, by: pod) }
         for node in snapshot.nodes { directory.neighbours.replace(node.name, nil, by: node) }
-        return directory.excerpt(of: snapshot, for: assignments, evicting: victims)
+        return directory.excerpt(of: snapshot, for: assignments, after: victims)
     }
 
     @Test("has the pod's node and gang, and nothing else")

@@ -16,7 +16,7 @@ struct PlacementRound {
 
     /// Decides in the storage of `facts`, and rolls the decisions back.
     ///
-    /// - Parameter excerpt: The part of the cluster that can make these assignments and evictions invalid.
+    /// - Parameter excerpt: The part of the cluster that can make these assignments invalid, with the pods that must leave for them.
     init(
         _ facts: inout SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64,
         excerpt: ([Assignment], [PodKey]) -> ClusterSnapshot
@@ -30,7 +30,8 @@ struct PlacementRound {
                 + (reserves ? plan.reservations.flatMap(\.places) : plan.preemptions.flatMap(\.reservations))
             guard reserves || !places.isEmpty || !plan.preemptions.isEmpty else { return [] }
             let victims = plan.preemptions.flatMap(\.disruptions).flatMap(\.pods)
-            let verifier = PlacementVerifier(snapshot: excerpt(places, victims))
+            let awaited = reserves ? plan.reservations.flatMap { $0.awaitedPods + $0.borrowers + $0.lateBorrowers } : []
+            let verifier = PlacementVerifier(snapshot: excerpt(places, victims + awaited))
             return verifier.violations(ofDecisionsIn: plan)
                 + (reserves ? verifier.violations(ofReservationsIn: plan, atSeconds: now) : [])
         }

@@ -274,7 +274,7 @@ package struct Placer: Sendable {
         }
         let snapshot = state.snapshot
         return try PlacementRound(&state, configuration, memory, atSeconds: now) {
-            self.directory.excerpt(of: snapshot, for: $0, evicting: $1)
+            self.directory.excerpt(of: snapshot, for: $0, after: $1)
         }
     }
 

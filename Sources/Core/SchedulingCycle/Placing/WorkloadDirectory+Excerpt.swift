@@ -5,8 +5,10 @@ extension WorkloadDirectory {
     /// nodes with all pods there, and their `Neighbours`. The whole cluster if several nodes reach the claimed devices.
     ///
     /// It is for the verifier, so it uses none of the solver's indexes.
+    ///
+    /// - Parameter leaving: Pods that are evicted, or whose end a reservation waits for.
     mutating func excerpt(
-        of snapshot: ClusterSnapshot, for assignments: [Assignment], evicting victims: [PodKey] = []
+        of snapshot: ClusterSnapshot, for assignments: [Assignment], after leaving: [PodKey] = []
     ) -> ClusterSnapshot {
         func pods(_ keys: Set<PodKey>) -> [PodState] { keys.compactMap(snapshot.podIndex).map { snapshot.pods[$0] } }
         func nodes(_ names: Set<NodeName>) -> [NodeState] {
@@ -16,7 +18,7 @@ extension WorkloadDirectory {
         var names = Set(assignments.map(\.node))
         if assigned.contains(where: \.claimsDevices), nodes(names).contains(where: \.sharesDevices) { return snapshot }
 
-        let decided = assigned + pods(Set(victims))
+        let decided = assigned + pods(Set(leaving))
         let groups = self.groups(around: decided, in: snapshot)
         var keys = Set(decided.map(\.key) + names.flatMap(self.boundPods(on:)))
         keys.formUnion(self.neighbours.pods(relatedTo: assigned, in: snapshot, unbound: self.unbound))
@@ -26,7 +28,7 @@ extension WorkloadDirectory {
         names.formUnion(self.neighbours.nodes(relatedTo: assigned, usedNodeCount: names.count, in: snapshot))
         return ClusterSnapshot(
             nodes: nodes(names), pods: included, groups: groups, topology: snapshot.topology,
-            budgets: victims.isEmpty ? [] : snapshot.budgets)
+            budgets: leaving.isEmpty ? [] : snapshot.budgets)
     }
 
     /// The groups of the pods' gangs, and of the gangs with which these compete for exclusive domains.
