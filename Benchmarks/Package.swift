@@ -16,7 +16,11 @@ let package = Package(
                 .product(name: "BerthCore", package: "berth"),
                 .product(name: "SchedulerExtender", package: "berth"),
             ],
-            swiftSettings: [.swiftLanguageMode(.v6), .treatAllWarnings(as: .error)]),
+            swiftSettings: [
+                .swiftLanguageMode(.v6), .treatAllWarnings(as: .error),
+                // `OnlinePlacer` is the only public way to make fill plans at the controller's times.
+                .treatWarning("DeprecatedDeclaration", as: .warning),
+            ]),
         .executableTarget(
             name: "DecodingBenchmarks",
             dependencies: ["BenchmarkSupport", .product(name: "KubernetesAPI", package: "berth")],

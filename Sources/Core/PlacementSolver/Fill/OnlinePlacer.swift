@@ -6,6 +6,7 @@ import SchedulingModel
 ///
 /// The controller makes the same fill plans at the same times (`FillSchedule`), and uses the same search. This type is
 /// for programs that know all pods in advance and need no verification.
+@available(*, deprecated, message: "use Planner, or SolverState's planFill, bestNode and assume")
 public struct OnlinePlacer: Sendable {
     public private(set) var state: SolverState
     public private(set) var mix = DemandMix()
