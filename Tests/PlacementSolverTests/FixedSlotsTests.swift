@@ -116,6 +116,7 @@ struct FixedSlotsTests {
                 var (leaving, joining) = (SnapshotChanges(), SnapshotChanges())
                 (leaving.removedNodes, joining.nodes) = ([node.name], [node])
                 for changes in [leaving, joining] {
+                    state.compileForCopies()
                     if state.update(changes) == .inPlace { inPlaceCount += 1 }
                     sorted.apply(changes)
                     state.checkEquals(SolverState(state.snapshot))

@@ -51,7 +51,7 @@ public struct NodeBitset: Hashable, Sendable {
         if isMember { self.insert(index) } else if self.contains(index) { self.remove(index) }
     }
 
-    /// An inserted node is no member.
+    /// An inserted node is not a member.
     mutating func apply(_ shift: IndexShift) {
         self.words.resize(to: self.capacity / 64 + 1, with: 0)
         shift.apply(toBits: &self.words, in: self.words.indices)

@@ -55,7 +55,7 @@ struct ClaimLedger: Sendable {
         for node in nodes.indices where !nodes[node].heldClaims.isEmpty { self.hold(nodes[node].heldClaims, on: node) }
     }
 
-    /// A claim that outlasts its node is a contradiction.
+    /// Updates the node of each shared claim. A claim whose node has left is a contradiction.
     mutating func renumberSharedClaims(_ shift: IndexShift) {
         self.sharedClaims = self.sharedClaims.mapValues { claim in
             var claim = claim

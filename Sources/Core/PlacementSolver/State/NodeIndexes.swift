@@ -70,8 +70,9 @@ struct NodeIndexes: Sendable {
         }
         self.bystanders.apply(shift)
         if self.hasClaimableDevices { self.claimable.apply(shift) }
-        shift.apply(to: &self.fingerprintByNode, inserting: 0)
         self.nodeCount += shift.growth
+        // The hashes contain the numbers of device layouts, which may have moved too.
+        self.fingerprintByNode = Array(repeating: 0, count: self.nodeCount)
     }
 
     /// Builds the `PartIndex` of a row, unless it already exists.

@@ -5,7 +5,7 @@ import SchedulingModel
 struct NodeKinds: Sendable {
     /// One per node. Each kind has a node.
     private(set) var kindByNode: [Int32]
-    /// A node that is or was of each kind.
+    /// One node of each kind. It may since have changed or left.
     private(set) var examples: [NodeState]
     private var numbers: [Key: Int32]
     private var nodeCounts: [Int] = []

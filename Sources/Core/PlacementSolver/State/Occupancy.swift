@@ -180,7 +180,9 @@ struct Occupancy: Sendable {
 
     mutating func resize(podCount: Int) { self.places.resize(podCount: podCount) }
 
-    /// Follows a node that has joined, or an empty one that has left. `reindex` must follow for the first.
+    /// `reindex` must follow for a node that has joined.
+    ///
+    /// - Precondition: A node that has left is empty.
     mutating func apply(_ shift: IndexShift, _ nodes: [NodeState], _ cluster: ClusterTables) {
         shift.apply(to: &self.free, width: cluster.rowCount, inserting: 0)
         if shift.isInsertion {

@@ -128,7 +128,7 @@ struct PodCounters: Sendable {
         self.countHeldTerms(of: pods, on: index, 1, in: snapshot)
     }
 
-    /// - Precondition: No pod is counted on a removed node.
+    /// - Precondition: Only held terms have counters, and no pod is counted on a removed node.
     mutating func apply(_ shift: IndexShift, _ nodes: [NodeState]) {
         for row in self.labelDomains.indices { self.labelDomains[row].apply(shift, nodes) }
     }

@@ -49,7 +49,8 @@ extension SolverState {
     /// Removes all reservations of domains, for trials on a copy.
     public mutating func forgetExclusiveOwners() { self.exclusiveOwners.removeAll() }
 
-    /// A state with fixed slots is updated in every cycle, so it does this only while an exclusive group waits.
+    /// Gives each exclusive group the domains of its bound members. A state with fixed slots is updated in every cycle,
+    /// so it has owners only while an exclusive group waits.
     mutating func claimFactsOfExclusiveGroups() {
         if self.snapshot.hasFixedSlots, self.podsWithoutNode().allSatisfy({ self.exclusiveAxes(of: $0).isEmpty }) {
             return

@@ -1,7 +1,8 @@
 import SchedulingModel
 
 /// Nodes stay sorted by name, because the searches break ties by index, and a dry run must choose as the controller
-/// does. So a node that joins or leaves moves the later ones in each table. No other node or pod is read.
+/// does. So a node that joins or leaves moves the later ones in each table. That takes a pass over a few
+/// numbers for each node and one for each pod, but the other nodes and their pods are not compiled again.
 extension SolverState {
     /// If more nodes join or leave at once, compiling is quicker.
     private static let turnoverLimit = 1000
