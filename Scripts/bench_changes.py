@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Measures the controller's CPU time for one change, in a large cluster and in one of a tenth its size.
 
-Each node runs ten pods, of DaemonSets, Deployments, Jobs and gangs, and half of the GPUs are requested. Nodes have NVLink
-domains, DRA devices and a host port in use. Every fourth Deployment has anti-affinity and a disruption budget. The
-controller has its default settings. This script is its API server, on loopback.
+Each node runs ten pods, of DaemonSets, Deployments, Jobs and gangs, and half of the GPUs are requested. Nodes have
+NVLink domains, DRA devices and a host port in use. Every fourth Deployment has anti-affinity and a disruption budget.
+The controller has its default settings. This script is its API server, on loopback.
 
   pod      a Job is created, and its pod is created, bound and started; one after the other, at most ten a second
   replica  the same for a further replica with anti-affinity, whose budget then changes
@@ -13,8 +13,9 @@ controller has its default settings. This script is its API server, on loopback.
   status   a running pod gets a new status, and a node sends a heartbeat; ten a second
   node     a node joins with its devices and daemons, and a new pod follows, every two seconds; then these nodes leave
 
-Analyses and fill plans cover the whole cluster and take a fixed share of the time, so the table shows the CPU time
-without and with them. Fewer cycles in the large cluster mean that changes had to share one.
+Background work (analyses, fill plans and the status of pods) covers the whole cluster and takes a fixed share of the
+time, so the table shows the CPU time without and with it. Fewer cycles in the large cluster mean that changes had to
+share one.
 """
 import argparse
 import copy
@@ -201,7 +202,7 @@ def main() -> None:
         parser.error("--nodes must be at least 10, and --seconds at least 1")
     small, large = measure(options, options.nodes // 10), measure(options, options.nodes)
     print(f"| change | CPU at {options.nodes // 10:,} / {options.nodes:,} nodes | ratio "
-          "| with analyses and fill plans | ratio | cycles |\n|---|--:|--:|--:|--:|--:|")
+          "| with background work | ratio | cycles |\n|---|--:|--:|--:|--:|--:|")
     for title, few in small.items():
         many = large[title]
         pairs = [(few.foreground_millis, many.foreground_millis), (few.total_millis, many.total_millis)]

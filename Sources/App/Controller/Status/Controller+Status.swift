@@ -69,11 +69,13 @@ extension Controller {
         let (cache, paths, now) = (self.cache, self.paths, self.nowMillis)
         let reported = self.observer.reportedAsPending
         let known = exchange(&self.reporting.updates, with: StatusUpdates())
+        let before = self.statusThread.cpuTime
         let (updates, news, digest) = await self.statusThread.run {
             var updates = known
             let news = updates.due(report, reportedAsPending: reported.sorted(), cache, paths, at: now)
             return (updates, news, news.isEmpty ? "" : plan.snapshotDigest)
         }
+        self.metrics.observe(.backgroundWork, ["status"], (self.statusThread.cpuTime - before).inSeconds)
         self.reporting.updates = updates
         return (news, Source(cycle: plan.cycle, snapshotDigest: digest))
     }
