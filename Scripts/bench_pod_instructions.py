@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Counts the controller's instructions for one new pod, in a cluster and in one of ten times its size.
+"""Counts the controller's instructions for one change, in a cluster and in one of ten times its size.
 
-The clusters and the pod are those of bench_changes.py. callgrind counts the imports and their cycles, from the creation
-of the pod's Job to the pod's start. The median of some pods is taken. Fails if the count grows with the cluster.
+The clusters and changes are those of bench_changes.py. callgrind counts the imports and their cycles, from the first
+event to the pod's start. The median of some changes is taken. Fails if a count grows with the cluster.
 """
 import argparse
 import pathlib
@@ -19,7 +19,8 @@ from bench_changes import Run
 from harness.processes import wait_until_quiet
 
 NODE_COUNTS = (300, 3000)
-POD_COUNT = 9
+CHANGES = {"a new pod": Run.add_pod, "a node that joins, and a new pod": Run.add_node}
+REPEAT_COUNT = 9
 MOST_GROWTH = 1.5
 # valgrind writes to the mask of sigsuspend, and crashes because libdispatch passes a constant one.
 SIGSUSPEND = "int pause(void); int sigsuspend(const void *mask) { return pause(); }"
@@ -38,28 +39,28 @@ def counting_program(berth: str, folder: pathlib.Path) -> str:
     return str(program)
 
 
-def count(berth: str, node_count: int, folder: pathlib.Path) -> float:
+def count(berth: str, change: str, node_count: int, folder: pathlib.Path) -> float:
     run = Run(counting_program(berth, folder), node_count, folder)
     process = run.controller.process
 
-    def add_pod(number: int, option: str) -> None:
-        run.add_pod(number)
+    def make_change(number: int, option: str) -> None:
+        CHANGES[change](run, number)
         wait_until_quiet([process], cores=0.2, seconds=2)
         subprocess.run(["callgrind_control", option, str(process.pid)], check=True, capture_output=True)
 
     try:
         run.controller.wait_until_leading()
-        add_pod(-1, "--instr=on")
-        for number in range(POD_COUNT):
-            add_pod(number, "--dump")
+        make_change(REPEAT_COUNT, "--instr=on")
+        for number in range(REPEAT_COUNT):
+            make_change(number, "--dump")
     finally:
         process.kill()
         process.wait()
         run.server.shutdown()
     dumps = "".join(path.read_text() for path in folder.glob("counts.*"))
     counts = [int(total) for total in re.findall(r"(?m)^totals: ([1-9]\d*)", dumps)]
-    if len(counts) < POD_COUNT:
-        sys.exit(f"callgrind counted {len(counts)} of {POD_COUNT} pods; was Controller.importNow renamed?")
+    if len(counts) < REPEAT_COUNT:
+        sys.exit(f"callgrind counted {len(counts)} of {REPEAT_COUNT} changes; was Controller.importNow renamed?")
     return statistics.median(counts)
 
 
@@ -70,13 +71,14 @@ def main() -> None:
     berth = parser.parse_args().berth
     if not shutil.which("valgrind"):
         parser.error("valgrind is needed")
-    counts: list[float] = []
-    for node_count in NODE_COUNTS:
-        with tempfile.TemporaryDirectory() as folder:
-            counts.append(count(berth, node_count, pathlib.Path(folder)))
-        print(f"{node_count:,} nodes: {counts[-1]:,.0f} instructions for a new pod", flush=True)
-    if counts[1] > MOST_GROWTH * counts[0]:
-        sys.exit(f"the count grew {counts[1] / counts[0]:.1f} times; at most {MOST_GROWTH} is allowed")
+    for change in CHANGES:
+        counts: list[float] = []
+        for node_count in NODE_COUNTS:
+            with tempfile.TemporaryDirectory() as folder:
+                counts.append(count(berth, change, node_count, pathlib.Path(folder)))
+            print(f"{node_count:,} nodes: {counts[-1]:,.0f} instructions for {change}", flush=True)
+        if counts[1] > MOST_GROWTH * counts[0]:
+            sys.exit(f"the count grew {counts[1] / counts[0]:.1f} times; at most {MOST_GROWTH} is allowed")
 
 
 if __name__ == "__main__":
