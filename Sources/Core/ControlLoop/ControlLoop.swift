@@ -99,7 +99,9 @@ public struct ControlLoop: Sendable {
     public func isActing(on key: PodKey) -> Bool { self.decisions[key] != nil }
 
     /// The UIDs of all pods.
-    public var podUIDs: [PodKey: String] { self.pods.mapValues(\.uid) }
+    public var podUIDs: [PodKey: String] {
+        Dictionary(uniqueKeysWithValues: self.pods.values.map { ($0.state.key, $0.uid) })
+    }
 
     /// When `.tick` must be applied; nil if nothing is due before the next event.
     public var nextDeadlineMillis: Int64? {

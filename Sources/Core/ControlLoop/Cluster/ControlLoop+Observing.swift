@@ -14,8 +14,8 @@ extension ControlLoop {
         self.launches.replaceClaims(by: cluster.claims, self.poolView, &self.outbox)
         self.take(cluster.budgets, now)
         let listed = Dictionary(cluster.pods.map { ($0.state.key, $0) }) { $1 }
-        for (key, pod) in self.pods where listed[key] == nil {
-            if self.forget(key, uid: pod.uid) { isNews = true }
+        for pod in self.pods.values where listed[pod.state.key] == nil {
+            if self.forget(pod.state.key, uid: pod.uid) { isNews = true }
         }
         // A scheduler's verdict is compared with the pods on the node, so these come first.
         for pod in listed.values where pod.schedulerVerdict == nil { if self.see(pod, now) { isNews = true } }

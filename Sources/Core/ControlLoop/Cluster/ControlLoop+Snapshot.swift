@@ -62,7 +62,7 @@ extension ControlLoop {
         pods.formUnion(before.idlePods.symmetricDifference(decided.idlePods))
         let controllers = before.pausedControllers.symmetricDifference(decided.pausedControllers)
         if !controllers.isEmpty {
-            pods.formUnion(self.pods.filter { controllers.contains($0.value.state.controller) }.keys)
+            pods.formUnion(self.pods.values.filter { controllers.contains($0.state.controller) }.map(\.state.key))
         }
         for key in pods {
             let before = snapshot.pod(key)

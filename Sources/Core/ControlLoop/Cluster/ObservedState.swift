@@ -5,7 +5,7 @@ import SchedulingModel
 /// Only the event handling (`ControlLoop+Observing.swift`) writes here; all other code only reads.
 struct ObservedState: Sendable {
     private(set) var nodes: [NodeName: NodeState] = [:]
-    private(set) var pods: [PodKey: ObservedPod] = [:]
+    private(set) var pods = PodTable()
     private(set) var gangs = GangDirectory()
     private(set) var topology = Topology()
     private(set) var budgets: [DisruptionBudget] = []
@@ -70,12 +70,12 @@ struct ObservedState: Sendable {
 
     mutating func take(_ pod: ObservedPod, _ now: Instant) {
         let key = pod.state.key
-        self.index(key, from: self.pods.updateValue(pod, forKey: key), to: pod)
+        self.index(key, from: self.pods.replace(key, by: pod), to: pod)
         if pod.state.isTerminating, self.terminatingSince[key] == nil { self.terminatingSince[key] = now }
     }
 
     mutating func remove(_ pod: PodKey) {
-        self.index(pod, from: self.pods.removeValue(forKey: pod), to: nil)
+        self.index(pod, from: self.pods.replace(pod, by: nil), to: nil)
         self.terminatingSince[pod] = nil
     }
 

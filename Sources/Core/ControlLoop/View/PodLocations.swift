@@ -12,7 +12,7 @@ protocol PodLocations {
 
 extension PodLocations {
     var nodes: [NodeName: NodeState] { self.cluster.nodes }
-    var pods: [PodKey: ObservedPod] { self.cluster.pods }
+    var pods: PodTable { self.cluster.pods }
     var groups: [PodGroupKey: PodGroup] { self.cluster.groups }
     var gangs: GangDirectory { self.cluster.gangs }
     var topology: Topology { self.cluster.topology }
