@@ -75,6 +75,12 @@ struct DeviceTable: Sendable {
     @inline(__always)
     var hasBudgets: Bool { !self.budgets.isEmpty }
 
+    /// Of the devices of all nodes.
+    var counts: (idle: Int, all: Int) {
+        let vacant = self.vacantPools.values.joined().joined().reduce(0) { $0 + self.devices(of: Int($1)).count }
+        return (self.loads.count(where: \.isIdle) - vacant, self.loads.count - vacant)
+    }
+
     func budget(of pool: Int) -> SlotBudget? { self.hasBudgets ? self.budgets[pool] : nil }
 
     @inline(__always)

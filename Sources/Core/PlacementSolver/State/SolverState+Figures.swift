@@ -16,10 +16,11 @@ extension SolverState {
 
     /// The number of idle devices in the cluster, and of all devices.
     public func deviceCounts() -> (idle: Int, all: Int) {
-        var (idle, all) = (0, 0)
+        var (idle, all) = self.occupancy.devices.counts
+        if self.claims.isEmpty { return (idle, all) }
         for node in 0..<self.nodeCount {
-            let counts = self.deviceCounts(on: node)
-            (idle, all) = (idle + counts.idle, all + counts.all)
+            let cards = self.claims.cardCounts(on: node)
+            (idle, all) = (idle + cards.idle, all + cards.all)
         }
         return (idle, all)
     }

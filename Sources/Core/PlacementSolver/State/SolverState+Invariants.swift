@@ -22,6 +22,7 @@ extension SolverState {
             precondition(
                 self.deviceLedgers(on: node) == compiled.deviceLedgers(on: node), "devices of node \(node) differ")
         }
+        precondition(self.deviceCounts() == compiled.deviceCounts(), "the numbers of devices differ")
         precondition(self.everyNode == compiled.everyNode, "the nodes differ")
         precondition(self.cluster.riskTiers == compiled.cluster.riskTiers, "risks differ")
         precondition(
