@@ -117,6 +117,17 @@ struct PreemptionTests {
         }
     }
 
+    @Test("a budget's only eviction goes to the victim that is large enough")
+    func largeVictimWithinBudget() throws {
+        let running: [PodState] = [
+            .gpu("a", count: 1, on: "n"), .gpu("b", count: 1, on: "n"), .gpu("large", count: 4, on: "n"),
+        ]
+        let budget = DisruptionBudget(namespace: "ml", name: "all", selector: LabelSelector([]), disruptionsAllowed: 1)
+        let plan = try Self.plan(
+            [.gpu("n", count: 6)], running + [.gpu("new", count: 4, priority: 1)], budgets: [budget])
+        #expect(Self.victims(plan) == ["large"])
+    }
+
     @Test("a gang above its minimum is shrunk, last member first, before a smaller pod is evicted")
     func shrinkFirst() throws {
         let gang = (0..<4).map { PodState.gpu("g-\($0 as Int)", count: 2, on: "n1", group: "g", rank: $0) }

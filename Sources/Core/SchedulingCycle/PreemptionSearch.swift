@@ -140,9 +140,17 @@ struct PreemptionSearch {
                     unit.kind == .shrink || threshold.map { unit.priority <= $0 } ?? false
                 }
                 let all = self.withinBudgets(eligible)
-                guard all.count > tried, !all.isEmpty else { continue }
-                tried = all.count
-                guard self.isEnough(all, region, &state) else { continue }
+                guard eligible.count > tried, !all.isEmpty else { continue }
+                tried = eligible.count
+                guard self.isEnough(all, region, &state) else {
+                    // The cheapest units may have used up a budget that would allow a larger one instead.
+                    let possible =
+                        all.count < eligible.count ? eligible.filter { self.search.budgets.allows($0.pods) } : all
+                    if all.count < possible.count, possible.count <= Self.exhaustiveUnitLimit {
+                        self.tryOut(possible, region, &state)
+                    }
+                    continue
+                }
                 // If every unit in `all` must be evicted, no subset of `all` is enough.
                 let isSparing = self.thinOut(all, region, &state) < all.count
                 if isSparing || all.count < eligible.count { self.tryOut(eligible, region, &state) }
