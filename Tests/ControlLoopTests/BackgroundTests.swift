@@ -134,4 +134,21 @@ struct BackgroundTests {
         self.receive(try self.analysis())
         #expect(self.world.actions.contains { if case .evict(_, .preempted) = $0.kind { true } else { false } })
     }
+
+    @Test("does not spend a budget again before the watch shows the eviction")
+    mutating func spendsBudgetOnce() {
+        self.world = CapacityWorld(
+            nodes: [.gpu("a", count: 8), .gpu("b", count: 8)],
+            pods: [Self.pod("one", 8, on: "a"), Self.pod("two", 8, on: "b")], holdsAnalyses: true)
+        let budget = DisruptionBudget(namespace: "ml", name: "b", selector: LabelSelector([]), disruptionsAllowed: 1)
+        self.world.apply(.budgetsChanged([budget]))
+        var victims: Set<PodKey> = []
+        for name in ["first", "second"] {
+            var urgent = Self.pod(name, 8)
+            urgent.state.priority = 9
+            self.world.apply(.podChanged(urgent))
+            for case .evict(let victim, _) in self.world.actions.map(\.kind) { victims.insert(victim.key) }
+        }
+        #expect(victims.count == 1)
+    }
 }

@@ -47,7 +47,7 @@ extension ControlLoop {
         let snapshot = ClusterSnapshot(
             nodes: self.nodes.values.map { Self.state($0, decided) }, pods: pods,
             groups: groups + missing.map(PodGroup.init(missing:)), topology: self.topology,
-            budgets: self.budgets)
+            budgets: self.remainingBudgets)
         return (snapshot, missing)
     }
 
@@ -83,7 +83,7 @@ extension ControlLoop {
             if let state { changes.nodes.append(state) } else { changes.removedNodes.append(name) }
         }
         if snapshot.topology != self.topology { changes.topology = self.topology }
-        if snapshot.budgets != self.budgets { changes.budgets = self.budgets }
+        if case let budgets = self.remainingBudgets, snapshot.budgets != budgets { changes.budgets = budgets }
         return changes
     }
 

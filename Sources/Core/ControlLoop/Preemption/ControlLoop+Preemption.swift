@@ -114,6 +114,21 @@ extension ControlLoop {
         self.recovery.budgetsChanged(now)
     }
 
+    /// The budgets, less the victims whose eviction the watch has not shown yet. Otherwise each cycle until then would spend
+    /// the same allowance again.
+    var remainingBudgets: [DisruptionBudget] {
+        var budgets = self.budgets
+        if budgets.isEmpty { return [] }
+        for (key, decision) in self.decisions.byPod {
+            guard case .evict(.preempted) = decision.kind, let victim = self.pods[key]?.state, !victim.isTerminating
+            else { continue }
+            for index in budgets.indices where budgets[index].disruptionsAllowed > 0 && budgets[index].covers(victim) {
+                budgets[index].disruptionsAllowed -= 1
+            }
+        }
+        return budgets
+    }
+
     // MARK: Preemptors and protected pods
 
     /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
