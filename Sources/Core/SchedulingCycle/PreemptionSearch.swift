@@ -145,7 +145,7 @@ struct PreemptionSearch {
                 guard self.isEnough(all, region, &state) else {
                     // The cheapest units may have used up a budget that would allow a larger one instead.
                     let possible =
-                        all.count < eligible.count ? eligible.filter { self.search.budgets.allows($0.pods) } : all
+                        eligible.filter { self.search.budgets.allows($0.pods) }
                     if all.count < possible.count, possible.count <= Self.exhaustiveUnitLimit {
                         self.tryOut(possible, region, &state)
                     }

@@ -29,7 +29,6 @@ package struct SelectorIndex<Element: Equatable & Sendable>: Sendable {
     }
 
     /// All elements whose selectors match these labels, and some others. Each comes once, in no particular order.
-    @_specialize(where Element == Int)
     package func candidates(for labels: [String: String]) -> [Element] {
         var found = self.others
         for (key, elements) in self.byLabel {

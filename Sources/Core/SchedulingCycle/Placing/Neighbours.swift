@@ -106,7 +106,9 @@ struct Neighbours: Sendable {
 }
 
 extension PodState {
-    func matches(_ term: PodAffinityTerm) -> Bool { term.matches(namespace: self.key.namespace, labels: self.labels) }
+    fileprivate func matches(_ term: PodAffinityTerm) -> Bool {
+        term.matches(namespace: self.key.namespace, labels: self.labels)
+    }
 
     /// Of affinity, anti-affinity and topology spread.
     fileprivate var requiredTerms: [PodAffinityTerm] {

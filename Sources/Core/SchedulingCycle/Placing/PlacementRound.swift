@@ -29,7 +29,7 @@ struct PlacementRound {
                 plan.assignments
                 + (reserves ? plan.reservations.flatMap(\.places) : plan.preemptions.flatMap(\.reservations))
             guard reserves || !places.isEmpty || !plan.preemptions.isEmpty else { return [] }
-            let victims = plan.preemptions.flatMap(\.disruptions).flatMap(\.pods)
+            let victims = plan.preemptions.flatMap(\.victims)
             let awaited = reserves ? plan.reservations.flatMap { $0.awaitedPods + $0.borrowers + $0.lateBorrowers } : []
             let verifier = PlacementVerifier(snapshot: excerpt(places, victims + awaited))
             return verifier.violations(ofDecisionsIn: plan)
