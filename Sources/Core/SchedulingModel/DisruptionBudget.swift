@@ -42,3 +42,7 @@ public struct DisruptionBudget: Hashable, Sendable {
         pod.key.namespace == self.namespace && self.selector?.matches(pod.labels) ?? false
     }
 }
+
+extension DisruptionBudget: CustomReflectable {
+    public var customMirror: Mirror { Mirror(reflecting: self.storage.fields) }
+}
