@@ -96,7 +96,7 @@ struct FixedSlotsTests {
         }
     }
 
-    @Test("is rarely compiled again when nodes with claimed devices leave and return")
+    @Test("can be updated in place when nodes with claimed devices leave and return")
     func claimsComeAndGo() {
         var inPlaceCount = 0
         for seed in 0..<UInt64(100) {

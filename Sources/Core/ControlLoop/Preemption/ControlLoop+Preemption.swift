@@ -114,8 +114,8 @@ extension ControlLoop {
         self.recovery.budgetsChanged(now)
     }
 
-    /// The budgets, less the victims whose eviction the watch has not shown yet. Otherwise each cycle until then would spend
-    /// the same allowance again.
+    /// What the budgets allow after the preemptions in progress. Otherwise each cycle would spend the same allowance
+    /// again, until the watch shows the evictions.
     var remainingBudgets: [DisruptionBudget] {
         var budgets = self.budgets
         if budgets.isEmpty { return [] }

@@ -26,13 +26,13 @@ struct AllowedNodes: Equatable {
         for (node, kind) in kinds.kindByNode.enumerated() {
             let judgement = judgements[Int(kind)]
             if judgement.wasMisaligned, constraints.selects(nodes[node]) { self.misaligned.insert(node) }
-            if judgement.isAllowed, !looksAtEachNode || Self.selects(nodes[node], constraints) {
+            if judgement.isAllowed, !looksAtEachNode || Self.suits(nodes[node], constraints) {
                 self.allow(node, judgement)
             }
         }
     }
 
-    private static func selects(_ node: NodeState, _ constraints: SchedulingConstraints) -> Bool {
+    private static func suits(_ node: NodeState, _ constraints: SchedulingConstraints) -> Bool {
         constraints.selects(node) && constraints.volumes.allow(node) && constraints.missingFeature(of: node) == nil
     }
 
@@ -52,7 +52,7 @@ struct AllowedNodes: Equatable {
         self.changeEachSet { $0.set(index, to: false) }
         let judgement = KindJudgement(key, node)
         if judgement.wasMisaligned, key.constraints.selects(node) { self.misaligned.insert(index) }
-        if judgement.isAllowed, Self.selects(node, key.constraints) { self.allow(index, judgement) }
+        if judgement.isAllowed, Self.suits(node, key.constraints) { self.allow(index, judgement) }
     }
 
     private mutating func changeEachSet(_ change: (inout NodeBitset) -> Void) {

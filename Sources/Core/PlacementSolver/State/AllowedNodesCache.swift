@@ -9,7 +9,7 @@ struct AllowedNodesCache: Sendable {
     }
 
     private static let demandLimit = 1024
-    /// After more changes, judging all nodes is quicker than catching up.
+    /// Bounds the time that an entry needs to catch up.
     private static let changeLimit = 512
 
     private var entries: [PodDemand: (nodes: AllowedNodes, seenCount: Int)] = [:]

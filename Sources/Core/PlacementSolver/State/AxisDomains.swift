@@ -43,7 +43,7 @@ struct AxisDomains: Equatable {
         self.nodeCounts = self.domainByNode.reduce(into: Array(repeating: 0, count: met.count)) { $0[Int($1)] += 1 }
     }
 
-    /// The nodes by domain, then by index; and where each domain begins among them, with the end of the last.
+    /// The nodes of domain *d* are `nodes[starts[d]..<starts[d + 1]]`, in ascending order.
     var groupedNodes: (nodes: [Int], starts: [Int]) {
         Self.grouping(self.domainByNode.indices, by: self.domainByNode, counts: self.nodeCounts)
     }
@@ -51,7 +51,7 @@ struct AxisDomains: Equatable {
     /// Moves the nodes of each domain to the position of its first node.
     ///
     /// - Parameter order: All nodes.
-    func gathering(_ order: [Int]) -> [Int] {
+    func keepingDomainsTogether(_ order: [Int]) -> [Int] {
         var (ranks, counts) = ([Int32](repeating: -1, count: self.domains.count), [Int]())
         for domain in order.lazy.map({ Int(self.domainByNode[$0]) }) where ranks[domain] < 0 {
             ranks[domain] = Int32(counts.count)

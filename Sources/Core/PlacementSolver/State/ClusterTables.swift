@@ -53,7 +53,7 @@ struct ClusterTables: Sendable {
         self.orderNodes(of: snapshot)
     }
 
-    /// Follows a node that has joined or left. `orderNodes` must follow the last one.
+    /// Inserts or removes one node. Call `orderNodes` after the last one.
     mutating func apply(_ shift: IndexShift, _ nodes: [NodeState]) {
         shift.apply(to: &self.allocatable, width: self.rowCount, inserting: 0)
         self.nodeKinds.apply(shift, nodes)
@@ -179,7 +179,8 @@ struct ClusterTables: Sendable {
     mutating func orderNodes(of snapshot: ClusterSnapshot) {
         let (nodes, narrowest) = (snapshot.nodes, snapshot.topology.levels.indices.last)
         let byPath = narrowest.map { self.domains(on: .level($0), nodes).groupedNodes.nodes } ?? Array(nodes.indices)
-        self.nodesAlongTree = self.hasNVLinkDomains ? self.domains(on: .nvlink, nodes).gathering(byPath) : byPath
+        self.nodesAlongTree =
+            self.hasNVLinkDomains ? self.domains(on: .nvlink, nodes).keepingDomainsTogether(byPath) : byPath
         self.treePosition.resize(to: nodes.count, with: 0)
         for (position, node) in self.nodesAlongTree.enumerated() { self.treePosition[node] = Int32(position) }
     }

@@ -75,7 +75,7 @@ struct DeviceTable: Sendable {
     @inline(__always)
     var hasBudgets: Bool { !self.budgets.isEmpty }
 
-    /// Of the devices of all nodes.
+    /// The number of idle devices in the cluster, and of all devices.
     var counts: (idle: Int, all: Int) {
         let vacant = self.vacantPools.values.joined().joined().reduce(0) { $0 + self.devices(of: Int($1)).count }
         return (self.loads.count(where: \.isIdle) - vacant, self.loads.count - vacant)

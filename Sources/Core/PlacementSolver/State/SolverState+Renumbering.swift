@@ -4,7 +4,7 @@ import SchedulingModel
 /// does. So a node that joins or leaves moves the later ones in each table. That takes a pass over a few
 /// numbers for each node and one for each pod, but the other nodes and their pods are not compiled again.
 extension SolverState {
-    /// If more nodes join or leave at once, compiling is quicker.
+    /// Each node that joins or leaves takes its own pass, so a larger batch is compiled instead.
     private static let turnoverLimit = 1000
 
     /// Carries out the changes that add or remove nodes. A node with other devices or domains leaves and joins.

@@ -110,7 +110,7 @@ extension PodState {
         term.matches(namespace: self.key.namespace, labels: self.labels)
     }
 
-    /// Of affinity, anti-affinity and topology spread.
+    /// The terms that select other pods for required affinity, anti-affinity and topology spread.
     fileprivate var requiredTerms: [PodAffinityTerm] {
         guard let rules = self.boxedConstraints?.value else { return [] }
         let spread = rules.topologySpread.filter(\.isRequired).map {
@@ -121,7 +121,7 @@ extension PodState {
 }
 
 extension SchedulingConstraints {
-    /// Whether the node belongs to a domain of one of the required spread constraints.
+    /// Whether this spread constraint counts the node. The solver's own rule is not used, because the verifier checks it.
     fileprivate func counts(_ node: NodeState, for spread: TopologySpreadConstraint) -> Bool {
         self.topologySpread.allSatisfy { !$0.isRequired || node.labels[$0.topologyKey] != nil }
             && (!spread.honorsNodeAffinity || self.selects(node))

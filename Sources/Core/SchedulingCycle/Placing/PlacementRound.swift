@@ -16,7 +16,8 @@ struct PlacementRound {
 
     /// Decides in the storage of `facts`, and rolls the decisions back.
     ///
-    /// - Parameter excerpt: The part of the cluster that can make these assignments invalid, with the pods that must leave for them.
+    /// - Parameter excerpt: The part of the cluster that can make these assignments invalid. It also has the
+    ///   pods that must leave for them.
     init(
         _ facts: inout SolverState, _ configuration: PlannerConfiguration, _ memory: QueueMemory, atSeconds now: Int64,
         excerpt: ([Assignment], [PodKey]) -> ClusterSnapshot
