@@ -125,9 +125,11 @@ e2e: debug ## manifests against schemas; alert rules; the controller under their
 e2e-nodes: debug ## the chart on real kubelets with containerd, as root (PLAYS: see e2e/nodes/run.sh --help)
 	@e2e/nodes/run.sh $(PLAYS)
 
-check: ## all that a change must pass: lint, tests, all seeds, and a fuzz run if a reader changed
+check: ## all that a change must pass: lint, tests, generated files, all seeds, and a fuzz run if a reader changed
 	$(MAKE) --no-print-directory lint
 	$(MAKE) --no-print-directory test
+	Scripts/generate_reference.py --check .build/debug/berth
+	Scripts/public_api.py --check
 	$(MAKE) --no-print-directory -j 2 --output-sync test-all-seeds fuzz-if-changed
 
 clean: ## remove what the build made
