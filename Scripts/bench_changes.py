@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
 """Measures the controller's CPU time for one change, in a large cluster and in one of a tenth its size.
 
-Each node runs ten pods, of DaemonSets, Deployments, Jobs and gangs, and half of the GPUs are requested. Nodes have
+Each node runs 11 pods, of DaemonSets, Deployments, Jobs and gangs. About half of the GPUs are requested. Nodes have
 NVLink domains, DRA devices and a host port in use. Every fourth Deployment has anti-affinity and a disruption budget.
 The controller has its default settings. This script is its API server, on loopback.
 
   pod      a Job is created, and its pod is created, bound and started; one after the other, at most ten a second
   replica  the same for a further replica with anti-affinity, whose budget then changes
   spread   the same, if the replica must also spread over the zones
+  large    the same for a Deployment, and for an indexed Job of tasks, that have a pod on every second node
   gang     the same for a Job that is a gang of eight; at most two a second
   urgent   the same for a pod that has to preempt another; at most one every two seconds
   status   a running pod gets a new status, and a node sends a heartbeat; ten a second
@@ -33,7 +34,8 @@ from harness.canned_server import CannedServer
 from harness.objects import OWN_BINDING, Object, heartbeat_status, join_gang, node, pod, running_status
 from harness.processes import Controller, cpu_seconds, wait_until_quiet
 
-CHANGES = ["pod", "replica", "spread", "gang", "urgent", "status", "node"]
+CHANGES = ["pod", "replica", "spread", "large", "gang", "urgent", "status", "node"]
+# Besides those of the two large workloads.
 PODS_PER_NODE = 10
 # What these pods leave of a node.
 FREE_CPU = 64
@@ -54,6 +56,13 @@ class Cost:
 def started(pods: list[Object]) -> list[Object]:
     status = running_status()
     return [one | {"status": status} for one in pods]
+
+
+def sibling_of(running: Object, name: str) -> Object:
+    """A new pod with the same owner."""
+    new = pod(name, 1, **OWN_BINDING)
+    new["metadata"] |= {key: copy.copy(running["metadata"][key]) for key in ("namespace", "labels", "ownerReferences")}
+    return new
 
 
 def daemons_on(names: list[str]) -> tuple[list[Object], list[Object]]:
@@ -79,6 +88,10 @@ class Run:
             production.keep_apart(replica)
         items = [*self.nodes, production.DEVICE_CLASS, *map(production.network_cards, self.nodes), *self.daemon_sets,
                  *owners, *(production.budget(one, 1) for one in self.services), *started(daemons + self.pods)]
+        self.replicas = [pod(f"web-{name}", 0, cpu=0, nodeName=name) for name in names[::2]]
+        self.tasks = [pod(f"task-{name}", 1, cpu=0, nodeName=name) for name in names[1::2]]
+        self.deployment, self.task_job = workloads.deployment(self.replicas), workloads.task_job(self.tasks)
+        items += [*self.deployment, self.task_job, *started(self.replicas + self.tasks)]
         self.server = CannedServer(items, folder / "kubeconfig")
         self.controller = Controller(berth, folder / "kubeconfig")
 
@@ -108,10 +121,18 @@ class Run:
         members = [pod(f"member-{number}-{rank}", 1, **OWN_BINDING) for rank in range(workloads.GANG_SIZE)]
         self.add_job([join_gang(one, f"new-gang-{number}", len(members)) for one in members])
 
+    def grow_deployment(self, number: int) -> None:
+        self.start([sibling_of(self.replicas[0], f"web-{number}")])
+        for owner in self.deployment:
+            self.server.put(owner | {"status": {"replicas": len(self.replicas) + number + 1}})
+
+    def add_task(self, number: int) -> None:
+        self.start([workloads.with_index(sibling_of(self.tasks[0], f"task-{number}"), len(self.tasks) + number)])
+        self.server.put(self.task_job | {"status": {"active": len(self.tasks) + number + 1}})
+
     def add_replica(self, number: int, spreads: bool = False) -> None:
-        sibling = self.services[number % len(self.services)]["metadata"]
-        new = pod(f"{'spreading' if spreads else 'replica'}-{number}", 1, **OWN_BINDING)
-        new["metadata"] |= {key: copy.copy(sibling[key]) for key in ("namespace", "labels", "ownerReferences")}
+        name = f"{'spreading' if spreads else 'replica'}-{number}"
+        new = sibling_of(self.services[number % len(self.services)], name)
         production.keep_apart(new)
         if spreads:
             production.spread_over_zones(new)
@@ -154,6 +175,8 @@ class Run:
             "pod": [("a new pod", self.add_pod, 0.1)],
             "replica": [("a replica with anti-affinity", self.add_replica, 0.1)],
             "spread": [("a replica that spreads", lambda number: self.add_replica(number, spreads=True), 0.1)],
+            "large": [("a replica of a large Deployment", self.grow_deployment, 0.1),
+                      ("a task of a large Job", self.add_task, 0.1)],
             "gang": [("a gang of 8", self.add_gang, 0.5)],
             "urgent": [("a pod that preempts", self.add_urgent_pod, 2)],
             "status": [("a pod's status and a heartbeat", self.report_status, 0.1)],

@@ -36,6 +36,20 @@ def job(pods: Sequence[Object]) -> Object:
     return _owner("batch/v1", "Job", f"job-{pods[0]['metadata']['name']}", spec, pods)
 
 
+def with_index(task: Object, index: int) -> Object:
+    task["metadata"].setdefault("labels", {})["batch.kubernetes.io/job-completion-index"] = str(index)
+    return task
+
+
+def task_job(pods: Sequence[Object]) -> Object:
+    """An indexed Job with more tasks than run at a time."""
+    owner = job(pods)
+    owner["spec"] |= {"completionMode": "Indexed", "completions": 10 * len(pods)}
+    for index, task in enumerate(pods):
+        with_index(task, index)
+    return owner
+
+
 def deployment(pods: Sequence[Object]) -> list[Object]:
     """A Deployment and its ReplicaSet."""
     name = f"service-{pods[0]['metadata']['name']}"
