@@ -31,6 +31,7 @@ final class ClusterObserver {
         self.buysNodes = buysNodes
         self.isDryRun = isDryRun
         self.importer = IncrementalImporter(configuration: configuration)
+        self.importer.expandsOnlyGangs = true
         self.podReader = ObservedPodReader(configuration: configuration)
     }
 

@@ -22,10 +22,8 @@ struct GangCatalog {
     func annotations(of workload: WorkloadID) -> [String: String] {
         var annotations: [String: String] = [:]
         for kind in WorkloadObject.kindsByName[workload.kind] ?? [] {
-            guard let entry = self.objects.entry(kind, workload.namespace, workload.name),
-                let written = entry.object.value["metadata"]?["annotations"]
-            else { continue }
-            for (key, value) in written.members { annotations[key] = value.string ?? annotations[key] }
+            let traits = self.objects.traits(of: ObjectKey(kind, workload.namespace, workload.name))
+            annotations.merge(traits?.annotations ?? [:]) { _, later in later }
         }
         return annotations
     }

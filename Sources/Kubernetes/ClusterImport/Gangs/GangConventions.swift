@@ -16,7 +16,9 @@ struct GangConventions {
     static let maximumDepth = 8
 
     /// The gang that the pod declares or that its workload implies; nil if it is in none.
-    func claim(of pod: Pod) -> GangClaim? { self.firstClaim(of: pod, by: GangRule.all) }
+    func claim(of pod: Pod) -> GangClaim? {
+        self.firstClaim(of: pod, by: GangRule.all).flatMap { self.isTask(pod, of: $0.identity) ? nil : $0 }
+    }
 
     /// A gang that follows from the pod's workload.
     func workloadClaim(of pod: Pod) -> GangClaim? { self.firstClaim(of: pod, by: GangRule.ofWorkloads) }

@@ -45,6 +45,7 @@ extension IncrementalImporter {
         }
         for namespace in namespaces.sorted() {
             guard let expansion = self.expansions[namespace] else { continue }
+            expansion.gangFilter = self.expandsOnlyGangs ? self.conventions : nil
             let made = expansion.expand(
                 besides: { self.pods[namespace]?.values.compactMap { $0.object == nil ? nil : $0.wire } ?? [] },
                 pod: { [unowned self] in self.existingPod(namespace, $0) }, podLimit: podLimit,

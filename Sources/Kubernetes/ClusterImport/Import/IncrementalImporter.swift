@@ -48,6 +48,8 @@ public final class IncrementalImporter {
     var reviewedNamespaces: Set<String> = []
     /// The maximum number of pods to generate for all workloads together. It limits memory use.
     var maximumExpandedPods = 400_000
+    /// Whether pods that do not exist yet are needed only as members of gangs. Set it before the first import.
+    package var expandsOnlyGangs = false
 
     /// The number of nodes that GPU feature discovery has labelled.
     private(set) var gpuFeatureNodeCount = 0

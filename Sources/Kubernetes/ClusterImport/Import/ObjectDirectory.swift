@@ -85,6 +85,13 @@ final class ObjectDirectory {
         self.entries[kind]?[namespace]?[name]?.read()
     }
 
+    func traits(of workload: ObjectKey) -> WorkloadTraits? {
+        self.note(WorkloadTraits.dependency(workload))
+        return self.entries[workload.kind]?[workload.namespace]?[workload.name].map {
+            WorkloadTraits($0, of: workload.kind)
+        }
+    }
+
     /// How evictions affect the Job that created the pod; nil for other pods.
     func jobRetries(of pod: Pod) -> JobRetries? {
         guard let owner = pod.metadata.controller, owner.kind == "Job", owner.apiVersion.hasPrefix("batch/") else {
@@ -232,6 +239,7 @@ final class ObjectDirectory {
     /// - Returns: The dependencies that changed.
     func put(_ object: ManifestObject?, _ key: ObjectKey) -> [Dependency] {
         let wasEmpty = self.entries[key.kind] == nil
+        let traits = key.kind.workload == nil ? nil : self.traits(of: key)
         if let object {
             self.entries[key.kind, default: [:]][key.namespace, default: [:]][key.name] = Entry(object)
         } else if self.entries[key.kind]?[key.namespace]?.removeValue(forKey: key.name) != nil {
@@ -244,7 +252,12 @@ final class ObjectDirectory {
         if key.kind == .volume { self.knownFreeVolumes = nil }
         if key.kind == .storageCapacity { self.knownCapacities = nil }
         if key.kind == .deviceClass { self.knownExtendedResources = nil }
-        return [Dependency(key), Dependency(key.kind)] + (wasEmpty == isEmpty ? [] : [Self.presence(of: key.kind)])
+        var changed = [Dependency(key), Dependency(key.kind)]
+        if wasEmpty != isEmpty { changed.append(Self.presence(of: key.kind)) }
+        if key.kind.workload != nil, traits == nil || traits != self.traits(of: key) {
+            changed.append(WorkloadTraits.dependency(key))
+        }
+        return changed
             + self.jobs.update(key, self) + self.runTimes.put(object, key) + self.updateComputeDomains(key)
     }
 
@@ -256,7 +269,8 @@ final class ObjectDirectory {
     /// The findings from decoding the object. Workloads have none here: their findings are reported when their pods are
     /// generated.
     func findings(about key: ObjectKey) -> [Finding] {
-        self.entries[key.kind]?[key.namespace]?[key.name].map { Self.findings(in: $0) } ?? []
+        if key.kind.workload != nil, key.kind.wireType == nil { return [] }
+        return self.entries[key.kind]?[key.namespace]?[key.name].map { Self.findings(in: $0) } ?? []
     }
 
     static func findings(about object: ManifestObject) -> [Finding] { self.findings(in: Entry(object)) }

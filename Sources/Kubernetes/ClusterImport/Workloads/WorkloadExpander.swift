@@ -9,6 +9,8 @@ struct WorkloadExpander {
     let objects: ObjectDirectory
     /// The `minReplicas` of each HorizontalPodAutoscaler, by the workload that it scales.
     let minimums: [WorkloadID: Int]
+    /// If set, a workload may leave out pods that are in no gang by these conventions.
+    var gangFilter: GangConventions?
     /// The maximum number of pods to add for all workloads of this namespace.
     private let podLimit: Int
     private var quota: ObjectQuota
@@ -78,6 +80,11 @@ struct WorkloadExpander {
     }
 
     // MARK: Adding pods
+
+    /// Whether pods like this one are wanted. Ask before reading a workload's pods, so that it does not depend on them.
+    func wants(podsLike sample: @autoclosure () -> Pod) -> Bool {
+        self.gangFilter.map { $0.claim(of: sample()) != nil } ?? true
+    }
 
     /// Whether `count` more pods are within the limits. Adds a finding if not.
     mutating func admits(_ count: Int, of workload: WorkloadObject, field: String) -> Bool {

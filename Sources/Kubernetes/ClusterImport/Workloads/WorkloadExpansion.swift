@@ -34,6 +34,8 @@ final class WorkloadExpansion {
     private var podNames: [ObjectKey: [String]] = [:]
     private var makers: [String: ObjectKey] = [:]
     private var hadCompetition = false
+    /// See `WorkloadExpander.gangFilter`.
+    var gangFilter: GangConventions?
     private(set) var findings: [ObjectKey: [Finding]] = [:]
     /// Whether a workload was left out only because other workloads have used up the limit of pods.
     private(set) var isCut = false
@@ -122,6 +124,7 @@ final class WorkloadExpansion {
             objects: self.objects, existing: existing, workloads: self.workloads,
             minimums: Self.minimums(self.objects.declarations(of: .autoscaler, in: self.namespace)), quotas: quotas,
             podLimit: podLimit)
+        expander.gangFilter = self.gangFilter
         for entry in keys.compactMap({ self.entries[$0] }).sorted(by: { $0.workload < $1.workload }) {
             let first = expander.pods.count
             let dependencies = self.objects.recordingDependencies { expander.expand(entry.workload) }.dependencies

@@ -4,7 +4,7 @@ import SchedulingModel
 extension WorkloadExpander {
     mutating func expandReplicaSet(_ workload: WorkloadObject) {
         guard let set = workload.object.read(ReplicaWorkload.self, into: &self.findings) else { return }
-        self.fill(set, of: workload, made: self.existing.pods(madeBy: workload.id))
+        self.fill(set, of: workload) { $0.existing.pods(madeBy: workload.id) }
     }
 
     /// Adds the Deployment's missing pods. Pods of all its ReplicaSets count as existing, because old pods run during a
@@ -18,21 +18,25 @@ extension WorkloadExpander {
                 .error, workload, field: "spec.strategy.rollingUpdate", found: "0 for maxSurge and maxUnavailable",
                 expected: "more than 0 for one of them; no pods are planned for it")
         }
-        let known = self.workloads.children(of: workload.id).filter { $0.kind == "ReplicaSet" }
-        let named = self.existing.replicaSets(ofDeployment: workload.name, in: workload.namespace)
-        let made = Set(known).union(named).flatMap { self.existing.pods(madeBy: $0) }
-        self.fill(deployment, of: workload, made: made)
+        self.fill(deployment, of: workload) { expander in
+            let known = expander.workloads.children(of: workload.id).filter { $0.kind == "ReplicaSet" }
+            let named = expander.existing.replicaSets(ofDeployment: workload.name, in: workload.namespace)
+            return Set(known).union(named).flatMap { expander.existing.pods(madeBy: $0) }
+        }
     }
 
-    private mutating func fill(_ set: ReplicaWorkload, of workload: WorkloadObject, made: [Pod]) {
-        // A pod that is being deleted is replaced at once.
-        let replicas = self.replicas(set.replicas, of: workload)
-        let missing = max(0, replicas - made.count { !$0.isTerminal && !$0.metadata.isTerminating })
-        guard self.admits(missing, of: workload, field: "spec.replicas") else { return }
+    private mutating func fill(_ set: ReplicaWorkload, of workload: WorkloadObject, existing: (Self) -> [Pod]) {
         let isOfFormerKind = workload.object.kind == "ReplicationController"
         let owner = OwnerReference(
             controllerOf: isOfFormerKind ? "v1" : "apps/v1",
             kind: isOfFormerKind ? "ReplicationController" : "ReplicaSet", name: workload.name, uid: set.metadata.uid)
+        guard self.wants(podsLike: set.template.pod(named: workload.name, ownedBy: owner, of: set.metadata)) else {
+            return
+        }
+        let (made, replicas) = (existing(self), self.replicas(set.replicas, of: workload))
+        // A pod that is being deleted is replaced at once.
+        let missing = max(0, replicas - made.count { !$0.isTerminal && !$0.metadata.isTerminating })
+        guard self.admits(missing, of: workload, field: "spec.replicas") else { return }
         // `matchLabelKeys` uses this label to select pods of the same version.
         let newest = made.max {
             ($0.metadata.creationSeconds ?? 0, $0.metadata.name) < ($1.metadata.creationSeconds ?? 0, $1.metadata.name)
@@ -60,6 +64,9 @@ extension WorkloadExpander {
             self.admits(replicas, of: workload, field: "spec.replicas")
         else { return }
         let group = self.kueueGroup(of: set, workload)
+        guard group != nil || self.wants(podsLike: set.pod(ordinal: set.startOrdinal, among: self.objects)) else {
+            return
+        }
         for ordinal in set.startOrdinal..<set.startOrdinal.addingSaturated(replicas) {
             guard !self.existing.contains(PodKey(namespace: workload.namespace, name: "\(workload.name)-\(ordinal)"))
             else { continue }

@@ -27,18 +27,29 @@ extension GangConventions {
             isGang: size != 1 && !self.areIndependent(group.members, of: job?.spec))
     }
 
-    /// Whether the pods of a Job are independent tasks. With more completions than parallelism, some pods start only
-    /// after others have ended, so they cannot need each other, unless they say so.
+    /// Whether the pods of a Job are independent tasks.
     func areIndependent(_ pods: [Pod], of job: JobSpec?) -> Bool {
-        guard let job, let completions = job.completions, completions > job.parallelism else { return false }
+        guard let job, job.runsTasks else { return false }
         let layout = TPULayout(of: pods, podCount: job.parallelism, isElastic: true, self.catalog.objects)
-        return layout?.slice == nil
-            && pods.allSatisfy { pod in
-                pod.metadata.annotations[BerthKeys.minMember] == nil
-                    && pod.metadata.annotations[BerthKeys.groupSize] == nil
-                    && self.wish(of: pod).isEmpty && self.catalog.objects.computeDomain(claimedBy: pod) == nil
-            }
+        return layout?.slice == nil && !pods.contains(where: self.asksForGang)
     }
+
+    /// Whether the pod is an independent task, whatever the other pods of its Job are.
+    func isTask(_ pod: Pod, of gang: GangIdentity) -> Bool {
+        gang.source == .job
+            && self.catalog.objects.traits(of: ObjectKey(.job, gang.namespace, gang.name))?.runsTasks == true
+            && TPURequest(pod) == nil && !self.asksForGang(pod)
+    }
+
+    private func asksForGang(_ pod: Pod) -> Bool {
+        pod.metadata.annotations[BerthKeys.minMember] != nil || pod.metadata.annotations[BerthKeys.groupSize] != nil
+            || !self.wish(of: pod).isEmpty || self.catalog.objects.computeDomain(claimedBy: pod) != nil
+    }
+}
+
+extension JobSpec {
+    /// Whether some pods start only after others have ended. They then cannot need each other, unless they say so.
+    var runsTasks: Bool { self.completions.map { $0 > self.parallelism } ?? false }
 }
 
 extension Job {

@@ -92,14 +92,22 @@ extension JobFailurePolicy.Rule {
 /// ever.
 struct JobEvictionIndex {
     private var rules: [PodGroupKey: JobEvictionRules] = [:]
+    private var jobsBySet: [PodKey: Set<String>] = [:]
 
     static func dependency(_ key: PodGroupKey) -> Dependency { Dependency("what evictions mean to Job \(key)") }
 
     mutating func rules(of key: PodGroupKey, _ objects: ObjectDirectory) -> JobEvictionRules? {
         if let known = self.rules[key] { return known }
         let rules = Self.read(key, objects)
-        self.rules[key] = rules
+        self.store(rules, of: key)
         return rules
+    }
+
+    private mutating func store(_ rules: JobEvictionRules?, of job: PodGroupKey) {
+        func set(_ rules: JobEvictionRules?) -> PodKey? {
+            rules?.jobSet.map { PodKey(namespace: job.namespace, name: $0) }
+        }
+        self.jobsBySet.move(job.name, from: set(exchange(&self.rules[job], with: rules)), to: set(rules))
     }
 
     /// Recomputes the rules of the Jobs that a changed object affects.
@@ -110,12 +118,13 @@ struct JobEvictionIndex {
         switch key.kind {
         case .job: jobs = [PodGroupKey(namespace: key.namespace, name: key.name)]
         case .jobSet:
-            jobs = self.rules.filter { $0.key.namespace == key.namespace && $0.value.jobSet == key.name }.map(\.key)
+            let names = self.jobsBySet[PodKey(namespace: key.namespace, name: key.name)] ?? []
+            jobs = names.map { PodGroupKey(namespace: key.namespace, name: $0) }
         default: return []
         }
         return jobs.filter { job in
             let before = self.rules[job]
-            self.rules[job] = before == nil ? nil : Self.read(job, objects)
+            self.store(before == nil ? nil : Self.read(job, objects), of: job)
             return before == nil || self.rules[job] != before
         }.map(Self.dependency)
     }

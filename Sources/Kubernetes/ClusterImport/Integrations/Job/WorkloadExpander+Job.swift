@@ -10,6 +10,13 @@ extension WorkloadExpander {
     ///   JobSet.
     mutating func expand(_ job: Job, of workload: WorkloadObject, labels: [String: String] = [:]) {
         guard !job.spec.isSuspended, !job.status.isFinished else { return }
+        // Kubernetes may give the pods of an indexed Job a PodGroup that its template does not name.
+        guard
+            job.spec.isIndexed && !job.spec.runsTasks
+                || self.wants(
+                    podsLike: job.spec.isIndexed
+                        ? job.pod(index: 0, labels: labels) : job.pod(named: job.metadata.name, labels: labels))
+        else { return }
         let id = WorkloadID(
             namespace: job.metadata.planNamespace, kind: "Job", name: job.metadata.name)
         let made = self.existing.pods(madeBy: id)

@@ -1,0 +1,18 @@
+import KubernetesAPI
+
+/// What a workload says about the gangs of its pods. Pods depend on this and not on the object, whose status changes with
+/// every pod.
+struct WorkloadTraits: Equatable {
+    private(set) var annotations: [String: String] = [:]
+    /// See `JobSpec.runsTasks`.
+    let runsTasks: Bool
+
+    init(_ entry: ObjectDirectory.Entry, of kind: ObjectKind) {
+        self.runsTasks =
+            kind == .job && entry.read(Job.self).map { $0.spec.runsTasks && $0.spec.scheduling == nil } == true
+        guard let written = entry.object.value["metadata"]?["annotations"] else { return }
+        for (key, value) in written.members { self.annotations[key] = value.string ?? self.annotations[key] }
+    }
+
+    static func dependency(_ key: ObjectKey) -> Dependency { Dependency([Dependency(key), Dependency("traits")]) }
+}
