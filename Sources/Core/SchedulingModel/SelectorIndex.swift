@@ -7,8 +7,6 @@ package struct SelectorIndex<Element: Equatable & Sendable>: Sendable {
 
     package init() {}
 
-    package var isEmpty: Bool { self.byLabel.isEmpty && self.others.isEmpty }
-
     /// - Parameters:
     ///   - element: Must not have been added before.
     ///   - selector: Nil matches no pod.

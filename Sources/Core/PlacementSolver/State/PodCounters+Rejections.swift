@@ -5,7 +5,7 @@ import SchedulingModel
 extension PodCounters {
     /// Whether a pod with a node may have an anti-affinity term that matches this pod.
     func mayKeepAway(_ pod: Int, in pods: [PodState]) -> Bool {
-        !self.heldTerms.isEmpty && !self.heldTerms.candidates(for: pods[pod].labels).isEmpty
+        self.hasHeldTerms && !self.heldTerms.candidates(for: pods[pod].labels).isEmpty
     }
 
     /// Whether it is certain that no pod with a node excludes this pod from any node.
@@ -80,7 +80,7 @@ extension PodCounters {
     }
 
     private func heldTermRejection(_ pod: Int, in pods: [PodState], on node: Int) -> RejectionReason? {
-        if self.heldTerms.isEmpty { return nil }
+        guard self.hasHeldTerms else { return nil }
         // The order of the counters depends on earlier updates, so the least key is named.
         var key: String?
         for index in self.heldTerms.candidates(for: pods[pod].labels) where self.counters[index].total > 0 {
