@@ -76,6 +76,12 @@ public struct JobLosses: Sendable {
         self.leaving = leaving
     }
 
+    /// Needs only the terminating pods, and assumes that there are Jobs.
+    package init(leaving pods: [PodState]) {
+        self.isEmpty = false
+        self.leaving = Self(pods).leaving
+    }
+
     /// Jobs that fail permanently if these pods are evicted together, as `namespace/name`, sorted.
     public func endedJobs(byEvicting pods: some Sequence<PodState>) -> [String] {
         if self.isEmpty { return [] }

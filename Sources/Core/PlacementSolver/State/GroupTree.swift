@@ -38,7 +38,7 @@ public struct GroupTree: Sendable {
         groups.sorted { self.groups[$0].key < self.groups[$1].key }
     }
 
-    private func top(of group: Int) -> Int {
+    package func top(of group: Int) -> Int {
         var top = group
         while top >= 0, self.parentByGroup[top] >= 0 { top = self.parentByGroup[top] }
         return top

@@ -10,6 +10,7 @@ struct PlacementRound {
     private(set) var nodes: [PodKey: NodeName] = [:]
     /// Pods that will fit once the terminating pods are gone, in the order of their trials.
     private(set) var patientPods: [PodKey] = []
+    private(set) var victimBounds = VictimBounds()
 
     /// A round that decides nothing.
     init() {}
@@ -42,6 +43,7 @@ struct PlacementRound {
             cycle.memory = memory
             if let counts = memory.evictableCounts { cycle.preemption.lowestPriority = counts.keys.min() }
             cycle.placeDemand(without: containment)
+            self.victimBounds = cycle.memory.victimBounds
             self.nodes = [:]
             for pod in cycle.placedPods + cycle.reservations.pods {
                 self.nodes[snapshot.pods[pod].key] = cycle.state.node(of: pod).map { snapshot.nodes[$0].name }

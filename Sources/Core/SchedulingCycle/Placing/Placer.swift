@@ -22,6 +22,7 @@ package struct Placer: Sendable {
     private var shares: OwnerShares
     /// See `QueueMemory.evictableCounts`.
     private var evictableCounts: [Int32: Int] = [:]
+    private var victimBounds = VictimBounds()
     private var active: Set<Workload> = []
     /// Whether workloads are active that are not in `state` yet.
     private var hasRetries = false
@@ -183,7 +184,9 @@ package struct Placer: Sendable {
         self.admitted = pods
         self.admittedGroups.update(&changes, of: self.state.snapshot, activeGangs: gangs, self.directory)
         guard !changes.isEmpty else { return }
+        self.victimBounds.note(changes, in: self.state)
         self.state.update(changes)
+        self.victimBounds.note(changes, in: self.state)
         #if DEBUG
         self.state.checkEquals(SolverState(self.state.snapshot))
         #endif
@@ -253,8 +256,10 @@ package struct Placer: Sendable {
         self.trialCount += self.active.count
         var memory = self.keeper.memory
         (memory.shares, memory.evictableCounts) = (self.shares, self.evictableCounts)
+        memory.victimBounds = self.victimBounds
         if self.active.contains(where: \.isGang) { self.state.prepareForGangs() }
         round = try self.decide(configuration, memory, atSeconds: now)
+        self.victimBounds = round.victimBounds
         return round.plan
     }
 

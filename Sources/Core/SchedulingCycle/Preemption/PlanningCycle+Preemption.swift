@@ -21,6 +21,8 @@ struct PreemptionRecord {
     var patientTrialsLeft = 64
     /// The possible victims. Created when first needed, because most plans evict no pods.
     var candidates: VictimUnits?
+    /// `QueueMemory.victimBounds` at the time of this plan. Nil until the first search for a single pod.
+    var bounds: [VictimBounds.Rank]?
     /// The number of placed pods that `candidates` already takes into account.
     var seenPlacedCount = 0
     private let snapshot: ClusterSnapshot
@@ -34,12 +36,7 @@ struct PreemptionRecord {
 extension PlanningCycle {
     /// One search may use the remaining steps divided by this number, so that a long search leaves steps for later
     /// ones.
-    private static func shareOfSteps(_ subject: DemandUnit.Subject) -> Int {
-        switch subject {
-        case .pod: 64
-        case .group: 8
-        }
-    }
+    private static let shareOfSteps = 8
 
     /// Reserves capacity for units that wait for pods to terminate, and finds victims for units that may preempt.
     ///
@@ -97,9 +94,13 @@ extension PlanningCycle {
     }
 
     private mutating func search(for subject: DemandUnit.Subject, under rule: EvictionRule) -> PreemptionSearch {
-        PreemptionSearch(
-            subject: subject, victims: self.candidates(), rule: rule, budgets: self.preemption.budgets,
-            stepLimit: max(1, self.preemption.stepsLeft / Self.shareOfSteps(subject)))
+        if case .pod = subject, self.preemption.bounds == nil {
+            self.preemption.bounds = self.memory.victimBounds.ranks(in: self.state, atSeconds: self.rules.now)
+        }
+        return PreemptionSearch(
+            subject: subject, victims: self.candidates(), bounds: self.preemption.bounds ?? [], rule: rule,
+            budgets: self.preemption.budgets,
+            stepLimit: max(1, self.preemption.stepsLeft / Self.shareOfSteps))
     }
 
     /// Nil if no allowed evictions are enough.
@@ -197,7 +198,10 @@ extension PlanningCycle {
 
     /// The pods that may be evicted now. A gang that got a member in this plan is left out.
     private mutating func candidates() -> VictimUnits {
-        var candidates = self.preemption.candidates ?? VictimUnits(self.state, self.rules)
+        let candidates =
+            self.preemption.candidates
+            ?? VictimUnits(
+                in: self.snapshot, leaving: self.state.terminatingPods() + self.state.podsWithoutNode(), self.rules)
         if self.preemption.seenPlacedCount != self.placedPods.count {
             self.preemption.seenPlacedCount = self.placedPods.count
             let groups = Set(self.placedPods.map { self.state.groups.topGroupByPod[$0] }.filter { $0 >= 0 })

@@ -10,7 +10,17 @@ struct VictimUnit {
     /// the gang's minimum is a separate unit of kind `shrink`, and is also evicted if the gang is.
     let pods: [Int]
     let priority: Int32
+    /// The priority that a preemptor must exceed. For a whole gang it includes the members above the minimum.
+    var protectingPriority: Int32
     let cost: DisruptionCost
+}
+
+extension [VictimUnit] {
+    /// Each unit once, in the same order.
+    var distinct: [VictimUnit] {
+        var seen: Set<Int> = []
+        return self.filter { seen.insert($0.pods[0]).inserted }
+    }
 }
 
 /// All possible victims: single pods, whole gangs, and members above a gang's minimum. The members with the last ranks
@@ -18,15 +28,13 @@ struct VictimUnit {
 ///
 /// A gang is left out if one of its members gets its node only in this plan, or is on a node that no longer exists. If
 /// a member may not be evicted, the gang is never evicted as a whole.
-struct VictimUnits {
-    /// Cheapest first. Ties are ordered by the key of the first pod.
-    private(set) var units: [VictimUnit] = []
-    /// Positions in `units` by node index, cheapest first.
-    private(set) var positionsByNode: [[Int]] = []
-    /// The highest priority among the units of each gang.
-    private(set) var highestPriorityByGroup: [Int: Int32] = [:]
-    /// The positions of each gang's units of kind `shrink`.
-    private(set) var shrinkPositionsByGroup: [Int: [Int]] = [:]
+///
+/// Units are made when a search first reaches their node.
+final class VictimUnits {
+    private var unitsByNode: [Int: [VictimUnit]] = [:]
+    private var gangs: [Int: Gang] = [:]
+    /// All running members of each gang; nil for a gang that may be able to shrink.
+    private var rigidGangs: [Int: VictimUnit?] = [:]
     /// No longer possible victims: they were already chosen, or this plan has changed the gang.
     private var goneGroups: Set<Int> = []
     private var gonePods: Set<Int> = []
@@ -34,70 +42,92 @@ struct VictimUnits {
     private let losses: JobLosses
     private let rules: QueueRules
 
-    init(_ state: SolverState, _ rules: QueueRules) {
+    private struct Gang {
+        var whole: VictimUnit?
+        /// By pod.
+        var shrinks: [Int: VictimUnit] = [:]
+    }
+
+    /// - Parameter leaving: Pods among which are all that are terminating.
+    init(in snapshot: ClusterSnapshot, leaving: [Int], _ rules: QueueRules) {
         self.rules = rules
-        self.snapshot = state.snapshot
-        self.losses = JobLosses(state.snapshot.pods)
-        for pod in self.snapshot.pods.indices
-        where state.groups.topGroupByPod[pod] < 0 && self.isEvictable(pod) {
-            self.add(.pod, [pod], group: -1)
+        self.snapshot = snapshot
+        self.losses = JobLosses(leaving: leaving.map { snapshot.pods[$0] })
+    }
+
+    /// The units with a pod on the node that the rule may still evict, cheapest first.
+    func units(on node: Int, under rule: EvictionRule, _ state: SolverState) -> [VictimUnit] {
+        if self.unitsByNode[node] == nil {
+            self.unitsByNode[node] = self.sorted(state.pods(on: node).compactMap { self.unit(of: $0, state) }.distinct)
         }
-        for top in state.groups.topGroups { self.addGang(top, state) }
-        self.units = Self.sorted(self.units, in: self.snapshot)
-        self.positionsByNode = Array(repeating: [], count: state.nodeCount)
-        for (position, unit) in self.units.enumerated() {
-            for pod in unit.pods {
-                guard let node = state.node(of: pod), self.positionsByNode[node].last != position else { continue }
-                self.positionsByNode[node].append(position)
-            }
-            if unit.kind == .shrink { self.shrinkPositionsByGroup[unit.group, default: []].append(position) }
-            guard unit.group >= 0 else { continue }
-            let highest = self.highestPriorityByGroup[unit.group, default: .min]
-            self.highestPriorityByGroup[unit.group] = max(highest, unit.priority)
+        return self.unitsByNode[node, default: []].filter { unit in
+            rule.outranks(unit.protectingPriority)
+                && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
         }
     }
 
-    /// Sorts positions, because moving the units would take most of the time.
-    private static func sorted(_ units: [VictimUnit], in snapshot: ClusterSnapshot) -> [VictimUnit] {
-        let (costs, firsts) = (units.map(\.cost), units.map { $0.pods[0] })
-        return units.indices.sorted {
-            costs[$0] != costs[$1] ? costs[$0] < costs[$1] : snapshot.precedes(firsts[$0], firsts[$1])
-        }.map { units[$0] }
+    /// Cheapest first. Ties are ordered by the key of the first pod.
+    func sorted(_ units: [VictimUnit]) -> [VictimUnit] { units.sorted(by: self.precedes) }
+
+    func precedes(_ unit: VictimUnit, _ other: VictimUnit) -> Bool {
+        unit.cost != other.cost ? unit.cost < other.cost : self.snapshot.precedes(unit.pods[0], other.pods[0])
     }
 
-    /// Whether the unit may still be evicted. A gang is evicted as a whole, so one member of a higher priority protects
-    /// it.
-    func isOpen(_ position: Int, under rule: EvictionRule) -> Bool {
-        guard rule.outranks(self.units[position].priority) else { return false }
-        let group = self.units[position].group
-        if group >= 0 ? self.goneGroups.contains(group) : self.gonePods.contains(self.units[position].pods[0]) {
-            return false
-        }
-        return self.units[position].kind != .gang
-            || rule.outranks(self.highestPriorityByGroup[group, default: .min])
+    /// Adds the members above the minimum of each whole gang, because they are evicted with it.
+    func completed(_ units: [VictimUnit]) -> [VictimUnit] {
+        let gangs = Set(units.lazy.filter { $0.kind == .gang }.map(\.group))
+        guard !gangs.isEmpty else { return units }
+        return units.filter { $0.kind != .shrink || !gangs.contains($0.group) }
+            + self.sorted(gangs.flatMap { self.gangs[$0, default: Gang()].shrinks.values })
     }
 
     /// Excludes the units of these groups and pods from now on.
-    mutating func remove(groups: Set<Int>, pods: Set<Int>) {
+    func remove(groups: Set<Int>, pods: Set<Int>) {
         self.goneGroups.formUnion(groups)
         self.gonePods.formUnion(pods)
+    }
+
+    /// The unit that the pod is in; nil if it is no possible victim.
+    private func unit(of pod: Int, _ state: SolverState) -> VictimUnit? {
+        guard self.isEvictable(pod) else { return nil }
+        let top = state.groups.topGroupByPod[pod]
+        guard top >= 0 else { return self.unit(.pod, [pod], group: -1) }
+        if self.gangs[top] == nil { self.gangs[top] = self.gang(top, state) }
+        return self.gangs[top].flatMap { $0.shrinks[pod] ?? $0.whole }
+    }
+
+    /// No unit with this pod is cheaper, whatever a plan decides and whichever other members are protected.
+    func cheapestPossibleUnit(of pod: Int, _ state: SolverState) -> VictimUnit? {
+        let top = state.groups.topGroupByPod[pod]
+        guard top >= 0, self.isEvictable(pod) else { return self.unit(of: pod, state) }
+        if self.rigidGangs[top] == nil {
+            let isRigid = self.membersAboveMinimum(top, state).isEmpty
+            self.rigidGangs[top] = .some(
+                isRigid ? self.unit(.gang, state.groups.pods(below: top).filter(self.isEvictable), group: top) : nil)
+        }
+        return self.rigidGangs[top, default: nil] ?? self.unit(.shrink, [pod], group: top)
     }
 
     private func isEvictable(_ pod: Int) -> Bool {
         EvictionRule.isPossibleVictim(self.snapshot.pods[pod], self.rules)
     }
 
-    private mutating func addGang(_ top: Int, _ state: SolverState) {
+    private func gang(_ top: Int, _ state: SolverState) -> Gang {
         let placed = state.groups.pods(below: top).filter {
             (state.node(of: $0) != nil || self.snapshot.pods[$0].node != nil) && !self.snapshot.pods[$0].isTerminating
         }
-        let isSettled = placed.allSatisfy { state.node(of: $0) != nil && self.snapshot.pods[$0].node != nil }
-        guard !placed.isEmpty, isSettled else { return }
+        var gang = Gang()
+        guard placed.allSatisfy({ state.node(of: $0) != nil && self.snapshot.pods[$0].node != nil }) else {
+            return gang
+        }
         let above = self.membersAboveMinimum(top, state).prefix(self.spareCount(top, placed.count, state))
-        let extra = Set(self.losses.spared(Array(above), in: self.snapshot))
-        for pod in extra.sorted() { self.add(.shrink, [pod], group: top) }
-        guard placed.allSatisfy(self.isEvictable) else { return }
-        self.add(.gang, placed.filter { !extra.contains($0) }, group: top)
+        for (pod, isSpared) in zip(above, self.losses.spared(above.map { self.snapshot.pods[$0] })) where isSpared {
+            gang.shrinks[pod] = self.unit(.shrink, [pod], group: top)
+        }
+        guard placed.allSatisfy(self.isEvictable) else { return gang }
+        gang.whole = self.unit(.gang, placed.filter { gang.shrinks[$0] == nil }, group: top)
+        gang.whole?.protectingPriority = self.highestPriority(of: placed)
+        return gang
     }
 
     /// How many members the gang can lose without violating its minimum number of pods across all subgroups.
@@ -118,35 +148,39 @@ struct VictimUnits {
         return placed.reversed().filter(self.isEvictable).prefix(extra).map(\.self)
     }
 
-    private mutating func add(_ kind: Disruption.Kind, _ pods: [Int], group: Int) {
-        guard !pods.isEmpty else { return }
-        self.units.append(
-            VictimUnit(
-                kind: kind, group: group, pods: pods,
-                priority: pods.reduce(.min) { max($0, self.snapshot.pods[$1].priority) },
-                cost: self.addingJobs(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods)))
+    private func highestPriority(of pods: [Int]) -> Int32 {
+        pods.reduce(.min) { max($0, self.snapshot.pods[$1].priority) }
+    }
+
+    private func unit(_ kind: Disruption.Kind, _ pods: [Int], group: Int) -> VictimUnit? {
+        guard !pods.isEmpty else { return nil }
+        let priority = self.highestPriority(of: pods)
+        return VictimUnit(
+            kind: kind, group: group, pods: pods, priority: priority, protectingPriority: priority,
+            cost: self.addingJobs(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods))
+    }
+
+    // MARK: Costs
+
+    /// The cost of evicting these units. If a whole gang is evicted, its members above the minimum count in
+    /// `evictedPods`, not in `shrunkPods`.
+    func cost(_ units: [VictimUnit]) -> DisruptionCost {
+        let gangs = Set(units.filter { $0.kind == .gang }.map(\.group))
+        let sum = units.reduce(into: DisruptionCost()) { sum, unit in
+            let goesWithGang = unit.kind == .shrink && gangs.contains(unit.group)
+            sum.add(goesWithGang ? self.cost(of: unit.pods, isShrink: false) : unit.cost)
+        }
+        return self.addingJobs(sum, evicting: units.flatMap(\.pods))
     }
 
     /// Adds the effect of all these evictions together on the victims' Jobs.
-    func addingJobs(_ cost: DisruptionCost, evicting pods: [Int]) -> DisruptionCost {
-        if self.losses.isEmpty { return cost }
+    private func addingJobs(_ cost: DisruptionCost, evicting pods: [Int]) -> DisruptionCost {
         var cost = cost
         (cost.endedJobs, cost.jobWaitSeconds) = self.losses.effect(ofEvicting: pods, in: self.snapshot.pods)
         return cost
     }
-}
 
-extension JobLosses {
-    /// Members above a gang's minimum that can be evicted without failing their Job. A Job fails after too many lost
-    /// pods, whatever the gang's minimum is.
-    fileprivate func spared(_ pods: [Int], in snapshot: ClusterSnapshot) -> [Int] {
-        if self.isEmpty { return pods }
-        return zip(pods, self.spared(pods.map { snapshot.pods[$0] })).filter(\.1).map(\.0)
-    }
-}
-
-extension VictimUnits {
-    func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
+    private func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
         var cost = DisruptionCost()
         for index in pods {
             let pod = self.snapshot.pods[index]

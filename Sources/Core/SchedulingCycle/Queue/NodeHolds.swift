@@ -7,6 +7,7 @@ struct QueueMemory: Sendable {
     var shares: OwnerShares?
     /// The number of evictable pods of each priority that has any. Nil if the round must count them.
     var evictableCounts: [Int32: Int]?
+    var victimBounds = VictimBounds()
     /// Those of the last round.
     var reservations: [Reservation] = []
     /// Nodes that may have become better for a reservation since the last round.

@@ -1,0 +1,62 @@
+import SchedulingCycle
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Preemption among more victims than its steps can try")
+struct PreemptionAtScaleTests {
+    /// Full nodes. The pods of one node are far apart in the order of costs.
+    private static func full(_ count: Int) -> (nodes: [NodeState], pods: [PodState]) {
+        (
+            (0..<count).map { .gpu("n\($0)", count: 8) },
+            (0..<8 * count).map { .gpu("p\($0 / count)-\($0 % count)", count: 1, on: "n\($0 % count)") }
+        )
+    }
+
+    private static func gang(_ count: Int, gpus: Int = 8) -> [PodState] {
+        (0..<count).map { .gpu("g-\($0)", count: gpus, priority: 100, group: "g") }
+    }
+
+    private static func victims(_ plan: Plan) -> [String] { plan.preemptions.flatMap(\.victims).map(\.name) }
+
+    @Test("a gang evicts only the pods that are in its way", arguments: [8, 5])
+    func gangSparesOthers(gpus: Int) throws {
+        let (nodes, pods) = Self.full(70)
+        let plan = try PreemptionTests.plan(nodes, pods + Self.gang(30, gpus: gpus), gangs: ["g": 30])
+        #expect(Self.victims(plan).count == 30 * gpus)
+    }
+
+    @Test("a gang takes the nodes with the fewest victims")
+    func cheapestNodes() throws {
+        var (nodes, pods) = Self.full(70)
+        nodes += ["x", "y"].map { .gpu($0, count: 8) }
+        pods += [.gpu("whole-x", count: 8, on: "x"), .gpu("whole-y", count: 8, on: "y")]
+        let plan = try PreemptionTests.plan(nodes, pods + Self.gang(2), gangs: ["g": 2])
+        #expect(Self.victims(plan) == ["whole-x", "whole-y"])
+    }
+
+    @Test("single nodes with many priorities leave steps for the whole cluster")
+    func manyPriorities() throws {
+        var (nodes, pods) = Self.full(70)
+        for index in pods.indices { pods[index].priority = Int32(index / 70) }
+        #expect(Self.victims(try PreemptionTests.plan(nodes, pods + Self.gang(2), gangs: ["g": 2])).count == 16)
+    }
+
+    @Test("a pod finds its victim behind many nodes on which evictions do not help", arguments: [1, 8])
+    func uselessNodes(size: Int) throws {
+        let nodes = (0..<700).map { NodeState.gpu("n\($0)", count: size) }
+        var pods = (0..<700).map { PodState.gpu("low-\($0)", count: 1, on: "n\($0)") }
+        if size > 1 { pods += (0..<700).map { .gpu("high-\($0)", count: 7, on: "n\($0)", priority: 200) } }
+        pods += [.gpu("whole", count: 8, on: "x"), .gpu("urgent", count: 8, priority: 100)]
+        #expect(Self.victims(try PreemptionTests.plan(nodes + [.gpu("x", count: 8)], pods)) == ["whole"])
+    }
+
+    @Test("the last steps of a plan evict no more pods than the first")
+    func lastSteps() throws {
+        let (nodes, pods) = Self.full(1)
+        var configuration = PlannerConfiguration()
+        (configuration.preempts, configuration.preemptionStepLimit) = (true, 2)
+        let snapshot = ClusterSnapshot(nodes: nodes, pods: pods + [.gpu("urgent", count: 1, priority: 100)])
+        #expect(Self.victims(try Planner(configuration: configuration).strictPlan(snapshot)).count == 1)
+    }
+}
