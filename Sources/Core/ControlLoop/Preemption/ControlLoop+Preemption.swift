@@ -119,10 +119,15 @@ extension ControlLoop {
     var remainingBudgets: [DisruptionBudget] {
         var budgets = self.budgets
         if budgets.isEmpty { return [] }
-        for (key, decision) in self.decisions.byPod {
-            guard case .evict(.preempted) = decision.kind, let victim = self.pods[key]?.state, !victim.isTerminating
-            else { continue }
-            for index in budgets.indices where budgets[index].disruptionsAllowed > 0 && budgets[index].covers(victim) {
+        let victims = self.decisions.byPod.compactMap { [pods = self.pods] key, decision in
+            if case .evict(.preempted) = decision.kind { pods[key]?.state } else { nil }
+        }
+        if victims.isEmpty { return budgets }
+        var selectors = SelectorIndex<Int>()
+        for index in budgets.indices { selectors.add(index, budgets[index].selector) }
+        for victim in victims where !victim.isTerminating {
+            for index in selectors.candidates(for: victim.labels)
+            where budgets[index].disruptionsAllowed > 0 && budgets[index].covers(victim) {
                 budgets[index].disruptionsAllowed -= 1
             }
         }
