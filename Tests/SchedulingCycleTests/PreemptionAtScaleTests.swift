@@ -59,4 +59,36 @@ struct PreemptionAtScaleTests {
         let snapshot = ClusterSnapshot(nodes: nodes, pods: pods + [.gpu("urgent", count: 1, priority: 100)])
         #expect(Self.victims(try Planner(configuration: configuration).strictPlan(snapshot)).count == 1)
     }
+
+    @Test("a gang that needs two nodes evicts no gang of a hundred")
+    func largeVictim() throws {
+        var (nodes, pods) = Self.full(70)
+        nodes += (0..<100).map { .gpu("x\($0)", count: 8) }
+        pods += (0..<100).map { .gpu("large-\($0)", count: 8, on: "x\($0)", group: "large") }
+        let plan = try PreemptionTests.plan(nodes, pods + Self.gang(16, gpus: 1), gangs: ["g": 16, "large": 100])
+        #expect(Self.victims(plan).count == 16)
+    }
+
+    @Test("a tight budget is not spent on one node")
+    func tightBudget() throws {
+        let (nodes, pods) = Self.full(30)
+        let budget = DisruptionBudget(namespace: "ml", name: "all", selector: LabelSelector([]), disruptionsAllowed: 2)
+        let plan = try PreemptionTests.plan(
+            nodes, pods.dropLast(30) + Self.gang(2, gpus: 2), gangs: ["g": 2], budgets: [budget])
+        #expect(Self.victims(plan).count == 2)
+    }
+
+    @Test("a gang evicts all pods that repel it from other nodes, and no others")
+    func remoteVictims() throws {
+        let nodes = (0..<150).map { NodeState.gpu("n\($0)", count: 8, labels: ["zone": "a"]) }
+        var (pods, gang) = (Array(Self.full(150).pods.prefix(300)), Self.gang(2, gpus: 1))
+        for index in 0..<150 { pods[index].labels = ["app": "noisy"] }
+        let noisy = LabelSelector([LabelRequirement(key: "app", .exists)])
+        for index in gang.indices {
+            gang[index].constraints.requiredPodAntiAffinity = [
+                PodAffinityTerm(selector: noisy, namespaces: ["ml"], topologyKey: "zone")
+            ]
+        }
+        #expect(Self.victims(try PreemptionTests.plan(nodes, pods + gang, gangs: ["g": 2])).count == 150)
+    }
 }

@@ -59,7 +59,7 @@ public struct JobLosses: Sendable {
         }
     }
 
-    /// True if no pod belongs to a Job.
+    /// True if it is known that no pod belongs to a Job.
     public let isEmpty: Bool
     /// The number of terminating pods. Their Job may not have counted them as failures yet.
     private let leaving: [Account: Int]

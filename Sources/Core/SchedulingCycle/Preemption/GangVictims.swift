@@ -1,7 +1,7 @@
 import PlacementSolver
 import SchedulingModel
 
-/// Narrows down a gang's victims node by node, where they are too many to try the whole gang without each of them.
+/// Narrows down a gang's victims node by node, when they are too many to try the whole gang without each of them.
 struct GangVictims {
     let victims: VictimUnits
     /// The gang's pending members.
@@ -23,7 +23,7 @@ struct GangVictims {
         return nodes.sorted { $0.order < $1.order }.flatMap { self.victims.sorted($0.units) }.distinct
     }
 
-    /// A victim gang makes room on several nodes, which share its count of pods.
+    /// A victim gang frees capacity on several nodes, which share its count of pods.
     private func costPerNode(_ units: [VictimUnit]) -> DisruptionCost {
         units.reduce(into: DisruptionCost()) { sum, unit in
             var cost = unit.cost
@@ -32,7 +32,7 @@ struct GangVictims {
         }
     }
 
-    /// The units without which the members do not fit on these nodes, cheapest first. A unit that is in the way from
+    /// The units that must be evicted for the members to fit on these nodes, cheapest first. A unit that is in the way from
     /// another node, as by anti-affinity, may be missing.
     func inTheWay(
         of places: [(pod: Int, node: Int)], among units: [VictimUnit], _ state: inout SolverState
@@ -40,7 +40,8 @@ struct GangVictims {
         let start = state.checkpoint
         defer { state.rollback(to: start) }
         let (unitsByNode, placesByNode) = (Self.grouped(units, state), Dictionary(grouping: places, by: \.node))
-        self.release(units.filter { !$0.pods.compactMap(state.node(of:)).contains { placesByNode[$0] != nil } }, &state)
+        self.victims.release(
+            units.filter { !$0.pods.compactMap(state.node(of:)).contains { placesByNode[$0] != nil } }, in: &state)
         var (needed, done) = ([VictimUnit](), Set<Int>())
         for (_, node) in places where done.insert(node).inserted {
             let members = placesByNode[node, default: []].map(\.pod)
@@ -59,16 +60,12 @@ struct GangVictims {
 
     private func place(_ members: [Int], on node: Int, evicting units: [VictimUnit], _ state: inout SolverState) -> Bool
     {
-        self.release(units, &state)
+        self.victims.release(units, in: &state)
         for pod in members {
             guard let candidate = state.fit(pod, on: node) else { return false }
             state.assume(pod, candidate)
         }
         return true
-    }
-
-    private func release(_ units: [VictimUnit], _ state: inout SolverState) {
-        for pod in self.victims.completed(units).flatMap(\.pods) where state.node(of: pod) != nil { state.release(pod) }
     }
 
     private static func grouped(_ units: [VictimUnit], _ state: SolverState) -> [Int: [VictimUnit]] {

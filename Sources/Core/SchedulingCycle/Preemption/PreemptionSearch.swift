@@ -6,7 +6,7 @@ import SchedulingModel
 /// The search examines one region at a time. For a pod, each node is a region. For a gang, each topology domain is a
 /// region, and the whole cluster is the last.
 ///
-/// The result is optimal among sets within one region, unless the step limit is reached. Nodes are searched in the
+/// The result is optimal among sets within one region, unless it has `limitReached`. Nodes are searched in the
 /// order of their cheapest victim. The search stops when that victim alone costs as much as the best set so far.
 struct PreemptionSearch {
     struct Result {
@@ -77,7 +77,7 @@ struct PreemptionSearch {
                 assert(bound.cost <= rank.cost)
                 known.insert(rank, at: ClusterSnapshot.position(in: known.count) { rank < known[$0] } ?? known.count)
             }
-            guard let next = known.popLast(), run.mayImprove(next.cost), run.hasStep() else { return }
+            guard let next = known.popLast(), run.mayImprove(next.cost), run.requestTrial() else { return }
             run.look(in: RegionSearch.Region(node: next.node, units: self.units(on: next.node, state)), &state)
         }
     }
@@ -85,7 +85,7 @@ struct PreemptionSearch {
     private func lookInDomains(_ run: inout RegionSearch, _ state: inout SolverState) {
         let unitsByNode = (0..<state.nodeCount).map { self.units(on: $0, state) }
         let all = Array(unitsByNode.joined()).distinct
-        guard !all.isEmpty, run.hasStep() else { return }
+        guard !all.isEmpty, run.requestTrial() else { return }
         var regionsLeft = Self.regionLimit
         let levels = state.snapshot.topology.levels.indices.reversed().map(TopologyAxis.level)
         run.heldBackSteps = all.count > RegionSearch.exhaustiveUnitLimit ? self.stepLimit / 2 : 0
@@ -93,7 +93,7 @@ struct PreemptionSearch {
             let domains = state.domainNumbers(axis)
             var unitsByDomain = [[VictimUnit]](repeating: [], count: domains.count)
             for (node, units) in unitsByNode.enumerated() { unitsByDomain[Int(domains[node])] += units }
-            for units in unitsByDomain where regionsLeft > 0 && !units.isEmpty && run.hasStep() {
+            for units in unitsByDomain where regionsLeft > 0 && !units.isEmpty && run.requestTrial() {
                 regionsLeft -= 1
                 run.look(in: RegionSearch.Region(units: units.distinct), &state)
             }

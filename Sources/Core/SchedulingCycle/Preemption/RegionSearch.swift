@@ -7,7 +7,7 @@ import SchedulingModel
 /// 2. It restores as many victims as possible, most expensive first.
 /// 3. It tries smaller sets exhaustively while steps are left.
 ///
-/// The step limit never ends step 2 with a set that has victims which are not in the way.
+/// Restoring may exceed the step limit, because stopping it would evict pods for nothing.
 struct RegionSearch {
     struct Region {
         /// The node on which a single pod must fit. Nil for a gang.
@@ -21,8 +21,9 @@ struct RegionSearch {
     private let search: PreemptionSearch
     /// The steps of one trial. A trial of a pod on one node is one step.
     private let trialSteps: Int
-    /// The limit once victims are found. Single pods come in bursts, so each takes fewer of the plan's steps.
+    /// The most steps after the first victims are found. Single pods come in bursts, so each takes fewer of the plan's steps.
     private let improvingStepLimit: Int
+    private var stepLimit: Int
     /// Steps that are kept for later regions.
     var heldBackSteps = 0
     private(set) var stepCount = 0
@@ -31,6 +32,7 @@ struct RegionSearch {
 
     init(_ search: PreemptionSearch) {
         self.search = search
+        self.stepLimit = search.stepLimit
         switch search.subject {
         case .pod: (self.trialSteps, self.improvingStepLimit) = (1, search.stepLimit / 8)
         case .group: (self.trialSteps, self.improvingStepLimit) = (20, search.stepLimit)
@@ -43,9 +45,8 @@ struct RegionSearch {
     }
 
     /// Whether the limit allows another trial. Notes if it does not.
-    mutating func hasStep() -> Bool {
-        let limit = self.best == nil ? self.search.stepLimit : self.improvingStepLimit
-        if self.stepCount + self.trialSteps <= limit - self.heldBackSteps { return true }
+    mutating func requestTrial() -> Bool {
+        if self.stepCount + self.trialSteps <= self.stepLimit - self.heldBackSteps { return true }
         self.limitReached = true
         return false
     }
@@ -73,44 +74,54 @@ struct RegionSearch {
             self.tryOtherUseOfBudgets(than: all, among: eligible, region, &state)
             return false
         }
-        let needed = Self.thinnedOut(all) { self.fits(evicting: $0, region, &state) }
+        let needed = self.thinnedOut(all[...], region, &state)
         self.offer(needed)
         // If every eligible unit must be evicted, no subset is enough.
         if needed.count < eligible.count { self.tryOut(eligible, region, &state) }
         return true
     }
 
-    /// Empties the cheapest nodes until the gang fits, and then spares the units that are not in its way.
+    /// Tries two orders: whole nodes suit large members, and the cheapest units suit small ones.
     ///
     /// - Returns: Whether the units are enough.
     private mutating func look(
         amongMany eligible: [VictimUnit], forGang top: Int, _ region: Region, _ state: inout SolverState
     ) -> Bool {
-        guard self.hasStep() else { return false }
+        guard self.isEnough(eligible, region, &state) else { return false }
+        let victims = self.search.victims
         let gang = GangVictims(
-            victims: self.search.victims, members: state.groups.pods(below: top).filter { state.node(of: $0) == nil })
-        let all = self.withinBudgets(gang.byNode(eligible, &state))
-        guard !all.isEmpty, self.fits(evicting: all, region, &state) else {
-            self.tryOtherUseOfBudgets(than: all, among: eligible, region, &state)
+            victims: victims, members: state.groups.pods(below: top).filter { state.node(of: $0) == nil })
+        let orders = [gang.byNode(eligible, &state), victims.sorted(eligible)].map(self.withinBudgets)
+        let sets = orders.compactMap { self.narrowed($0, for: gang, region, &state) }
+        guard let needed = sets.min(by: { victims.cost(victims.completed($0)) < victims.cost(victims.completed($1)) })
+        else {
+            self.tryOtherUseOfBudgets(than: orders[1], among: eligible, region, &state)
             return false
         }
-        let count = ClusterSnapshot.position(in: all.count) { !self.fits(evicting: Array(all[..<$0]), region, &state) }
-        let enough = Array(all[..<(count ?? all.count)])
-        let places = self.trying(without: enough, &state) { [subject = self.search.subject] state in
-            subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod: pod, node: $0) } }
-        }
-        var needed = gang.inTheWay(of: places, among: enough, &state)
         if needed.count < eligible.count { self.limitReached = true }
-        if !self.fits(evicting: needed, region, &state) {
-            let others = Array((needed + enough).distinct.dropFirst(needed.count))
-            let further = Self.thinnedOut(others) {
-                self.hasStep() ? self.fits(evicting: needed + $0, region, &state) : nil
-            }
-            guard self.hasStep() else { return true }
-            needed += further
-        }
-        self.offer(Self.thinnedOut(needed) { self.hasStep() ? self.fits(evicting: $0, region, &state) : nil })
+        self.offer(self.thinnedOut(needed[...], region, &state, keepsLimit: true))
         return true
+    }
+
+    /// Takes the units in their order until the gang fits, and then spares those that are not in its way. Nil if they are
+    /// not enough.
+    private mutating func narrowed(
+        _ units: [VictimUnit], for gang: GangVictims, _ region: Region, _ state: inout SolverState
+    ) -> [VictimUnit]? {
+        guard self.fits(evicting: units, region, &state) else { return nil }
+        let count = ClusterSnapshot.position(in: units.count) {
+            !self.fits(evicting: Array(units[..<$0]), region, &state)
+        }
+        let (victims, enough) = (self.search.victims, Array(units[..<(count ?? units.count)]))
+        let places = victims.trying(without: enough, &state) { state in
+            self.search.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod: pod, node: $0) } }
+        }
+        let needed = gang.inTheWay(of: places, among: enough, &state)
+        let others = (needed + enough).distinct.dropFirst(needed.count)
+        return needed
+            + victims.trying(without: needed, &state) { state in
+                self.fits(evicting: [], region, &state) ? [] : self.thinnedOut(others, region, &state)
+            }
     }
 
     /// As many units as the disruption budgets allow, in their order.
@@ -139,54 +150,42 @@ struct RegionSearch {
 
     /// False if the step limit is reached.
     private mutating func isEnough(_ units: [VictimUnit], _ region: Region, _ state: inout SolverState) -> Bool {
-        self.hasStep() && self.fits(evicting: units, region, &state)
+        self.requestTrial() && self.fits(evicting: units, region, &state)
     }
 
     /// A trial that may exceed the step limit.
     private mutating func fits(evicting units: [VictimUnit], _ region: Region, _ state: inout SolverState) -> Bool {
-        self.trying(without: units, &state) { [subject = self.search.subject] in
-            PreemptionSearch.fits(subject, on: &$0, node: region.node)
-        }
-    }
-
-    private mutating func trying<Result>(
-        without units: [VictimUnit], _ state: inout SolverState, _ body: (inout SolverState) -> Result
-    ) -> Result {
         self.stepCount += self.trialSteps
-        let start = state.checkpoint
-        defer { state.rollback(to: start) }
-        for pod in self.search.victims.completed(units).lazy.flatMap(\.pods) { state.release(pod) }
-        return body(&state)
+        return self.search.victims.trying(without: units, &state) {
+            PreemptionSearch.fits(self.search.subject, on: &$0, node: region.node)
+        }
     }
 
     private mutating func offer(_ units: [VictimUnit]) {
         let set = self.search.victims.completed(units)
         guard self.search.budgets.allows(set.flatMap(\.pods)) else { return }
         let cost = self.search.victims.cost(set)
+        self.stepLimit = min(self.stepLimit, self.stepCount + self.improvingStepLimit)
         if self.best.map({ cost < $0.cost }) ?? true { self.best = (set, cost) }
     }
 
-    /// Drops the units that need not be evicted, from the last to the first. Units are tried in batches, starting with
-    /// half of them. The batch size doubles after a success and halves after a failure.
+    /// Drops the units that need not be evicted, the last ones first (Junker's QuickXplain).
     ///
-    /// - Parameter isEnough: Nil stops the trials; the remaining units are then kept.
-    private static func thinnedOut(_ all: [VictimUnit], isEnough: ([VictimUnit]) -> Bool?) -> [VictimUnit] {
-        var kept: [VictimUnit] = []
-        var rest = all[...]
-        var run = max(1, rest.count / 2)
-        while !rest.isEmpty {
-            run = min(run, rest.count)
-            guard let isSpared = isEnough(Array(rest.dropLast(run)) + kept) else { break }
-            if isSpared {
-                rest = rest.dropLast(run)
-                run *= 2
-            } else if run > 1 {
-                run /= 2
-            } else {
-                kept.append(rest.removeLast())
+    /// - Parameter keepsLimit: Whether the units that are left at the step limit are kept without a trial.
+    /// - Precondition: The subject fits without the units, and not beside all of them.
+    private mutating func thinnedOut(
+        _ units: ArraySlice<VictimUnit>, _ region: Region, _ state: inout SolverState, keepsLimit: Bool = false
+    ) -> [VictimUnit] {
+        guard units.count > 1, !keepsLimit || self.requestTrial() else { return Array(units) }
+        let (victims, first) = (self.search.victims, units.dropLast(units.count / 2))
+        func needed(of part: ArraySlice<VictimUnit>, after evicted: [VictimUnit]) -> [VictimUnit] {
+            victims.trying(without: evicted, &state) { state in
+                if !evicted.isEmpty, self.fits(evicting: [], region, &state) { return [] }
+                return self.thinnedOut(part, region, &state, keepsLimit: keepsLimit)
             }
         }
-        return kept + rest
+        let later = needed(of: units[first.endIndex...], after: Array(first))
+        return needed(of: first, after: later) + later
     }
 
     /// A depth-first search over all sets that could still be cheaper than the best.
@@ -201,7 +200,7 @@ struct RegionSearch {
     private mutating func tryOut(
         _ chosen: [VictimUnit], _ open: ArraySlice<VictimUnit>, _ region: Region, _ state: inout SolverState
     ) {
-        guard let next = open.first, !self.limitReached else { return }
+        guard let next = open.first, self.requestTrial() else { return }
         let with = chosen + [next]
         let set = self.search.victims.completed(with)
         // Adding units only raises the cost. If a set is not cheaper than the best, neither is any larger set that

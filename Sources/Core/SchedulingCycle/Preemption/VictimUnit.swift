@@ -48,7 +48,7 @@ final class VictimUnits {
         var shrinks: [Int: VictimUnit] = [:]
     }
 
-    /// - Parameter leaving: Pods among which are all that are terminating.
+    /// - Parameter leaving: The terminating pods. Other pods in the list are ignored.
     init(in snapshot: ClusterSnapshot, leaving: [Int], _ rules: QueueRules) {
         self.rules = rules
         self.snapshot = snapshot
@@ -79,6 +79,20 @@ final class VictimUnits {
         guard !gangs.isEmpty else { return units }
         return units.filter { $0.kind != .shrink || !gangs.contains($0.group) }
             + self.sorted(gangs.flatMap { self.gangs[$0, default: Gang()].shrinks.values })
+    }
+
+    func release(_ units: [VictimUnit], in state: inout SolverState) {
+        for unit in self.completed(units) { for pod in unit.pods { state.release(pod) } }
+    }
+
+    /// Calls `body` on the state without these units. All changes are rolled back.
+    func trying<Result>(
+        without units: [VictimUnit], _ state: inout SolverState, _ body: (inout SolverState) -> Result
+    ) -> Result {
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        self.release(units, in: &state)
+        return body(&state)
     }
 
     /// Excludes the units of these groups and pods from now on.

@@ -10,7 +10,7 @@ extension WorkloadExpander {
     ///   JobSet.
     mutating func expand(_ job: Job, of workload: WorkloadObject, labels: [String: String] = [:]) {
         guard !job.spec.isSuspended, !job.status.isFinished else { return }
-        // Kubernetes may give the pods of an indexed Job a PodGroup that its template does not name.
+        // If an indexed Job runs all pods at once, Kubernetes may give them a PodGroup that the template does not name.
         guard
             job.spec.isIndexed && !job.spec.runsTasks
                 || self.wants(
