@@ -91,4 +91,35 @@ struct PreemptionAtScaleTests {
         }
         #expect(Self.victims(try PreemptionTests.plan(nodes, pods + gang, gangs: ["g": 2])).count == 150)
     }
+
+    @Test("gangs that have used up their steps leave single pods theirs")
+    func podAfterGangs() throws {
+        var (nodes, pods) = Self.full(6)
+        nodes.append(.gpu("x", count: 4))
+        pods += Self.gang(2) + [.gpu("whole", count: 4, on: "x"), .gpu("urgent", count: 4, priority: 50)]
+        var configuration = PlannerConfiguration()
+        (configuration.preempts, configuration.preemptionStepLimit) = (true, 320)
+        let group = PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)
+        let plan = try Planner(configuration: configuration).strictPlan(
+            ClusterSnapshot(nodes: nodes, pods: pods, groups: [group]))
+        #expect(plan.preemptions.count == 2)
+    }
+
+    @Test("a gang that requires a rack spends a tight budget there")
+    func budgetInRack() throws {
+        let nodes = (10..<80).map { NodeState.gpu("n\($0)", count: 8, rack: "r\($0 % 10)") }
+        let pods = (10..<80).map { PodState.gpu("p\($0)", count: 8, on: "n\($0)") }
+        let group = PodGroup(
+            key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2,
+            topology: [TopologyConstraint(axis: .level(0), isRequired: true)])
+        var configuration = PlannerConfiguration()
+        configuration.preempts = true
+        let snapshot = ClusterSnapshot(
+            nodes: nodes, pods: pods + Self.gang(2), groups: [group],
+            topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]),
+            budgets: [
+                DisruptionBudget(namespace: "ml", name: "all", selector: LabelSelector([]), disruptionsAllowed: 2)
+            ])
+        #expect(Self.victims(try Planner(configuration: configuration).strictPlan(snapshot)).count == 2)
+    }
 }

@@ -24,8 +24,8 @@ public struct PlannerConfiguration: Hashable, Sendable {
     package var queue = QueuePolicy()
     /// Pods whose nomination Berth may not write. They reserve no nodes, because that would not hold.
     package var foreignPods: Set<PodKey> = []
-    /// The step limit of all searches for victims in one plan. A step is one trial placement; a gang counts as twenty.
-    /// One search may use at most an eighth of the remaining steps. See `Plan.summary.searchLimitReached`.
+    /// The step limit of the gangs' searches for victims in one plan; single pods have eight times as many. A step is one
+    /// trial placement; a gang counts as twenty. One search gets at most an eighth. See `Plan.summary.searchLimitReached`.
     public var preemptionStepLimit = 40_000
     /// Whether to find out why pods stay pending. Only `Placer` does without.
     var explains = true

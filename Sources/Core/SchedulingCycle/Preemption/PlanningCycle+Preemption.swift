@@ -9,7 +9,7 @@ struct PreemptionRecord {
     /// The lazy values take a pass over all budgets or pods, which a plan whose pods all fit does not need.
     lazy var budgets = BudgetLedger(self.snapshot)
     lazy var hasCoveredPods = self.budgets.coversAnyPod
-    var stepsLeft: Int
+    var steps: PreemptionSteps
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
     /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
     /// shrinks.
@@ -29,15 +29,11 @@ struct PreemptionRecord {
 
     init(_ snapshot: ClusterSnapshot, _ configuration: PlannerConfiguration) {
         self.snapshot = snapshot
-        self.stepsLeft = configuration.preemptionStepLimit
+        self.steps = PreemptionSteps(limit: configuration.preemptionStepLimit)
     }
 }
 
 extension PlanningCycle {
-    /// One search may use the remaining steps divided by this number, so that a long search leaves steps for later
-    /// ones.
-    private static let shareOfSteps = 8
-
     /// Reserves capacity for units that wait for pods to terminate, and finds victims for units that may preempt.
     ///
     /// - Returns: The units for which no capacity is reserved.
@@ -69,7 +65,7 @@ extension PlanningCycle {
             return false
         }
         guard isNominated || mayEvict || self.mayBePatient() else { return false }
-        guard isNominated || self.preemption.stepsLeft > 0 else {
+        guard isNominated || self.preemption.steps.allowance(for: unit.subject) > 0 else {
             self.preemptionLimitReached = true
             return false
         }
@@ -77,7 +73,7 @@ extension PlanningCycle {
 
         // A preemptor comes here in every cycle until its victims are gone. It must not start a search each time.
         let fits = self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0) }
-        if fits, mayEvict { self.preemption.stepsLeft -= 1 }
+        if fits, mayEvict { self.preemption.steps.spend(1, on: unit.subject) }
         let search = mayEvict && !fits ? self.search(for: unit.subject, under: rule) : nil
         guard let victims = fits ? [] : search.flatMap({ self.victims($0) }) else {
             let forbidden = search.flatMap { self.forbiddenEvictions($0) }
@@ -100,7 +96,7 @@ extension PlanningCycle {
         return PreemptionSearch(
             subject: subject, victims: self.candidates(), bounds: self.preemption.bounds ?? [], rule: rule,
             budgets: self.preemption.budgets,
-            stepLimit: max(1, self.preemption.stepsLeft / Self.shareOfSteps))
+            stepLimit: max(1, self.preemption.steps.allowance(for: subject)))
     }
 
     /// Nil if no allowed evictions are enough.
@@ -112,14 +108,16 @@ extension PlanningCycle {
 
     private mutating func run(_ search: PreemptionSearch) -> PreemptionSearch.Result {
         let result = self.reservations.looking(at: &self.state, search.run(on:))
-        self.preemption.stepsLeft -= result.stepCount
+        self.preemption.steps.spend(result.stepCount, on: search.subject)
         return result
     }
 
     /// The evictions that would be enough if no disruption budget forbade them. The pending pod's explanation can then
     /// name the budget instead of recommending new nodes.
     private mutating func forbiddenEvictions(_ search: PreemptionSearch) -> Fix? {
-        guard self.configuration.searchesFixes, self.preemption.hasCoveredPods, self.preemption.stepsLeft > 0 else {
+        guard self.configuration.searchesFixes, self.preemption.hasCoveredPods,
+            self.preemption.steps.allowance(for: search.subject) > 0
+        else {
             return nil
         }
         var search = search

@@ -89,7 +89,9 @@ struct PreemptionSearch {
         var regionsLeft = Self.regionLimit
         let levels = state.snapshot.topology.levels.indices.reversed().map(TopologyAxis.level)
         run.heldBackSteps = all.count > RegionSearch.exhaustiveUnitLimit ? self.stepLimit / 2 : 0
-        for axis in [.host] + levels where regionsLeft > 0 {
+        // Single nodes must not crowd out the racks.
+        let hosts: [TopologyAxis] = unitsByNode.count { !$0.isEmpty } <= Self.regionLimit / 2 ? [.host] : []
+        for axis in hosts + levels where regionsLeft > 0 {
             let domains = state.domainNumbers(axis)
             var unitsByDomain = [[VictimUnit]](repeating: [], count: domains.count)
             for (node, units) in unitsByNode.enumerated() { unitsByDomain[Int(domains[node])] += units }

@@ -93,7 +93,7 @@ struct RegionSearch {
             victims: victims, members: state.groups.pods(below: top).filter { state.node(of: $0) == nil })
         let orders = [gang.byNode(eligible, &state), victims.sorted(eligible)].map(self.withinBudgets)
         let sets = orders.compactMap { self.narrowed($0, for: gang, region, &state) }
-        guard let needed = sets.min(by: { victims.cost(victims.completed($0)) < victims.cost(victims.completed($1)) })
+        guard let needed = sets.min(by: { victims.cost($0) < victims.cost($1) })
         else {
             self.tryOtherUseOfBudgets(than: orders[1], among: eligible, region, &state)
             return false
@@ -112,16 +112,17 @@ struct RegionSearch {
         let count = ClusterSnapshot.position(in: units.count) {
             !self.fits(evicting: Array(units[..<$0]), region, &state)
         }
-        let (victims, enough) = (self.search.victims, Array(units[..<(count ?? units.count)]))
+        let victims = self.search.victims
+        let enough = victims.completed(Array(units[..<(count ?? units.count)]))
         let places = victims.trying(without: enough, &state) { state in
             self.search.subject.place(on: &state).compactMap { pod in state.node(of: pod).map { (pod: pod, node: $0) } }
         }
         let needed = gang.inTheWay(of: places, among: enough, &state)
-        let others = (needed + enough).distinct.dropFirst(needed.count)
-        return needed
-            + victims.trying(without: needed, &state) { state in
-                self.fits(evicting: [], region, &state) ? [] : self.thinnedOut(others, region, &state)
-            }
+        let others = Array((needed + enough).distinct.dropFirst(needed.count))
+        let further = victims.trying(without: needed, &state) { state in
+            self.fits(evicting: [], region, &state) ? [] : self.thinnedOut(victims.sorted(others)[...], region, &state)
+        }
+        return victims.sorted(victims.completed(needed + further))
     }
 
     /// As many units as the disruption budgets allow, in their order.

@@ -1,0 +1,196 @@
+import PlacementSolver
+import SchedulingModel
+
+/// All possible victims: single pods, whole gangs, and members above a gang's minimum. The members with the last ranks
+/// are the ones that count as above the minimum.
+///
+/// A gang is left out if one of its members gets its node only in this plan, or is on a node that no longer exists. If
+/// a member may not be evicted, the gang is never evicted as a whole.
+///
+/// Units are made when a search first reaches their node.
+final class VictimUnits {
+    private var unitsByNode: [Int: [VictimUnit]] = [:]
+    private var gangs: [Int: Gang] = [:]
+    /// All running members of each gang; nil for a gang that may be able to shrink.
+    private var rigidGangs: [Int: VictimUnit?] = [:]
+    /// No longer possible victims: they were already chosen, or this plan has changed the gang.
+    private var goneGroups: Set<Int> = []
+    private var gonePods: Set<Int> = []
+    private let snapshot: ClusterSnapshot
+    private let losses: JobLosses
+    private let rules: QueueRules
+
+    private struct Gang {
+        var whole: VictimUnit?
+        /// By pod.
+        var shrinks: [Int: VictimUnit] = [:]
+    }
+
+    /// - Parameter leaving: The terminating pods. Other pods in the list are ignored.
+    init(in snapshot: ClusterSnapshot, leaving: [Int], _ rules: QueueRules) {
+        self.rules = rules
+        self.snapshot = snapshot
+        self.losses = JobLosses(leaving: leaving.map { snapshot.pods[$0] })
+    }
+
+    /// The units with a pod on the node that the rule may still evict, cheapest first.
+    func units(on node: Int, under rule: EvictionRule, _ state: SolverState) -> [VictimUnit] {
+        if self.unitsByNode[node] == nil {
+            self.unitsByNode[node] = self.sorted(state.pods(on: node).compactMap { self.unit(of: $0, state) }.distinct)
+        }
+        return self.unitsByNode[node, default: []].filter { unit in
+            rule.outranks(unit.protectingPriority)
+                && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
+        }
+    }
+
+    /// Cheapest first. Ties are ordered by the key of the first pod.
+    func sorted(_ units: [VictimUnit]) -> [VictimUnit] { units.sorted(by: self.precedes) }
+
+    func precedes(_ unit: VictimUnit, _ other: VictimUnit) -> Bool {
+        unit.cost != other.cost ? unit.cost < other.cost : self.snapshot.precedes(unit.pods[0], other.pods[0])
+    }
+
+    /// Adds the members above the minimum of each whole gang, because they are evicted with it.
+    func completed(_ units: [VictimUnit]) -> [VictimUnit] {
+        let gangs = Set(units.lazy.filter { $0.kind == .gang }.map(\.group))
+        guard !gangs.isEmpty else { return units }
+        return units.filter { $0.kind != .shrink || !gangs.contains($0.group) }
+            + self.sorted(gangs.flatMap { self.gangs[$0, default: Gang()].shrinks.values })
+    }
+
+    func release(_ units: [VictimUnit], in state: inout SolverState) {
+        for unit in self.completed(units) { for pod in unit.pods { state.release(pod) } }
+    }
+
+    /// Calls `body` on the state without these units. All changes are rolled back.
+    func trying<Result>(
+        without units: [VictimUnit], _ state: inout SolverState, _ body: (inout SolverState) -> Result
+    ) -> Result {
+        let start = state.checkpoint
+        defer { state.rollback(to: start) }
+        self.release(units, in: &state)
+        return body(&state)
+    }
+
+    /// Excludes the units of these groups and pods from now on.
+    func remove(groups: Set<Int>, pods: Set<Int>) {
+        self.goneGroups.formUnion(groups)
+        self.gonePods.formUnion(pods)
+    }
+
+    /// The unit that the pod is in; nil if it is no possible victim.
+    private func unit(of pod: Int, _ state: SolverState) -> VictimUnit? {
+        guard self.isEvictable(pod) else { return nil }
+        let top = state.groups.topGroupByPod[pod]
+        guard top >= 0 else { return self.unit(.pod, [pod], group: -1) }
+        if self.gangs[top] == nil { self.gangs[top] = self.gang(top, state) }
+        return self.gangs[top].flatMap { $0.shrinks[pod] ?? $0.whole }
+    }
+
+    /// No unit with this pod is cheaper, whatever a plan decides and whichever other members are protected.
+    func cheapestPossibleUnit(of pod: Int, _ state: SolverState) -> VictimUnit? {
+        let top = state.groups.topGroupByPod[pod]
+        guard top >= 0, self.isEvictable(pod) else { return self.unit(of: pod, state) }
+        if self.rigidGangs[top] == nil {
+            let isRigid = self.membersAboveMinimum(top, state).isEmpty
+            self.rigidGangs[top] = .some(
+                isRigid ? self.unit(.gang, state.groups.pods(below: top).filter(self.isEvictable), group: top) : nil)
+        }
+        return self.rigidGangs[top, default: nil] ?? self.unit(.shrink, [pod], group: top)
+    }
+
+    private func isEvictable(_ pod: Int) -> Bool {
+        EvictionRule.isPossibleVictim(self.snapshot.pods[pod], self.rules)
+    }
+
+    private func gang(_ top: Int, _ state: SolverState) -> Gang {
+        let placed = state.groups.pods(below: top).filter {
+            (state.node(of: $0) != nil || self.snapshot.pods[$0].node != nil) && !self.snapshot.pods[$0].isTerminating
+        }
+        var gang = Gang()
+        guard placed.allSatisfy({ state.node(of: $0) != nil && self.snapshot.pods[$0].node != nil }) else {
+            return gang
+        }
+        let above = self.membersAboveMinimum(top, state).prefix(self.spareCount(top, placed.count, state))
+        for (pod, isSpared) in zip(above, self.losses.spared(above.map { self.snapshot.pods[$0] })) where isSpared {
+            gang.shrinks[pod] = self.unit(.shrink, [pod], group: top)
+        }
+        guard placed.allSatisfy(self.isEvictable) else { return gang }
+        gang.whole = self.unit(.gang, placed.filter { gang.shrinks[$0] == nil }, group: top)
+        gang.whole?.protectingPriority = self.highestPriority(of: placed)
+        return gang
+    }
+
+    /// How many members the gang can lose without violating its minimum number of pods across all subgroups.
+    private func spareCount(_ top: Int, _ placed: Int, _ state: SolverState) -> Int {
+        let groups = state.groups
+        guard groups.hasPodMinimums else { return placed }
+        return groups.hasPodMinimum(below: top) ? 0 : max(0, placed - groups.groups[top].minPods)
+    }
+
+    private func membersAboveMinimum(_ top: Int, _ state: SolverState) -> [Int] {
+        if state.groups.groups[top].isEvictedWhole { return [] }
+        let children = state.groups.childrenByGroup[top]
+        guard children.isEmpty else { return children.flatMap { self.membersAboveMinimum($0, state) } }
+        let placed = state.groups.membersByGroup[top].filter {
+            self.snapshot.pods[$0].node != nil && !self.snapshot.pods[$0].isTerminating
+        }
+        let extra = max(0, placed.count - state.groups.groups[top].minMember)
+        return placed.reversed().filter(self.isEvictable).prefix(extra).map(\.self)
+    }
+
+    private func highestPriority(of pods: [Int]) -> Int32 {
+        pods.reduce(.min) { max($0, self.snapshot.pods[$1].priority) }
+    }
+
+    private func unit(_ kind: Disruption.Kind, _ pods: [Int], group: Int) -> VictimUnit? {
+        guard !pods.isEmpty else { return nil }
+        let priority = self.highestPriority(of: pods)
+        return VictimUnit(
+            kind: kind, group: group, pods: pods, priority: priority, protectingPriority: priority,
+            cost: self.addingJobs(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods))
+    }
+
+    // MARK: Costs
+
+    /// The cost of evicting these units. If a whole gang is evicted, its members above the minimum count in
+    /// `evictedPods`, not in `shrunkPods`.
+    func cost(_ units: [VictimUnit]) -> DisruptionCost {
+        let gangs = Set(units.filter { $0.kind == .gang }.map(\.group))
+        let sum = units.reduce(into: DisruptionCost()) { sum, unit in
+            let goesWithGang = unit.kind == .shrink && gangs.contains(unit.group)
+            sum.add(goesWithGang ? self.cost(of: unit.pods, isShrink: false) : unit.cost)
+        }
+        return self.addingJobs(sum, evicting: units.flatMap(\.pods))
+    }
+
+    /// Adds the effect of all these evictions together on the victims' Jobs.
+    private func addingJobs(_ cost: DisruptionCost, evicting pods: [Int]) -> DisruptionCost {
+        var cost = cost
+        (cost.endedJobs, cost.jobWaitSeconds) = self.losses.effect(ofEvicting: pods, in: self.snapshot.pods)
+        return cost
+    }
+
+    private func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
+        var cost = DisruptionCost()
+        for index in pods {
+            let pod = self.snapshot.pods[index]
+            var one = DisruptionCost()
+            if isShrink {
+                one.shrunkPods = 1
+            } else {
+                one.evictedPods = 1
+                if self.rules.isPreemptedRepeatedly(pod) { one.extraWeight = 1 << min(pod.preemptionCount, 10) - 1 }
+                one.highestPriority = Int(pod.priority)
+            }
+            one.accelerators = pod.deviceCount
+            let ranSeconds = pod.runningSinceSeconds > 0 ? max(0, self.rules.now - pod.runningSinceSeconds) : 0
+            let (lost, isOver) = ranSeconds.multipliedReportingOverflow(by: Int64(pod.deviceCount))
+            one.lostDeviceSeconds = isOver ? .max : lost
+            one.age = -pod.runningSinceSeconds
+            cost.add(one)
+        }
+        return cost
+    }
+}
