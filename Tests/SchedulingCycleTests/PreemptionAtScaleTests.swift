@@ -122,4 +122,19 @@ struct PreemptionAtScaleTests {
             ])
         #expect(Self.victims(try Planner(configuration: configuration).strictPlan(snapshot)).count == 2)
     }
+
+    @Test("a gang with few steps still evicts the lowest priority")
+    func lowestPriority() throws {
+        let nodes = (0..<40).map { NodeState.gpu("n\($0)", count: 8, rack: "r\($0 / 10)") }
+        var pods = Self.full(40).pods
+        for index in pods.indices where index % 40 < 30 { pods[index].priority = 50 }
+        var configuration = PlannerConfiguration()
+        (configuration.preempts, configuration.preemptionStepLimit) = (true, 800)
+        let snapshot = ClusterSnapshot(
+            nodes: nodes, pods: pods + Self.gang(2),
+            groups: [PodGroup(key: PodGroupKey(namespace: "ml", name: "g"), minMember: 2)],
+            topology: Topology(levels: [TopologyLevel(name: "rack", labelKey: "rack")]))
+        let plan = try Planner(configuration: configuration).strictPlan(snapshot)
+        #expect(Set(plan.preemptions.flatMap(\.disruptions).map(\.priority)) == [0])
+    }
 }

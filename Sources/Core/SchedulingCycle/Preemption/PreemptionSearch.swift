@@ -4,7 +4,7 @@ import SchedulingModel
 /// Searches for the cheapest victims (`DisruptionCost`) whose eviction lets one pod or gang fit.
 ///
 /// The search examines one region at a time. For a pod, each node is a region. For a gang, each topology domain is a
-/// region, and the whole cluster is the last.
+/// region, and so is the whole cluster.
 ///
 /// The result is optimal among sets within one region, unless it has `limitReached`. Nodes are searched in the
 /// order of their cheapest victim. The search stops when that victim alone costs as much as the best set so far.
@@ -88,7 +88,9 @@ struct PreemptionSearch {
         guard !all.isEmpty, run.requestTrial() else { return }
         var regionsLeft = Self.regionLimit
         let levels = state.snapshot.topology.levels.indices.reversed().map(TopologyAxis.level)
-        run.heldBackSteps = all.count > RegionSearch.exhaustiveUnitLimit ? self.stepLimit / 2 : 0
+        // The domains could use up the steps before one with the lowest priority has its turn.
+        let isLarge = all.count > RegionSearch.exhaustiveUnitLimit
+        if isLarge { run.look(in: RegionSearch.Region(units: all), &state) }
         // Single nodes must not crowd out the racks.
         let hosts: [TopologyAxis] = unitsByNode.count { !$0.isEmpty } <= Self.regionLimit / 2 ? [.host] : []
         for axis in hosts + levels where regionsLeft > 0 {
@@ -100,8 +102,7 @@ struct PreemptionSearch {
                 run.look(in: RegionSearch.Region(units: units.distinct), &state)
             }
         }
-        run.heldBackSteps = 0
-        run.look(in: RegionSearch.Region(units: all), &state)
+        if !isLarge { run.look(in: RegionSearch.Region(units: all), &state) }
     }
 
     private func units(on node: Int, _ state: SolverState) -> [VictimUnit] {

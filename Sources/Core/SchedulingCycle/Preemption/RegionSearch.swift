@@ -24,8 +24,6 @@ struct RegionSearch {
     /// The most steps after the first victims are found. Single pods come in bursts, so each takes fewer of the plan's steps.
     private let improvingStepLimit: Int
     private var stepLimit: Int
-    /// Steps that are kept for later regions.
-    var heldBackSteps = 0
     private(set) var stepCount = 0
     private(set) var limitReached = false
     private(set) var best: (set: [VictimUnit], cost: DisruptionCost)?
@@ -46,7 +44,7 @@ struct RegionSearch {
 
     /// Whether the limit allows another trial. Notes if it does not.
     mutating func requestTrial() -> Bool {
-        if self.stepCount + self.trialSteps <= self.stepLimit - self.heldBackSteps { return true }
+        if self.stepCount + self.trialSteps <= self.stepLimit { return true }
         self.limitReached = true
         return false
     }
