@@ -51,7 +51,7 @@ struct PreemptionAtScaleTests {
         #expect(Self.victims(try PreemptionTests.plan(nodes + [.gpu("x", count: 8)], pods)) == ["whole"])
     }
 
-    @Test("the last steps of a plan evict no more pods than the first")
+    @Test("a pod with almost no steps left evicts only what it needs")
     func lastSteps() throws {
         let (nodes, pods) = Self.full(1)
         var configuration = PlannerConfiguration()
@@ -92,7 +92,7 @@ struct PreemptionAtScaleTests {
         #expect(Self.victims(try PreemptionTests.plan(nodes, pods + gang, gangs: ["g": 2])).count == 150)
     }
 
-    @Test("gangs that have used up their steps leave single pods theirs")
+    @Test("a single pod still preempts after a gang has used up its steps")
     func podAfterGangs() throws {
         var (nodes, pods) = Self.full(6)
         nodes.append(.gpu("x", count: 4))

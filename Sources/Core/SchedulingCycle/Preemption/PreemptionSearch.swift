@@ -88,9 +88,9 @@ struct PreemptionSearch {
         guard !all.isEmpty, run.requestTrial() else { return }
         var regionsLeft = Self.regionLimit
         let levels = state.snapshot.topology.levels.indices.reversed().map(TopologyAxis.level)
-        // The domains could use up the steps before one with the lowest priority has its turn.
-        let isLarge = all.count > RegionSearch.exhaustiveUnitLimit
-        if isLarge { run.look(in: RegionSearch.Region(units: all), &state) }
+        // A large cluster comes first, because its first domains could use all steps on victims of a higher priority.
+        let hasManyVictims = all.count > RegionSearch.exhaustiveUnitLimit
+        if hasManyVictims { run.look(in: RegionSearch.Region(units: all), &state) }
         // Single nodes must not crowd out the racks.
         let hosts: [TopologyAxis] = unitsByNode.count { !$0.isEmpty } <= Self.regionLimit / 2 ? [.host] : []
         for axis in hosts + levels where regionsLeft > 0 {
@@ -102,7 +102,7 @@ struct PreemptionSearch {
                 run.look(in: RegionSearch.Region(units: units.distinct), &state)
             }
         }
-        if !isLarge { run.look(in: RegionSearch.Region(units: all), &state) }
+        if !hasManyVictims { run.look(in: RegionSearch.Region(units: all), &state) }
     }
 
     private func units(on node: Int, _ state: SolverState) -> [VictimUnit] {

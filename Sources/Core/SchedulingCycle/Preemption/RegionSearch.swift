@@ -42,7 +42,7 @@ struct RegionSearch {
         self.best.map { cost < $0.cost } ?? self.search.rule.outranks(Int32(clamping: cost.highestPriority))
     }
 
-    /// Whether the limit allows another trial. Notes if it does not.
+    /// Whether the limit allows another trial. If not, sets `limitReached`.
     mutating func requestTrial() -> Bool {
         if self.stepCount + self.trialSteps <= self.stepLimit { return true }
         self.limitReached = true
@@ -97,7 +97,7 @@ struct RegionSearch {
             return false
         }
         if needed.count < eligible.count { self.limitReached = true }
-        self.offer(self.thinnedOut(needed[...], region, &state, keepsLimit: true))
+        self.offer(self.thinnedOut(needed[...], region, &state, stopsAtLimit: true))
         return true
     }
 
@@ -170,17 +170,17 @@ struct RegionSearch {
 
     /// Drops the units that need not be evicted, the last ones first (Junker's QuickXplain).
     ///
-    /// - Parameter keepsLimit: Whether the units that are left at the step limit are kept without a trial.
+    /// - Parameter stopsAtLimit: Whether the units that are left at the step limit are kept without a trial.
     /// - Precondition: The subject fits without the units, and not beside all of them.
     private mutating func thinnedOut(
-        _ units: ArraySlice<VictimUnit>, _ region: Region, _ state: inout SolverState, keepsLimit: Bool = false
+        _ units: ArraySlice<VictimUnit>, _ region: Region, _ state: inout SolverState, stopsAtLimit: Bool = false
     ) -> [VictimUnit] {
-        guard units.count > 1, !keepsLimit || self.requestTrial() else { return Array(units) }
+        guard units.count > 1, !stopsAtLimit || self.requestTrial() else { return Array(units) }
         let (victims, first) = (self.search.victims, units.dropLast(units.count / 2))
         func needed(of part: ArraySlice<VictimUnit>, after evicted: [VictimUnit]) -> [VictimUnit] {
             victims.trying(without: evicted, &state) { state in
                 if !evicted.isEmpty, self.fits(evicting: [], region, &state) { return [] }
-                return self.thinnedOut(part, region, &state, keepsLimit: keepsLimit)
+                return self.thinnedOut(part, region, &state, stopsAtLimit: stopsAtLimit)
             }
         }
         let later = needed(of: units[first.endIndex...], after: Array(first))
