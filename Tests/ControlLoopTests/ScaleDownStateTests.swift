@@ -37,7 +37,7 @@ struct ScaleDownStateTests {
         let pools = [NodePool(name: "a", offerings: []), NodePool(name: "b", offerings: [])]
         lists.requestFirst(of: pools, 0)
         #expect(lists.due(0) == ["a", "b"])
-        lists.begin(ActionID(rawValue: 1), of: "a")
+        lists.begin(ActionID(rawValue: 1), of: "a", 0)
         lists.request("a", atMillis: 5)
         #expect(lists.due(10) == ["b"])
         lists.succeeded("a")

@@ -62,6 +62,7 @@ struct ChaosTests {
             (712_345_683, "a label that had returned to the pool's only node was not expected on the next"),
             (1_226_000_249, "a restart forgot that a machine which had never joined might get a successor"),
             (868, "a released member was bound beside a reservation although its gang was below its minimum"),
+            (1_798_542_672_167, "each deletion in progress asked for a list of its own"),
         ])
     func onceFailed(seed: UInt64, why: String) {
         #expect(

@@ -179,7 +179,7 @@ extension NodeLaunches {
             if result == .unknown { self.table[token]?.deletionDoubtedUntil = now + self.configuration.doubtMillis }
             self.endCall(token, failed: true, &outbox, now)
             // Some machines may already be gone or have other names.
-            self.lists.request(pool, atMillis: now)
+            self.lists.request(pool, pausingMillis: self.configuration.launchPollMillis, now)
         }
     }
 

@@ -279,7 +279,7 @@ struct NodeLaunches: Sendable {
     /// Requests the provider's machine lists that are due.
     mutating func stepLists(of pools: [NodePool], _ outbox: inout Outbox, _ now: Instant) {
         self.lists.requestFirst(of: pools, now)
-        for pool in self.lists.due(now) { self.lists.begin(outbox.ask(.list(pool: pool), now), of: pool) }
+        for pool in self.lists.due(now) { self.lists.begin(outbox.ask(.list(pool: pool), now), of: pool, now) }
     }
 
     /// Schedules machine lists for the pools whose node groups are expected to replace lost machines.

@@ -6,6 +6,7 @@ struct PoolLists: Sendable {
         var call = RetryState()
         /// Nil if no list is needed.
         var dueMillis: Instant?
+        var lastStart = Instant.min
     }
 
     private var queries: [String: Query] = [:]
@@ -29,6 +30,11 @@ struct PoolLists: Sendable {
         self.queries[pool, default: Query()].dueMillis = min(due, time)
     }
 
+    /// Requests a list that begins at least `pauseMillis` after the last one, so that many requests share it.
+    mutating func request(_ pool: String, pausingMillis pauseMillis: Int64, _ now: Instant) {
+        self.request(pool, atMillis: max(now, (self.queries[pool]?.lastStart ?? .min) + pauseMillis))
+    }
+
     /// Requests lists of pools that have never been listed.
     mutating func requestFirst(of pools: [NodePool], _ now: Instant) {
         for pool in pools where !self.has(pool.name) && self.queries[pool.name] == nil {
@@ -41,8 +47,9 @@ struct PoolLists: Sendable {
         self.queries.filter { $0.value.dueMillis ?? .max <= now && $0.value.call.isFree(now) }.keys.sorted()
     }
 
-    mutating func begin(_ id: ActionID, of pool: String) {
+    mutating func begin(_ id: ActionID, of pool: String, _ now: Instant) {
         self.queries[pool]?.dueMillis = nil
+        self.queries[pool]?.lastStart = now
         self.queries[pool]?.call.begin(id)
     }
 
