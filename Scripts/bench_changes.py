@@ -13,6 +13,7 @@ The controller has its default settings. This script is its API server, on loopb
   urgent   the same for a pod that has to preempt another; at most one every two seconds
   status   a running pod gets a new status, and a node sends a heartbeat; ten a second
   node     a node joins with its devices and daemons, and a new pod follows, every two seconds; then these nodes leave
+  leaving  a new pod, while a tenth of all pods are terminating
 
 Background work (analyses, fill plans and the status of pods) covers the whole cluster and takes a fixed share of the
 time, so the table shows the CPU time without and with it. Fewer cycles in the large cluster mean that changes had to
@@ -34,7 +35,7 @@ from harness.canned_server import CannedServer
 from harness.objects import OWN_BINDING, Object, heartbeat_status, join_gang, node, pod, running_status
 from harness.processes import Controller, cpu_seconds, wait_until_quiet
 
-CHANGES = ["pod", "replica", "spread", "large", "gang", "urgent", "status", "node"]
+CHANGES = ["pod", "replica", "spread", "large", "gang", "urgent", "status", "node", "leaving"]
 # Besides those of the two large workloads.
 PODS_PER_NODE = 10
 # What these pods leave of a node.
@@ -43,6 +44,7 @@ FREE_CPU = 64
 IMPORT_PAUSE_SECONDS = 2
 # New pods are measured for longer, because their analyses pause for up to 30 s.
 POD_SPAN_FACTOR = 6
+BESIDE_TERMINATING = "a new pod beside terminating pods"
 
 
 @dataclasses.dataclass
@@ -139,6 +141,10 @@ class Run:
         self.start([new])
         self.server.put(production.budget(new, 2 + number + spreads))
 
+    def terminate_pods(self) -> None:
+        for one in started(self.pods[::8]):
+            self.server.put(one | {"metadata": one["metadata"] | {"deletionTimestamp": "2100-01-01T00:00:00Z"}})
+
     def report_status(self, number: int) -> None:
         self.server.put(*started([self.pods[number % len(self.pods)]]))
         reporting = self.nodes[number % len(self.nodes)]
@@ -179,6 +185,7 @@ class Run:
                       ("a task of a large Job", self.add_task, 0.1)],
             "gang": [("a gang of 8", self.add_gang, 0.5)],
             "urgent": [("a pod that preempts", self.add_urgent_pod, 2)],
+            "leaving": [(BESIDE_TERMINATING, lambda number: self.add_pod(-2 - number), 0.1)],
             "status": [("a pod's status and a heartbeat", self.report_status, 0.1)],
             "node": [("a node joins, and a new pod", self.add_node, IMPORT_PAUSE_SECONDS),
                      ("a node leaves", self.remove_node, IMPORT_PAUSE_SECONDS)]}
@@ -189,6 +196,9 @@ class Run:
         before = self.totals()
         for title, change, interval in (row for name in changes for row in rows[name]):
             print(f"{len(self.nodes):,} nodes, process {self.controller.process.pid}: {title}", file=sys.stderr)
+            if title == BESIDE_TERMINATING:
+                self.terminate_pods()
+                before = self.totals()
             span = seconds * (POD_SPAN_FACTOR if change == self.add_pod else 1)
             count, due, end = 0, 0.0, time.monotonic() + 2 * span
             while count < span / interval and time.monotonic() < end:

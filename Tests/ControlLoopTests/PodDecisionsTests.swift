@@ -35,6 +35,16 @@ struct PodDecisionsTests {
         #expect(self.decisions[self.key] == nil)
     }
 
+    @Test("a decision changes its pod when it begins and when it ends, and not with each call")
+    mutating func changedPods() throws {
+        try self.place(answer: .conflict)
+        #expect(self.decisions.takeChangedPods() == [self.key])
+        _ = self.decisions.resume(on: self.pod, &self.outbox, 0)
+        #expect(self.decisions.takeChangedPods().isEmpty && self.decisions.deadlines.isEmpty)
+        self.decisions.end(on: self.key)
+        #expect(self.decisions.takeChangedPods() == [self.key])
+    }
+
     @Test("a refusal ends the decision, and the pod is left alone for a while")
     mutating func refusal() throws {
         try self.place(answer: .rejected("denied"))

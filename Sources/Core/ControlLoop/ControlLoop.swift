@@ -258,7 +258,7 @@ public struct ControlLoop: Sendable {
         deadlines += self.queueDeadlines + self.holds.deadlines
         deadlines += self.startTimeouts.deadlines + [self.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {
-            deadlines += self.preemptionDeadlines + self.capacityCycleDeadlines(after: time)
+            deadlines += self.preemptionDeadlines(after: time) + self.capacityCycleDeadlines(after: time)
         } else {
             deadlines += self.decisions.byPod.values.map(\.mayArriveUntil)
         }

@@ -4,14 +4,15 @@ import SchedulingModel
 extension ControlLoop {
     /// Updates `kept.snapshot` to the cluster as if all decisions in progress had been carried out.
     ///
-    /// Most of a large cluster does not change between two cycles. An object is compared again only if the watch has
-    /// reported it since the last cycle, or if a decision affects it in the last cycle or the current one.
+    /// Most of a large cluster does not change between two cycles. An object is compared again only if the watch or a
+    /// decision has changed it since the last cycle, or if it is among the `DecidedFacts` of that cycle or this one.
     ///
     /// - Returns: The changes since the last snapshot; nil if the snapshot was built from scratch.
     /// - Complexity: O(*k* log *n*) for *k* compared objects out of *n*.
     mutating func updateSnapshot(_ now: Instant) -> SnapshotChanges? {
         let decided = self.decidedFacts(now)
         self.reviewTopologyWaits(now)
+        self.noteDecidedPods(now)
         guard !self.kept.isDiscarded else {
             let (snapshot, missing) = self.rebuiltSnapshot(decided, now)
             self.kept.replace(by: snapshot)
@@ -54,9 +55,7 @@ extension ControlLoop {
     private func changes(to snapshot: PatchedSnapshot, _ decided: DecidedFacts, _ now: Instant) -> SnapshotChanges {
         var changes = SnapshotChanges()
         let before = self.kept.decided
-        let unsettled = before.unsettledGroups.union(decided.unsettledGroups)
         var pods = self.kept.changedPods.union(before.pods).union(decided.pods)
-        pods.formUnion(unsettled.flatMap(self.cluster.members).map(\.state.key))
         pods.formUnion(Array(before.standIns.keys) + decided.standIns.keys)
         pods.formUnion(decided.probation.affectedPods(since: before.probation, in: self.cluster))
         pods.formUnion(before.idlePods.symmetricDifference(decided.idlePods))
@@ -89,17 +88,27 @@ extension ControlLoop {
 
     // MARK: Decisions
 
+    /// Notes the pods that have changed without an event of their own.
+    private mutating func noteDecidedPods(_ now: Instant) {
+        for pod in self.decisions.takeChangedPods() { self.kept.noteChange(of: pod) }
+        // The positions of their claimed devices depend on the node.
+        for node in self.kept.changedNodes {
+            for pod in self.decisions.placedPods(on: node) { self.kept.noteChange(of: pod) }
+        }
+        let overdue = self.cluster.terminations.reaching(
+            self.configuration.leavingMillis, after: self.kept.decided.time)
+        for (pod, _) in overdue.prefix(while: { $0.time <= now }) { self.kept.noteChange(of: pod) }
+        if self.configuration.planner.preempts { self.kept.reviewUnsettledGroups(in: self.cluster, self.decisions) }
+    }
+
     private mutating func decidedFacts(_ now: Instant) -> DecidedFacts {
-        var facts = DecidedFacts()
+        var facts = DecidedFacts(time: now)
         facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
         let gathering = self.gatheringGroups(now)
         facts.gatheringGroups = gathering
-        let settling = Set(self.decisions.byPod.keys).union(self.pinned.holds.keys).union(
-            self.cluster.terminatingSince.keys)
-        facts.pods = settling.union(self.decisions.refusals.keys).union(self.preemptions.pods)
+        facts.pods = Set(self.pinned.holds.keys).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.pods.formUnion(self.holds.nominations.nodes.keys)
         if self.moves.deadline.map({ now < $0 }) == true { facts.pods.formUnion(self.moves.awaiting) }
-        if self.configuration.planner.preempts { facts.unsettledGroups = self.unsettledGroups(among: settling) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
         let view = self.view(at: now)
@@ -113,16 +122,6 @@ extension ControlLoop {
         facts.pausedGroups = Set(self.startTimeouts.pauses(at: now).keys.flatMap(self.gangs.groups(of:)).map(\.key))
         facts.pods.formUnion(facts.pausedGroups.flatMap(self.cluster.members).map(\.state.key))
         return facts
-    }
-
-    /// Does not call `place(of:)`, because a closure that calls it copies the whole loop for each pod.
-    private func unsettledGroups(among keys: Set<PodKey>) -> Set<PodGroupKey> {
-        let (pods, decisions) = (self.cluster.pods, self.decisions)
-        return Set(
-            keys.compactMap { key in
-                guard let pod = pods[key], let group = pod.state.group, pod.state.node == nil else { return nil }
-                return pod.pinnedNode != nil || decisions.assignment(of: key) != nil ? group : nil
-            })
     }
 
     private static func state(_ node: NodeState, _ decided: DecidedFacts) -> NodeState {
@@ -164,7 +163,7 @@ extension ControlLoop {
         }
         decided.probation.restrict(&state, in: self.groups)
         state.markRefused(ifAmong: decided.pausedControllers)
-        return self.withPreemptionFacts(state, pod, decided.unsettledGroups, now)
+        return self.withPreemptionFacts(state, pod, self.kept.unsettledGroups, now)
     }
 
     private func plannedState(_ pod: ObservedPod, _ now: Instant) -> PodState? {

@@ -12,12 +12,22 @@ struct KeptSnapshot {
     private(set) var changedPods: Set<PodKey> = []
     private(set) var changedNodes: Set<NodeName> = []
     private(set) var changedGroups: Set<PodGroupKey> = []
+    private(set) var unsettledGroups = UnsettledGroups()
     /// Nil until the first digest is needed.
     private var sum: SnapshotDigest.Sum?
 
     mutating func noteChange(of pod: PodKey) { self.changedPods.insert(pod) }
     mutating func noteChange(of node: NodeName) { self.changedNodes.insert(node) }
     mutating func noteChange(of group: PodGroupKey) { self.changedGroups.insert(group) }
+
+    /// Finds the groups that the changed pods have settled or unsettled, and notes a change of their members.
+    mutating func reviewUnsettledGroups(in cluster: ObservedState, _ decisions: PodDecisions) {
+        let groups = self.unsettledGroups.update(self.changedPods) { key in
+            guard let pod = cluster.pods[key], pod.state.node == nil else { return nil }
+            return pod.pinnedNode != nil || decisions.assignment(of: key) != nil ? pod.state.group : nil
+        }
+        self.changedPods.formUnion(groups.flatMap(cluster.members).map(\.state.key))
+    }
 
     /// Notes that anything may have changed.
     mutating func discard() { self.isDiscarded = true }
@@ -46,10 +56,9 @@ struct KeptSnapshot {
 
 /// Decisions that make the snapshot differ from what the watch shows.
 struct DecidedFacts {
+    var time = Instant.min
+    /// The pods whose state depends on the time or on other pods. Each cycle compares them again.
     var pods: Set<PodKey> = []
-    /// Gangs with a member that has a node but is not bound yet. The binding may still fail, so no member of these
-    /// gangs is chosen as a victim.
-    var unsettledGroups: Set<PodGroupKey> = []
     var endSecondsByMachine: [MachineID: Int64] = [:]
     /// Leaf groups (groups without subgroups) whose member pods may still be being created.
     var gatheringGroups: Set<PodGroupKey> = []

@@ -11,8 +11,7 @@ struct ObservedState: Sendable {
     private(set) var budgets: [DisruptionBudget] = []
     /// Whether a first list has arrived.
     private(set) var hasSynced = false
-    /// Since when each terminating pod has been terminating.
-    private(set) var terminatingSince: [PodKey: Instant] = [:]
+    private(set) var terminations = Terminations()
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]
@@ -71,12 +70,12 @@ struct ObservedState: Sendable {
     mutating func take(_ pod: ObservedPod, _ now: Instant) {
         let key = pod.state.key
         self.index(key, from: self.pods.replace(key, by: pod), to: pod)
-        if pod.state.isTerminating, self.terminatingSince[key] == nil { self.terminatingSince[key] = now }
+        if pod.state.isTerminating { self.terminations.begin(key, now) }
     }
 
     mutating func remove(_ pod: PodKey) {
         self.index(pod, from: self.pods.replace(pod, by: nil), to: nil)
-        self.terminatingSince[pod] = nil
+        self.terminations.end(pod)
     }
 
     private mutating func index(_ key: PodKey, from old: ObservedPod?, to new: ObservedPod?) {

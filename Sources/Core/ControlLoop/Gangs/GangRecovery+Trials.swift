@@ -58,7 +58,7 @@ extension GangRecovery {
             return group
         }
         let lost = Set(status.incompleteTopGroups(of: before))
-        let stuck = view.cluster.terminatingSince.keys.compactMap { view.pods[$0]?.state }
+        let stuck = view.cluster.terminations.since.keys.compactMap { view.pods[$0]?.state }
             .filter { $0.node.flatMap { view.nodes[$0]?.isDown } ?? false }.compactMap(status.hierarchy.gang(of:))
         let others = self.gangsPlacedByOthers(snapshot, view).union(Set(all.incompleteTopGroups).subtracting(stuck))
         return status.incompleteTopGroups.filter { lost.contains($0) && !others.contains($0) }

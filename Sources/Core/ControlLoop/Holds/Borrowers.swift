@@ -29,9 +29,8 @@ extension ControlLoop {
     ///   there. Such a pod borrows nothing, but it may have been placed just before the reservation.
     mutating func admitBorrowers(on places: [Assignment], _ now: Instant) -> [Assignment] {
         guard !places.isEmpty else { return [] }
-        let placed = self.decisions.byPod.keys.compactMap { self.pods[$0] }.filter { $0.pinnedNode == nil }
-        let pinned = Set(places.map(\.node)).flatMap(self.cluster.pods(on:))
-        let arriving = (placed + pinned).filter { $0.state.node == nil && ($0.mechanism == .gate || $0.isPinnedByUs) }
+        let arriving = Set(places.map(\.node)).flatMap(self.pods(on:))
+            .filter { $0.state.node == nil && ($0.mechanism == .gate || $0.isPinnedByUs) }
         guard !arriving.isEmpty else { return places }
         let placesByNode = Dictionary(grouping: places, by: \.node)
         var postponed: Set<NodeName> = []

@@ -119,8 +119,8 @@ extension ControlLoop {
     var remainingBudgets: [DisruptionBudget] {
         var budgets = self.budgets
         if budgets.isEmpty { return [] }
-        let victims = self.decisions.byPod.compactMap { [pods = self.pods] key, decision in
-            if case .evict(.preempted) = decision.kind { pods[key]?.state } else { nil }
+        let victims = self.decisions.evictions.compactMap { [pods = self.pods] key, reason in
+            if case .preempted = reason { pods[key]?.state } else { nil }
         }
         if victims.isEmpty { return budgets }
         var selectors = SelectorIndex<Int>()
@@ -142,7 +142,7 @@ extension ControlLoop {
     /// Call it once, when the pod begins to terminate or is gone. Every eviction counts, because a standby replica cannot
     /// tell their causes apart.
     mutating func countIfEvicted(_ pod: ObservedPod) {
-        let isOwn = if case .evict? = self.decisions[pod.state.key]?.kind { true } else { false }
+        let isOwn = self.decisions.evictions[pod.state.key] != nil
         guard pod.state.node != nil, isOwn || pod.wasEvicted else { return }
         var state = pod.state
         state.preemptionCount = self.preemptionCounts.byPod[state.key] ?? 0
@@ -152,7 +152,7 @@ extension ControlLoop {
 
     /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
     func withPreemptionFacts(
-        _ state: PodState, _ pod: ObservedPod, _ unsettled: Set<PodGroupKey>, _ now: Instant
+        _ state: PodState, _ pod: ObservedPod, _ unsettled: UnsettledGroups, _ now: Instant
     ) -> PodState {
         var state = state
         if let count = self.preemptionCounts.byPod[state.key] { state.preemptionCount = count }
@@ -173,9 +173,9 @@ extension ControlLoop {
         return state
     }
 
-    /// When preemptors may choose victims again, and when terminating pods reach `leavingMillis`.
-    var preemptionDeadlines: [Instant] {
-        let leavingMillis = self.configuration.leavingMillis
-        return self.preemptions.pauseEnds + self.cluster.terminatingSince.values.map { $0 + leavingMillis }
+    /// When preemptors may choose victims again, and when the next terminating pod reaches `leavingMillis`.
+    func preemptionDeadlines(after time: Instant) -> [Instant] {
+        self.preemptions.pauseEnds
+            + self.cluster.terminations.reaching(self.configuration.leavingMillis, after: time).prefix(1).map(\.time)
     }
 }

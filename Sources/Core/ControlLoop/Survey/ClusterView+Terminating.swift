@@ -10,7 +10,7 @@ extension ClusterView {
     var podsThatOutlastLaunches: Set<PodKey> {
         let bootMillis = self.bootMillis
         return Set(
-            self.cluster.terminatingSince.keys.filter { key in
+            self.cluster.terminations.since.keys.filter { key in
                 self.endMillis(of: key).map { abs($0 - self.now) > bootMillis } ?? false
             })
     }
@@ -24,7 +24,7 @@ extension ClusterView {
     /// pod's capacity.
     var overdueDeadlines: [Instant] {
         guard !self.templates.pools.isEmpty else { return [] }
-        return self.cluster.terminatingSince.keys.compactMap { key in
+        return self.cluster.terminations.since.keys.compactMap { key in
             self.endMillis(of: key).map { $0 + self.bootMillis + 1 }
         }
     }

@@ -35,7 +35,7 @@ extension PodLocations {
 
     /// The pods that are or will be on the node, in no particular order.
     func pods(on name: NodeName) -> [ObservedPod] {
-        let placed = self.decisions.placedPods[name] ?? []
+        let placed = self.decisions.placedPods(on: name)
         return self.cluster.pods(on: name)
             + placed.compactMap { self.pods[$0] }.filter { $0.state.node == nil && $0.pinnedNode == nil }
     }
@@ -62,7 +62,7 @@ extension PodLocations {
     /// Whether the pod has been terminating for so long that the planner no longer expects its capacity to become free
     /// soon.
     func isTerminationOverdue(_ key: PodKey, _ now: Instant) -> Bool {
-        self.cluster.terminatingSince[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
+        self.cluster.terminations.since[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
 
     // MARK: Evictions
@@ -79,7 +79,7 @@ extension PodLocations {
 
     /// The pods that each Job is losing, including those whose eviction is in progress.
     var jobLosses: JobLosses {
-        let keys = Set(self.cluster.terminatingSince.keys).union(self.decisions.byPod.keys)
+        let keys = Set(self.cluster.terminations.since.keys).union(self.decisions.byPod.keys)
         return JobLosses(
             keys.lazy.compactMap { self.pods[$0] }.filter { $0.state.jobRetries != nil }.map { pod in
                 var state = pod.state
