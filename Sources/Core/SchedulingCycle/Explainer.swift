@@ -282,6 +282,9 @@ struct Explainer {
         }
     }
 
+    /// Pods with the same number have the same explanation. Nil for a pod without one.
+    func explanationNumber(of pod: Int) -> Int? { self.answerByPod[pod] }
+
     /// Drops the explanations of pods that got a node later in the cycle.
     mutating func forget(_ pods: [Int]) {
         for pod in pods { self.answerByPod[pod] = nil }

@@ -32,6 +32,9 @@ extension SolverState {
 
     /// For each pod of one gang whether it would find a node if it were alone.
     mutating func fitAlone(_ pods: [Int]) -> [Bool] {
+        if let first = pods.first, self.areInterchangeable(pods) {
+            return Array(repeating: self.bestNode(for: first) != nil, count: pods.count)
+        }
         var known: [RefusalKey: Bool] = [:]
         return pods.map { pod in
             guard self.snapshot.pods[pod].nominatedNode == nil else { return self.bestNode(for: pod) != nil }

@@ -34,7 +34,9 @@ extension FixSearch {
 
     /// Fixes that leave the gang unchanged, except that its topology constraint may be widened.
     private mutating func roomForGroup(_ top: Int) -> Fix? {
-        self.groupTermination(top) ?? self.widerTopology(top) ?? self.groupMove(top) ?? self.groupPreemption(top)
+        if let fix = self.groupTermination(top) ?? self.widerTopology(top) { return fix }
+        let (rule, nodes) = (self.rule(forGroup: top), self.nearNodes(forGroup: top))
+        return self.groupMove(top, under: rule, from: nodes) ?? self.groupPreemption(top, under: rule, on: nodes)
     }
 
     private mutating func moreUsableNodes(forGroup top: Int) -> Fix? {
@@ -43,11 +45,7 @@ extension FixSearch {
             ?? self.groupRelaxed(top, .nodeUnhealthy) ?? self.groupRelaxed(top, .kubeletRefused)
     }
 
-    func pending(_ top: Int) -> [Int] {
-        self.state.groups.pods(below: top).filter { pod in
-            self.snapshot.pods[pod].schedulingPhase == .pending && self.state.node(of: pod) == nil
-        }
-    }
+    func pending(_ top: Int) -> [Int] { self.state.demand(of: top) }
 
     mutating func places(_ top: Int, _ query: GangQuery = GangQuery()) -> [Int]? {
         var query = query
@@ -125,21 +123,25 @@ extension FixSearch {
         EvictionRule(forGang: self.pending(top).map { self.snapshot.pods[$0] }, self.rules)
     }
 
-    private mutating func groupPreemption(_ top: Int) -> Fix? {
-        let rule = self.rule(forGroup: top)
-        guard let needed = self.releaseOnNearNodes(top, where: rule.mayEvict) else { return nil }
+    private mutating func groupPreemption(_ top: Int, under rule: EvictionRule, on nodes: [Int]) -> Fix? {
+        guard let needed = self.release(on: nodes, lettingIn: top, where: rule.mayEvict) else { return nil }
         return rule.fix(evicting: self.keys(needed), from: self.nodes(of: needed))
     }
 
     /// A fix that moves other pods to other nodes so that the gang fits.
     mutating func groupMove(_ top: Int) -> Fix? {
-        self.rule(forGroup: top).bestMove(in: self.snapshot) { self.groupMove(top, under: $0) }
+        self.groupMove(top, under: self.rule(forGroup: top), from: self.nearNodes(forGroup: top))
     }
 
-    private mutating func groupMove(_ top: Int, under rule: EvictionRule) -> Fix? {
+    private mutating func groupMove(_ top: Int, under rule: EvictionRule, from nodes: [Int]) -> Fix? {
         let budgets = self.snapshot.budgets
-        let mayMove = { rule.mayMove($0, under: budgets) }
-        guard let needed = self.releaseOnNearNodes(top, limit: 2 * Self.moveLimit, where: mayMove) else {
+        return rule.bestMove(in: self.snapshot) { rule in
+            self.groupMove(top, from: nodes) { rule.mayMove($0, under: budgets) }
+        }
+    }
+
+    private mutating func groupMove(_ top: Int, from nodes: [Int], where mayMove: (PodState) -> Bool) -> Fix? {
+        guard let needed = self.release(on: nodes, lettingIn: top, limit: 2 * Self.moveLimit, where: mayMove) else {
             return nil
         }
         let fix = self.moveBeside(top, needed)
@@ -154,14 +156,12 @@ extension FixSearch {
         return self.moves(needed)
     }
 
-    /// Selects a minimal set of eligible pods that must leave for the gang to fit. Only pods on the `nearNodes` of the
-    /// first pending member are considered.
-    private mutating func releaseOnNearNodes(
-        _ top: Int, limit: Int = .max, where isEligible: (PodState) -> Bool
+    /// Selects a minimal set of eligible pods on the first of these nodes that must leave for the gang to fit.
+    private mutating func release(
+        on nodes: [Int], lettingIn top: Int, limit: Int = .max, where isEligible: (PodState) -> Bool
     ) -> [Int]? {
-        guard let member = self.pending(top).first else { return nil }
         var candidates: [Int] = []
-        for node in self.nearNodes(for: member) {
+        for node in nodes {
             let snapshot = self.snapshot
             let onNode = self.victims(on: node) { isEligible(snapshot.pods[$0]) }
             if candidates.count + onNode.count > Self.victimLimit { break }
@@ -170,8 +170,9 @@ extension FixSearch {
         return candidates.isEmpty ? nil : self.smallestRelease(candidates, lettingIn: top, limit: limit)
     }
 
-    /// Nodes that would fit the member if other pods were evicted, fewest used devices first.
-    private mutating func nearNodes(for member: Int) -> [Int] {
+    /// Nodes that would fit the first pending member if other pods were evicted, fewest used devices first.
+    private mutating func nearNodes(forGroup top: Int) -> [Int] {
+        guard let member = self.pending(top).first else { return [] }
         let nodes = self.rejections(member).nodes { !$0.isEmpty && $0.allSatisfy(\.isResolvableByPreemption) }
         let found = nodes.map { node in
             let (idle, all) = self.state.deviceCounts(on: node)

@@ -9,47 +9,64 @@ extension PlanningCycle {
     /// Adds to the plan the nodes on which members of pending gangs would fit. Also counts the free devices that cannot
     /// be used, because their node is closed, or because no pending pod fits there.
     mutating func addFreeCapacity(to plan: inout Plan) {
-        let snapshot = self.snapshot
-        let closedNodes = NodeBitset(capacity: self.state.nodeCount) { snapshot.nodes[$0].isClosed }
-        for index in snapshot.nodes.indices where closedNodes.contains(index) {
-            let node = snapshot.nodes[index]
-            let (idle, all) = self.state.deviceCounts(on: index)
-            guard all > 0 else { continue }
+        let closedNodes = self.state.closedNodes
+        self.addClosed(closedNodes, to: &plan)
+        let pods = self.snapshot.podIndexes(of: plan.pending.map(\.pod))
+        var usable = self.addFittingNodes(of: pods, to: &plan)
+        // Each use of `self.state` in a loop would copy it.
+        let state = self.state
+        guard pods.contains(where: { $0.map { state.snapshot.pods[$0].deviceCount > 0 } ?? false }) else { return }
+        // Capacity is already reserved for these pods.
+        usable.reservedNodes = Set(
+            plan.preemptions.flatMap(\.reservations).compactMap { state.snapshot.nodeIndex(of: $0.node) })
+        for node in 0..<state.nodeCount where !closedNodes.contains(node) && state.deviceCounts(on: node).idle > 0 {
+            for (resource, idle) in state.idleDevicesByResource(on: node) where !usable.contains(resource, on: node) {
+                plan.summary.unusableAccelerators += idle
+            }
+        }
+    }
+
+    private func addClosed(_ nodes: NodeBitset, to plan: inout Plan) {
+        nodes.forEach { index in
+            let (node, (idle, all)) = (self.snapshot.nodes[index], self.state.deviceCounts(on: index))
+            guard all > 0 else { return }
             var closed = ClosedNode(
                 node: node.name, isReady: !node.isDown, acceleratorCount: all, freeAccelerators: idle)
             closed.isUnhealthy = node.closingReport != nil
             plan.closedNodes.append(closed)
             plan.summary.closedAccelerators += idle
         }
-        let pods = self.snapshot.podIndexes(of: plan.pending.map(\.pod))
+    }
+
+    /// Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for the
+    /// rest of its gang.
+    ///
+    /// - Parameter pods: The positions of `plan.pending` in the snapshot.
+    private mutating func addFittingNodes(of pods: [Int?], to plan: inout Plan) -> UsableDevices {
+        let (snapshot, topByPod) = (self.snapshot, self.state.groups.topGroupByPod)
         var usable = UsableDevices()
-        // Capacity is already reserved for these pods.
-        for reservation in plan.preemptions.flatMap(\.reservations) {
-            if let node = self.snapshot.nodeIndex(of: reservation.node) { usable.reservedNodes.insert(node) }
-        }
         var known: [RefusalKey: NodeBitset] = [:]
         var nodesByGroup: [PodGroupKey: NodeBitset] = [:]
         var nodesByDomain: [TopologyDomain: NodeBitset] = [:]
-        var previous: (group: PodGroupKey, key: RefusalKey, domain: TopologyDomain?)?
-        // Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for
-        // the rest of its gang.
-        for (position, pod) in pods.enumerated() {
-            guard let group = plan.pending[position].group, let pod, snapshot.pods[pod].schedulingPhase == .pending
-            else {
-                continue
+        var previous: (top: Int, shape: Int, explanation: Int)?
+        for case (let position, let pod?) in pods.enumerated() {
+            guard topByPod[pod] >= 0, snapshot.pods[pod].schedulingPhase == .pending else { continue }
+            if let shape = self.state.independentShape(of: pod), let number = self.explainer.explanationNumber(of: pod)
+            {
+                if let previous, previous == (topByPod[pod], shape, number) { continue }
+                previous = (topByPod[pod], shape, number)
             }
             let key = RefusalKey(pod, &self.state)
-            let domain = plan.pending[position].evidence.domains.first?.domain
-            if let previous, previous == (group, key, domain) { continue }
-            previous = (group, key, domain)
             if known[key] == nil {
                 guard known.count < Self.examinedPods else { continue }
                 let nodes = self.state.fittingNodes(of: pod)
                 known[key] = nodes
-                usable.add(nodes, for: self.snapshot.pods[pod])
+                usable.add(nodes, for: snapshot.pods[pod])
             }
-            guard var nodes = known[key] else { continue }
-            if let domain, !nodes.isEmpty, let inDomain = nodesByDomain[domain] ?? self.state.nodes(in: domain) {
+            guard var nodes = known[key], let group = plan.pending[position].group else { continue }
+            if let domain = plan.pending[position].evidence.domains.first?.domain, !nodes.isEmpty,
+                let inDomain = nodesByDomain[domain] ?? self.state.nodes(in: domain)
+            {
                 nodesByDomain[domain] = inDomain
                 nodes.formIntersection(inDomain)
             }
@@ -63,16 +80,7 @@ extension PlanningCycle {
                 plan.groups[index].fittingNodes.append(snapshot.nodes[node].name)
             }
         }
-        guard pods.contains(where: { $0.map { snapshot.pods[$0].deviceCount > 0 } ?? false }) else { return }
-        // Each use of `self.state` in the loop would copy it.
-        let state = self.state
-        for index in snapshot.nodes.indices
-        where !closedNodes.contains(index) && state.deviceCounts(on: index).idle > 0 {
-            for (resource, idle) in state.idleDevicesByResource(on: index)
-            where !usable.contains(resource, on: index) {
-                plan.summary.unusableAccelerators += idle
-            }
-        }
+        return usable
     }
 }
 

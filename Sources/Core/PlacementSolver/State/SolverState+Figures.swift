@@ -86,6 +86,16 @@ extension SolverState {
         self.podsWithoutNode().filter { self.snapshot.pods[$0].schedulingPhase == .pending }
     }
 
+    /// The pending members of a top-level group that currently have no node, in ring order.
+    package func demand(of top: Int) -> [Int] { self.groups.pods(below: top).filter(self.isPlaceable) }
+
+    /// See `NodeState.isClosed`.
+    package var closedNodes: NodeBitset {
+        let kinds = self.cluster.nodeKinds
+        let isClosed = kinds.examples.map(\.isClosed)
+        return NodeBitset(capacity: self.nodeCount) { isClosed[Int(kinds.kindByNode[$0])] }
+    }
+
     /// Terminating pods that still have a node, ascending.
     public func terminatingPods() -> [Int] {
         self.occupancy.places.terminatingPods.members.filter { self.node(of: $0) != nil }
