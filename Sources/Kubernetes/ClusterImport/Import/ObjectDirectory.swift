@@ -10,6 +10,7 @@ final class ObjectDirectory {
         let object: ManifestObject
         private var decoded: (any Sendable)?
         private var isRead = false
+        private var knownTraits: WorkloadTraits?
         private(set) var findings: [Finding] = []
 
         init(_ object: ManifestObject) { self.object = object }
@@ -21,6 +22,12 @@ final class ObjectDirectory {
                 self.decoded = self.object.read(type, into: &self.findings)
             }
             return self.decoded as? Object
+        }
+
+        fileprivate func traits(as kind: ObjectKind) -> WorkloadTraits {
+            let traits = self.knownTraits ?? WorkloadTraits(self, of: kind)
+            self.knownTraits = traits
+            return traits
         }
     }
 
@@ -87,9 +94,7 @@ final class ObjectDirectory {
 
     func traits(of workload: ObjectKey) -> WorkloadTraits? {
         self.note(WorkloadTraits.dependency(workload))
-        return self.entries[workload.kind]?[workload.namespace]?[workload.name].map {
-            WorkloadTraits($0, of: workload.kind)
-        }
+        return self.entries[workload.kind]?[workload.namespace]?[workload.name]?.traits(as: workload.kind)
     }
 
     /// How evictions affect the Job that created the pod; nil for other pods.

@@ -2,8 +2,14 @@ import KubernetesAPI
 
 extension WorkloadExpander {
     mutating func expandJob(_ workload: WorkloadObject) {
-        guard let job = workload.object.read(Job.self, into: &self.findings) else { return }
-        self.expand(job, of: workload)
+        // A Job is expanded again for each of its pods. Its entry in the directory decodes it only once.
+        let stored = self.objects.entry(.job, workload.namespace, workload.name)
+        let entry =
+            stored.flatMap { $0.object.value.identity == workload.object.value.identity ? $0 : nil }
+            ?? ObjectDirectory.Entry(workload.object)
+        let job = entry.read(Job.self)
+        self.findings += entry.findings
+        if let job { self.expand(job, of: workload) }
     }
 
     /// - Parameter workload: The object that findings refer to. For a Job that a JobSet has yet to create, this is the
