@@ -23,6 +23,8 @@ final class ClusterCache: Sendable {
         /// The collections that must be listed before the first import.
         var first: [ResourcePath]
         var later: [ResourcePath] = []
+        /// Remembered, because every import asks and a listed collection stays listed.
+        var areListed = false
     }
 
     private let paths: Mutex<Paths>
@@ -47,8 +49,12 @@ final class ClusterCache: Sendable {
 
     /// Whether every collection that the first import needs has been listed, or is treated as empty after `giveUp`.
     var isSynced: Bool {
-        let paths = self.paths.withLock { $0.first }
-        return self.collections.withLock { collections in paths.allSatisfy { collections[$0]?.isListed ?? false } }
+        self.paths.withLock { paths in
+            if paths.areListed { return true }
+            let first = paths.first
+            paths.areListed = self.collections.withLock { all in first.allSatisfy { all[$0]?.isListed ?? false } }
+            return paths.areListed
+        }
     }
 
     /// - Returns: Whether anything changed.
@@ -112,10 +118,12 @@ final class ClusterCache: Sendable {
         let paths = self.paths.withLock { $0.first + $0.later }
         return self.collections.withLock { collections in
             var changes: Changes?
-            for path in paths where collections[path]?.isChanged ?? false {
-                collections[path]?.takeChanges(into: &changes)
+            var listed: [String] = []
+            for path in paths {
+                guard let index = collections.index(forKey: path) else { continue }
+                if collections.values[index].isChanged { collections.values[index].takeChanges(into: &changes) }
+                if !collections.values[index].isGivenUp { listed.append(path.plural) }
             }
-            let listed = paths.filter { !(collections[$0]?.isGivenUp ?? true) }.map(\.plural)
             changes?.listed = Set(listed)
             return changes
         }

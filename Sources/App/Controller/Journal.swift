@@ -232,8 +232,7 @@ enum Timestamp {
         let now = Date().timeIntervalSince1970
         let seconds = now.rounded(.down)
         let micros = String(1_000_000 + Int((now - seconds) * 1_000_000)).dropFirst()
-        let text = Date(timeIntervalSince1970: seconds).formatted(.iso8601)
-        return text.dropLast() + "." + micros + "Z"
+        return UTCCalendar.text(secondsSince1970: Int64(seconds)).dropLast() + "." + micros + "Z"
     }
 
     /// Converts a timestamp in the format of `now()` to `2026-11-26T10:00:00Z`, the format of conditions.
@@ -241,7 +240,7 @@ enum Timestamp {
 
     /// `2026-11-26T10:00:00Z` for milliseconds since 1970, limited to the years 1970 to 9999.
     static func text(_ millis: Int64) -> String {
-        Date(timeIntervalSince1970: Double(min(max(0, millis), 253_402_300_799_000) / 1000)).formatted(.iso8601)
+        UTCCalendar.text(secondsSince1970: min(max(0, millis), 253_402_300_799_000) / 1000)
     }
 
     static var seconds: Int64 { Int64(Date().timeIntervalSince1970) }
