@@ -186,8 +186,8 @@ let package = Package(
             imports: [
                 "Advising", "AuditLog", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing", "Controller",
                 "ControllerServices", "HTTPServing",
-                "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "ServingAdvisor", "Simulation",
-                "TraceReplay", "TraceRuns", "Uninstalling",
+                "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "SchedulingModel", "ServingAdvisor",
+                "Simulation", "TraceReplay", "TraceRuns", "Uninstalling",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ]),
 

@@ -46,6 +46,13 @@ struct TopologyWaitTests {
         #expect(!isPlaced && text.contains("wait until 2026-01-01T01:30:00Z"), "\(text)")
     }
 
+    @Test("may be a share of the stated run time")
+    func percentage() {
+        let (isPlaced, text) = Self.plan(
+            Self.gang("\(Self.preference), berth.dev/topology-wait: 10%, berth.dev/run-time: 20h"))
+        #expect(!isPlaced && text.contains("wait until 2026-01-01T02:00:00Z"), "\(text)")
+    }
+
     @Test("may stand on a workload whose pods do not exist yet")
     func workload() {
         let job = """
@@ -66,7 +73,9 @@ struct TopologyWaitTests {
         #expect(!isPlaced && text.contains("wait until 2026-01-01T01:05:00Z"), "\(text)")
     }
 
-    @Test("is over after its time, or once a member runs", arguments: [("1h", nil), ("0s", nil), ("9h", "a")])
+    @Test(
+        "is over after its time, or once a member runs",
+        arguments: [("1h", nil), ("0s", nil), ("0%", nil), ("100%", nil), ("9h", "a")])
     func over(wait: String, node: String?) {
         let gang = Self.gang("\(Self.preference), berth.dev/topology-wait: \(wait)", firstNode: node)
         let (isPlaced, text) = Self.plan(gang)
@@ -77,6 +86,7 @@ struct TopologyWaitTests {
         "is ignored with a warning if it cannot apply",
         arguments: [
             ("\(Self.preference), berth.dev/topology-wait: soon", "", "a duration such as 30m"),
+            ("\(Self.preference), berth.dev/topology-wait: 101%", "", "a share of the run time such as 10%"),
             ("berth.dev/topology-wait: 9h", "", "a preferred level"),
             ("\(Self.preference), berth.dev/topology-wait: 9h", "kueue.x-k8s.io/podset: main", "Kueue does not admit"),
         ])

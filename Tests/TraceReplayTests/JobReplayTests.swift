@@ -29,10 +29,22 @@ struct JobReplayTests {
             Self.job("a", at: 0, for: 3600, gpus: 48), Self.job("b", at: 0, for: 3600, gpus: 48),
             Self.job("c", at: 100, for: 3600, gpus: 32),
         ]
-        let outcomes = try Self.replay(jobs, nodes: 16) { $0.topologyWaitSeconds = seconds }
+        let outcomes = try Self.replay(jobs, nodes: 16) { $0.topologyWait.seconds = seconds }
         #expect(outcomes[2].runs.map(\.startSeconds) == [start])
         let figures = GangFigures(outcomes)
         #expect(figures.shareInFewestRacks == (rackCount == 1 ? 1 : 0.75) && figures.shareInFewestBlocks == 1)
+    }
+
+    @Test("a percentage waits for that share of the declared run time", arguments: [(true, 460), (false, 100)])
+    func topologyWaitShare(isDeclared: Bool, start: Int64) throws {
+        let jobs = [
+            Self.job("a", at: 0, for: 3600, gpus: 48), Self.job("b", at: 0, for: 3600, gpus: 48),
+            Self.job("c", at: 100, for: 3600, gpus: 32),
+        ]
+        let outcomes = try Self.replay(jobs, nodes: 16) {
+            ($0.topologyWait.percent, $0.declaresRunTimes) = (10, isDeclared)
+        }
+        #expect(outcomes[2].runs.map(\.startSeconds) == [start])
     }
 
     @Test("a stream of small jobs leaves whole racks to later gangs")

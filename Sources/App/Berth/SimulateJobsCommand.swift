@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandIO
+import SchedulingModel
 import TraceRuns
 
 /// `berth simulate jobs`: parses the arguments. `JobsRun` does the work.
@@ -46,8 +47,12 @@ struct SimulateJobsCommand: ParsableCommand {
     @Flag(help: "Let each job declare its true run time. Without this, the loop does not know when a job will end.")
     var declaredRunTimes = false
 
-    @Option(help: "Let each gang wait up to this many seconds for one rack, or for one block if it is larger.")
-    var topologyWait: Int64 = 0
+    @Option(
+        help: """
+            Let each gang wait for one rack, or for one block if it is larger: up to this many seconds, or for a share \
+            of its declared run time, such as 10%.
+            """)
+    var topologyWait = "0"
 
     @Option(help: "Write each job's start in seconds and its nodes to this CSV file.", completion: .file())
     var schedule: String?
@@ -74,8 +79,8 @@ struct SimulateJobsCommand: ParsableCommand {
         guard (1...1_000_000).contains(self.servers ?? 1) else {
             throw ValidationError("--servers must be from 1 to 1000000.")
         }
-        guard (0...604_800).contains(self.topologyWait) else {
-            throw ValidationError("--topology-wait must be from 0 to 604800.")
+        if try self.wait().percent > 0, !self.declaredRunTimes {
+            throw ValidationError("--topology-wait with a percentage needs --declared-run-times.")
         }
         if self.faults != nil, self.nodes == nil || self.spot != nil || self.ledger != nil {
             throw ValidationError("--faults buys no nodes. Give --nodes, and leave out --spot and --ledger.")
@@ -86,6 +91,14 @@ struct SimulateJobsCommand: ParsableCommand {
         }
     }
 
+    private func wait() throws -> TopologyWait {
+        if let wait = TopologyWait(percentage: self.topologyWait) { return wait }
+        guard let seconds = Int64(self.topologyWait), (0...604_800).contains(seconds) else {
+            throw ValidationError("--topology-wait must be from 0 to 604800, or from 0% to 100%.")
+        }
+        return TopologyWait(seconds: seconds)
+    }
+
     func run() throws {
         let progress = ProgressLine(afterSeconds: 1)
         var run = JobsRun(jobsFile: self.jobs, nodeCount: self.nodes)
@@ -93,7 +106,7 @@ struct SimulateJobsCommand: ParsableCommand {
         run.configurationFile = self.config
         run.scheduleFile = self.schedule
         run.declaresRunTimes = self.declaredRunTimes
-        run.topologyWaitSeconds = self.topologyWait
+        run.topologyWait = try self.wait()
         run.faults = self.faults.map { FaultTrials(file: $0, serverCount: self.servers, seed: self.seed) }
         run.seed = self.seed
         run.output = self.output

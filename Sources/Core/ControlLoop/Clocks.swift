@@ -47,11 +47,3 @@ extension ControlLoopConfiguration {
 
     func instant(at time: WallTime) -> Instant { Instant(millis: time.millis.subtractingSaturated(self.epochMillis)) }
 }
-
-extension Int64 {
-    /// The product, or the largest value on overflow: a creation time is input and may be any number.
-    func multipliedSaturated(by factor: Int64) -> Int64 {
-        let (product, isOver) = self.multipliedReportingOverflow(by: factor)
-        return isOver ? .max : product
-    }
-}

@@ -33,8 +33,8 @@ public struct PodGroup: Hashable, Sendable {
     package var hasIndependentMembers = false
     /// For a top-level group: how many further nodes of its domain are kept for the successors of lost members.
     package var spareNodes = 0
-    /// For a top-level group: how long the gang waits for its preferred domains before it starts elsewhere.
-    package var topologyWaitSeconds: Int64 = 0
+    /// Only set for a top-level group.
+    package var topologyWait = TopologyWait.none
     /// Until when the first preferred level is shown as required, in seconds since 1970. Nil if the gang does not wait.
     package var topologyWaitEndSeconds: Int64?
     /// The number of members that the owner wants; nil if not declared.

@@ -70,4 +70,11 @@ extension Int64 {
         guard overflow else { return difference }
         return other < 0 ? .max : .min
     }
+
+    /// The product, or the nearest representable value.
+    package func multipliedSaturated(by other: Int64) -> Int64 {
+        let (product, overflow) = self.multipliedReportingOverflow(by: other)
+        guard overflow else { return product }
+        return (self < 0) == (other < 0) ? .max : .min
+    }
 }

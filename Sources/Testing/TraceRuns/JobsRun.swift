@@ -2,7 +2,7 @@ import BerthSettings
 import ClusterImport
 package import CommandIO
 import ControlLoop
-import SchedulingModel
+package import SchedulingModel
 import TraceReplay
 
 /// Runs `berth simulate jobs`: reads the job list, replays it, and returns the text to print.
@@ -20,7 +20,7 @@ package struct JobsRun {
     /// The file to which the jobs' starts and nodes are written.
     package var scheduleFile: String?
     package var declaresRunTimes = false
-    package var topologyWaitSeconds: Int64 = 0
+    package var topologyWait = TopologyWait.none
     /// With faults there are several replays, and no schedule.
     package var faults: FaultTrials?
     /// Selects among equal nodes in the model of kube-scheduler.
@@ -45,7 +45,7 @@ package struct JobsRun {
                 try self.runnableJobs(of: list, on: cluster, &warnings), on: cluster,
                 configuration: ControlLoopConfiguration(settings))
             setup.declaresRunTimes = self.declaresRunTimes
-            setup.topologyWaitSeconds = self.topologyWaitSeconds
+            setup.topologyWait = self.topologyWait
             if let spotFolder {
                 let zones = cluster.pools.flatMap(\.offerings).filter { $0.key.capacityType == .spot }.map(\.key.zone)
                 setup.spotCapacities = try SpotTraceFolder(path: spotFolder).capacities(of: Set(zones))
@@ -77,7 +77,7 @@ package struct JobsRun {
 
     private func usageProblem(_ cluster: JobCluster) -> String? {
         guard cluster.pools.isEmpty else {
-            return self.topologyWaitSeconds > 0 ? "--topology-wait needs racks, and a replay with pools has none" : nil
+            return self.topologyWait != .none ? "--topology-wait needs racks, and a replay with pools has none" : nil
         }
         if self.nodeCount == nil { return "give --nodes, or a --config with pools" }
         return self.spotFolder == nil && self.ledgerFile == nil ? nil : "--spot and --ledger need a --config with pools"

@@ -24,12 +24,13 @@ struct TopologyWaits: Sendable {
     }
 
     private static func endSeconds(of gang: PodGroupKey, in cluster: ObservedState, atSeconds now: Int64) -> Int64? {
-        guard let wait = cluster.groups[gang]?.topologyWaitSeconds, wait > 0 else { return nil }
+        guard let wait = cluster.groups[gang]?.topologyWait, wait != .none else { return nil }
         let members = cluster.gangs.groups(of: gang).flatMap { cluster.members(of: $0.key) }
             .filter { !$0.state.isTerminating }
         guard !members.isEmpty, members.allSatisfy({ $0.state.node == nil && $0.pinnedNode == nil }) else { return nil }
         // A dry run plans pods that do not exist yet.
-        let end = (members.compactMap(\.state.waitingSinceSeconds).min() ?? now).addingSaturated(wait)
+        let since = members.compactMap(\.state.waitingSinceSeconds).min() ?? now
+        let end = since.addingSaturated(wait.seconds(for: members.map(\.state)))
         return end > now ? end : nil
     }
 

@@ -57,14 +57,6 @@ extension QueueStanding {
     }
 }
 
-extension RunTime {
-    /// The shorter of the limit and the estimate.
-    var statedSeconds: Int64? {
-        guard let limit = self.limitSeconds else { return self.estimateSeconds }
-        return min(limit, self.estimateSeconds ?? limit)
-    }
-}
-
 extension PodState {
     /// Approximate size of the requested devices: 1000 for a whole device, 100 for a slot without a declared share.
     package var deviceThousandths: Int {

@@ -37,6 +37,9 @@ package struct RunTime: Hashable, Sendable {
             || self.borrowedUntilSeconds != nil
     }
 
+    /// The shorter of the limit and the estimate.
+    package var statedSeconds: Int64? { Self.earlier(self.limitSeconds, self.estimateSeconds) }
+
     /// The time by which the limits stop the pod; nil without a limit. A pod that has not started counts from `now`.
     package func latestEnd(atSeconds now: Int64) -> Int64? {
         let own = self.limitSeconds.map((self.startSeconds ?? now).addingSaturated)

@@ -93,13 +93,6 @@ struct DevicePoolReader {
 }
 
 extension Int64 {
-    /// Multiplies, and clamps the result to `Int64.min` or `Int64.max` on overflow.
-    func multipliedSaturated(by other: Int64) -> Int64 {
-        let (product, overflow) = self.multipliedReportingOverflow(by: other)
-        guard overflow else { return product }
-        return (self < 0) == (other < 0) ? .max : .min
-    }
-
     /// The quotient, rounded up. The dividend must not be negative, and the divisor has to be positive.
     func dividedRoundingUp(by divisor: Int64) -> Int64 { self / divisor + (self % divisor > 0 ? 1 : 0) }
 }

@@ -20,7 +20,7 @@ struct GangNode {
     var isEvictedWhole = false
     var isNVLinkInferred = false
     var spareNodes = 0
-    var topologyWaitSeconds: Int64 = 0
+    var topologyWait = TopologyWait.none
     var children: [GangNode] = []
     /// Sorted by key.
     var members: [Member] = []

@@ -182,7 +182,7 @@ private struct GangResolution {
         group.serves = node.serves
         group.hasFixedSize = node.hasFixedSize
         group.spareNodes = node.spareNodes
-        group.topologyWaitSeconds = node.topologyWaitSeconds
+        group.topologyWait = node.topologyWait
         group.isEvictedWhole = node.isEvictedWhole
         group.isNVLinkInferred = node.isNVLinkInferred
         group.hasIndependentMembers = source == .computeDomain

@@ -88,10 +88,10 @@ package struct JobCluster: Sendable {
     }
 
     /// Lets a gang wait for one rack, or for one block if it is larger. A gang that exceeds a block does not wait.
-    static func preferOneDomain(_ group: inout PodGroup?, waitingSeconds seconds: Int64) {
-        guard seconds > 0, let size = group?.minMember, size <= Self.nodesPerBlock else { return }
+    static func preferOneDomain(_ group: inout PodGroup?, waiting wait: TopologyWait) {
+        guard wait != .none, let size = group?.minMember, size <= Self.nodesPerBlock else { return }
         group?.topology = [TopologyConstraint(axis: .level(size <= Self.nodesPerRack ? 1 : 0), isRequired: false)]
-        group?.topologyWaitSeconds = seconds
+        group?.topologyWait = wait
     }
 
     /// Gives a job's pods what they need on bought nodes: one zone, the pools' tolerations, and an identity that

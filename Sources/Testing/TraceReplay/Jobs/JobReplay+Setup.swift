@@ -1,4 +1,5 @@
 package import ControlLoop
+package import SchedulingModel
 
 extension JobReplay {
     /// How a job on bought nodes saves its work.
@@ -26,7 +27,7 @@ extension JobReplay {
         /// Whether the pods tell the loop how long they will run.
         package var declaresRunTimes = false
         /// How long each gang waits for one rack or block.
-        package var topologyWaitSeconds: Int64 = 0
+        package var topologyWait = TopologyWait.none
         /// Whether each large gang asks for one spare node.
         package var asksForSpares = false
         /// In any order. Those of one node do not overlap.

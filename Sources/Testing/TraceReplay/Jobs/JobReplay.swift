@@ -34,7 +34,7 @@ package struct JobReplay {
     private let cluster: JobCluster
     private let declaresRunTimes: Bool
     private let asksForSpares: Bool
-    private let topologyWaitSeconds: Int64
+    private let topologyWait: TopologyWait
     private let calmSecondsBetweenAnalyses: Int64
     /// Until when analyses follow each other at the usual pace.
     private var hurriesUntilSeconds = Int64.min
@@ -74,7 +74,7 @@ package struct JobReplay {
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
         self.asksForSpares = setup.asksForSpares
-        self.topologyWaitSeconds = setup.topologyWaitSeconds
+        self.topologyWait = setup.topologyWait
         self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
         self.checkpoints = setup.checkpoints
         self.loop = ControlLoop(configuration: configuration)
@@ -325,7 +325,7 @@ package struct JobReplay {
             self.script?.workload(of: job, named: name, createdAt: created)
             ?? self.cluster.workload(of: self.outcomes[job].job, named: name, createdAt: created)
         if self.asksForSpares, self.outcomes[job].job.isLarge { group?.spareNodes = 1 }
-        JobCluster.preferOneDomain(&group, waitingSeconds: self.topologyWaitSeconds)
+        JobCluster.preferOneDomain(&group, waiting: self.topologyWait)
         for rank in states.indices where self.declaresRunTimes { states[rank].runTime.estimateSeconds = seconds }
         if let deadline = self.outcomes[job].job.deadlineSeconds {
             // A template's annotations do not change with the job's progress.
