@@ -26,6 +26,15 @@ struct ReservedNodeChoiceTests {
         #expect(plan.placedNames == (hours == 2 ? ["other"] : []))
     }
 
+    @Test("a narrower level with one node in each domain does not hide the racks")
+    func hostLevel() throws {
+        var cluster = Self.cluster(busyHours: [0, 9, 2, 2])
+        cluster.topology = Topology(levels: cluster.topology.levels + [TopologyLevel(name: "box", labelKey: "box")])
+        for node in cluster.nodes.indices { cluster.nodes[node].topologyPath.append("box\(node)") }
+        cluster.gang("g", nodes: 2, hours: 48)
+        #expect(try cluster.plan().reservedNodes == [["n2", "n3"]])
+    }
+
     @Test("a large rack that the gang cannot use does not change how many racks it needs")
     func unusableRack() throws {
         var cluster = Self.cluster(busyHours: [0, 9, 2, 2, 2, 2])

@@ -7,7 +7,7 @@ struct RackIndex: Sendable {
     private static let comparedRackLimit = 16
     private static let examinedNodeLimit = 512
 
-    private let rackByNode: [Int32]
+    fileprivate let rackByNode: [Int32]
     private let blockByNode: [Int32]
     private let nodesByRack: (nodes: [Int], starts: [Int])
     private let everyRack: NodeBitset
@@ -79,6 +79,9 @@ extension SolverState {
         self.racks = RackIndex(
             divisions, emptyNodes: emptyNodes ?? NodeBitset(capacity: self.nodeCount, where: self.isEmpty))
     }
+
+    /// The number of each node's rack. Nil if no level divides the nodes into racks.
+    package var rackByNode: [Int32]? { self.racks?.rackByNode }
 
     /// Whether the node has devices, and all are idle.
     func isEmpty(_ node: Int) -> Bool {

@@ -81,9 +81,7 @@ struct ReservationSearch {
     private func closerFit(than fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
         let last = ending[fit.enough - 1].rank
         let noLater = ending.prefix { $0.rank.lacksDevices == 0 && $0.rank.seconds <= last.seconds }
-        guard fit.places.count > 1, noLater.count > fit.enough, let level = state.snapshot.topology.levels.indices.last
-        else { return nil }
-        let rackByNode = state.domainNumbers(.level(level))
+        guard fit.places.count > 1, noLater.count > fit.enough, let rackByNode = state.rackByNode else { return nil }
         var sizes: [Int32: Int] = [:]
         state.suitableNodes(of: fit.places[0].pod).forEach { sizes[rackByNode[$0], default: 0] += 1 }
         let rackSize = sizes.values.max() ?? 1
