@@ -46,11 +46,13 @@ struct TopologyWaitTests {
         #expect(!isPlaced && text.contains("wait until 2026-01-01T01:30:00Z"), "\(text)")
     }
 
-    @Test("may be a share of the stated run time")
-    func percentage() {
+    @Test(
+        "may be a share of the stated run time, of at most a day",
+        arguments: [("20h", "2026-01-01T02:00:00Z"), ("30d", "2026-01-02T00:00:00Z")])
+    func percentage(runTime: String, end: String) {
         let (isPlaced, text) = Self.plan(
-            Self.gang("\(Self.preference), berth.dev/topology-wait: 10%, berth.dev/run-time: 20h"))
-        #expect(!isPlaced && text.contains("wait until 2026-01-01T02:00:00Z"), "\(text)")
+            Self.gang("\(Self.preference), berth.dev/topology-wait: 10%, berth.dev/run-time: \(runTime)"))
+        #expect(!isPlaced && text.contains("wait until \(end)"), "\(text)")
     }
 
     @Test("may stand on a workload whose pods do not exist yet")

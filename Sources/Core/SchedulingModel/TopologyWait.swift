@@ -5,6 +5,8 @@ package struct TopologyWait: Hashable, Sendable {
     package var percent: Int64
 
     package static let none = TopologyWait()
+    /// Limits the wait that a percentage gives, because a deadline is often far longer than the work.
+    private static let longestShareSeconds: Int64 = 86_400
 
     package init(seconds: Int64 = 0, percent: Int64 = 0) { (self.seconds, self.percent) = (seconds, percent) }
 
@@ -21,6 +23,6 @@ package struct TopologyWait: Hashable, Sendable {
     /// The wait of a gang with these members. Without a stated run time, a percentage gives no wait.
     package func seconds(for members: [PodState]) -> Int64 {
         let runSeconds = members.compactMap(\.runTime.statedSeconds).max() ?? 0
-        return max(self.seconds, runSeconds.multipliedSaturated(by: self.percent) / 100)
+        return max(self.seconds, min(runSeconds.multipliedSaturated(by: self.percent) / 100, Self.longestShareSeconds))
     }
 }

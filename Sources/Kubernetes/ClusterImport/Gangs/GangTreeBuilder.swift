@@ -120,7 +120,7 @@ struct GangTreeBuilder {
         }
     }
 
-    /// The longest stated wait counts. One that cannot apply gets a warning, and the gang starts without it.
+    /// The longest stated wait counts. An unreadable or useless one gets a warning, and the gang starts without it.
     private mutating func addTopologyWait(to root: inout GangNode, member: Pod) {
         for text in self.waits.sorted() where !["0", "0s", "0m", "0h", "0d", "0%"].contains(text) {
             let expected: String
