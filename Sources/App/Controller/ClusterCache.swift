@@ -24,7 +24,7 @@ final class ClusterCache: Sendable {
         var first: [ResourcePath]
         var later: [ResourcePath] = []
         /// Remembered, because every import asks and a listed collection stays listed.
-        var areListed = false
+        var isSynced = false
     }
 
     private let paths: Mutex<Paths>
@@ -50,10 +50,10 @@ final class ClusterCache: Sendable {
     /// Whether every collection that the first import needs has been listed, or is treated as empty after `giveUp`.
     var isSynced: Bool {
         self.paths.withLock { paths in
-            if paths.areListed { return true }
+            if paths.isSynced { return true }
             let first = paths.first
-            paths.areListed = self.collections.withLock { all in first.allSatisfy { all[$0]?.isListed ?? false } }
-            return paths.areListed
+            paths.isSynced = self.collections.withLock { all in first.allSatisfy { all[$0]?.isListed ?? false } }
+            return paths.isSynced
         }
     }
 

@@ -12,7 +12,7 @@ extension ControlLoop {
     mutating func updateSnapshot(_ now: Instant) -> SnapshotChanges? {
         let decided = self.decidedFacts(now)
         self.reviewTopologyWaits(now)
-        self.noteDecidedPods(now)
+        self.notePodsChangedWithoutEvent(now)
         guard !self.kept.isDiscarded else {
             let (snapshot, missing) = self.rebuiltSnapshot(decided, now)
             self.kept.replace(by: snapshot)
@@ -88,8 +88,8 @@ extension ControlLoop {
 
     // MARK: Decisions
 
-    /// Notes the pods that have changed without an event of their own.
-    private mutating func noteDecidedPods(_ now: Instant) {
+    /// Decisions change pods, and so do the passing of time, their nodes and the other members of their gangs.
+    private mutating func notePodsChangedWithoutEvent(_ now: Instant) {
         for pod in self.decisions.takeChangedPods() { self.kept.noteChange(of: pod) }
         // The positions of their claimed devices depend on the node.
         for node in self.kept.changedNodes {

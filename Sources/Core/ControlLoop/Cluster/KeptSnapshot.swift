@@ -22,11 +22,13 @@ struct KeptSnapshot {
 
     /// Finds the groups that the changed pods have settled or unsettled, and notes a change of their members.
     mutating func reviewUnsettledGroups(in cluster: ObservedState, _ decisions: PodDecisions) {
-        let groups = self.unsettledGroups.update(self.changedPods) { key in
-            guard let pod = cluster.pods[key], pod.state.node == nil else { return nil }
-            return pod.pinnedNode != nil || decisions.assignment(of: key) != nil ? pod.state.group : nil
-        }
+        let groups = self.unsettledGroups.update(self.changedPods, in: cluster, decisions)
         self.changedPods.formUnion(groups.flatMap(cluster.members).map(\.state.key))
+        #if DEBUG
+        var rebuilt = UnsettledGroups()
+        _ = rebuilt.update(Set(cluster.pods.values.map(\.state.key)), in: cluster, decisions)
+        precondition(rebuilt == self.unsettledGroups, "the unsettled groups differ from rebuilt ones")
+        #endif
     }
 
     /// Notes that anything may have changed.
