@@ -40,9 +40,9 @@ struct TopologyWaitTests {
         }
     }
 
-    @Test("keeps the gang pending, and the plan says until when")
-    func waits() {
-        let (isPlaced, text) = Self.plan(Self.gang("\(Self.preference), berth.dev/topology-wait: 90m"))
+    @Test("keeps the gang pending, and the plan says until when", arguments: ["90m", "' 1H 30M '"])
+    func waits(wait: String) {
+        let (isPlaced, text) = Self.plan(Self.gang("\(Self.preference), berth.dev/topology-wait: \(wait)"))
         #expect(!isPlaced && text.contains("wait until 2026-01-01T01:30:00Z"), "\(text)")
     }
 
@@ -55,13 +55,17 @@ struct TopologyWaitTests {
         #expect(!isPlaced && text.contains("wait until \(end)"), "\(text)")
     }
 
-    @Test("may stand on a workload whose pods do not exist yet")
-    func workload() {
+    @Test(
+        "may stand on a workload whose pods do not exist yet, and takes at most half of the time until its deadline",
+        arguments: [(86_400, "01:05:00"), (3840, "01:02:00")])
+    func workload(deadline: Int, end: String) {
         let job = """
             apiVersion: batch/v1
             kind: Job
             metadata: {name: j, annotations: {berth.dev/topology-wait: 5m}}
+            status: {startTime: '2026-01-01T00:00:00Z'}
             spec:
+              activeDeadlineSeconds: \(deadline)
               parallelism: 2
               completions: 2
               completionMode: Indexed
@@ -72,7 +76,7 @@ struct TopologyWaitTests {
                   containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: 8}}}]
             """
         let (isPlaced, text) = Self.plan([job])
-        #expect(!isPlaced && text.contains("wait until 2026-01-01T01:05:00Z"), "\(text)")
+        #expect(!isPlaced && text.contains("wait until 2026-01-01T\(end)Z"), "\(text)")
     }
 
     @Test(
@@ -88,7 +92,7 @@ struct TopologyWaitTests {
         "is ignored with a warning if it cannot apply",
         arguments: [
             ("\(Self.preference), berth.dev/topology-wait: soon", "", "a duration such as 30m"),
-            ("\(Self.preference), berth.dev/topology-wait: 101%", "", "a share of the run time such as 10%"),
+            ("\(Self.preference), berth.dev/topology-wait: 101%", "", "a whole percentage"),
             ("berth.dev/topology-wait: 9h", "", "a preferred level"),
             ("\(Self.preference), berth.dev/topology-wait: 9h", "kueue.x-k8s.io/podset: main", "Kueue does not admit"),
         ])

@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterImport
 import CommandIO
 import SchedulingModel
 import TraceRuns
@@ -49,8 +50,8 @@ struct SimulateJobsCommand: ParsableCommand {
 
     @Option(
         help: """
-            Let each gang wait for one rack, or for one block if it is larger: up to this many seconds, or for a share \
-            of its declared run time, such as 10%.
+            Let each gang wait for one rack, or for one block if it is larger. Give seconds, a duration such as 30m, \
+            or a share of the declared run time such as 10%.
             """)
     var topologyWait = "0"
 
@@ -92,11 +93,11 @@ struct SimulateJobsCommand: ParsableCommand {
     }
 
     private func wait() throws -> TopologyWait {
-        if let wait = TopologyWait(percentage: self.topologyWait) { return wait }
-        guard let seconds = Int64(self.topologyWait), (0...604_800).contains(seconds) else {
-            throw ValidationError("--topology-wait must be from 0 to 604800, or from 0% to 100%.")
+        let wait = Int64(self.topologyWait).map { TopologyWait(seconds: $0) } ?? TopologyWait(text: self.topologyWait)
+        guard let wait, (0...604_800).contains(wait.seconds) else {
+            throw ValidationError("--topology-wait must be a duration from 0 to 7d, or a whole percentage up to 100%.")
         }
-        return TopologyWait(seconds: seconds)
+        return wait
     }
 
     func run() throws {

@@ -10,12 +10,6 @@ package struct TopologyWait: Hashable, Sendable {
 
     package init(seconds: Int64 = 0, percent: Int64 = 0) { (self.seconds, self.percent) = (seconds, percent) }
 
-    /// Reads `0%` to `100%`.
-    package init?(percentage text: String) {
-        guard text.hasSuffix("%"), let percent = Int64(text.dropLast()), (0...100).contains(percent) else { return nil }
-        self.init(percent: percent)
-    }
-
     package mutating func extend(to other: TopologyWait) {
         (self.seconds, self.percent) = (max(self.seconds, other.seconds), max(self.percent, other.percent))
     }

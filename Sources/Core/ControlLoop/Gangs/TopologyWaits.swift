@@ -30,7 +30,10 @@ struct TopologyWaits: Sendable {
         guard !members.isEmpty, members.allSatisfy({ $0.state.node == nil && $0.pinnedNode == nil }) else { return nil }
         // A dry run plans pods that do not exist yet.
         let since = members.compactMap(\.state.waitingSinceSeconds).min() ?? now
-        let end = since.addingSaturated(wait.seconds(for: members.map(\.state)))
+        // A Job's deadline runs during the wait, so half of the time until then is left for the work.
+        let stop = members.compactMap(\.state.runTime.stopSeconds).min() ?? .max
+        let end = since.addingSaturated(
+            min(wait.seconds(for: members.map(\.state)), stop.subtractingSaturated(since) / 2))
         return end > now ? end : nil
     }
 

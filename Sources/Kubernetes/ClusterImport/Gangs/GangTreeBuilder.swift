@@ -122,26 +122,24 @@ struct GangTreeBuilder {
 
     /// The longest stated wait counts. An unreadable or useless one gets a warning, and the gang starts without it.
     private mutating func addTopologyWait(to root: inout GangNode, member: Pod) {
-        for text in self.waits.sorted() where !["0", "0s", "0m", "0h", "0d", "0%"].contains(text) {
+        for text in self.waits.sorted() {
+            let wait = TopologyWait(text: text)
+            if wait == TopologyWait.none { continue }
             let expected: String
             if !root.prefersDomain {
                 expected = "a preferred level to wait for, such as \(BerthKeys.topologyPreferred): rack"
             } else if member.metadata.labels[KueueKeys.podSet] != nil {
                 // Its pods are created after the admission, and would wait beside the nodes that are kept for them.
                 expected = "a workload that Kueue does not admit"
-            } else if let wait = Self.topologyWait(text) {
+            } else if let wait {
                 root.topologyWait.extend(to: wait)
                 continue
             } else {
-                expected = "a duration such as 30m, or a share of the run time such as 10%"
+                expected = "a duration such as 30m or 1h30m, or a whole percentage of the run time up to 100%"
             }
             let found = "\(BerthKeys.topologyWait) \"\(text.prefix(80))\", which is ignored"
             self.notes.append(GangNote(pod: member, found: found, expected: expected))
         }
-    }
-
-    private static func topologyWait(_ text: String) -> TopologyWait? {
-        TopologyWait(percentage: text) ?? DeadlineAnnotations.seconds(text).map { TopologyWait(seconds: $0) }
     }
 
     private func problem(with wish: TopologyWish) -> GangProblem? {
