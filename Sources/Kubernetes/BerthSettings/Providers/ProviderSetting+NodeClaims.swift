@@ -83,24 +83,12 @@ extension ProviderSetting.NodeClaims: ObjectReadable {
     private static func duration(_ key: String, _ fields: ObjectReader) -> String? {
         guard fields.has(key) else { return nil }
         let text = fields.string(key) ?? ""
-        if text == "Never" || Self.seconds(ofDuration: text) != nil { return text }
+        // The text goes into NodeClaims, which allow neither days nor fractions.
+        let isAllowed = text.allSatisfy("0123456789hms".contains) && DurationText.wholeSeconds(text) != nil
+        if text == "Never" || isAllowed { return text }
         fields.report(key, expected: "a duration such as 10m, or Never")
         return nil
     }
-
-    /// Reads a duration in Karpenter's format: hours, minutes and seconds, but no days. Nil for `Never` and other text.
-    package static func seconds(ofDuration text: String) -> Int64? {
-        var (rest, total) = (text[...], Int64(0))
-        repeat {
-            let digits = rest.prefix { $0.isASCII && $0.isNumber }
-            rest = rest.dropFirst(digits.count)
-            guard let count = Int64(digits), let unit = rest.popFirst().flatMap({ Self.units[$0] }) else { return nil }
-            total = min(total + min(count, 1 << 40) * unit, 1 << 40)
-        } while !rest.isEmpty
-        return total
-    }
-
-    private static let units: [Character: Int64] = ["h": 3600, "m": 60, "s": 1]
 }
 
 extension ProviderSetting.NodeClaims.Requirement: ObjectReadable {

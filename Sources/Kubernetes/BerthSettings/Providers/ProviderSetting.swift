@@ -1,3 +1,4 @@
+import KubernetesAPI
 public import SchedulingModel
 
 /// How the machines of a pool are bought.
@@ -73,7 +74,7 @@ public enum ProviderSetting: Hashable, Sendable {
     /// The age at which the provider ends a machine; nil for none. GKE's default is seven days.
     package var nodeLifeSeconds: Int64? {
         switch self {
-        case .nodeClaims(let claims): NodeClaims.seconds(ofDuration: claims.expireAfter)
+        case .nodeClaims(let claims): DurationText.wholeSeconds(claims.expireAfter)
         case .provisioningRequests(let requests):
             requests.provisioningClass == .queued ? requests.maxRunSeconds ?? 604_800 : nil
         case .simulated, .ec2Fleet, .autoScalingGroups, .eksNodegroups, .clusterAPI: nil

@@ -1,12 +1,13 @@
+import KubernetesAPI
 package import SchedulingModel
 
 extension TopologyWait {
     /// Reads a duration such as `1h30m`, or a whole percentage up to `100%`. Spaces and letter case do not matter.
     package init?(text: String) {
         let text = text.lowercased().filter { !$0.isWhitespace }
-        if ["0", "0s", "0m", "0h", "0d"].contains(text) {
+        if text == "0" {
             self = .none
-        } else if let seconds = DeadlineAnnotations.seconds(text) {
+        } else if let seconds = DurationText.wholeSeconds(text) {
             self.init(seconds: seconds)
         } else if text.hasSuffix("%"), let percent = Int64(text.dropLast()), (0...100).contains(percent) {
             self.init(percent: percent)

@@ -5,8 +5,8 @@ enum WrittenScalar {
     static func number(_ text: String, for key: String) -> Double? {
         let text = text.trimmingSpace
         if let number = self.plain(text[...]) { return number }
-        if key.hasSuffix("Seconds") { return self.seconds(text) }
-        if key.hasSuffix("Hours") || key.hasPrefix("hours") { return self.seconds(text).map { $0 / 3600 } }
+        if key.hasSuffix("Seconds") { return DurationText.seconds(text) }
+        if key.hasSuffix("Hours") || key.hasPrefix("hours") { return DurationText.seconds(text).map { $0 / 3600 } }
         if key.hasSuffix("Percent"), text.hasSuffix("%") { return self.plain(text.dropLast()) }
         if key.hasPrefix("usd") || key.contains("USD") { return self.dollars(text) }
         if key.contains("MiB") { return self.amount(text).map { $0 / Double(1 << 20) } }
@@ -25,22 +25,6 @@ enum WrittenScalar {
     private static func plain(_ text: Substring) -> Double? {
         guard !text.isEmpty, text.utf8.allSatisfy({ "0123456789+-.eE".utf8.contains($0) }) else { return nil }
         return Double(text).flatMap { $0.isFinite ? $0 : nil }
-    }
-
-    /// Parses `90s`, `10m`, `1h30m`.
-    private static func seconds(_ text: String) -> Double? {
-        let units: [Character: Double] = ["s": 1, "m": 60, "h": 3600, "d": 86_400]
-        var rest = text.filter { $0 != " " }[...]
-        var total = 0.0
-        while !rest.isEmpty {
-            let digits = rest.prefix { $0.isNumber || $0 == "." }
-            guard let amount = self.plain(digits), let unit = rest.dropFirst(digits.count).first,
-                let seconds = units[unit]
-            else { return nil }
-            total += amount * seconds
-            rest = rest.dropFirst(digits.count + 1)
-        }
-        return text.isEmpty ? nil : total
     }
 
     private static func dollars(_ text: String) -> Double? {

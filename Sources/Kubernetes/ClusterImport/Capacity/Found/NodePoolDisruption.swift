@@ -6,7 +6,7 @@ enum NodePoolDisruption {
     static func apply(_ disruption: JSONValue?, to pool: inout FoundPool) {
         if disruption?["consolidationPolicy"]?.string == "WhenEmpty" { pool.settings.consolidation = .whenEmpty }
         if let after = disruption?["consolidateAfter"]?.string {
-            if let seconds = ProviderSetting.NodeClaims.seconds(ofDuration: after) {
+            if let seconds = DurationText.wholeSeconds(after) {
                 pool.settings.consolidateAfterSeconds = seconds
             } else {
                 pool.settings.disruptionBudgets.append(NodeDisruptionBudget(limit: .count(0)))
@@ -44,7 +44,7 @@ enum NodePoolDisruption {
         let fields = (names[schedule] ?? schedule).lowercased().split(separator: " ")
         guard fields.count == 5, fields[2] == "*", fields[3] == "*", let minute = Int(fields[0]),
             let hour = Int(fields[1]), (0..<60).contains(minute), (0..<24).contains(hour),
-            let days = Self.days(fields[4]), let seconds = ProviderSetting.NodeClaims.seconds(ofDuration: duration)
+            let days = Self.days(fields[4]), let seconds = DurationText.wholeSeconds(duration)
         else { return nil }
         let minutes = Int(min((seconds + 59) / 60, 7 * 1440))
         // A window of `berth.yaml` is shorter than a day.

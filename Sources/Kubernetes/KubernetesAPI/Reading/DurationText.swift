@@ -1,0 +1,24 @@
+/// Parses durations as Go and Prometheus write them: `90s`, `1h30m`, `1.5h`, `2d`. Spaces do not matter.
+package enum DurationText {
+    private static let units: [Character: Double] = ["s": 1, "m": 60, "h": 3600, "d": 86_400]
+    /// About 35,000 years. Adding it to a time in milliseconds cannot overflow.
+    private static let longestSeconds = Double(1 << 40)
+
+    static func seconds(_ text: String) -> Double? {
+        var rest = text.filter { $0 != " " }[...]
+        var total = 0.0
+        repeat {
+            let digits = rest.prefix { $0.isNumber || $0 == "." }
+            rest = rest.dropFirst(digits.count)
+            guard let amount = Double(digits), amount.isFinite, let unit = rest.popFirst().flatMap({ self.units[$0] })
+            else { return nil }
+            total += amount * unit
+        } while !rest.isEmpty
+        return total
+    }
+
+    /// Rounded to the nearest second, and limited to `longestSeconds`.
+    package static func wholeSeconds(_ text: String) -> Int64? {
+        self.seconds(text).map { Int64(min($0, self.longestSeconds).rounded()) }
+    }
+}
