@@ -39,8 +39,10 @@ package struct AlignedColumns {
     private static let widthLimit = 512
 
     package var rows: [[String]] = []
+    /// The columns that are aligned to the right.
+    private let rightAligned: Set<Int>
 
-    package init() {}
+    package init(rightAligned: Set<Int> = []) { self.rightAligned = rightAligned }
 
     package mutating func add(_ cells: String...) { self.rows.append(cells) }
 
@@ -56,7 +58,8 @@ package struct AlignedColumns {
         return self.rows.map { row in
             var line = String(repeating: " ", count: indentation)
             for (column, cell) in row.enumerated() {
-                line += cell + String(repeating: " ", count: max(0, widths[column] - cell.count) + 2)
+                let space = String(repeating: " ", count: max(0, widths[column] - cell.count))
+                line += (self.rightAligned.contains(column) ? space + cell : cell + space) + "  "
             }
             let end = line.lastIndex { $0 != " " }.map(line.index(after:)) ?? line.startIndex
             return String(line[..<end])
