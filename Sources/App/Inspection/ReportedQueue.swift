@@ -69,7 +69,7 @@ struct ReportedQueue {
     }
 
     private func value(of row: Row) -> ReportValue {
-        let kind = row.start.contains("(estimate)") ? "Estimate" : row.start.contains("at the latest") ? "Latest" : nil
+        let kind = row.turn?.startKind ?? "Unknown"
         let since = row.turn?.waitingSinceSeconds.map { UTCCalendar.text(secondsSince1970: $0) }
         return .object([
             .init("name", .string(row.name)), .init("group", .optional(row.group?.description)), .init("owner", .null),
@@ -78,7 +78,7 @@ struct ReportedQueue {
             .init("waitedSeconds", .optional(row.turn?.waitedSeconds(atSeconds: self.status.atSeconds))),
             .init("position", .optional(row.turn?.position.map(Int64.init))), .init("ahead", .null),
             .init("behind", .optional(row.turn?.ahead)), .init("reservedNodes", .null),
-            .init("start", .object([.init("kind", .string(kind ?? "Unknown")), .init("message", .string(row.start))])),
+            .init("start", .object([.init("kind", .string(kind)), .init("message", .string(row.start))])),
         ])
     }
 }

@@ -56,6 +56,12 @@ package struct TurnText: Hashable, Sendable {
         return (turn, others)
     }
 
+    /// The value of `start.kind` in the JSON of a queue. Nil if the start is unknown.
+    package var startKind: String? {
+        if self.start.hasSuffix(WaitText.estimateEnding) { return "Estimate" }
+        return self.start.hasSuffix(WaitText.latestEnding) ? "Latest" : nil
+    }
+
     package func waitedSeconds(atSeconds now: Int64) -> Int64? {
         self.waitingSinceSeconds.map { WaitText.rounded(now.subtractingSaturated($0)) }
     }

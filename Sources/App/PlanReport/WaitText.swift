@@ -3,6 +3,10 @@ import SchedulingModel
 
 /// Formats waits and expected starts.
 enum WaitText {
+    /// The endings of the texts of `start`. Conditions store them, so they must not change.
+    static let latestEnding = " at the latest"
+    static let estimateEnding = " (estimate)"
+
     /// Rounds down to whole minutes below two hours, to hours below two days, and to days above. Two plans of one
     /// cluster then mostly print the same.
     static func rounded(_ seconds: Int64, up: Bool = false) -> Int64 {
@@ -30,11 +34,11 @@ enum WaitText {
         }
         switch start {
         case .latest(let seconds):
-            return (likely == seconds ? "" : about ?? "") + "by \(Self.time(seconds)) at the latest"
+            return (likely == seconds ? "" : about ?? "") + "by \(Self.time(seconds))" + Self.latestEnding
         case .unknown(let obstacle): return "unknown: \(Self.words(for: obstacle))"
         case .estimate(_, let latest):
             let bound = now.map { "within \(Self.duration(latest - $0, up: true))" } ?? "by \(Self.time(latest))"
-            return (about ?? "") + bound + " (estimate)"
+            return (about ?? "") + bound + Self.estimateEnding
         }
     }
 
@@ -44,8 +48,8 @@ enum WaitText {
             let time = part.split(separator: " ").compactMap { seconds(String($0)) }.first
             guard let time, time > now else { return String(part) }
             if part.hasPrefix("at about ") { return "in about \(Self.duration(Self.nearest(time - now)))" }
-            return part.hasSuffix("(estimate)")
-                ? "within \(Self.duration(time - now, up: true)) (estimate)" : String(part)
+            return part.hasSuffix(Self.estimateEnding)
+                ? "within \(Self.duration(time - now, up: true))" + Self.estimateEnding : String(part)
         }.joined(separator: ", ")
     }
 
