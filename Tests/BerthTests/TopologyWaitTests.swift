@@ -40,7 +40,7 @@ struct TopologyWaitTests {
         }
     }
 
-    @Test("keeps the gang pending, and the plan says until when", arguments: ["90m", "' 1H 30M '"])
+    @Test("keeps the gang pending, and the plan says until when", arguments: ["90m", "1.5h", "' 1H 30M '"])
     func waits(wait: String) {
         let (isPlaced, text) = Self.plan(Self.gang("\(Self.preference), berth.dev/topology-wait: \(wait)"))
         #expect(!isPlaced && text.contains("wait until 2026-01-01T01:30:00Z"), "\(text)")
@@ -81,7 +81,7 @@ struct TopologyWaitTests {
 
     @Test(
         "is over after its time, or once a member runs",
-        arguments: [("1h", nil), ("0s", nil), ("0%", nil), ("100%", nil), ("9h", "a")])
+        arguments: [("1h", nil), ("0s", nil), ("0%", nil), ("9h", "a")])
     func over(wait: String, node: String?) {
         let gang = Self.gang("\(Self.preference), berth.dev/topology-wait: \(wait)", firstNode: node)
         let (isPlaced, text) = Self.plan(gang)
@@ -93,6 +93,7 @@ struct TopologyWaitTests {
         arguments: [
             ("\(Self.preference), berth.dev/topology-wait: soon", "", "a duration such as 30m"),
             ("\(Self.preference), berth.dev/topology-wait: 101%", "", "a whole percentage"),
+            ("\(Self.preference), berth.dev/topology-wait: 10%", "", "a stated run time"),
             ("berth.dev/topology-wait: 9h", "", "a preferred level"),
             ("\(Self.preference), berth.dev/topology-wait: 9h", "kueue.x-k8s.io/podset: main", "Kueue does not admit"),
         ])

@@ -38,6 +38,9 @@ final class ClusterObserver {
     /// The number of objects or fields in the cluster that cannot be used.
     var findingCount: Int { self.importer.findingCount + self.poolFindingCount }
 
+    /// The problems of the objects that the last call of `observe` has read.
+    var recentFindings: [Finding] { self.importer.recentFindings }
+
     var reportSettings: ReportSettings { ReportSettings(self.configuration, pools: self.declaredPools) }
 
     /// Returns the whole cluster on the first call, and the changes after that.

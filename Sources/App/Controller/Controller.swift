@@ -55,6 +55,7 @@ public actor Controller {
     var memories = MemoryCalls()
     nonisolated let inbox = WatchInbox()
     var keptNodes = RepeatFilter<KeptNode>()
+    private var findingLog = FindingLog()
     var turns = PodTurns()
     var cleanupsInQueue: ArraySlice<Cleanup> = []
     /// The task that performs the cleanups.
@@ -252,6 +253,7 @@ public actor Controller {
         let watch = Stopwatch()
         let events = self.observer.observe(changes)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))
+        self.findingLog.write(self.observer.recentFindings, to: self.journal, atMillis: self.nowMillis)
         self.noteKueue(changes)
         self.options.onChanges?(events)
         self.noteWork(watch, .imports)

@@ -54,6 +54,7 @@ extension IncrementalImporter {
             member.wire.map { GangTreeBuilder.Entry(pod: $0, path: member.path[...]) }
         }
         var builder = GangTreeBuilder(conventions: conventions, identity: gang.identity)
+        builder.hasRunTime = gang.members.contains { $0.state?.runTime.statedSeconds != nil }
         let (root, dependencies) = self.objects.recordingDependencies { members.isEmpty ? nil : builder.build(members) }
         self.gangDependencies.record(dependencies, of: gang, before: gang.dependencies)
         gang.dependencies = dependencies
@@ -65,9 +66,7 @@ extension IncrementalImporter {
         }
         self.computeDomainUse.count(gang, 1)
         let notes = root != nil && gang.hasDemand ? builder.notes : []
-        if !notes.isEmpty || !self.gangFindings.isEmpty {
-            self.gangFindings[gang.identity] = notes.isEmpty ? nil : notes.compactMap(self.finding)
-        }
+        self.setFindings(notes.compactMap(self.finding), about: gang.identity)
     }
 
     private func finding(_ note: GangNote) -> Finding? {

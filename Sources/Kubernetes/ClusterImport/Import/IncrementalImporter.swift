@@ -58,7 +58,9 @@ public final class IncrementalImporter {
     private var reportedSurroundings: NodeSurroundings?
 
     private(set) var findings: [ObjectKey: [Finding]] = [:]
-    var gangFindings: [GangIdentity: [Finding]] = [:]
+    private(set) var gangFindings: [GangIdentity: [Finding]] = [:]
+    /// The findings about the objects and gangs that the last import has read.
+    package private(set) var recentFindings: [Finding] = []
     var computeDomainUse = ComputeDomainUse()
 
     /// - Parameter offers: How the cluster's nodes share devices, if the nodes are not among the objects, as when a
@@ -99,6 +101,7 @@ public final class IncrementalImporter {
     }
 
     private func update(_ changed: [ManifestObject], removed: [ManifestObject], _ changes: inout ClusterChanges) {
+        self.recentFindings = []
         for object in removed {
             guard let key = ObjectKey(object) else { continue }
             if key.kind == .pod { self.removedUIDs[PodKey(namespace: key.namespace, name: key.name)] = object.uid }
@@ -175,6 +178,12 @@ public final class IncrementalImporter {
 
     private func setFindings(_ found: [Finding], about key: ObjectKey) {
         if !found.isEmpty { self.findings[key] = found } else if !self.findings.isEmpty { self.findings[key] = nil }
+        self.recentFindings += found
+    }
+
+    func setFindings(_ found: [Finding], about gang: GangIdentity) {
+        if !found.isEmpty || !self.gangFindings.isEmpty { self.gangFindings[gang] = found.isEmpty ? nil : found }
+        self.recentFindings += found
     }
 
     func markStale(_ gang: TrackedGang) {
