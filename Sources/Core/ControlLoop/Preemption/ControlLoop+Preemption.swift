@@ -114,18 +114,16 @@ extension ControlLoop {
         self.recovery.budgetsChanged(now)
     }
 
-    /// What the budgets allow after the preemptions in progress. Otherwise each cycle would spend the same allowance
+    /// What the budgets allow after the evictions in progress. Otherwise each cycle would spend the same allowance
     /// again, until the watch shows the evictions.
     var remainingBudgets: [DisruptionBudget] {
         var budgets = self.budgets
         if budgets.isEmpty { return [] }
-        let victims = self.decisions.evictions.compactMap { [pods = self.pods] key, reason in
-            if case .preempted = reason { pods[key]?.state } else { nil }
-        }
+        let victims = self.decisions.evictions.keys.compactMap { [pods = self.pods] in pods[$0]?.state }
         if victims.isEmpty { return budgets }
         var selectors = SelectorIndex<Int>()
         for index in budgets.indices { selectors.add(index, budgets[index].selector) }
-        for victim in victims where !victim.isTerminating {
+        for victim in victims where victim.node != nil && !victim.isTerminating {
             for index in selectors.candidates(for: victim.labels)
             where budgets[index].disruptionsAllowed > 0 && budgets[index].covers(victim) {
                 budgets[index].disruptionsAllowed -= 1
