@@ -34,7 +34,7 @@ struct ClusterTablesTests {
         let snapshot = ClusterSnapshot(nodes: [.gpu("a", count: 8)], pods: pods)
         let keeps = { (added: [ResourceAmounts], removed: [Int]) in
             var cluster = ClusterTables(snapshot, hasClaimableDevices: false)
-            return cluster.keepsResources(adding: added, removing: removed, in: snapshot.pods)
+            return cluster.keepsResources(adding: added, removing: removed, in: snapshot)
         }
         #expect(keeps([], [0]))
         #expect(!keeps([], [0, 1]))

@@ -96,6 +96,25 @@ struct FixedSlotsTests {
         }
     }
 
+    @Test("can be updated in place when the only pod with a resource leaves and returns")
+    func resourceComesAndGoes() {
+        let pages = ResourceName("hugepages-2Mi")
+        var (node, rare) = (NodeState.gpu("n0", count: 8), PodState.gpu("rare", count: 1, on: "n0"))
+        (node.allocatable[pages], rare.requests[pages]) = (4, 3)
+        var second = PodState.gpu("second", count: 1)
+        second.requests[pages] = 3
+        var sorted = ClusterSnapshot(nodes: [node, .gpu("n1", count: 8)], pods: [rare, .gpu("usual", count: 1)])
+        var state = SolverState(sorted.withFixedSlots)
+        var (leaving, returning) = (SnapshotChanges(), SnapshotChanges())
+        (leaving.removedPods, returning.pods) = ([rare.key], [rare, second])
+        for changes in [leaving, returning] {
+            #expect(state.update(changes) == .inPlace)
+            sorted.apply(changes)
+            state.checkEquals(SolverState(state.snapshot))
+            #expect(Self.decisions(state) == Self.decisions(SolverState(sorted)))
+        }
+    }
+
     @Test("can be updated in place when nodes with claimed devices leave and return")
     func claimsComeAndGo() {
         var inPlaceCount = 0

@@ -64,6 +64,7 @@ extension SolverState {
         return kinds[self.occupancy.devices.pools(of: node)] == kinds[self.occupancy.devices.pools(of: other)]
             && self.deviceCounts(on: node).all == self.deviceCounts(on: other).all
             && (0..<rowCount).allSatisfy { row in
+                guard self.cluster.isRequested(row: row) else { return true }
                 let own = Double(self.cluster.allocatable[node * rowCount + row])
                 return abs(own - Double(self.cluster.allocatable[other * rowCount + row])) <= own / 10
             }

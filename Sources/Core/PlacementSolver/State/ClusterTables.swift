@@ -5,7 +5,8 @@ import SchedulingModel
 ///
 /// Existing values change only when an update calls `refresh`, `apply` or `orderNodes`.
 struct ClusterTables: Sendable {
-    /// The resource of each row in the matrix of free amounts. Row 0 is `pods`.
+    /// The resource of each row in the matrix of free amounts. Row 0 is `pods`. In a state with fixed slots, a row
+    /// outlives the last pod that requests its resource.
     let resources: [ResourceName]
     let rowByResource: [ResourceName: Int]
     let rowCount: Int
@@ -83,6 +84,9 @@ struct ClusterTables: Sendable {
         self.resources.count <= 8 ? self.resources.firstIndex(of: resource) : self.rowByResource[resource]
     }
 
+    /// Whether a pod requests the row's resource.
+    func isRequested(row: Int) -> Bool { row == 0 || self.requestCounts?[row] != 0 }
+
     /// Compiles a changed node again.
     mutating func refresh(_ node: Int, in nodes: [NodeState]) {
         for place in node * self.rowCount..<(node + 1) * self.rowCount { self.allocatable[place] = 0 }
@@ -144,19 +148,21 @@ struct ClusterTables: Sendable {
     ///
     /// - Parameters:
     ///   - added: The requests of pods that are not in `pods`.
-    ///   - removed: Positions in `pods`.
-    /// - Returns: Whether the set of requested resources is unchanged.
+    ///   - removed: Positions in the snapshot.
+    /// - Returns: Whether the rows still suit the pods.
     mutating func keepsResources(
-        adding added: [ResourceAmounts], removing removed: [Int], in pods: [PodState]
+        adding added: [ResourceAmounts], removing removed: [Int], in snapshot: ClusterSnapshot
     ) -> Bool {
+        let pods = snapshot.pods
         guard added.allSatisfy({ $0.entries.allSatisfy { self.row(of: $0.name) != nil } }) else { return false }
         var counts = self.requestCounts ?? [Int](repeating: 0, count: self.rowCount)
         if self.requestCounts == nil { for pod in pods.indices { self.count(pods[pod].requests, 1, in: &counts) } }
-        let before = counts
         for requests in added { self.count(requests, 1, in: &counts) }
         for pod in removed { self.count(pods[pod].requests, -1, in: &counts) }
         self.requestCounts = counts
-        return counts.indices.allSatisfy { (before[$0] > 0) == (counts[$0] > 0) }
+        // The order of the nodes depends on `levelRow`.
+        return snapshot.hasFixedSlots
+            ? self.isRequested(row: self.levelRow) : counts.indices.allSatisfy(self.isRequested)
     }
 
     private func count(_ requests: ResourceAmounts, _ delta: Int, in counts: inout [Int]) {

@@ -15,9 +15,7 @@ extension SolverState {
         precondition(self.snapshot == compiled.snapshot, "states of different snapshots")
         precondition(
             self.occupancy.places.nodeByPod == compiled.occupancy.places.nodeByPod, "nodes of pods differ")
-        precondition(
-            self.cluster.allocatable == compiled.cluster.allocatable && self.occupancy.free == compiled.occupancy.free,
-            "free amounts differ")
+        precondition(self.requestedAmounts == compiled.requestedAmounts, "free amounts differ")
         for node in 0..<self.nodeCount {
             precondition(
                 self.deviceLedgers(on: node) == compiled.deviceLedgers(on: node), "devices of node \(node) differ")
@@ -53,6 +51,15 @@ extension SolverState {
         precondition(
             self.occupancy.indexes.bystanders.contents == compiled.occupancy.indexes.bystanders.contents,
             "indexes differ")
+    }
+
+    /// For each requested resource, the allocatable and the free amount of each node.
+    private var requestedAmounts: [ResourceName: [Int64]] {
+        self.cluster.rowByResource.filter { self.cluster.isRequested(row: $0.value) }.mapValues { row in
+            stride(from: row, to: self.cluster.allocatable.count, by: self.cluster.rowCount).flatMap {
+                [self.cluster.allocatable[$0], self.occupancy.free[$0]]
+            }
+        }
     }
 
     private func checkAmounts() {

@@ -98,7 +98,7 @@ extension SolverState {
         }
     }
 
-    /// Whether the set of requested resources is unchanged. If so, updates the number of pods that request each.
+    /// Whether the rows of resources can stay. If so, updates the number of pods that request each.
     private mutating func keepsResources(_ changes: SnapshotChanges, _ changed: ChangedPositions) -> Bool {
         let different = changed.pods.indices.filter { position in
             guard let old = changed.pods[position] else { return true }
@@ -107,7 +107,7 @@ extension SolverState {
         if different.isEmpty, changed.removedPods.isEmpty { return true }
         return self.cluster.keepsResources(
             adding: different.map { changes.pods[$0].requests },
-            removing: different.compactMap { changed.pods[$0] } + changed.removedPods, in: self.snapshot.pods)
+            removing: different.compactMap { changed.pods[$0] } + changed.removedPods, in: self.snapshot)
     }
 
     /// Drops the shapes, their counters and the fill plan. Ties depend on the numbers of shapes, so each plan numbers
