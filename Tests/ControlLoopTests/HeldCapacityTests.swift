@@ -23,15 +23,16 @@ struct HeldCapacityTests {
     func pinnedPods() {
         var pods = PinnedPods(lookMillis: 100)
         pods.note(Self.pinned(to: "a"), 0)
+        #expect(pods.deadlines(after: 0) == [100])
         let due = [99, 100].map { pods.takeDue($0) }
         #expect(due == [[], [Self.pod]])
-        #expect(pods.deadlines == [200])
+        #expect(pods.deadlines(after: 100) == [200])
         pods.noteLook(at: Self.pod, isStuck: true)
         pods.rest(Self.pod, patienceMillis: 50, 100)
         #expect(pods.stuck == [Self.pod])
-        #expect(pods.deadlines == [.max])
+        #expect(pods.deadlines(after: 100) == [.max])
         pods.lookAtStuck(300)
-        #expect(pods.deadlines == [400])
+        #expect(pods.deadlines(after: 100) == [400])
         pods.note(Self.pinned(to: "a", on: "a"), 400)
         #expect(pods.holds.isEmpty)
     }

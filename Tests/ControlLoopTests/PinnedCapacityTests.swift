@@ -1,7 +1,8 @@
-import ControlLoop
 import SchedulingModel
 import TestSupport
 import Testing
+
+@testable import ControlLoop
 
 @Suite("Pending pods whose affinity names one node")
 struct PinnedCapacityTests {
@@ -65,6 +66,16 @@ struct PinnedCapacityTests {
 
     @Test("a released pod that fits keeps its capacity")
     func released() { #expect(Self.release(beside: Self.pinned(nil, isByUs: true)) == nil) }
+
+    @Test("cycles do not compare a pod that was just released, unless its node leaves")
+    func justReleased() {
+        var loop = ControlLoop(configuration: .releasingAtOnce)
+        let pod = Self.pinned(nil, isByUs: true)
+        _ = loop.drive(.observed(ObservedCluster(nodes: [.gpu("n1", count: 8)], pods: [pod])), atMillis: 0)
+        #expect(loop.kept.decided.pods.isEmpty && loop.kept.snapshot.pod(pod.state.key)?.node == NodeName("n1"))
+        _ = loop.drive(.nodeRemoved(NodeName("n1")), atMillis: 1000)
+        #expect(loop.kept.snapshot.pod(pod.state.key)?.schedulingPhase == .invalid("pinned to node n1, which is gone"))
+    }
 
     @Test("a released member of a gang waits ten minutes for the rest of its capacity")
     func member() { #expect(Self.release(beside: Self.pinned(.largerThanFree, isByUs: true, group: "g")) == 600) }

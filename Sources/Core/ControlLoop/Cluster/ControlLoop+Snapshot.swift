@@ -91,9 +91,13 @@ extension ControlLoop {
     /// Decisions change pods, and so do the passing of time, their nodes and the other members of their gangs.
     private mutating func notePodsChangedWithoutEvent(_ now: Instant) {
         for pod in self.decisions.takeChangedPods() { self.kept.noteChange(of: pod) }
-        // The positions of their claimed devices depend on the node.
         for node in self.kept.changedNodes {
+            // The positions of their claimed devices depend on the node.
             for pod in self.decisions.placedPods(on: node) { self.kept.noteChange(of: pod) }
+            // A pinned pod holds its node only while that exists.
+            for pod in self.cluster.pods(on: node) where pod.state.node == nil {
+                self.kept.noteChange(of: pod.state.key)
+            }
         }
         let overdue = self.cluster.terminations.reaching(
             self.configuration.leavingMillis, after: self.kept.decided.time)
@@ -106,7 +110,7 @@ extension ControlLoop {
         facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
         let gathering = self.gatheringGroups(now)
         facts.gatheringGroups = gathering
-        facts.pods = Set(self.pinned.holds.keys).union(self.decisions.refusals.keys).union(self.preemptions.pods)
+        facts.pods = self.pinned.doubtfulPods(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.pods.formUnion(self.holds.nominations.nodes.keys)
         if self.moves.deadline.map({ now < $0 }) == true { facts.pods.formUnion(self.moves.awaiting) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))

@@ -11,7 +11,7 @@ struct ObservedState: Sendable {
     private(set) var budgets: [DisruptionBudget] = []
     /// Whether a first list has arrived.
     private(set) var hasSynced = false
-    private(set) var terminations = Terminations()
+    private(set) var terminations = PodTimeline()
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.
     private(set) var nodeByMachine: [MachineID: NodeName] = [:]

@@ -28,7 +28,7 @@ struct GangRecovery: Sendable {
 
     /// When a pod or a gang is to be checked next.
     func nextSurvey(after time: Instant) -> Instant? {
-        (self.pinned.deadlines + self.partialGangs.deadlines).earliest(after: time)
+        (self.pinned.deadlines(after: time) + self.partialGangs.deadlines).earliest(after: time)
     }
 
     /// Takes over the checks that a survey has made.

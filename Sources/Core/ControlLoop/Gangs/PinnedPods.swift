@@ -5,6 +5,9 @@ struct PinnedPods: Sendable {
     private(set) var holds: [PodKey: IdleWatch] = [:]
     /// How long a pod may wait for its binding before its node is checked, and the time between two checks.
     private let lookMillis: Int64
+    private var timeline = PodTimeline()
+    /// The pods that Berth has not pinned.
+    private var foreignPods: Set<PodKey> = []
 
     init(lookMillis: Int64) { self.lookMillis = lookMillis }
 
@@ -23,9 +26,21 @@ struct PinnedPods: Sendable {
             hold.isRefused = pod.schedulerVerdict.map { $0.isError || hold.isCopy || hasCapacity } ?? false
         }
         self.holds[key] = hold
+        self.timeline.begin(key, now)
+        if pod.isPinnedByUs { self.foreignPods.remove(key) } else { self.foreignPods.insert(key) }
     }
 
-    mutating func forget(_ pod: PodKey) { self.holds[pod] = nil }
+    mutating func forget(_ pod: PodKey) {
+        guard self.holds.removeValue(forKey: pod) != nil else { return }
+        self.timeline.end(pod)
+        self.foreignPods.remove(pod)
+    }
+
+    /// The pods whose hold on their node depends on the time or on other pods. One that Berth has just released holds
+    /// its node in any case.
+    func doubtfulPods(_ now: Instant) -> Set<PodKey> {
+        self.foreignPods.union(self.timeline.having(self.lookMillis, at: now))
+    }
 
     /// Pods that could not be bound at the last check.
     var stuck: Set<PodKey> { Set(self.holds.filter(\.value.isFutile).keys) }
@@ -68,7 +83,11 @@ struct PinnedPods: Sendable {
         }
     }
 
-    var deadlines: [Instant] { self.holds.values.map(\.lookMillis) }
+    /// The next check of each pod that is late at `time`, and the first check of the pod that becomes late next.
+    func deadlines(after time: Instant) -> [Instant] {
+        self.timeline.having(self.lookMillis, at: time).compactMap { self.holds[$0]?.lookMillis }
+            + self.timeline.reaching(self.lookMillis, after: time).prefix(1).map(\.time)
+    }
 }
 
 /// Tracks a pinned pod or an incomplete gang that holds capacity without using it: since when, and when to check again.

@@ -3,13 +3,13 @@ import Testing
 
 @testable import ControlLoop
 
-@Suite("Terminating pods in their order")
-struct TerminationsTests {
+@Suite("Pods in the order in which they entered a state")
+struct PodTimelineTests {
     private static func key(_ number: Int64) -> PodKey { PodKey(namespace: "ml", name: "pod-\(number)") }
 
     /// Pod 0 terminates since 0 ms, pod 1 since 10 ms, and so on.
-    private static func terminations(count: Int64) -> Terminations {
-        var terminations = Terminations()
+    private static func terminations(count: Int64) -> PodTimeline {
+        var terminations = PodTimeline()
         for number in 0..<count { terminations.begin(Self.key(number), Instant(millis: 10 * number)) }
         return terminations
     }
@@ -18,6 +18,13 @@ struct TerminationsTests {
     func later() {
         let found = Array(Self.terminations(count: 4).reaching(100, after: 110))
         #expect(found.map(\.pod) == [Self.key(2), Self.key(3)] && found.map(\.time) == [120, 130])
+    }
+
+    @Test("the other pods have reached it, unless they have ended")
+    func earlier() {
+        var terminations = Self.terminations(count: 4)
+        terminations.end(Self.key(1))
+        #expect(terminations.having(100, at: 120) == [Self.key(0), Self.key(2)])
     }
 
     @Test("pods may end in any order", arguments: [[0, 1, 2, 3], [4, 3, 2, 1], [1, 3, 2, 4]] as [[Int64]])

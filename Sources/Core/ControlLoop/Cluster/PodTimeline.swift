@@ -1,8 +1,8 @@
 import SchedulingModel
 
-/// Since when each terminating pod has been terminating. Deleting a large workload leaves thousands of them for a grace
-/// period, so they are also kept in that order.
-struct Terminations: Sendable {
+/// Since when pods have been in a passing state, such as terminating. A large workload puts thousands of pods into it
+/// at once, so they are also kept in that order.
+struct PodTimeline: Sendable {
     private(set) var since: [PodKey: Instant] = [:]
     /// Oldest first. An entry that differs from `since` is stale, and at most half of them are.
     private var order: ArraySlice<(pod: PodKey, since: Instant)> = []
@@ -21,7 +21,14 @@ struct Terminations: Sendable {
         if self.order.count > 2 * since.count { self.order = self.order.filter { since[$0.pod] == $0.since }[...] }
     }
 
-    /// The pods that will have been terminating for `millis` after `time`, each with that moment, the earliest first.
+    /// The pods that have been in the state for at least `millis` at `time`.
+    ///
+    /// - Complexity: Linear in their number.
+    func having(_ millis: Int64, at time: Instant) -> [PodKey] {
+        self.order.prefix { $0.since + millis <= time }.filter { self.since[$0.pod] == $0.since }.map(\.pod)
+    }
+
+    /// The pods that will have been in the state for `millis` after `time`, each with that moment, the earliest first.
     ///
     /// - Complexity: O(log *n*), and then amortized O(1) for each pod that is read.
     func reaching(_ millis: Int64, after time: Instant) -> some Sequence<(pod: PodKey, time: Instant)> {
