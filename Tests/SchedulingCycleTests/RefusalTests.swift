@@ -31,7 +31,7 @@ struct RefusalTests {
             names.flatMap { self.gang($0, members: 5, count: 8) }, names.map { self.group($0, 5) })
         #expect(many.explainer.diagnosisCount == 1)
         let one = self.cycle(self.gang("gang-0", members: 5, count: 8), [self.group("gang-0", 5)])
-        let (known, expected) = (many.explainer.pendingPods(), one.explainer.pendingPods())
+        let (known, expected) = (many.explainer.pendingPods().entries, one.explainer.pendingPods().entries)
         #expect(known.count == 150)
         for pod in known {
             #expect(pod.reason == expected[0].reason)
@@ -66,7 +66,8 @@ struct RefusalTests {
         let explainer = self.cycle(names.flatMap { self.gang("\($0)-leaf", members: 2, count: 8) }, groups).explainer
         #expect(explainer.diagnosisCount == 1)
         #expect(
-            explainer.pendingPods().map(\.evidence.subgroup?.name) == names.flatMap { ["\($0)-leaf", "\($0)-leaf"] })
+            explainer.pendingPods().entries.map(\.evidence.subgroup?.name)
+                == names.flatMap { ["\($0)-leaf", "\($0)-leaf"] })
     }
 
     @Test("labels that no rule selects by do not make pods different, and neither does another pod's anti-affinity")

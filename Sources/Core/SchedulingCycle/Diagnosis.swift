@@ -251,15 +251,19 @@ struct Diagnosis {
     /// A message if the gang requests more whole devices than any one domain has, free or in use. Otherwise nil.
     private mutating func excess(of top: Int, overAnyDomainOf axis: TopologyAxis) -> String? {
         let groups = self.search.state.groups
-        let members = groups.membersByGroup[top].map { self.snapshot.pods[$0] }
-        let requests = members.flatMap(\.deviceRequests)
+        let (members, pods) = (groups.membersByGroup[top], self.snapshot.pods)
         guard self.ownRequiredAxis(top) != nil, groups.groups[top].minMember >= members.count,
-            let first = requests.first,
-            requests.allSatisfy({ $0.kind == .whole && $0.resource == first.resource })
+            let first = members.lazy.compactMap({ pods[$0].deviceRequests.first }).first
         else { return nil }
+        var needed = 0
+        for member in members {
+            for request in pods[member].deviceRequests {
+                guard request.kind == .whole, request.resource == first.resource else { return nil }
+                needed += request.count
+            }
+        }
         // If some nodes lack the label, the missing label is the better explanation.
         guard let most = self.search.state.mostDevices(of: first.resource, inOneDomainOf: axis) else { return nil }
-        let needed = requests.reduce(0) { $0 + $1.count }
         guard most < needed else { return nil }
         return
             "its members request \(needed) \(first.resource) in one \(self.snapshot.topology.noun(for: axis)), and none has more "

@@ -263,6 +263,7 @@ struct Explainer {
 
     mutating func note(_ pods: [Int], _ explanation: Diagnosis.Explanation) {
         self.answers.append(explanation)
+        self.answerByPod.reserveCapacity(self.answerByPod.count + pods.count)
         for pod in pods { self.answerByPod[pod] = self.answers.count - 1 }
     }
 
@@ -291,30 +292,47 @@ struct Explainer {
     }
 
     /// All pods that should have a node but do not, sorted by key. Includes pods with an invalid request.
-    func pendingPods() -> [PendingPod] {
+    ///
+    /// - Returns: Also the position of each in the snapshot.
+    func pendingPods() -> (entries: [PendingPod], pods: [Int]) {
         let (pods, groups) = (self.snapshot.pods, self.onFacts.search.state.groups)
-        var pending: [PendingPod] = []
-        pending.reserveCapacity(self.answerByPod.count)
+        var (entries, positions): ([PendingPod], [Int]) = ([], [])
+        entries.reserveCapacity(self.answerByPod.count)
+        var previous: (top: Int, answer: Int, entry: Int)?
         // Pods are sorted by key.
         for pod in self.onFacts.search.state.podsWithoutNode() {
             let top = groups.topGroupByPod[pod]
-            let group = top < 0 ? nil : groups.groups[top].key
+            var group: PodGroupKey? { top < 0 ? nil : groups.groups[top].key }
             if case .invalid(let detail) = pods[pod].schedulingPhase {
                 var evidence = Evidence(detail: detail)
                 evidence.invalidCause = pods[pod].origins.invalidCause
-                pending.append(
+                entries.append(
                     PendingPod(
                         pod: pods[pod].key, group: group, reason: .invalidRequest, evidence: evidence,
                         fix: .correctObject))
             } else if let answer = self.answerByPod[pod] {
-                var entry = PendingPod(
-                    pod: pods[pod].key, group: group, reason: self.answers[answer].reason,
-                    evidence: self.answers[answer].evidence, fix: self.answers[answer].fix,
-                    fixTakesPlannedRoom: self.answers[answer].fixTakesPlannedRoom)
-                entry.fixNodes = self.answers[answer].fixNodes
-                pending.append(entry)
+                if let previous, previous.top == top, previous.answer == answer {
+                    // A copy shares the evidence.
+                    entries.append(entries[previous.entry])
+                    entries[entries.count - 1].pod = pods[pod].key
+                } else {
+                    previous = (top, answer, entries.count)
+                    entries.append(PendingPod(pod: pods[pod].key, group: group, self.answers[answer]))
+                }
+            } else {
+                continue
             }
+            positions.append(pod)
         }
-        return pending
+        return (entries, positions)
+    }
+}
+
+extension PendingPod {
+    fileprivate init(pod: PodKey, group: PodGroupKey?, _ explanation: Diagnosis.Explanation) {
+        self.init(
+            pod: pod, group: group, reason: explanation.reason, evidence: explanation.evidence, fix: explanation.fix,
+            fixTakesPlannedRoom: explanation.fixTakesPlannedRoom)
+        self.fixNodes = explanation.fixNodes
     }
 }

@@ -24,13 +24,13 @@ extension FixSearch {
 
     /// Removes one constraint from all pending members.
     mutating func groupRelaxed(_ top: Int, _ code: ReasonCode) -> Fix? {
-        guard let member = self.pending(top).first, let fix = self.relaxed(member, code) else { return nil }
+        guard let member = self.firstPending(top), let fix = self.relaxed(member, code) else { return nil }
         return self.places(top, changing: { $0.constraints.relax(code) }) ? fix : nil
     }
 
     /// Lets all pending members accept devices that other pods may share.
     mutating func groupSharing(_ top: Int) -> Fix? {
-        guard let member = self.pending(top).first, let fix = self.sharing(member) else { return nil }
+        guard let member = self.firstPending(top), let fix = self.sharing(member) else { return nil }
         return self.places(top, changing: { $0.acceptSharing() }) ? fix : nil
     }
 

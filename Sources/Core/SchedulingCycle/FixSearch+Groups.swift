@@ -47,6 +47,8 @@ extension FixSearch {
 
     func pending(_ top: Int) -> [Int] { self.state.demand(of: top) }
 
+    func firstPending(_ top: Int) -> Int? { self.state.firstDemand(of: top) }
+
     mutating func places(_ top: Int, _ query: GangQuery = GangQuery()) -> [Int]? {
         var query = query
         query.stepLimit = Self.gangStepLimit
@@ -172,7 +174,7 @@ extension FixSearch {
 
     /// Nodes that would fit the first pending member if other pods were evicted, fewest used devices first.
     private mutating func nearNodes(forGroup top: Int) -> [Int] {
-        guard let member = self.pending(top).first else { return [] }
+        guard let member = self.firstPending(top) else { return [] }
         let nodes = self.rejections(member).nodes { !$0.isEmpty && $0.allSatisfy(\.isResolvableByPreemption) }
         let found = nodes.map { node in
             let (idle, all) = self.state.deviceCounts(on: node)

@@ -204,15 +204,12 @@ struct FixSearch {
 
     /// Bound pods that may be evicted, least valuable first: by priority, then fewest devices, then youngest.
     func victims(on node: Int, where isEligible: (Int) -> Bool) -> [Int] {
-        self.state.pods(on: node).filter { pod in
-            let state = self.snapshot.pods[pod]
-            return state.node != nil && !state.isDaemonOrStaticPod && self.goesAlone(pod) && isEligible(pod)
-        }.sorted { lhs, rhs in
-            let (left, right) = (self.snapshot.pods[lhs], self.snapshot.pods[rhs])
-            let devices = (self.deviceCount(lhs), self.deviceCount(rhs))
-            return (Int(left.priority), devices.0, -left.creationSeconds, lhs)
-                < (Int(right.priority), devices.1, -right.creationSeconds, rhs)
+        let pods = self.snapshot.pods
+        let eligible = self.state.pods(on: node).filter { pod in
+            pods[pod].node != nil && !pods[pod].isDaemonOrStaticPod && self.goesAlone(pod) && isEligible(pod)
         }
+        return eligible.map { (pods[$0].priority, pods[$0].deviceCount, -pods[$0].creationSeconds, pod: $0) }
+            .sorted(by: <).map(\.pod)
     }
 
     /// Whether the pod can be evicted without affecting a gang: it has no gang, or it is the only member of a gang

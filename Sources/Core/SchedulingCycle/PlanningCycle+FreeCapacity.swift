@@ -8,14 +8,15 @@ extension PlanningCycle {
 
     /// Adds to the plan the nodes on which members of pending gangs would fit. Also counts the free devices that cannot
     /// be used, because their node is closed, or because no pending pod fits there.
-    mutating func addFreeCapacity(to plan: inout Plan) {
+    ///
+    /// - Parameter pods: The positions of `plan.pending` in the snapshot.
+    mutating func addFreeCapacity(for pods: [Int], to plan: inout Plan) {
         let closedNodes = self.state.closedNodes
         self.addClosed(closedNodes, to: &plan)
-        let pods = self.snapshot.podIndexes(of: plan.pending.map(\.pod))
         var usable = self.addFittingNodes(of: pods, to: &plan)
         // Each use of `self.state` in a loop would copy it.
         let state = self.state
-        guard pods.contains(where: { $0.map { state.snapshot.pods[$0].deviceCount > 0 } ?? false }) else { return }
+        guard pods.contains(where: { state.snapshot.pods[$0].deviceCount > 0 }) else { return }
         // Capacity is already reserved for these pods.
         usable.reservedNodes = Set(
             plan.preemptions.flatMap(\.reservations).compactMap { state.snapshot.nodeIndex(of: $0.node) })
@@ -40,16 +41,14 @@ extension PlanningCycle {
 
     /// Only gang members are examined. A pending single pod fits nowhere, but a member may fit and be waiting for the
     /// rest of its gang.
-    ///
-    /// - Parameter pods: The positions of `plan.pending` in the snapshot.
-    private mutating func addFittingNodes(of pods: [Int?], to plan: inout Plan) -> UsableDevices {
+    private mutating func addFittingNodes(of pods: [Int], to plan: inout Plan) -> UsableDevices {
         let (snapshot, topByPod) = (self.snapshot, self.state.groups.topGroupByPod)
         var usable = UsableDevices()
         var known: [RefusalKey: NodeBitset] = [:]
         var nodesByGroup: [PodGroupKey: NodeBitset] = [:]
         var nodesByDomain: [TopologyDomain: NodeBitset] = [:]
         var previous: (top: Int, shape: Int, explanation: Int)?
-        for case (let position, let pod?) in pods.enumerated() {
+        for (position, pod) in pods.enumerated() {
             guard topByPod[pod] >= 0, snapshot.pods[pod].schedulingPhase == .pending else { continue }
             if let shape = self.state.independentShape(of: pod), let number = self.explainer.explanationNumber(of: pod)
             {

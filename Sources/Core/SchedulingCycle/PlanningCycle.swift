@@ -195,10 +195,11 @@ struct PlanningCycle {
         plan.groups = self.groupPlacements(&ranks)
         self.explainer.markClaimFixes(after: self.state)
         self.explainRollouts()
-        plan.pending = self.explainer.pendingPods()
+        let pending = self.explainer.pendingPods()
+        plan.pending = pending.entries
         plan.summary = self.summary(before: before)
         plan.summary.pendingPods = plan.pending.count
-        self.addFreeCapacity(to: &plan)
+        self.addFreeCapacity(for: pending.pods, to: &plan)
         self.addQueue(to: &plan)
         return plan
     }
@@ -219,7 +220,7 @@ struct PlanningCycle {
     }
 
     private mutating func summary(before: ClusterFigures) -> PlanSummary {
-        let after = ClusterFigures(self.state)
+        let after = self.state.hasDecisions ? ClusterFigures(self.state) : before
         var summary = PlanSummary()
         summary.nodeCount = self.snapshot.nodes.count
         summary.acceleratorsAllocatable = after.allocatable
@@ -229,9 +230,9 @@ struct PlanningCycle {
         summary.placedPods = self.placedPods.count
         summary.searchLimitReached = self.state.searchLimitReached || self.preemptionLimitReached
         summary.fixLimitReached = self.explainer.fixLimitReached
-        for pod in self.facts.podsWithoutNode() where self.snapshot.pods[pod].standIn == nil {
+        for pod in self.facts.podsWithoutNode() {
             switch self.snapshot.pods[pod].schedulingPhase {
-            case .gatedElsewhere: summary.gatedElsewhere += 1
+            case .gatedElsewhere: if self.snapshot.pods[pod].standIn == nil { summary.gatedElsewhere += 1 }
             case .foreignScheduler: summary.foreignScheduler += 1
             case .bound, .pending, .invalid: break
             }

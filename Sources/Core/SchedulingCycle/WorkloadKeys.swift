@@ -18,6 +18,13 @@ struct RefusalKey: Hashable {
         self.namespace = state.snapshot.pods[pod].key.namespace
         self.labels = state.selectedLabels(of: pod)
     }
+
+    /// Whether this is the pod's key. For most pods that is quicker than making one.
+    func isKey(of pod: Int, _ state: inout SolverState) -> Bool {
+        guard let shape = state.independentShape(of: pod) else { return self == RefusalKey(pod, &state) }
+        return self.shape == shape && self.priority == state.snapshot.pods[pod].priority
+            && self.mayPreempt == state.snapshot.pods[pod].mayPreempt && self.namespace.isEmpty && self.labels.isEmpty
+    }
 }
 
 /// Gangs with equal keys differ only in their names. They fit in the same way and have the same explanation.
@@ -45,9 +52,8 @@ struct GangKey: Hashable {
                 guard state.snapshot.pods[pod].schedulingPhase == .pending, state.node(of: pod) == nil,
                     state.snapshot.pods[pod].nominatedNode == nil
                 else { return nil }
-                let key = RefusalKey(pod, &state)
-                if key != part.members.last {
-                    part.members.append(key)
+                if part.members.isEmpty || !part.members[part.members.count - 1].isKey(of: pod, &state) {
+                    part.members.append(RefusalKey(pod, &state))
                     part.memberCounts.append(0)
                 }
                 part.memberCounts[part.members.count - 1] += 1

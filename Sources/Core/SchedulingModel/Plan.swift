@@ -163,7 +163,12 @@ public struct PendingPod: Hashable, Sendable {
     /// The top-level group of the pod, if any.
     public var group: PodGroupKey?
     public var reason: ReasonCode
-    public var evidence: Evidence
+    public var evidence: Evidence {
+        get { self.boxedEvidence.fields }
+        set { SharedStorage.own(&self.boxedEvidence).fields = newValue }
+    }
+    /// Evidence is large, and all members of a gang have the same.
+    private var boxedEvidence: SharedStorage<Evidence>
     public var fix: Fix?
     /// Whether `fix` needs capacity that the plan assigns to other workloads.
     public var fixTakesPlannedRoom = false
@@ -182,7 +187,7 @@ public struct PendingPod: Hashable, Sendable {
         self.pod = pod
         self.group = group
         self.reason = reason
-        self.evidence = evidence
+        self.boxedEvidence = SharedStorage(evidence)
         self.fix = fix
         self.fixTakesPlannedRoom = fixTakesPlannedRoom
     }

@@ -5,7 +5,7 @@ extension PodState {
         @usableFromInline var key: PodKey
         @usableFromInline var schedulingPhase: SchedulingPhase
         var labels: [String: String]
-        var creationSeconds: Int64
+        @usableFromInline var creationSeconds: Int64
         @usableFromInline var priority: Int32
         @usableFromInline var requests: ResourceAmounts
         @usableFromInline var deviceRequests: [DeviceRequest]
@@ -16,7 +16,7 @@ extension PodState {
         var rank: Int?
         @usableFromInline var isTerminating: Bool
         @usableFromInline var nominatedNode: NodeName?
-        var mayPreempt: Bool
+        @usableFromInline var mayPreempt: Bool
         var isDaemonOrStaticPod: Bool
         var isProtected: Bool = false
         var refusesDisruption: Bool = false

@@ -35,7 +35,7 @@ public struct PodState: Hashable, Sendable {
     }
     /// Seconds since 1970; 0 if unknown.
     public var creationSeconds: Int64 {
-        get { self.storage.fields.creationSeconds }
+        @inlinable get { self.storage.fields.creationSeconds }
         set { self.ownStorage().fields.creationSeconds = newValue }
     }
     public var priority: Int32 {
@@ -139,7 +139,7 @@ public struct PodState: Hashable, Sendable {
     }
     /// Whether the pod may preempt others (`preemptionPolicy` is not `Never`).
     public var mayPreempt: Bool {
-        get { self.storage.fields.mayPreempt }
+        @inlinable get { self.storage.fields.mayPreempt }
         set { self.ownStorage().fields.mayPreempt = newValue }
     }
     /// A DaemonSet pod or static pod cannot run on another node, so it is never preempted.

@@ -144,7 +144,8 @@ public struct GroupTree: Sendable {
 
     /// All pods of a group and its subgroups, leaf by leaf in key order, each leaf in ring order.
     public func pods(below group: Int) -> [Int] {
-        self.membersByGroup[group] + self.childrenByGroup[group].flatMap { self.pods(below: $0) }
+        let children = self.childrenByGroup[group]
+        return children.isEmpty ? self.membersByGroup[group] : self.membersByGroup[group] + children.flatMap(self.pods)
     }
 
     /// The fewest pods with which the group and enough of its subgroups reach their minimums.

@@ -89,6 +89,9 @@ extension SolverState {
     /// The pending members of a top-level group that currently have no node, in ring order.
     package func demand(of top: Int) -> [Int] { self.groups.pods(below: top).filter(self.isPlaceable) }
 
+    /// The first of `demand(of:)`.
+    package func firstDemand(of top: Int) -> Int? { self.groups.pods(below: top).first(where: self.isPlaceable) }
+
     /// See `NodeState.isClosed`.
     package var closedNodes: NodeBitset {
         let kinds = self.cluster.nodeKinds
