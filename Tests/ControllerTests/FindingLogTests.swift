@@ -6,8 +6,8 @@ import Testing
 
 @Suite("Problems in objects, in the controller's log")
 struct FindingLogTests {
-    private static func finding(_ found: String, field: String = "spec") -> Finding {
-        Finding(.warning, origin: ManifestOrigin(file: "watch"), field: field, found: found, expected: "a number")
+    private static func finding(_ found: String, field: String = "spec", expected: String = "a number") -> Finding {
+        Finding(.warning, origin: ManifestOrigin(file: "watch"), field: field, found: found, expected: expected)
     }
 
     /// The number of lines that each import writes.
@@ -47,8 +47,17 @@ struct FindingLogTests {
 
     @Test("the lines are limited, and many values of one field do not hide another field")
     func limits() {
-        let values = (0..<50).map { Self.finding("\($0)") }
+        let values = (0..<50).map { Self.finding("\($0)", expected: "at most \($0) pods") }
         let fields = (0..<500).map { Self.finding("x", field: "field\($0)") }
         #expect(Self.lineCounts([(0, values), (1, fields)]) == [10, 99])
+    }
+
+    @Test("a long value is cut")
+    func longValue() {
+        var log = FindingLog()
+        let size = Mutex(0)
+        let journal = Journal { line in size.withLock { $0 += line.utf8.count } }
+        log.write([Self.finding(String(repeating: "x", count: 250_000))], to: journal, atMillis: 0)
+        #expect((300..<600).contains(size.withLock { $0 }))
     }
 }
