@@ -77,7 +77,7 @@ struct PodPhaseTests {
         arguments: [
             ("6h", Int64(21_600)), ("6h30m", 23_400), ("90m", 5400), ("1h0m5s", 3605), ("30m6h", 23_400), ("6", nil),
             ("-6h", nil), ("h", nil), ("2d", 172_800), ("1d12h", 129_600), ("1.5h", 5400), ("1h 30m", 5400),
-            ("0s", nil), ("1..5h", nil), ("", nil), ("99999999999999999999d", 1 << 40),
+            ("+6h", 21_600), ("1 30m", nil), ("0s", nil), ("1..5h", nil), ("", nil), ("99999999999999999999d", 1 << 40),
         ])
     func deadline(text: String, expected: Int64?) {
         let pod = ManifestImport.pod(

@@ -4,12 +4,12 @@ package import SchedulingModel
 extension TopologyWait {
     /// Reads a duration such as `1h30m`, or a whole percentage up to `100%`. Spaces and letter case do not matter.
     package init?(text: String) {
-        let text = text.lowercased().filter { !$0.isWhitespace }
-        if text == "0" {
+        let word = text.filter { !$0.isWhitespace }
+        if word == "0" {
             self = .none
-        } else if let seconds = DurationText.wholeSeconds(text) {
+        } else if let seconds = DurationText.wholeSeconds(text.lowercased()) {
             self.init(seconds: seconds)
-        } else if text.hasSuffix("%"), let percent = Int64(text.dropLast()), (0...100).contains(percent) {
+        } else if word.hasSuffix("%"), let percent = Int64(word.dropLast()), (0...100).contains(percent) {
             self.init(percent: percent)
         } else {
             return nil

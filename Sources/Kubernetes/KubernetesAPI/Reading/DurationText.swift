@@ -1,18 +1,19 @@
-/// Parses durations as Go and Prometheus write them: `90s`, `1h30m`, `1.5h`, `2d`. Spaces do not matter.
+/// Parses durations in days, hours, minutes and seconds: `90s`, `1h30m`, `1h 30m`, `1.5h`, `2d`.
 package enum DurationText {
     private static let units: [Character: Double] = ["s": 1, "m": 60, "h": 3600, "d": 86_400]
     /// About 35,000 years. Adding it to a time in milliseconds cannot overflow.
     private static let longestSeconds = Double(1 << 40)
 
     static func seconds(_ text: String) -> Double? {
-        var rest = text.filter { $0 != " " }[...]
+        var rest = text.drop(while: \.isWhitespace).trimmingPrefix("+")
         var total = 0.0
         repeat {
             let digits = rest.prefix { $0.isNumber || $0 == "." }
-            rest = rest.dropFirst(digits.count)
+            rest = rest.dropFirst(digits.count).drop(while: \.isWhitespace)
             guard let amount = Double(digits), amount.isFinite, let unit = rest.popFirst().flatMap({ self.units[$0] })
             else { return nil }
             total += amount * unit
+            rest = rest.drop(while: \.isWhitespace)
         } while !rest.isEmpty
         return total
     }
