@@ -6,7 +6,7 @@ import SchedulingModel
 /// Existing values change only when an update calls `refresh`, `apply` or `orderNodes`.
 struct ClusterTables: Sendable {
     /// The resource of each row in the matrix of free amounts. Row 0 is `pods`. In a state with fixed slots, a row
-    /// outlives the last pod that requests its resource.
+    /// may outlive the last pod that requests its resource.
     let resources: [ResourceName]
     let rowByResource: [ResourceName: Int]
     let rowCount: Int
@@ -147,7 +147,7 @@ struct ClusterTables: Sendable {
     /// Updates the number of pods that request each resource, for pods that are about to be added or removed.
     ///
     /// - Parameters:
-    ///   - added: The requests of pods that are not in `pods`.
+    ///   - added: The requests of pods that are not in the snapshot.
     ///   - removed: Positions in the snapshot.
     /// - Returns: Whether the rows still suit the pods.
     mutating func keepsResources(
@@ -160,9 +160,9 @@ struct ClusterTables: Sendable {
         for requests in added { self.count(requests, 1, in: &counts) }
         for pod in removed { self.count(pods[pod].requests, -1, in: &counts) }
         self.requestCounts = counts
-        // The order of the nodes depends on `levelRow`.
-        return snapshot.hasFixedSlots
-            ? self.isRequested(row: self.levelRow) : counts.indices.allSatisfy(self.isRequested)
+        guard snapshot.hasFixedSlots else { return counts.indices.allSatisfy(self.isRequested) }
+        // These rows change the order of the nodes, or their amounts.
+        return ([self.levelRow] + self.replacedResources.compactMap(self.row)).allSatisfy(self.isRequested)
     }
 
     private func count(_ requests: ResourceAmounts, _ delta: Int, in counts: inout [Int]) {

@@ -16,7 +16,7 @@ extension SolverState {
     /// Replaces a pending pod by a hypothetical one, so that questions about it can be answered without compiling the
     /// cluster again.
     ///
-    /// - Returns: False, without any change, if the pod requests a resource that no pod in the snapshot requests, or is
+    /// - Returns: False, without any change, if the pod requests a resource that the state was not compiled for, or is
     ///   a member of a group. Such a pod needs its own state.
     public mutating func replacePod(at index: Int, with guest: PodState) -> Bool {
         precondition(self.node(of: index) == nil && self.groups.leafByPod[index] < 0, "the place is taken")
