@@ -263,15 +263,17 @@ struct ConsolidationTests {
         #expect(world.briefs.contains { $0.hasPrefix("taint m2") })
     }
 
-    @Test("a preemption does not spend the disruption budget that a move is using")
-    func budgetOfMove() {
+    @Test("a preemption does not spend the disruption budget that a move is using", arguments: [1, 2])
+    func budgetOfMove(allowed: Int) {
         var world = CapacityWorld.bought(2, pods: [Self.pod("a", on: "m1"), Self.pod("b", 4, on: "m2")])
-        world.apply(.budgetsChanged([.init(namespace: "ml", name: "x", selector: .init([]), disruptionsAllowed: 1)]))
+        world.apply(
+            .budgetsChanged([.init(namespace: "ml", name: "x", selector: .init([]), disruptionsAllowed: allowed)]))
         Self.settle(&world)
         #expect(Self.evicted(world) == ["a off m1"])
         world.apply(.podChanged(Self.pod("urgent", 8, on: nil) { $0.priority = 9 }))
         world.pass(1000)
-        #expect(!world.actions.contains { if case .evict(_, .preempted) = $0.kind { true } else { false } })
+        let preempts = world.actions.contains { if case .evict(_, .preempted) = $0.kind { true } else { false } }
+        #expect(preempts == (allowed == 2))
     }
 
     @Test("a refused eviction ends the move")

@@ -24,7 +24,7 @@ struct PodTimelineTests {
     func earlier() {
         var terminations = Self.terminations(count: 4)
         terminations.end(Self.key(1))
-        #expect(terminations.having(100, at: 120) == [Self.key(0), Self.key(2)])
+        #expect(terminations.pods(olderThan: 100, at: 120) == [Self.key(0), Self.key(2)])
     }
 
     @Test("pods may end in any order", arguments: [[0, 1, 2, 3], [4, 3, 2, 1], [1, 3, 2, 4]] as [[Int64]])

@@ -110,7 +110,7 @@ extension ControlLoop {
         facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
         let gathering = self.gatheringGroups(now)
         facts.gatheringGroups = gathering
-        facts.pods = self.pinned.doubtfulPods(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
+        facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.pods.formUnion(self.holds.nominations.nodes.keys)
         if self.moves.deadline.map({ now < $0 }) == true { facts.pods.formUnion(self.moves.awaiting) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))

@@ -24,7 +24,7 @@ struct PodTimeline: Sendable {
     /// The pods that have been in the state for at least `millis` at `time`.
     ///
     /// - Complexity: Linear in their number.
-    func having(_ millis: Int64, at time: Instant) -> [PodKey] {
+    func pods(olderThan millis: Int64, at time: Instant) -> [PodKey] {
         self.order.prefix { $0.since + millis <= time }.filter { self.since[$0.pod] == $0.since }.map(\.pod)
     }
 

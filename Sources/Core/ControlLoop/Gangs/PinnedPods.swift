@@ -36,10 +36,10 @@ struct PinnedPods: Sendable {
         self.foreignPods.remove(pod)
     }
 
-    /// The pods whose hold on their node depends on the time or on other pods. One that Berth has just released holds
-    /// its node in any case.
-    func doubtfulPods(_ now: Instant) -> Set<PodKey> {
-        self.foreignPods.union(self.timeline.having(self.lookMillis, at: now))
+    /// The pods that may gain or lose their node without an event of their own. A pod that Berth has just released is
+    /// not among them: it holds its node as long as that exists.
+    func podsToCompare(_ now: Instant) -> Set<PodKey> {
+        self.foreignPods.union(self.timeline.pods(olderThan: self.lookMillis, at: now))
     }
 
     /// Pods that could not be bound at the last check.
@@ -85,7 +85,7 @@ struct PinnedPods: Sendable {
 
     /// The next check of each pod that is late at `time`, and the first check of the pod that becomes late next.
     func deadlines(after time: Instant) -> [Instant] {
-        self.timeline.having(self.lookMillis, at: time).compactMap { self.holds[$0]?.lookMillis }
+        self.timeline.pods(olderThan: self.lookMillis, at: time).compactMap { self.holds[$0]?.lookMillis }
             + self.timeline.reaching(self.lookMillis, after: time).prefix(1).map(\.time)
     }
 }
