@@ -80,13 +80,14 @@ struct DemandUnit {
         self.pods = pods
         var hasLostMembers = isBegun
         if case .group(let top) = subject, !state.groups.groups[top].isMinimumDeclared { hasLostMembers = false }
-        self.ticket = QueueTicket(pods.map { state.snapshot.pods[$0] }, hasLostMembers: hasLostMembers, rules.policy)
-        var order = Order(key: state.snapshot.pods[pods[0]].key)
+        let all = state.snapshot.pods
+        self.ticket = QueueTicket(pods.lazy.map { all[$0] }, hasLostMembers: hasLostMembers, rules.policy)
+        var order = Order(key: all[pods[0]].key)
         order.isBegun = isBegun
         var dependsOnOthers = false
         for pod in pods {
             let size = sizes.size(of: pod, in: &state)
-            order.add(pod, size, in: state.snapshot.pods, atSeconds: rules.now)
+            order.add(pod, size, in: all, atSeconds: rules.now)
             dependsOnOthers = dependsOnOthers || size.dependsOnOthers
         }
         self.order = order

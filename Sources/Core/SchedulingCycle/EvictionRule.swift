@@ -21,12 +21,13 @@ struct EvictionRule {
         self.movablePriority = .max
     }
 
-    /// - Parameter members: The gang's pending members.
-    init(forGang members: [PodState], _ rules: QueueRules) {
+    /// - Parameter members: The positions of the gang's pending members.
+    init(forGang members: [Int], in pods: [PodState], _ rules: QueueRules) {
+        let priorities = members.map { pods[$0].priority }
         self.rules = rules
-        self.mayPreempt = members.allSatisfy(\.mayPreempt)
-        self.lowestPriority = members.map(\.priority).min() ?? 0
-        self.movablePriority = members.map(\.priority).max() ?? 0
+        self.mayPreempt = members.allSatisfy { pods[$0].mayPreempt }
+        self.lowestPriority = priorities.min() ?? 0
+        self.movablePriority = priorities.max() ?? 0
     }
 
     /// Whether a victim may have this priority. It must be lower than that of every pending pod.

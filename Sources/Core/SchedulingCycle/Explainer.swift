@@ -108,8 +108,9 @@ struct Explainer {
         }
         self.diagnosisCount += 1
         let isUndecided = outcome == .noRoom && state.stepsLeft <= 0 && self.onFacts.search.state.areCountable(pods)
+        // Without decisions, it was the facts that refused the gang.
         let answers =
-            self.fitsFacts(group)
+            state.hasDecisions && self.fitsFacts(group)
             ? self.diagnosing(state) { Self.explain(outcome, of: group, pods, by: &$0) }
             : Self.explain(outcome, of: group, pods, by: &self.onFacts).filter { !$0.pods.isEmpty }
                 .map { ($0.pods, self.besidePlan($0.explanation, of: group, state)) }

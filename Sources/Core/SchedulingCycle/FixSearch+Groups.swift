@@ -122,7 +122,7 @@ extension FixSearch {
     // MARK: Capacity freed by other pods
 
     private func rule(forGroup top: Int) -> EvictionRule {
-        EvictionRule(forGang: self.pending(top).map { self.snapshot.pods[$0] }, self.rules)
+        EvictionRule(forGang: self.pending(top), in: self.snapshot.pods, self.rules)
     }
 
     private mutating func groupPreemption(_ top: Int, under rule: EvictionRule, on nodes: [Int]) -> Fix? {
@@ -193,6 +193,7 @@ extension FixSearch {
     /// of the existing node on which the most members would fit.
     private mutating func moreNodes(_ top: Int, _ evidence: Evidence) -> Fix? {
         let members = self.neededMembers(top)
+        let areAlike = self.state.areInterchangeable(members)
         let best = evidence.domains.first
         var largest: (node: Int, count: Int)?
         // The new nodes must join the domain that is closest to a fit, so nodes of that domain are preferred as the
@@ -217,9 +218,8 @@ extension FixSearch {
         let nodes =
             self.snapshot.nodes[largest.node].slice != nil
             ? nil : best.map { _ in inBestDomain ?? self.state.everyNode }
-        var left = (nodes.map { self.withoutRoom(members, in: $0) } ?? members)[...]
+        var left = (nodes.map { self.withoutRoom(members, areAlike: areAlike, in: $0) } ?? members)[...]
         var count = 0
-        let areAlike = self.state.areInterchangeable(members)
         while !left.isEmpty {
             let taken = self.fitsEmpty(left, on: largest.node)
             guard taken > 0 else { return nil }
@@ -259,8 +259,8 @@ extension FixSearch {
 
     /// Pending members, largest first. For a gang without subgroups only as many as its minimum still needs.
     private func neededMembers(_ top: Int) -> [Int] {
-        let groups = self.state.groups
-        let members = self.pending(top).map { (pod: $0, devices: self.deviceCount($0)) }
+        let (groups, pods) = (self.state.groups, self.snapshot.pods)
+        let members = self.pending(top).map { (pod: $0, devices: pods[$0].deviceCount) }
             .sorted { ($1.devices, $0.pod) < ($0.devices, $1.pod) }.map(\.pod)
         guard groups.childrenByGroup[top].isEmpty else { return members }
         let running = groups.pods(below: top).count { self.state.node(of: $0) != nil }
@@ -268,10 +268,8 @@ extension FixSearch {
     }
 
     /// The members that fit on none of these nodes when they are placed one by one.
-    private mutating func withoutRoom(_ members: [Int], in nodes: NodeBitset) -> [Int] {
-        if self.state.areInterchangeable(members) {
-            return Array(members.dropFirst(self.state.fittingCount(ofAlike: members, in: nodes)))
-        }
+    private mutating func withoutRoom(_ members: [Int], areAlike: Bool, in nodes: NodeBitset) -> [Int] {
+        if areAlike { return Array(members.dropFirst(self.state.fittingCount(ofAlike: members, in: nodes))) }
         let start = self.state.checkpoint
         defer { self.state.rollback(to: start) }
         // Free capacity only shrinks in this loop. If one pod does not fit, an identical pod does not fit either.

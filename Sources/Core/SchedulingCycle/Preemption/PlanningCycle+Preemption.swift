@@ -53,7 +53,7 @@ extension PlanningCycle {
         let rule =
             switch unit.subject {
             case .pod(let pod): EvictionRule(for: self.snapshot.pods[pod], self.rules)
-            case .group: EvictionRule(forGang: pods.map { self.snapshot.pods[$0] }, self.rules)
+            case .group: EvictionRule(forGang: pods, in: self.snapshot.pods, self.rules)
             }
         let mayEvict = rule.mayPreempt && self.preemption.lowestPriority.map(rule.outranks) ?? false
         guard isNominated && self.reservations.hasLeavingPods || mayEvict || self.reservations.hasTerminatingPods else {

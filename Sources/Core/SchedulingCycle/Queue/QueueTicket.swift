@@ -27,18 +27,21 @@ struct QueueTicket: Hashable, Sendable {
         if hasLostMembers { self.standing = .resumes }
         let isFair = policy.order == .fair
         self.owner = isFair ? pods.min { $0.key < $1.key }.map(policy.owner(of:)) ?? "" : ""
-        var runSeconds: Int64 = 0
+        var (runSeconds, lacksRunTime, hasService) = (Int64(0), false, false)
         for pod in pods {
+            let (runTime, standing) = (pod.runTime, pod.queueStanding)
             self.thousandths += pod.deviceThousandths
             self.sinceSeconds = min(self.sinceSeconds, pod.waitingSinceSeconds ?? .max)
             self.mayPreempt = self.mayPreempt && pod.mayPreempt
-            if pod.queueStanding.precedence > self.standing.precedence { self.standing = pod.queueStanding }
-            runSeconds = max(runSeconds, min(pod.runTime.statedSeconds ?? .max, Self.longestRunSeconds))
+            if standing.precedence > self.standing.precedence { self.standing = standing }
+            runSeconds = max(runSeconds, min(runTime.statedSeconds ?? .max, Self.longestRunSeconds))
+            lacksRunTime = lacksRunTime || runTime.statedSeconds == nil
+            hasService = hasService || runTime.isService
         }
         guard isFair else { return }
-        let isOpenEnded = self.thousandths > 1000 && pods.contains { $0.runTime.statedSeconds == nil }
+        let isOpenEnded = self.thousandths > 1000 && lacksRunTime
         self.work = isOpenEnded ? .infinity : Double(self.thousandths) * Double(runSeconds)
-        guard !pods.contains(where: \.runTime.isService) else { return }
+        guard !hasService else { return }
         self.smallKind = SmallShares.Kind(thousandths: self.thousandths, statedSeconds: runSeconds)
     }
 

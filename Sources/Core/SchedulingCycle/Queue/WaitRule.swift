@@ -10,7 +10,7 @@ struct WaitRule {
     private let budgets: [DisruptionBudget]
 
     init(for unit: DemandUnit, in snapshot: ClusterSnapshot, _ rules: QueueRules, preempts: Bool) {
-        self.eviction = preempts ? EvictionRule(forGang: unit.pods.map { snapshot.pods[$0] }, rules) : nil
+        self.eviction = preempts ? EvictionRule(forGang: unit.pods, in: snapshot.pods, rules) : nil
         self.recallsBorrowers = preempts
         self.priority = unit.priority
         self.budgets = snapshot.budgets
