@@ -60,7 +60,7 @@ struct ProviderSettingTests {
             ),
             (
                 "{nodeClaims: {nodeClass: {group: g, kind: K, name: a}, expireAfter: 20d}}",
-                "pools[0].provider.nodeClaims.expireAfter: a duration such as 10m, or Never"
+                "pools[0].provider.nodeClaims.expireAfter: whole hours, minutes or seconds such as 1h30m, or Never"
             ),
             ("{ec2Fleet: {launchTemplateID: lt-1}}", "pools[0].provider.ec2Fleet.subnets: a subnet for each zone"),
             ("{clusterAPI: {namespace: ns}}", "pools[0].provider.clusterAPI.groups: at least one group"),

@@ -86,7 +86,7 @@ extension ProviderSetting.NodeClaims: ObjectReadable {
         // The text goes into NodeClaims, which allow neither days nor fractions.
         let isAllowed = text.allSatisfy("0123456789hms".contains) && DurationText.wholeSeconds(text) != nil
         if text == "Never" || isAllowed { return text }
-        fields.report(key, expected: "a duration such as 10m, or Never")
+        fields.report(key, expected: "whole hours, minutes or seconds such as 1h30m, or Never")
         return nil
     }
 }

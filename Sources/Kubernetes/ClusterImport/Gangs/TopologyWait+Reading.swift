@@ -7,7 +7,7 @@ extension TopologyWait {
         let word = text.filter { !$0.isWhitespace }
         if word == "0" {
             self = .none
-        } else if let seconds = DurationText.wholeSeconds(text.lowercased()) {
+        } else if let seconds = DurationText.wholeSeconds(text) {
             self.init(seconds: seconds)
         } else if word.hasSuffix("%"), let percent = Int64(word.dropLast()), (0...100).contains(percent) {
             self.init(percent: percent)
