@@ -88,6 +88,28 @@ struct TopologyWaitTests {
         #expect(isPlaced && !text.contains("topology-wait"), "\(text)")
     }
 
+    @Test("gets no warning if the Job, which may state the run time, is not in the input")
+    func missingJob() {
+        let owner = "  ownerReferences: [{apiVersion: batch/v1, kind: Job, name: j, uid: u, controller: true}]\n"
+        let pods = Self.gang("\(Self.preference), berth.dev/topology-wait: 10%").map {
+            $0.replacing("  labels:", with: owner + "  labels:")
+        }
+        let (isPlaced, text) = Self.plan(pods)
+        #expect(isPlaced && !text.contains("topology-wait"), "\(text)")
+    }
+
+    @Test("an unreadable run time on a Job gets a warning")
+    func unreadableRunTime() {
+        let job = """
+            apiVersion: batch/v1
+            kind: Job
+            metadata: {name: j, annotations: {berth.dev/run-time: 6 hours}}
+            spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: x}]}}}
+            """
+        let text = Self.plan([job]).text
+        #expect(text.contains(#"[berth.dev/run-time]: found "6 hours", expected a duration"#), "\(text)")
+    }
+
     @Test(
         "is ignored with a warning if it cannot apply",
         arguments: [

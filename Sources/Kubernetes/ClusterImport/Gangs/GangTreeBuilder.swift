@@ -14,8 +14,8 @@ struct GangTreeBuilder {
     /// Declarations that could not be followed exactly.
     private(set) var notes: [GangNote] = []
     private(set) var nodeCountsByDomain: [ObjectKey: Int] = [:]
-    /// Whether a member has a stated run time.
-    var hasRunTime = false
+    /// False if it is certain that no member has a stated run time. Only few gangs need to know.
+    var mayHaveRunTime: () -> Bool = { true }
     /// The texts of `berth.dev/topology-wait` on the members, their workloads and their groups.
     private var waits: Set<String> = []
 
@@ -133,7 +133,7 @@ struct GangTreeBuilder {
             } else if member.metadata.labels[KueueKeys.podSet] != nil {
                 // Its pods are created after the admission, and would wait beside the nodes that are kept for them.
                 expected = "a workload that Kueue does not admit"
-            } else if wait?.seconds == 0, !self.hasRunTime {
+            } else if wait?.seconds == 0, !self.mayHaveRunTime() {
                 expected = "a stated run time for the percentage, such as \(DeadlineAnnotations.runTime): 6h"
             } else if let wait {
                 root.topologyWait.extend(to: wait)

@@ -54,7 +54,7 @@ extension IncrementalImporter {
             member.wire.map { GangTreeBuilder.Entry(pod: $0, path: member.path[...]) }
         }
         var builder = GangTreeBuilder(conventions: conventions, identity: gang.identity)
-        builder.hasRunTime = gang.members.contains { $0.state?.runTime.statedSeconds != nil }
+        builder.mayHaveRunTime = { gang.members.contains(where: self.mayHaveRunTime) }
         let (root, dependencies) = self.objects.recordingDependencies { members.isEmpty ? nil : builder.build(members) }
         self.gangDependencies.record(dependencies, of: gang, before: gang.dependencies)
         gang.dependencies = dependencies
@@ -67,6 +67,12 @@ extension IncrementalImporter {
         self.computeDomainUse.count(gang, 1)
         let notes = root != nil && gang.hasDemand ? builder.notes : []
         self.setFindings(notes.compactMap(self.finding), about: gang.identity)
+    }
+
+    /// A pod may arrive before the workload that states its run time, and may outlast it.
+    private func mayHaveRunTime(_ pod: TrackedPod) -> Bool {
+        let hasWorkload = pod.wire?.metadata.controller.flatMap { WorkloadObject.kindsByName[$0.kind] } != nil
+        return pod.state?.runTime.statedSeconds != nil || hasWorkload && self.workload(controlling: pod) == nil
     }
 
     private func finding(_ note: GangNote) -> Finding? {

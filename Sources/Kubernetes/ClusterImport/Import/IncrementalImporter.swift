@@ -151,7 +151,9 @@ public final class IncrementalImporter {
         if key.kind.subject == .queues { return }
         if key.kind.subject == .topology { self.mustReadDeclaredTopology = true }
         let dependencies = self.objects.put(object, key)
-        self.setFindings(self.objects.findings(about: key), about: key)
+        var found = self.objects.findings(about: key)
+        if let object, key.kind.workload != nil { found += DeadlineAnnotations.findings(ofWorkload: object) }
+        self.setFindings(found, about: key)
         if key.kind == .node || key.kind == .csiNode || key.kind == .nodeResourceTopology {
             // Most node updates do not affect the node's pods. `importNodes` marks the pods stale if the imported node
             // has really changed.
@@ -396,11 +398,16 @@ public final class IncrementalImporter {
     /// it.
     func place(of pod: TrackedPod) -> (origin: ManifestOrigin, title: String) {
         if let object = pod.object { return (object.origin, object.title) }
-        let maker = pod.wire?.metadata.controller.flatMap { owner in
+        let origin = self.workload(controlling: pod)?.origin
+        return (origin ?? ManifestOrigin(file: "pods that controllers would create"), "Pod \(pod.key)")
+    }
+
+    /// Nil if the pod has no controller, or if that is not in the input.
+    func workload(controlling pod: TrackedPod) -> ManifestObject? {
+        pod.wire?.metadata.controller.flatMap { owner in
             (WorkloadObject.kindsByName[owner.kind] ?? []).lazy
-                .compactMap { self.objects.entry($0, pod.key.namespace, owner.name) }.first
+                .compactMap { self.objects.entry($0, pod.key.namespace, owner.name)?.object }.first
         }
-        return (maker?.object.origin ?? ManifestOrigin(file: "pods that controllers would create"), "Pod \(pod.key)")
     }
 
     func markChanged(_ pod: TrackedPod) {
