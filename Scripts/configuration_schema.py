@@ -43,7 +43,7 @@ FORMATS: list[tuple[str, Json, Any]] = [
     ("a quantity", {"type": ["string", "number"], "pattern": f"^ *{QUANTITY} *$"}, 1),
     ("a time of day", {"type": ["string"], "pattern": "^(([01][0-9]|2[0-3]):[0-5][0-9]|24:00)$"}, "08:00"),
     ("a time such as", {"type": ["string"], "pattern": "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ]"}, "2030-01-01T00:00:00Z"),
-    ("a duration", {"type": ["string"], "pattern": "^(Never|([0-9]+[hms])+)$"}, "1h"),
+    ("whole hours", {"type": ["string"], "pattern": "^(Never|([0-9]+[hms])+)$"}, "1h"),
     ("a valid label value", {"type": ["string"], "pattern": r"^[A-Za-z0-9]([-\w.]{0,61}[A-Za-z0-9])?$"}, "a"),
     ("a group without a version", {"type": ["string"], "pattern": "^[^/]+$"}, "a"),
     ("http://", {"type": ["string"], "pattern": "^https?://[^@]*$"}, "http://prometheus.invalid"),
