@@ -192,7 +192,7 @@ struct PastedTextTests {
             ("maxNodes", "3", 3), ("bootSeconds", "5m", 300), ("consolidateAfterSeconds", "1h30m", 5400),
             ("hoursPerWeek", "40h", 40), ("memoryMiB", "512Gi", 524_288), ("usdPerHour", "$2.50", 2.5),
             ("monthlyInterruptionPercent", "5%", 5), ("maxNodes", "three", nil), ("bootSeconds", "5 GiB", nil),
-            ("maxNodes", "0x10", nil), ("bootSeconds", "1.1h", 3960),
+            ("maxNodes", "0x10", nil), ("bootSeconds", "1.1h", 3960), ("bootSeconds", "3 600 s", 3600),
         ] as [(String, String, Double?)])
     func writtenNumbers(key: String, text: String, expected: Double?) {
         #expect(WrittenScalar.number(text, for: key) == expected)
