@@ -2,7 +2,8 @@ import KubernetesAPI
 import Primitives
 
 /// Logs the problems that the import finds in objects. All pods of a Job have the same problem, and are imported again
-/// and again, so a problem is logged at most once an hour, with its first object.
+/// and again, so a problem is logged at most once an hour, with its first object. `RepeatFilter` would need all
+/// problems at each import, and not only the recent ones.
 ///
 /// The level is `info`, because some problems are only races: a pod may arrive before its group, or outlast its node.
 struct FindingLog {

@@ -108,7 +108,7 @@ struct Explainer {
         }
         self.diagnosisCount += 1
         let isUndecided = outcome == .noRoom && state.stepsLeft <= 0 && self.onFacts.search.state.areCountable(pods)
-        // Without decisions, it was the facts that refused the gang.
+        // A state without decisions equals the facts, so the gang need not be tried there again.
         let answers =
             state.hasDecisions && self.fitsFacts(group)
             ? self.diagnosing(state) { Self.explain(outcome, of: group, pods, by: &$0) }

@@ -167,7 +167,7 @@ public struct PendingPod: Hashable, Sendable {
         get { self.boxedEvidence.fields }
         set { SharedStorage.own(&self.boxedEvidence).fields = newValue }
     }
-    /// Evidence is large, and all members of a gang have the same.
+    /// Evidence is large, and the members of a gang usually share it.
     private var boxedEvidence: SharedStorage<Evidence>
     public var fix: Fix?
     /// Whether `fix` needs capacity that the plan assigns to other workloads.

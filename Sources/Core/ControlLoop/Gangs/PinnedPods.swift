@@ -6,7 +6,7 @@ struct PinnedPods: Sendable {
     /// How long a pod may wait for its binding before its node is checked, and the time between two checks.
     private let lookMillis: Int64
     private var timeline = PodTimeline()
-    /// The pods that Berth has not pinned.
+    /// The pods whose pin is not from Berth, such as those of DaemonSets.
     private var foreignPods: Set<PodKey> = []
 
     init(lookMillis: Int64) { self.lookMillis = lookMillis }

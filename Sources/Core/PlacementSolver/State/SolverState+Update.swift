@@ -14,8 +14,8 @@ extension SolverState {
     /// The bookings of a node are recomputed if the node changed, or if a pod on it changed or got another position.
     /// Shapes are compiled again when first needed. The whole state is compiled again in these cases: nodes were added
     /// or removed, a node's devices or topology domain changed, the set of requested resources changed, or a pod was
-    /// added or removed before more than a thousand others. The controller's state, which has fixed slots, avoids most
-    /// of these cases.
+    /// added or removed before more than a thousand others. With fixed slots, as in the controller, these changes are
+    /// usually made in place too.
     ///
     /// The update happens in the storage of this value. If an older copy still exists, the changed parts are copied
     /// first and the older value stays unchanged. A caller that needs an older state while the next one is computed

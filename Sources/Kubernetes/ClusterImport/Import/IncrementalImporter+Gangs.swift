@@ -71,8 +71,8 @@ extension IncrementalImporter {
 
     /// A pod may arrive before the workload that states its run time, and may outlast it.
     private func mayHaveRunTime(_ pod: TrackedPod) -> Bool {
-        let hasWorkload = pod.wire?.metadata.controller.flatMap { WorkloadObject.kindsByName[$0.kind] } != nil
-        return pod.state?.runTime.statedSeconds != nil || hasWorkload && self.workload(controlling: pod) == nil
+        let namesWorkload = pod.wire?.metadata.controller.flatMap { WorkloadObject.kindsByName[$0.kind] } != nil
+        return pod.state?.runTime.statedSeconds != nil || namesWorkload && self.workload(controlling: pod) == nil
     }
 
     private func finding(_ note: GangNote) -> Finding? {
