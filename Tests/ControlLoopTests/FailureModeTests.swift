@@ -223,6 +223,18 @@ struct FailureModeTests {
         #expect(loop.drive(.tick, atMillis: 9_000_001).isEmpty)
     }
 
+    @Test("after a long pause, a release without a response is not given up before its pod is read")
+    func pauseAfterLostReply() {
+        var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a")])
+        _ = loop.drive(.finished(actions[0].id, .unknown), atMillis: 5)
+        // The release cannot be repeated on this node. It may have arrived, although the watch does not show that yet.
+        _ = loop.drive(.nodeChanged(.gpu("n1", count: 4)), atMillis: 10)
+        actions = loop.drive(.nodeChanged(.gpu("n2", count: 8)), atMillis: 20)
+        actions += loop.drive(.tick, atMillis: 9_000_000)
+        actions += loop.drive(.tick, atMillis: 9_000_001)
+        #expect(actions.map { if case .read = $0.kind { true } else { false } } == [true])
+    }
+
     @Test("if a list lacks a node, decisions for that node are checked again")
     func lostInAList() {
         var (loop, actions) = Self.leader(nodes: [.gpu("n1", count: 8)], pods: [Self.pod("a")])
