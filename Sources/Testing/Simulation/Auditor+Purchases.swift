@@ -31,10 +31,7 @@ extension Auditor {
         let taken = replica.takenNodes.union(replica.purchases.interrupted.filter { replica.view.nodes[$0] != nil })
         let pods = Self.futurePods(published, taken, moving: replica.loop.movingGangs)
         // A purchase is only reported if it is unnecessary under every assumption.
-        let futures = Assumptions.all(
-            trusting: world.nodesFallShort || !world.daemonSets.isEmpty ? Assumptions.Trust.allCases : [.nothing]
-        ).map {
-            assumptions in
+        let futures = Assumptions.all(in: world).map { assumptions in
             ClusterSnapshot(
                 nodes: Self.expectedNodes(replica, published, taken, world, assumptions),
                 pods: pods, groups: published.snapshot.groups, topology: published.snapshot.topology)
@@ -62,21 +59,31 @@ extension Auditor {
     private struct Assumptions {
         /// Whether the replica may place pods on nodes that it is emptying.
         let usesEmptyingNodes: Bool
-        /// Whether the replica still expects to use machines that missed their join timeout, and nodes that are being
-        /// scaled down.
+        /// Whether the replica still expects to use machines that missed their join timeout or will soon expire, and
+        /// nodes that are being scaled down.
         let countsUncertainNodes: Bool
+        /// Whether the replica expects the DaemonSet pods that existing nodes lack. It does so only while a node starts.
+        let expectsDaemonPods: Bool
         let trust: Trust
 
         /// How far the replica still expects new nodes to match the pool's configuration. It learns their amounts from
         /// the first node, but waits for labels that may come late.
         enum Trust: CaseIterable { case nothing, labels, settings }
 
-        static func all(trusting levels: [Trust]) -> [Self] {
-            levels.flatMap { trust in
-                [false, true].flatMap { uses in
-                    [false, true].map { Self(usesEmptyingNodes: uses, countsUncertainNodes: $0, trust: trust) }
+        static func all(in world: ChaosWorld) -> [Self] {
+            let hasDaemonSets = !world.daemonSets.isEmpty
+            var all: [Self] = []
+            for trust in world.nodesFallShort || hasDaemonSets ? Trust.allCases : [.nothing] {
+                for expects in hasDaemonSets ? [true, false] : [true] {
+                    for (uses, counts) in [(false, false), (false, true), (true, false), (true, true)] {
+                        all.append(
+                            Self(
+                                usesEmptyingNodes: uses, countsUncertainNodes: counts, expectsDaemonPods: expects,
+                                trust: trust))
+                    }
                 }
             }
+            return all
         }
     }
 
@@ -118,9 +125,11 @@ extension Auditor {
             nodes[name]?.taints.removeAll { $0.key == Taint.scaleDown.key }
         }
         for claim in claims.values where claim.phase != .closing && !known.endedTokens.contains(claim.token) {
-            let isLate = published.atMillis - claim.sinceMillis >= replica.loop.configuration.joinMillis
+            let joinMillis = replica.loop.configuration.joinMillis
+            let isLate = published.atMillis - claim.sinceMillis >= joinMillis
+            let expiresSoon = claim.endMillis.map { $0 - published.atMillis <= joinMillis } ?? false
             // The nodes of a replacement are kept for the pods that it was bought for.
-            guard assumptions.countsUncertainNodes || !isLate && claim.replaces == nil,
+            guard assumptions.countsUncertainNodes || !isLate && !expiresSoon && claim.replaces == nil,
                 let pool = (assumptions.trust == .settings ? world.store.pools : world.cloud.pools)
                     .first(where: { $0.name == claim.pool })
             else {
@@ -134,11 +143,16 @@ extension Auditor {
             }
             let expected = machines.map { NodeName($0.id.rawValue) }.map { replica.view.nodes[$0] == nil ? nil : $0 }
             let unknown = claim.phase == .launching ? Array(repeating: nil as NodeName?, count: claim.count) : []
+            let sibling = claim.machines.lazy.compactMap { replica.view.nodes[NodeName($0.id.rawValue)] }.first
             for (index, name) in (expected + unknown).enumerated() {
                 // Name the nodes as the loop does, because the planner breaks ties between nodes by name.
                 let name = name ?? NodeName("(launch \(claim.token) \(index))")
                 if !assumptions.countsUncertainNodes, nodes[name] != nil { continue }
                 nodes[name] = pool.expectedNode(claim.offering, as: name, launch: claim.token)
+                // The machines of one launch come in the same rack.
+                if pool.launchLevel != nil, let sibling, sibling.topologyPath.allSatisfy({ $0 != nil }) {
+                    nodes[name]?.topologyPath = sibling.topologyPath
+                }
                 if assumptions.trust == .labels, world.nodesFallShort {
                     nodes[name]?.labels[SimulatedWorkload.promisedLabel] = "yes"
                 }
@@ -146,7 +160,10 @@ extension Auditor {
         }
         for name in taken { nodes[name] = nil }
         let pods = Set(published.snapshot.pods.map(\.key))
-        return nodes.values.map { world.completed($0, beside: pods, byTemplates: assumptions.trust == .settings) }
+        return nodes.values.map { node in
+            guard assumptions.expectsDaemonPods || replica.view.nodes[node.name] == nil else { return node }
+            return world.completed(node, beside: pods, byTemplates: assumptions.trust == .settings)
+        }
     }
 
     /// The pods as they will be after the plan. Assigned pods are on their nodes, and preempting pods are on the nodes
