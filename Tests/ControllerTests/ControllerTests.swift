@@ -53,6 +53,22 @@ struct ControllerTests {
         }
     }
 
+    @Test("a huge character in an annotation gives no huge line")
+    func hugeAnnotation() async throws {
+        let cluster = Cluster()
+        try await cluster.addNode("n1")
+        let character = "e" + String(repeating: "\u{301}", count: 20_000)
+        try await cluster.addPod("odd", gpus: 0, scheduler: "berth") { pod in
+            pod[path: ["metadata", "annotations", "berth.dev/gpu-fraction"]] = .string(character)
+        }
+        try await cluster.withController(cluster.controller()) {
+            try await eventually("the reason is recorded") {
+                cluster.lines.withLock { $0.contains { $0.contains(#""action":"tell""#) } }
+            }
+        }
+        #expect(cluster.lines.withLock { $0.allSatisfy { $0.utf8.count < 16_384 } })
+    }
+
     @Test("a replica that is refused the lease is not ready and gives the reason, until it gets the lease")
     func refusedLease() async throws {
         let cluster = Cluster()

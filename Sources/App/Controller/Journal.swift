@@ -112,6 +112,9 @@ extension Journal {
 }
 
 extension Journal {
+    /// Container runtimes split a log line at 16 KiB.
+    private static let messageLimitBytes = 8192
+
     /// Records a status update that Berth writes on a pod or gang.
     func audit(_ update: StatusUpdate, cycle: UInt64, snapshotDigest: String) {
         let line: JSONTree = [
@@ -119,7 +122,8 @@ extension Journal {
             "snapshot": .string(snapshotDigest), "verdict": "accepted", "action": "tell",
             "namespace": .string(update.path.namespace ?? ""), "kind": .string(update.object.kind),
             "name": .string(update.path.name ?? ""), "uid": .string(update.object.uid),
-            "reason": .string(update.reason), "message": .string(update.text),
+            "reason": .string(update.reason),
+            "message": .string(SafeText.line(update.text, limitBytes: Self.messageLimitBytes)),
         ]
         self.write(audit: line)
     }
