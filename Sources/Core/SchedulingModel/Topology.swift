@@ -26,15 +26,23 @@ public struct Topology: Hashable, Sendable {
         self.nvlinkLabelKeys = nvlinkLabelKeys
     }
 
-    /// The axis for a user's level name or label key. A key that is not a level becomes an axis of its own.
+    /// The axis for a user's level name or label key. A key that is not a level becomes an axis of its own. Letter case
+    /// matters only in keys.
     public func axis(named nameOrKey: String) -> TopologyAxis {
         if nameOrKey == "host" || nameOrKey == "kubernetes.io/hostname" { return .host }
         if nameOrKey == "nvlink" || self.nvlinkLabelKeys.contains(nameOrKey) { return .nvlink }
         if let index = self.levels.firstIndex(where: { $0.name == nameOrKey || $0.labelKey == nameOrKey }) {
             return .level(index)
         }
+        let name = nameOrKey.lowercased()
+        if let index = self.levels.firstIndex(where: { $0.name.lowercased() == name }) { return .level(index) }
+        switch name {
+        case "host": return .host
+        case "nvlink": return .nvlink
         // If `zone` is not a level, it means the standard zone label, which newly bought nodes will have.
-        return .label(nameOrKey == "zone" ? "topology.kubernetes.io/zone" : nameOrKey)
+        case "zone": return .label("topology.kubernetes.io/zone")
+        default: return .label(nameOrKey)
+        }
     }
 
     /// The axis for a label key: the level with that key, or else an axis of its own. Unlike `axis(named:)`, this does
