@@ -33,7 +33,7 @@ NUMBER = r"[-+]?([0-9]+\.?[0-9]*|\.[0-9]+)([eE][-+]?[0-9]+)?"
 QUANTITY = r"[-+]?[0-9.]+([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?"
 # The units that a number may have, each with texts of which the controller accepts one if the field has that unit.
 UNITS = [
-    (["1h"], "([0-9. ]+[smhd])+"),
+    (["1h"], "([0-9. ]+[smhdSMHD])+"),
     (["1%"], f"{NUMBER}%"),
     (["$1"], rf"\$? *{NUMBER} *([uU][sS][dD])?"),
     (["1Ki", "1Gi"], QUANTITY),
