@@ -115,6 +115,22 @@ struct FixedSlotsTests {
         }
     }
 
+    @Test("forgets that a claim served a resource once its last pod has gone")
+    func replacedResourceGoes() {
+        var served = PodState.claiming("served", 2)
+        served.requests[.nvidiaGPU] = 2
+        served.constraints.deviceClaims[0].replacedResource = .nvidiaGPU
+        var staying = PodState.claiming("staying", 1)
+        staying.requests[.cpu] = 1
+        let snapshot = ClusterSnapshot(nodes: [.claimable("a", .gpus(4))], pods: [served, staying])
+        var state = SolverState(snapshot.withFixedSlots)
+        var (leaving, coming) = (SnapshotChanges(), SnapshotChanges())
+        (leaving.removedPods, coming.pods) = ([served.key], [.gpu("plain", count: 1)])
+        #expect(state.update(leaving) != .inPlace)
+        _ = state.update(coming)
+        #expect(Self.decisions(state) == Self.decisions(SolverState(state.snapshot)))
+    }
+
     @Test("can be updated in place when nodes with claimed devices leave and return")
     func claimsComeAndGo() {
         var inPlaceCount = 0
