@@ -53,6 +53,24 @@ struct PodDecisionsTests {
         #expect(!self.decisions.isLeftAlone(self.key, 30_000))
     }
 
+    @Test("a refused repetition does not settle a call without a reply, however old that is")
+    mutating func refusalAfterPause() throws {
+        try self.place(answer: .unknown)
+        self.decisions.retry(on: self.pod, of: nil, &self.outbox, 9_000_000)
+        let again = try #require(self.outbox.take(\.actions).first)
+        self.decisions.settleCall(self.key, again.id, .rejected("denied"), &self.outbox, 9_000_000)
+        _ = self.decisions.resume(on: self.pod, &self.outbox, 9_000_000)
+        #expect(self.outbox.podActions.map(\.kind) == [.read(self.pod.target)])
+    }
+
+    @Test("a replica that steps down keeps a release without a reply that waits for its repetition in a batch")
+    mutating func stepDownInBatch() throws {
+        try self.place(answer: .unknown)
+        self.decisions.openBatch([self.pod], of: nil, cycle: 1, 0)
+        self.decisions.stepDown(10)
+        #expect(self.decisions.assignment(of: self.key) != nil)
+    }
+
     @Test("a replica that steps down keeps a release as a fact, and drops a nomination", arguments: [false, true])
     mutating func stepDown(isOnlyNominated: Bool) throws {
         if isOnlyNominated { self.decisions.openBatch([self.pod], of: nil, cycle: 1, 0) }

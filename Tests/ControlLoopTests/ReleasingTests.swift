@@ -196,6 +196,23 @@ struct ReleasingTests {
         #expect(loop.drive(.tick, atMillis: 2110).steps == ["release a n1", "release b n2"])
     }
 
+    @Test("a release without a response keeps its node if the batch of its repetition fails")
+    func repetitionFails() {
+        var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
+        _ = Self.confirm(actions, in: &loop, atMillis: 10)
+        actions = loop.drive(.tick, atMillis: 110)
+        _ = loop.drive([.finished(actions[0].id, .succeeded), .finished(actions[1].id, .unknown)], atMillis: 120)
+        _ = loop.drive(.podRemoved(Self.pod("a").state.key, uid: "a"), atMillis: 130)
+        var successor = Self.pod("a", version: 20)
+        successor.uid = "a2"
+        actions = loop.drive(.podChanged(successor), atMillis: 140) + loop.drive(.tick, atMillis: 2000)
+        _ = Self.confirm(actions, in: &loop, atMillis: 2010)
+        _ = loop.drive(.podChanged(Self.rival(on: "n1")), atMillis: 2020)
+        _ = loop.drive(.tick, atMillis: 2500)
+        actions = loop.drive(.podChanged(Self.pod("other", group: nil)), atMillis: 2600)
+        #expect(!actions.steps.contains("nominate other n2"))
+    }
+
     @Test("a node that is lost before the release stops the gang")
     func nodeLost() {
         var (loop, actions) = Self.leader([Self.pod("a"), Self.pod("b")])
