@@ -63,7 +63,7 @@ struct ChaosTests {
             (1_226_000_249, "a restart forgot that a machine which had never joined might get a successor"),
             (868, "a released member was bound beside a reservation although its gang was below its minimum"),
             (1_798_542_672_167, "each deletion in progress asked for a list of its own"),
-            (1_798_581_372_013, "another gang took the node that was bought for the extra member of an elastic gang"),
+            (1_798_581_372_013, "the new node of an extra member could not go to another gang's minimum: the auditor"),
             (1_798_581_372_122, "after a pause, a binding whose reply was lost was given up without a read"),
             (5_000_189, "a machine that would expire before it joined still counted: the auditor"),
             (5_000_621, "the machines of one launch seemed to come in different racks: the auditor"),

@@ -7,9 +7,11 @@ extension Auditor {
     /// How long the leader's decisions may differ from its own analysis of the whole cluster.
     private static let patienceMillis: Int64 = 60_000
 
-    /// Reports a pod that is bound to capacity which is kept for another workload of its own priority.
+    /// Reports a pod that is bound to capacity which is kept for another workload of its own priority. A gang may
+    /// take what another one would use for members above its minimum.
     mutating func checkStandIns(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
-        guard let snapshot = replica.loop.placements?.snapshot else { return }
+        guard let placements = replica.loop.placements else { return }
+        let snapshot = placements.snapshot
         for action in actions {
             guard case .bind(let target, let assignment) = action.kind, let node = replica.view.nodes[assignment.node],
                 let pod = snapshot.podIndex(of: target.key).map({ snapshot.pods[$0] }), pod.node == nil
@@ -22,9 +24,21 @@ extension Auditor {
                 guard held.workload != own, pod.priority == standIn.priority, standIn.constraints.selects(node),
                     node.takes(standIn, beside: others), !node.takes(standIn, beside: others + [pod])
                 else { continue }
+                if pod.group != nil, let gang = held.workload.gang, Self.growsBeyondMinimum(gang, in: placements) {
+                    continue
+                }
                 self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
             }
         }
+    }
+
+    /// Whether the gang has its minimum after the plan, and still has a pending member.
+    private static func growsBeyondMinimum(_ gang: PodGroupKey, in placements: PublishedPlan) -> Bool {
+        let (snapshot, assigned) = (placements.snapshot, Set(placements.plan.assignments.map(\.pod)))
+        guard let minimum = snapshot.groups.first(where: { $0.key == gang })?.minMember else { return false }
+        let members = snapshot.pods.filter { $0.group == gang && !$0.isTerminating }
+        return members.count { $0.node != nil || assigned.contains($0.key) } >= minimum
+            && members.contains { $0.schedulingPhase == .pending && !assigned.contains($0.key) }
     }
 
     mutating func checkQueue(_ world: ChaosWorld) {
