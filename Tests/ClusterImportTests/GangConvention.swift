@@ -31,6 +31,10 @@ extension GangConvention {
             "ml/g: berth min 2 of 2", "ml/g/x: berth min 1, nvlink preferred; pods a=0",
             "ml/g/y: berth min 2, nvlink preferred; pods b=1 c=2"),
         GangConvention(
+            "own annotation; a level from a YAML block, which ends with a line break",
+            .pod("a", annotations: #"{berth.dev/pod-group: g, berth.dev/topology-required: "rack\n"}"#),
+            "ml/g: berth min 1, rack required; pods a=0"),
+        GangConvention(
             "own annotation stands above the label of a PodGroup",
             .pod("a", labels: "{scheduling.x-k8s.io/pod-group: other}", annotations: "{berth.dev/pod-group: g}"),
             "ml/g: berth min 1; pods a=0"),

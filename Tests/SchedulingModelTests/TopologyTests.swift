@@ -17,7 +17,8 @@ struct TopologyTests {
             ("zone", TopologyAxis.level(0)), ("example.com/rack", .level(1)), ("host", .host),
             ("kubernetes.io/hostname", .host), ("nvlink", .nvlink), ("example.com/nvlink", .nvlink),
             ("example.com/room", .label("example.com/room")),
-            ("Rack", .level(1)), ("NVLink", .nvlink), ("HOST", .host), ("example.com/Rack", .label("example.com/Rack")),
+            ("Rack", .level(1)), ("NVLink", .nvlink), ("Host", .label("Host")),
+            ("example.com/Rack", .label("example.com/Rack")),
         ])
     func axes(_ text: String, _ axis: TopologyAxis) {
         #expect(self.topology.axis(named: text) == axis)

@@ -26,8 +26,8 @@ public struct Topology: Hashable, Sendable {
         self.nvlinkLabelKeys = nvlinkLabelKeys
     }
 
-    /// The axis for a user's level name or label key. A key that is not a level becomes an axis of its own. Letter case
-    /// matters only in keys.
+    /// The axis for a user's level name or label key. A key that is not a level becomes an axis of its own. The names of
+    /// the levels and `nvlink` may have any letter case.
     public func axis(named nameOrKey: String) -> TopologyAxis {
         if nameOrKey == "host" || nameOrKey == "kubernetes.io/hostname" { return .host }
         if nameOrKey == "nvlink" || self.nvlinkLabelKeys.contains(nameOrKey) { return .nvlink }
@@ -35,14 +35,10 @@ public struct Topology: Hashable, Sendable {
             return .level(index)
         }
         let name = nameOrKey.lowercased()
+        if name == "nvlink" { return .nvlink }
         if let index = self.levels.firstIndex(where: { $0.name.lowercased() == name }) { return .level(index) }
-        switch name {
-        case "host": return .host
-        case "nvlink": return .nvlink
         // If `zone` is not a level, it means the standard zone label, which newly bought nodes will have.
-        case "zone": return .label("topology.kubernetes.io/zone")
-        default: return .label(nameOrKey)
-        }
+        return .label(nameOrKey == "zone" ? "topology.kubernetes.io/zone" : nameOrKey)
     }
 
     /// The axis for a label key: the level with that key, or else an axis of its own. Unlike `axis(named:)`, this does
