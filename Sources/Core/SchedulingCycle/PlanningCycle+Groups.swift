@@ -47,8 +47,18 @@ extension PlanningCycle {
             }
         }
         if !group.serves { result.allReduce = predictor.prediction(for: places) }
-        result.notes = predictor.notes(on: places)
+        result.notes = predictor.notes(on: places) + self.notesOnUnknownLevels(of: group)
         return result
+    }
+
+    /// A misspelled level would otherwise go unnoticed, because a preference never keeps a gang waiting.
+    private func notesOnUnknownLevels(of group: PodGroup) -> [String] {
+        group.topology.compactMap { constraint in
+            guard !constraint.isRequired, case .label(let key) = constraint.axis,
+                !self.snapshot.nodes.contains(where: { $0.isLabeled(for: constraint.axis) })
+            else { return nil }
+            return "the preference for \(key) has no effect: it is neither a level nor a label of any node"
+        }
     }
 
     /// The placed members in the order of the gang's communication ring: by leaf group, then rank, because each leaf
