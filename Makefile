@@ -65,7 +65,7 @@ bench: setup ## run the benchmarks (an own package), one JSON line each
 bench-latency: build ## time from creation to binding beside a real kube-scheduler, with the openb traces in TRACES=folder (half an hour)
 	@Scripts/bench_latency.py .build/release/berth $(TRACES)
 
-bench-changes: build ## the controller's CPU time for a new pod or node, at 10,000 nodes and at 1,000 (two minutes; ARGS: see the script)
+bench-changes: build ## the controller's CPU time for a new pod or node, at 10,000 nodes and at 1,000 (six minutes; ARGS: see the script)
 	@Scripts/bench_changes.py .build/release/berth $(ARGS)
 
 bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
