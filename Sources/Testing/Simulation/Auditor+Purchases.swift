@@ -127,10 +127,8 @@ extension Auditor {
         for claim in claims.values where claim.phase != .closing && !known.endedTokens.contains(claim.token) {
             let joinMillis = replica.loop.configuration.joinMillis
             let isLate = published.atMillis - claim.sinceMillis >= joinMillis
-            let expiresSoon =
-                claim.phase == .launched
-                && claim.endMillis.map { $0 - published.atMillis <= min(joinMillis, ($0 - claim.sinceMillis) / 3) }
-                    == true
+            let noticeMillis = claim.endMillis.map { $0 - min(joinMillis, ($0 - claim.sinceMillis) / 3) } ?? .max
+            let expiresSoon = claim.phase == .launched && published.atMillis >= noticeMillis
             // The nodes of a replacement are kept for the pods that it was bought for.
             guard assumptions.countsUncertainNodes || !isLate && !expiresSoon && claim.replaces == nil,
                 let pool = (assumptions.trust == .settings ? world.store.pools : world.cloud.pools)

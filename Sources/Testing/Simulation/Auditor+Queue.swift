@@ -24,7 +24,7 @@ extension Auditor {
                 guard held.workload != own, pod.priority == standIn.priority, standIn.constraints.selects(node),
                     node.takes(standIn, beside: others), !node.takes(standIn, beside: others + [pod])
                 else { continue }
-                if pod.group != nil, let gang = held.workload.gang, Self.growsBeyondMinimum(gang, in: placements) {
+                if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
                     continue
                 }
                 self.report("\(target.key) takes the capacity of \(standIn.key) on \(node.name), at \(now)")
@@ -33,7 +33,7 @@ extension Auditor {
     }
 
     /// Whether the gang has its minimum after the plan, and still has a pending member.
-    private static func growsBeyondMinimum(_ gang: PodGroupKey, in placements: PublishedPlan) -> Bool {
+    private static func lacksOnlyExtraMembers(_ gang: PodGroupKey, in placements: PublishedPlan) -> Bool {
         let (snapshot, assigned) = (placements.snapshot, Set(placements.plan.assignments.map(\.pod)))
         guard let minimum = snapshot.groups.first(where: { $0.key == gang })?.minMember else { return false }
         let members = snapshot.pods.filter { $0.group == gang && !$0.isTerminating }
