@@ -51,7 +51,7 @@ extension PlanningCycle {
         return result
     }
 
-    /// A misspelled level would otherwise go unnoticed, because a preference never keeps a gang waiting.
+    /// A misspelled level would otherwise go unnoticed, because the gang starts without its preference.
     private func notesOnUnknownLevels(of group: PodGroup) -> [String] {
         group.topology.compactMap { constraint in
             guard !constraint.isRequired, case .label(let key) = constraint.axis,
