@@ -65,6 +65,18 @@ struct ClaimTests {
         state.checkEquals(SolverState(state.snapshot))
     }
 
+    @Test("a running pod's shared claim gets no other devices when its own are no longer published")
+    func strandedClaim() {
+        var pods = [PodState.claiming("new", 2), .claiming("old", 2, on: "a")]
+        for index in pods.indices { pods[index].constraints.deviceClaims[0].sharedName = "ml/c" }
+        let nodes = [NodeState.node("a"), .claimable("b", .gpus(4))]
+        var state = SolverState(ClusterSnapshot(nodes: nodes, pods: pods))
+        #expect(state.bestNode(for: 0) == nil)
+        state.update(to: ClusterSnapshot(nodes: nodes, pods: [pods[0]]))
+        #expect(state.bestNode(for: 0) != nil)
+        state.checkEquals(SolverState(state.snapshot))
+    }
+
     /// The devices that a pod gets while the devices in `held` are in use.
     private static func devices(_ count: Int, of inventory: DeviceInventory, besides held: [Int]) -> [Int] {
         let holder = PodState.claiming("holder", held.count, on: "a", holding: held)

@@ -11,6 +11,7 @@ extension SolverState {
         var settled: Set<Int> = []
         if claims.haveSpecialCases {
             guard let allocated = self.settledClaims(claims.claims, on: node),
+                !claims.claims.contains(where: self.isStranded),
                 !claims.claims.contains(where: { $0.sharedName.map(self.claims.isPromisedToOthers) ?? false })
             else { return nil }
             (settled, known) = (allocated.positions, allocated.devices)
@@ -22,6 +23,12 @@ extension SolverState {
         guard let found = search.run() else { return nil }
         if known.isEmpty { return found }
         return (known + found).sorted { ($0.claim, $0.request, $0.device) < ($1.claim, $1.request, $1.device) }
+    }
+
+    /// Whether a bound pod keeps the shared claim allocated to devices that are gone. No other pod can use the claim.
+    func isStranded(_ claim: DeviceClaim) -> Bool {
+        guard let name = claim.sharedName, self.claims.sharedClaims[name] == nil else { return false }
+        return self.strandedClaims.values.contains { $0.contains(name) }
     }
 
     /// Claims that need no new devices on the node, by position, and the devices that they already have there.
@@ -100,7 +107,11 @@ extension SolverState {
                 var search = DeviceSearch(
                     ClaimDemand(claims, on: layout), on: layout, self.claims.remaining(of: node),
                     settled: settled.positions)
-                devices += search.run() ?? []
+                if let found = search.run() {
+                    devices += found
+                } else if case let names = claims.compactMap(\.sharedName), !names.isEmpty {
+                    self.strandedClaims[self.snapshot.pods[pod].key] = names
+                }
             }
             self.holdClaims(devices, of: pod, on: node)
         }

@@ -7,6 +7,9 @@ extension RejectionSearch {
         if claims.isEmpty { return nil }
         if let found = claims.problem { return .claimUnavailable(claim: found.claim, problem: found.problem) }
         if let failure = state.claimFailures[self.shape]?.first { return .devicesUnavailable(failure) }
+        if let claim = claims.claims.first(where: state.isStranded) {
+            return .claimAllocatedElsewhere(claim: claim.name)
+        }
         guard let settled = state.settledClaims(claims.claims, on: node) else {
             return .claimAllocatedElsewhere(claim: self.claimElsewhere(claims.claims, on: node, state))
         }

@@ -36,6 +36,7 @@ extension SolverState {
         precondition(self.occupancy.volumes == compiled.occupancy.volumes, "volumes in use differ")
         precondition(self.claims.isEqual(to: compiled.claims), "claimed devices differ")
         precondition(self.claimedByPod == compiled.claimedByPod, "pods' claimed devices differ")
+        precondition(self.strandedClaims == compiled.strandedClaims, "the stranded claims differ")
         precondition(self.cluster.nodesAlongTree == compiled.cluster.nodesAlongTree, "the order of the nodes differs")
         var (updated, fresh) = (self, compiled)
         precondition(updated.domainDivisions() == fresh.domainDivisions(), "topology domains differ")

@@ -41,9 +41,12 @@ extension SolverState {
             self.counters.remove(pod, self.occupancy.places.nodeByPod, in: self.snapshot)
             self.occupancy.forgetKind(of: pod)
         }
-        if !self.claimedByPod.isEmpty {
+        if !self.claimedByPod.isEmpty || !self.strandedClaims.isEmpty {
             for node in nodes {
-                for pod in self.pods(on: node) { self.releaseClaims(of: pod, on: node) }
+                for pod in self.pods(on: node) {
+                    self.releaseClaims(of: pod, on: node)
+                    self.strandedClaims[self.snapshot.pods[pod].key] = nil
+                }
             }
         }
         return self.occupancy.clear(nodes, self.cluster)

@@ -32,6 +32,8 @@ public struct SolverState: Sendable {
     var claims: ClaimLedger
     /// Devices held through claims, by pod.
     var claimedByPod: [Int: [ClaimedDevice]] = [:]
+    /// The shared claims of bound pods whose node does not publish their devices, by pod.
+    var strandedClaims: [PodKey: [String]] = [:]
     /// For each shape, the nodes on which its claims make kube-scheduler fail with an error. Only shapes whose claims
     /// can cause such an error have an entry.
     var claimFailures: [Int: ClaimFailures] = [:]
