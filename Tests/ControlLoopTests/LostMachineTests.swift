@@ -199,6 +199,24 @@ struct LostMachineTests {
         #expect(adopted == [MachineID("m2")])
     }
 
+    @Test("a replacement counts for a lost machine without a claim, not for a launch that may have had no machine")
+    func lossWithoutClaimFirst() {
+        var claim = LaunchClaim(
+            token: "old-1", pool: "gpus", offering: CapacityWorld.spot, count: 1, sinceMillis: 999_990_000,
+            phase: .closing, version: 5)
+        claim.unrelatedMachines = []
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: [], pool: Self.groupPool, claims: [claim],
+            machines: [Self.listed("m1", token: "old-2")])
+        world.apply(.nodeRemoved(NodeName("m1")))
+        world.pass(10_000)
+        world.answerList([Self.listed("new")])
+        let adopted = world.asked.compactMap { action in
+            if case .record(let claim) = action.kind { claim.succeeds } else { nil }
+        }
+        #expect(adopted == [MachineID("m1")])
+    }
+
     @Test("no replacement is expected for a machine whose node existed when it was deleted")
     func scaledDown() {
         var world = CapacityWorld.bought(1, pods: [], pool: Self.groupPool)

@@ -20,17 +20,18 @@ extension NodeLaunches {
         for token in self.byToken.keys.sorted() where self.table[token]?.claim.pool == pool {
             self.compare(token, with: ours[token] ?? [], present, askedAt: askedAt, view, &outbox)
         }
-        if view.replacesLostMachines(pool) {
-            self.adoptSuccessors(among: machines, in: pool, used: used, view.now, &outbox)
-        }
         // Machines with a token but no claim get a new claim if two lists at least `doubtMillis` apart show them.
+        // After a loss they get it at once, or the successor could be credited to another launch.
         for (token, orphan) in self.unclaimed.noteOrphans(ours, in: pool, besides: Set(self.byToken.keys), view) {
             let certain = orphan.sinceMillis + self.configuration.doubtMillis
-            if askedAt >= certain {
+            if askedAt >= certain || !orphan.lost.isEmpty {
                 self.adopt(orphan, as: token, view, &outbox)
             } else {
                 self.lists.request(pool, atMillis: certain)
             }
+        }
+        if view.replacesLostMachines(pool) {
+            self.adoptSuccessors(among: machines, in: pool, used: used, view.now, &outbox)
         }
         outbox.requestCycle()
     }

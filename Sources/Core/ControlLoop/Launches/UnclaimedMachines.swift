@@ -57,7 +57,7 @@ struct UnclaimedMachines: Sendable {
         return successors
     }
 
-    /// Updates the pool's orphans from a new list.
+    /// Updates the pool's orphans from a new list. Call it before `takeSuccessors` sees that list.
     ///
     /// - Parameter listed: The machines by token.
     /// - Returns: The pool's orphans, sorted by token.
@@ -69,11 +69,8 @@ struct UnclaimedMachines: Sendable {
         for token in Set(listed.keys).union(before.keys).subtracting(claimed) {
             let machines = listed[token, default: []]
             guard let offering = before[token]?.offering ?? machines.first?.offering else { continue }
-            var orphan =
-                before[token]
-                ?? Orphan(
-                    pool: pool, offering: offering, machines: [], sinceMillis: view.now,
-                    unrelatedMachines: self.unrelated[pool])
+            var orphan = before[token] ?? Orphan(pool: pool, offering: offering, machines: [], sinceMillis: view.now)
+            if before[token] != nil { orphan.unrelatedMachines = orphan.unrelatedMachines ?? self.unrelated[pool] }
             let present = Set(machines.map(\.id))
             if view.replacesLostMachines(pool) { orphan.lost += orphan.machines.filter { !present.contains($0.id) } }
             orphan.machines = machines.map { .init(id: $0.id, phase: view.phase(ofUnexpected: $0.id)) }
