@@ -68,6 +68,9 @@ struct ChaosTests {
             (5_000_189, "a machine that would expire before it joined still counted: the auditor"),
             (5_000_621, "the machines of one launch seemed to come in different racks: the auditor"),
             (5_000_967, "a missing DaemonSet pod counted on a node that had started long ago: the auditor"),
+            (7_000_639, "a shared claim whose devices were gone was planned on another node"),
+            (7_000_778, "a lost machine did not count, although Berth could not know of the loss: the auditor"),
+            (1_798_600_000_730, "the successor of a machine without a claim was credited to another launch"),
         ])
     func onceFailed(seed: UInt64, why: String) {
         #expect(

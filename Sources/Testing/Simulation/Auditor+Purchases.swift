@@ -139,7 +139,7 @@ extension Auditor {
             // A list may have told the replica that a machine is gone, before its claim says so.
             let machines = claim.machines.filter {
                 $0.phase == .expected && !known.endedMachines.contains($0.id)
-                    && world.cloud.instances[$0.id]?.isGone != true
+                    && !known.unlistedMachines.contains($0.id)
                     && !replica.heardNotices.contains(NodeName($0.id.rawValue))
             }
             let expected = machines.map { NodeName($0.id.rawValue) }.map { replica.view.nodes[$0] == nil ? nil : $0 }

@@ -82,6 +82,10 @@ extension ChaosWorld {
         self.auditor.noteAnswer(
             to: id, result, from: "\(index).\(generation)", atMillis: self.now + self.replicas[index].clockOffset)
         self.note("replica \(index) hears \(id) \(result)")
+        if case .machines(let listed) = result {
+            let gone = Set(self.cloud.instances.values.filter(\.isGone).map(\.id))
+            self.replicas[index].purchases.unlistedMachines = gone.subtracting(listed.map(\.id))
+        }
         self.apply(.poolFinished(id, result), to: index)
     }
 

@@ -23,6 +23,8 @@ extension SimulatedReplica {
         private(set) var emptying: Set<NodeName> = []
         /// The nodes for which the process has requested a hard interruption taint. The watch may not show it yet.
         private(set) var interrupted: Set<NodeName> = []
+        /// The lost machines that were missing from the process's last list.
+        var unlistedMachines: Set<MachineID> = []
         private var launchedTokens: Set<String> = []
         fileprivate var everAsked: Set<String> = []
 
