@@ -37,9 +37,10 @@ test: setup ## build and pass the tests (ONLY=ControlLoopTests builds just these
 test-core: ## the tests of the pure modules, which build no foreign module
 	@$(MAKE) --no-print-directory test ONLY='$(CORE_TESTS)'
 
+# BERTH_CHECKS compares the incremental state with a rebuilt one at each step, as a debug build does.
 test-all-seeds: ## optimised: all seeds of the tests that `make test` samples, and 200 fresh simulations
 	BERTH_ALL_SEEDS=1 BERTH_FRESH_SEED=$(SEED) BERTH_TARGETS='$(SAMPLED_TESTS)' \
-		$(SWIFT) test -c release -debug-info-format none --scratch-path .build-seeds
+		$(SWIFT) test -c release -debug-info-format none -Xswiftc -DBERTH_CHECKS --scratch-path .build-seeds
 
 fuzz: setup ## feed random bytes to everything that reads outside input
 	Scripts/fuzz.sh

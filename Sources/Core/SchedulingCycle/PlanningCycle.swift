@@ -111,7 +111,7 @@ struct PlanningCycle {
     /// Tries to place one pod or gang, and returns whether all of its pods have a node. In debug builds, also checks
     /// the solver's incrementally updated totals against a full recount.
     mutating func placeChecked(_ unit: DemandUnit, keptPlacesOnly: Bool) -> Bool {
-        #if DEBUG
+        #if DEBUG || BERTH_CHECKS
         let before = self.placedPods.count
         defer {
             if self.placedPods.count > before, self.configuration.recountsEachStep { self.state.checkInvariants() }

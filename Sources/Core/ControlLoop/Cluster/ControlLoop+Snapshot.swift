@@ -31,7 +31,7 @@ extension ControlLoop {
         self.kept.apply(regrouping)
         (changes.changedGroups, changes.removedGroups) = (regrouping.changedGroups, regrouping.removedGroups)
         self.kept.settle(decided, missingGroups: missing)
-        #if DEBUG
+        #if DEBUG || BERTH_CHECKS
         precondition(
             self.kept.snapshot.whole == self.rebuiltSnapshot(decided, now).snapshot,
             "the incrementally updated snapshot differs from a rebuilt one")

@@ -187,7 +187,7 @@ package struct Placer: Sendable {
         self.victimBounds.note(changes, in: self.state)
         self.state.update(changes)
         self.victimBounds.note(changes, in: self.state)
-        #if DEBUG
+        #if DEBUG || BERTH_CHECKS
         self.state.checkEquals(SolverState(self.state.snapshot))
         #endif
     }
