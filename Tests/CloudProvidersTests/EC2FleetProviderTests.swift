@@ -78,21 +78,12 @@ struct EC2FleetProviderTests {
         #expect(try #require(await world.transport.forms.first).contains("SpotOptions.MinTargetCapacity=1"))
     }
 
-    @Test("a partial launch is terminated before the error is returned")
+    @Test("a partial launch leaves its machines to the caller")
     func partial() async throws {
         let world = ScriptedWorld([self.fleet(["i-1"], errors: ["InsufficientInstanceCapacity"]), self.done])
-        await #expect(throws: NodePoolError(.noCapacity)) { try await self.provider(world).grow(self.request) }
-        #expect(await world.transport.forms.last == "Action=TerminateInstances&Version=2016-11-15&InstanceId.1=i-1")
-    }
-
-    @Test("if a partial launch cannot be terminated, a later call does it")
-    func undoFails() async throws {
-        let partial = self.fleet(["i-1"], errors: ["InsufficientInstanceCapacity"])
-        let world = ScriptedWorld([partial, self.error("UnauthorizedOperation", status: 403), partial, self.done])
         let provider = try self.provider(world)
-        await #expect(throws: NodePoolError(.transient)) { try await provider.grow(self.request) }
-        await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request) }
-        #expect(await world.transport.forms.last?.hasSuffix("InstanceId.1=i-1") == true)
+        try await provider.undo(leaving: ["i-1"]) { try await provider.grow(self.request) }
+        #expect(await world.transport.forms.last == "Action=TerminateInstances&Version=2016-11-15&InstanceId.1=i-1")
     }
 
     @Test(

@@ -105,9 +105,10 @@ struct EC2TerminationTests {
         let request = LaunchRequest(
             pool: "gpus", offering: OfferingKey(instanceType: "p5.48xlarge", zone: "a", capacityType: .spot), count: 2,
             clientToken: "t")
-        await #expect(throws: NodePoolError(.transient)) { try await provider.grow(request) }
-        machines.state.withLock { $0.unseen = [] }
         await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(request) }
+        await #expect(throws: NodePoolError(.transient)) { try await provider.delete([MachineID("i-1")], of: "gpus") }
+        machines.state.withLock { $0.unseen = [] }
+        try await provider.delete([MachineID("i-1")], of: "gpus")
         #expect(machines.state.withLock { $0.running } == [])
     }
 

@@ -60,18 +60,15 @@ extension MotoTests {
             #expect(machines.count == 2)
         }
 
-        @Test("a partial launch is terminated at once, or by the next attempt if a response is lost")
+        @Test("a partial launch leaves its machines to the caller, also if it is repeated")
         func partial() async throws {
             let partial: JSONTree = ["action": "CreateFleet", "times": 2, "do": "partial", "count": 1]
             let (provider, moto) = try await self.start("partial", [partial])
             await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request(4, token: "p1")) }
-            #expect(try await provider.machines(of: "gpus").isEmpty)
-            #expect(try await moto.calls().prefix(2) == ["CreateFleet", "TerminateInstances"])
-
-            try await moto.set([partial, Moto.refusal("TerminateInstances", "InternalError", status: 500)])
-            await #expect(throws: NodePoolError(.transient)) { try await provider.grow(self.request(4, token: "p2")) }
-            #expect(try await provider.machines(of: "gpus").count == 1)
-            await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request(4, token: "p2")) }
+            #expect(try await moto.calls() == ["CreateFleet"])
+            let left = try await provider.machines(of: "gpus").map(\.id.rawValue)
+            #expect(left.count == 1)
+            try await provider.undo(leaving: left) { try await provider.grow(self.request(4, token: "p1")) }
             #expect(try await provider.machines(of: "gpus").isEmpty)
         }
 

@@ -120,7 +120,7 @@ final class RecordedWorld: Sendable {
     }
 
     /// Removes the finalizers of objects that the provider has deleted, as their controller would.
-    private func endDeleted() async throws {
+    func endDeleted() async throws {
         for claim in try await self.client.list(Self.claims).objects
         where claim.value["metadata"]?["deletionTimestamp"] != nil {
             var path = Self.claims

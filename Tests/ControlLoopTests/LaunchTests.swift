@@ -390,4 +390,15 @@ struct LaunchTests {
         world.answerList(orphans)
         #expect(world.briefs == ["record lost-1 2 in a closing [m8 leaving, m9 leaving]"])
     }
+
+    @Test("a launch that a node group has begun is finished after a restart, even if no pod waits for it")
+    func begunInGroup() {
+        var pool = CapacityWorld.pool()
+        pool.replacesLostMachines = true
+        var world = CapacityWorld(pods: [], pool: pool, claims: [Self.launching], listed: false)
+        #expect(world.briefs == ["list gpus"])
+        world.answerList([ListedMachine(id: MachineID("m1"), offering: CapacityWorld.spot, token: "old-1")])
+        world.write()
+        #expect(world.briefs == ["launch old-1 2 in a launching []"])
+    }
 }

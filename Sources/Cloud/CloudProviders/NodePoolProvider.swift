@@ -11,10 +11,10 @@ public import SchedulingModel
 /// 4. `delete` machines that are no longer needed.
 public protocol NodePoolProvider: Sendable {
     /// Buys up to `request.count` machines in one zone, as many as are available. If fewer than `request.minCount` are
-    /// available, it buys none.
+    /// available, the launch fails.
     ///
-    /// A launch with fewer than `minCount` machines is undone before this method throws an error that is not retryable.
-    /// A provider that cannot undo it at once returns the machines instead, and the caller deletes them.
+    /// A launch that fails cancels the machines that do not exist yet. It deletes none that exists, because only the
+    /// caller knows whether pods run there. The provider returns these machines, or names them in the error.
     ///
     /// - Throws: `NodePoolError`. After `transient` and `throttled` the outcome is unknown. After `inProgress` the
     ///   launch continues. In all three cases repeat the call with the same token.
@@ -66,6 +66,16 @@ public struct LaunchRequest: Hashable, Sendable {
         self.clientToken = clientToken
     }
 
+    /// The outcome of a launch that has ended with these machines.
+    ///
+    /// - Throws: `refusal`, with the machines, if they are too few.
+    func outcome(
+        _ machines: [LaunchedMachine], or refusal: NodePoolError
+    ) throws(NodePoolError) -> [LaunchedMachine] {
+        guard machines.count >= self.minCount else { throw refusal.leaving(machines.map(\.id)) }
+        return machines
+    }
+
     /// - Parameter longestToken: The maximum length of a client token for this provider, in bytes.
     func validate(longestToken: Int = 64) throws(NodePoolError) {
         guard self.count > 0 else { throw NodePoolError(.invalid, "found \(self.count) machines, expected at least 1") }
@@ -114,10 +124,18 @@ public struct NodePoolError: Error, Equatable, Sendable, CustomStringConvertible
     public let code: Code
     /// A human-readable description. Callers branch on `code`, never on this text.
     public let detail: String
+    /// The machines that the failed launch has created, sorted. The caller deletes them.
+    package private(set) var leftMachines: [MachineID] = []
 
     public init(_ code: Code, _ detail: String = "") {
         self.code = code
         self.detail = detail
+    }
+
+    func leaving(_ machines: [MachineID]) -> NodePoolError {
+        var error = self
+        error.leftMachines = machines.sorted()
+        return error
     }
 
     /// Whether the same request may succeed soon.

@@ -1,8 +1,8 @@
 /// The rules for a launch through Karpenter, with one NodeClaim for each machine: given the current claims, what to do
 /// next.
 ///
-/// Karpenter treats each NodeClaim on its own. If fewer than `minCount` claims can still get a machine, all claims must
-/// be deleted at once. No claim may wait for long, because Karpenter buys nothing for other pods while a claim has no
+/// Karpenter treats each NodeClaim on its own. If fewer than `minCount` claims can still get a machine, the launch must
+/// end at once. No claim may wait for long, because Karpenter buys nothing for other pods while a claim has no
 /// machine.
 public struct NodeClaimOrder: Hashable, Sendable {
     /// How long a claim may have no machine.
@@ -29,8 +29,9 @@ public struct NodeClaimOrder: Hashable, Sendable {
     }
 
     public enum Step: Hashable, Sendable {
-        /// The launch has become useless: delete all its claims. `failed` are claims that have no machine and will not
-        /// get one. `gone` are claims that were deleted, which is what Karpenter does if there is no capacity.
+        /// The launch has become useless: delete its claims that have no machine, and report the machines of the others.
+        /// `failed` are claims that will not get a machine. `gone` are claims that were deleted, which is what
+        /// Karpenter does if there is no capacity.
         case undo(failed: [String], gone: [String])
         /// The launch is complete with these claims. First delete the claims in `deleting`, which will get no machine.
         case complete([String], deleting: [String])

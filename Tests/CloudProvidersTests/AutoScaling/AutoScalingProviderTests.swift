@@ -52,12 +52,12 @@ struct AutoScalingProviderTests {
         #expect(world.desired == 3)
     }
 
-    @Test("a partial launch is undone: the new machines are terminated by name, the old ones stay")
+    @Test("a partial launch leaves its machines to the caller, and the group requests no others")
     func partial() async throws {
         let world = AutoScalingWorld(desired: 2)
         world.state.withLock { $0.capacity = 1 }
         let provider = await world.provider()
-        await #expect(throws: NodePoolError(.noCapacity)) { try await self.grow(world, provider, 3, token: "t") }
+        try await provider.undo(leaving: ["i-3"]) { try await self.grow(world, provider, 3, token: "t") }
         #expect(world.desired == 2)
         world.work()
         #expect(world.names == ["i-1", "i-2"])
@@ -87,7 +87,7 @@ struct AutoScalingProviderTests {
         let world = AutoScalingWorld(desired: 2)
         world.state.withLock { ($0.capacity, $0.failedStatus) = (1, "Cancelled") }
         let provider = await world.provider()
-        await #expect(throws: NodePoolError(.noCapacity)) { try await self.grow(world, provider, 3, token: "t") }
+        try await provider.undo(leaving: ["i-3"]) { try await self.grow(world, provider, 3, token: "t") }
         #expect(world.desired == 2)
     }
 
@@ -105,7 +105,7 @@ struct AutoScalingProviderTests {
     @Test("an interrupted undo is continued, whichever response was lost")
     func undoIsCutOff() async throws {
         for action in [
-            "TerminateInstanceInAutoScalingGroup", "SetDesiredCapacity", "CreateOrUpdateTags", "SuspendProcesses",
+            "CreateTags", "SetDesiredCapacity", "CreateOrUpdateTags", "SuspendProcesses",
             "ResumeProcesses",
         ] {
             let world = AutoScalingWorld(desired: 2)
@@ -120,7 +120,7 @@ struct AutoScalingProviderTests {
             await #expect(throws: NodePoolError(.transient)) {
                 try await provider.grow(AutoScalingWorld.request(3, token: "t"))
             }
-            await #expect(throws: NodePoolError(.noCapacity)) { try await self.grow(world, provider, 3, token: "t") }
+            try await provider.undo(leaving: ["i-3", "i-4"]) { try await self.grow(world, provider, 3, token: "t") }
             world.work()
             #expect(world.desired == 2, "\(action)")
             #expect(world.names == ["i-1", "i-2"], "\(action)")
@@ -128,12 +128,12 @@ struct AutoScalingProviderTests {
         }
     }
 
-    @Test("a machine that arrives during the undo is terminated too, and not replaced")
+    @Test("a machine that arrives during the undo is reported too, and not replaced")
     func comesLate() async throws {
         let world = AutoScalingWorld(desired: 2)
         world.state.withLock { ($0.capacity, $0.comesLate) = (1, true) }
         let provider = await world.provider()
-        await #expect(throws: NodePoolError(.noCapacity)) { try await self.grow(world, provider, 3, token: "t") }
+        try await provider.undo(leaving: ["i-3", "i-4"]) { try await self.grow(world, provider, 3, token: "t") }
         world.work()
         #expect(world.state.withLock { $0.count } == 4)
         #expect(world.names == ["i-1", "i-2"])
@@ -229,5 +229,19 @@ struct AutoScalingProviderTests {
         await #expect(throws: NodePoolError(.transient)) { try await provider.machines(of: "gpus") }
         world.state.withLock { $0.nodegroup = #"{"nodegroup": {"status": "CREATE_FAILED"}}"# }
         await #expect(throws: NodePoolError(.invalid)) { try await provider.machines(of: "gpus") }
+    }
+
+    @Test("a launch without a caller is ended by the next one, and keeps its machines", arguments: [1, 2])
+    func abandoned(capacity: Int) async throws {
+        let world = AutoScalingWorld(desired: 0)
+        world.state.withLock { $0.capacity = capacity }
+        let provider = await world.provider()
+        _ = try? await provider.grow(AutoScalingWorld.request(2, token: "t"))
+        for _ in 0..<2 { world.work() }
+        world.state.withLock { $0.now += AutoScalingProvider.growthPatienceSeconds + 1 }
+        world.state.withLock { ($0.capacity, $0.hasFailed) = (100, false) }
+        #expect(try await self.grow(world, provider, 1, token: "t2").count == 1)
+        #expect(try await provider.machines(of: "gpus").count { $0.clientToken == "t" } == capacity)
+        #expect(world.desired == capacity + 1)
     }
 }

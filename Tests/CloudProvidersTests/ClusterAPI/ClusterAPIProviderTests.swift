@@ -54,11 +54,11 @@ struct ClusterAPIProviderTests {
         #expect(try await world.replicas() == 2)
     }
 
-    @Test("after a refused machine, the new ones are deleted, the old ones stay, and the token keeps its result")
+    @Test("after a refused machine, the new ones are left to the caller, and the token keeps its result")
     func refused() async throws {
         let world = try await ClusterAPIWorld("refused", replicas: 2)
         world.setCapacity(1)
-        await #expect(throws: NodePoolError(.noCapacity)) { try await self.grow(world, 3, token: "t") }
+        try await world.provider().undo(leaving: ["gpus-3"]) { try await self.grow(world, 3, token: "t") }
         try await world.work()
         #expect(try await world.replicas() == 2)
         #expect(try await world.names() == ["gpus-1", "gpus-2"])
@@ -117,7 +117,7 @@ struct ClusterAPIProviderTests {
         world.lossy.loseReply(to: "PATCH", "/machines/")
         await #expect(throws: NodePoolError(.transient)) { try await provider.grow(world.request(3, token: "t")) }
         world.setCapacity(100)
-        await #expect(throws: NodePoolError(.noCapacity)) { try await self.grow(world, 3, token: "t") }
+        try await provider.undo(leaving: ["gpus-2"]) { try await self.grow(world, 3, token: "t") }
         try await world.work()
         #expect(try await world.names() == ["gpus-1"])
     }
@@ -313,5 +313,29 @@ struct ClusterAPIProviderTests {
         await #expect(throws: NodePoolError(.invalid)) { try await self.grow(world, 1, token: "t") }
         #expect(try await world.provider().machines(of: "gpus").count == 1)
         #expect(try await world.replicas() == 1)
+    }
+
+    @Test("a launch without a caller is ended by the next one, and keeps its machines", arguments: [1, 2])
+    func abandoned(capacity: Int) async throws {
+        let world = try await ClusterAPIWorld("abandoned-\(capacity)")
+        let provider = await world.provider()
+        world.setCapacity(capacity)
+        _ = try? await provider.grow(world.request(2, token: "t"))
+        try await world.work()
+        world.setCapacity(100)
+        #expect(try await self.grow(world, 1, token: "t2").count == 1)
+        #expect(try await provider.machines(of: "gpus").count { $0.clientToken == "t" } == capacity)
+        #expect(try await world.replicas() == Int64(capacity + 1))
+    }
+
+    @Test("a late launch does not lower the size again if another client has done that")
+    func loweredMeanwhile() async throws {
+        let world = try await ClusterAPIWorld("lowered", replicas: 2)
+        let provider = await world.provider()
+        _ = try? await provider.grow(world.request(2, token: "t"))
+        try await world.set(replicas: 2)
+        world.pass(seconds: ClusterAPIProvider.growthPatienceSeconds + 1)
+        try await provider.undo(leaving: []) { try await provider.grow(world.request(2, token: "t")) }
+        #expect(try await world.replicas() == 2)
     }
 }

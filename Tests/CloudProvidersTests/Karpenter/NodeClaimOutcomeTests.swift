@@ -61,10 +61,15 @@ struct NodeClaimOutcomeTests {
         #expect(try await world.names(RecordedWorld.claims) == [])
     }
 
-    @Test("a gang that loses one claim keeps none", arguments: [Reaction.deletes, .reportsError, .staysSilent])
+    @Test(
+        "a gang that loses one claim leaves its machines to the caller",
+        arguments: [Reaction.deletes, .reportsError, .staysSilent])
     func gang(reaction: Reaction) async throws {
         let world = RecordedWorld()
-        #expect(try await self.launch(reaction, minCount: nil, in: world).0 == .failure(NodePoolError(.noCapacity)))
+        let (result, provider) = try await self.launch(reaction, minCount: nil, in: world)
+        let left = try await provider.machines(of: "gpus")
+        #expect(left.first?.providerID == "cloud://t-0")
+        try await provider.undo(leaving: left.map(\.id.rawValue)) { try result.get() }
         #expect(try await world.names(RecordedWorld.claims) == [])
     }
 

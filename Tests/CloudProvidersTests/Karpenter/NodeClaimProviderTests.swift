@@ -132,7 +132,7 @@ struct NodeClaimProviderTests {
         world.pass(seconds: 240)
         await #expect(throws: NodePoolError(.inProgress)) { try await provider.grow(self.request(2)) }
         world.pass(seconds: 1)
-        await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request(2)) }
+        try await provider.undo(leaving: ["i-t-0"]) { try await provider.grow(self.request(2)) }
     }
 
     @Test("a lost response or a restart creates no claim twice")
@@ -166,8 +166,8 @@ struct NodeClaimProviderTests {
         world.pass(seconds: 1)
         world.lossy.loseReply(to: "DELETE", "t-1")
         await #expect(throws: NodePoolError(.transient)) { try await provider.grow(self.request(3)) }
-        #expect(try await world.names(RecordedWorld.claims) == ["t-2"])
-        await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request(3)) }
+        #expect(try await world.names(RecordedWorld.claims) == ["t-0", "t-2"])
+        try await provider.undo(leaving: ["i-t-0"]) { try await provider.grow(self.request(3)) }
         #expect(try await world.names(RecordedWorld.claims) == [])
     }
 

@@ -32,7 +32,9 @@ struct NodeClaimRecordingTests {
         let (world, provider) = try await self.world()
         let recording = try Recording("nodeclaim-gang", step: "the third finds no capacity")
         let result = try await world.play(recording, self.request("gang-e", 4), provider)
-        #expect(result == .failure(NodePoolError(.noCapacity)))
+        let left = try await provider.machines(of: "gpus").map(\.id.rawValue)
+        try await provider.undo(leaving: left) { try result.get() }
+        try await world.endDeleted()
         #expect(try await world.names(RecordedWorld.claims) == [])
         // A repeated request with the same token gets the same answer, so nothing is bought twice.
         await #expect(throws: NodePoolError(.noCapacity)) { try await provider.grow(self.request("gang-e", 4)) }

@@ -175,7 +175,8 @@ struct PoolActionPerformer: Sendable {
     }
 
     private static func result(of error: NodePoolError) -> PoolResult {
-        switch error.code {
+        guard error.leftMachines.isEmpty else { return .launched(error.leftMachines) }
+        return switch error.code {
         case .noCapacity: .refused(.noCapacity)
         case .quota: .refused(.quota)
         case .denied: .refused(.denied)

@@ -12,7 +12,8 @@ public import SchedulingModel
 ///
 /// A group handles one launch at a time. Deleting a machine that belongs to the launch ends the launch. The launch also
 /// ends if a machine fails, or if machines are still missing after `growthPatienceSeconds`. The replica count is then
-/// lowered by the number of missing machines. If fewer than `minCount` machines remain, they are deleted too.
+/// lowered by the number of missing machines. A call for another launch ends it in the same way, because its own caller
+/// may be gone.
 public struct ClusterAPIProvider: NodePoolProvider {
     /// How long the machines of a launch may take before the launch ends.
     public static let growthPatienceSeconds: Int64 = 900
@@ -101,28 +102,22 @@ public struct ClusterAPIProvider: NodePoolProvider {
             try await self.begin(request, group, record, machines)
             throw .failure(NodePoolError(.inProgress, "\(group.name): \(request.count) machines are requested"))
         }
-        guard launch.token == request.clientToken || self.isLate(launch) else {
-            throw .failure(NodePoolError(.inProgress, "\(group.name): launch \(launch.token) is in progress"))
-        }
         guard launch.token != request.clientToken || Self.isAnswer(launch.count, to: request) else {
             throw .failure(Self.mismatch(request))
         }
         let new = machines.filter { !launch.before.contains($0.name) && !record.removing.contains($0.name) }
         let ready = Array(new.filter { $0.providerID != nil && $0.refusal == nil }.prefix(launch.count))
         if let refusal = self.refusal(of: launch, new, readyCount: ready.count) {
-            let kept = ready.count >= launch.minCount ? ready : []
-            try await self.end(launch, group, record, new, keeping: kept, refusal)
-            guard launch.token == request.clientToken else { throw .written }
-            guard !kept.isEmpty else { throw .failure(NodePoolError(.noCapacity, "\(request.offering): \(refusal)")) }
-            return kept.map { resolved.launched($0.id.rawValue, launch.token, providerID: $0.providerID) }
+            try await self.end(launch, group, record, new, among: machines, refusal)
+        } else if ready.count == launch.count {
+            record.close(launch, machines: ready.map(\.name))
+            try await self.objects.write(group.patch(replicas: group.replicas, record), to: group.name)
+        } else {
+            let progress = "\(ready.count) of \(launch.count) machines of launch \(launch.token) are ready"
+            throw .failure(NodePoolError(.inProgress, "\(group.name): \(progress)"))
         }
-        guard ready.count == launch.count, launch.token == request.clientToken else {
-            throw .failure(
-                NodePoolError(.inProgress, "\(group.name): \(ready.count) of \(launch.count) machines are ready"))
-        }
-        record.close(launch, machines: ready.map(\.name))
-        try await self.objects.write(group.patch(replicas: group.replicas, record), to: group.name)
-        return ready.map { resolved.launched($0.id.rawValue, launch.token, providerID: $0.providerID) }
+        // The next attempt finds the outcome in the record, or begins this launch.
+        throw .written
     }
 
     /// Whether a launch of this size matches the request. The group's size limit may have made the launch smaller than
@@ -163,7 +158,8 @@ public struct ClusterAPIProvider: NodePoolProvider {
     ) throws(NodePoolConflict) -> [LaunchedMachine] {
         guard self.isAnswer(closed.count, to: request) else { throw .failure(self.mismatch(request)) }
         if let refusal = closed.refusal {
-            throw .failure(NodePoolError(.noCapacity, "\(request.offering): \(refusal)"))
+            let left = machines.filter { closed.machines.contains($0.name) && !$0.isTerminating }
+            throw .failure(NodePoolError(.noCapacity, "\(request.offering): \(refusal)").leaving(left.map(\.id)))
         }
         let present = Dictionary(machines.map { ($0.name, $0) }, uniquingKeysWith: { $1 })
         return closed.machines.map { name in
@@ -186,19 +182,21 @@ public struct ClusterAPIProvider: NodePoolProvider {
         return isLate ? "\(readyCount) of \(launch.count) machines after \(Self.growthPatienceSeconds) s" : nil
     }
 
-    /// Ends a launch and lowers the replica count. The new machines that are not in `kept` are marked for deletion
+    /// Ends a launch and lowers the replica count. The new machines that cannot be in service are marked for deletion
     /// first, so that Cluster API deletes exactly those machines.
     private func end(
         _ launch: ScalingRecord.Launch, _ group: ScalableGroup, _ record: ScalingRecord, _ new: [ClusterMachine],
-        keeping kept: [ClusterMachine], _ refusal: String
+        among machines: [ClusterMachine], _ refusal: String
     ) async throws(NodePoolConflict) {
-        let names = kept.map(\.name)
-        let going = new.filter { !names.contains($0.name) }
+        let kept = new.filter(\.mayBeInService).prefix(launch.count)
+        let going = new.filter { !$0.mayBeInService }
         try await self.mark(going)
         var record = record
-        record.close(launch, machines: names, refusal: kept.isEmpty ? refusal : nil)
+        record.close(launch, machines: kept.map(\.name), refusal: kept.count < launch.minCount ? refusal : nil)
         record.removing.formUnion(going.map(\.name))
-        let size = max(0, group.replicas - (launch.count - kept.count))
+        // Another client may have lowered the count already. Cluster API would then delete machines of its own choice.
+        let least = min(group.replicas, machines.count(where: \.mayBeInService))
+        let size = max(least, group.replicas - (launch.count - kept.count))
         try await self.objects.write(group.patch(replicas: size, record), to: group.name)
     }
 

@@ -63,6 +63,8 @@ struct ClusterMachine {
     let group: String
     /// Set once the infrastructure exists.
     let providerID: String?
+    /// Whether a node has registered for the machine.
+    let hasNode: Bool
     let isTerminating: Bool
     let isMarkedForDeletion: Bool
     /// Why the machine will not be created; nil if it exists or may still be created.
@@ -73,7 +75,13 @@ struct ClusterMachine {
 
     static let deleteAnnotation = "cluster.x-k8s.io/delete-machine"
 
-    /// Why the machine must not be waited for or kept; nil if it exists or may still be created.
+    /// Whether pods may run on the machine, and nobody has asked for its deletion.
+    var mayBeInService: Bool {
+        !self.isMarkedForDeletion && !self.isTerminating
+            && (self.hasNode || self.providerID != nil && self.failure == nil)
+    }
+
+    /// Why the machine must not be waited for; nil if it exists or may still be created.
     var refusal: String? {
         if self.isMarkedForDeletion || self.isTerminating { return "\(self.name) is being deleted" }
         return self.failure.map { "\(self.name): \($0)" }
@@ -88,6 +96,7 @@ struct ClusterMachine {
         self.group = group
         let text = { (value: JSONValue?) in value?.string.flatMap { $0.isEmpty ? nil : $0 } }
         self.providerID = text(object["spec"]?["providerID"])
+        self.hasNode = object["status"]?["nodeRef"]?["name"]?.string != nil
         self.isTerminating = metadata["deletionTimestamp"]?.string != nil
         self.isMarkedForDeletion = metadata["annotations"]?[Self.deleteAnnotation] != nil
         self.failure = Self.failure(object["status"])

@@ -11,7 +11,7 @@ struct ScalingRecord: Equatable {
     struct Launch: Equatable {
         var token: String
         var count: Int
-        /// If fewer machines than this are created, the launch is undone.
+        /// If fewer machines than this are created, the launch fails.
         var minCount: Int
         /// When the launch was requested, in seconds since 1970.
         var sinceSeconds: Int64
@@ -19,12 +19,12 @@ struct ScalingRecord: Equatable {
         var before: Set<String>
     }
 
-    /// A finished launch, with its machines; none if it was undone.
+    /// A finished launch, with its machines.
     struct ClosedLaunch: Equatable {
         var token: String
         var count: Int
         var machines: [String]
-        /// Why the launch was undone; nil if it was not.
+        /// Why the launch got too few machines; nil if it got enough.
         var refusal: String?
     }
 

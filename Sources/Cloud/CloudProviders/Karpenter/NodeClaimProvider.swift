@@ -8,7 +8,7 @@ public import SchedulingModel
 ///
 /// Claims are named after the client token, so none is created twice, and a restarted process finds them. Karpenter
 /// handles each claim on its own. If a claim fails, disappears or gets no machine in time, and fewer than `minCount`
-/// claims remain, all claims of the launch are deleted at once. No claim may wait for long, because Karpenter buys
+/// claims remain, those without a machine are deleted at once. No claim may wait for long, because Karpenter buys
 /// nothing for other pods while a claim has no machine.
 ///
 /// `grow` checks the state once and returns. While machines are being launched it throws `inProgress`.
@@ -107,18 +107,21 @@ public struct NodeClaimProvider: NodePoolProvider {
         }
     }
 
-    /// Deletes all claims of the launch, then throws `refusal`. If a deletion fails, the next `grow` call deletes the
-    /// remaining claims.
+    /// Deletes the launch's claims that have no machine, then throws `refusal` with the machines of the others. If a
+    /// deletion fails, the next `grow` call continues.
     private func end(_ request: LaunchRequest, because refusal: NodePoolError) async throws(NodePoolError) -> Never {
         await self.memory.refuse(request.clientToken, because: refusal)
+        let claims: [MachineClaim]
         do throws(NodePoolError) {
-            for claim in try await self.objects.claims(LaunchLabels.launch, request.clientToken)
-            where !claim.isTerminating { try await self.objects.delete(claim) }
+            claims = try await self.objects.claims(LaunchLabels.launch, request.clientToken).filter {
+                !$0.isTerminating
+            }
+            for claim in claims where claim.providerID == nil { try await self.objects.delete(claim) }
         } catch {
-            // Claims still exist, so the error must be retryable. A non-retryable error promises that no claim is left.
+            // The error must be retryable. Any other error promises that no further machine appears.
             throw error.isRetryable ? error : NodePoolError(.transient, error.detail)
         }
-        throw refusal
+        throw refusal.leaving(claims.filter { $0.providerID != nil }.map(\.id))
     }
 
     private func reason(_ failed: MachineClaim?, _ gone: [String]) async -> String {

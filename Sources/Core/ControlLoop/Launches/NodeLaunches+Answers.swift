@@ -68,6 +68,7 @@ extension NodeLaunches {
             launch.claim.phase = .closing
             launch.add(machines.filter { !self.tombstones.isGone($0) }, as: .leaving, now)
             outbox.record(.launched, of: claim, count: machines.count)
+            self.noteSoldOut(claim, now)
             self.backoff.block(claim, because: .noCapacity, view)
         case .refused(let refusal):
             launch.claim.phase = .closing

@@ -49,7 +49,8 @@ extension NodeLaunches {
         launch.listedMillis = max(launch.listedMillis, askedAt)
         let ids = Set(machines.map(\.id))
         launch.claim.nameScaleSets(of: present)
-        if launch.claim.phase == .launching, launch.tries == 0, !ids.isEmpty, view.takesOrders(launch.claim.pool) {
+        if launch.claim.phase == .launching, launch.tries == 0, !ids.isEmpty, view.keepsLaunchesOpen(launch.claim.pool)
+        {
             // Continue the earlier leader's order even if no pod is pending: the pods may already run on its nodes, and
             // only the provider knows which nodes those are.
             (launch.tries, launch.isOrdered, launch.isWanted) = (1, true, true)

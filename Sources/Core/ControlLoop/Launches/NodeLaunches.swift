@@ -250,7 +250,9 @@ struct NodeLaunches: Sendable {
         let isNew = launch.claim.phase == .launching && launch.tries == 0
         // Wait for the provider's machine list: only that list shows whether an earlier leader has already placed the
         // order.
-        if isNew, view.takesOrders(launch.claim.pool), !self.lists.has(launch.claim.pool), !self.trustsClaims { return }
+        if isNew, view.keepsLaunchesOpen(launch.claim.pool), !self.lists.has(launch.claim.pool), !self.trustsClaims {
+            return
+        }
         if isNew, launch.isWanted == false || self.isOverLimit(launch.claim, view) {
             launch.claim.phase = .closing
         }

@@ -13,6 +13,9 @@ struct PoolView {
     /// Whether the pool's launches are orders that an autoscaler fulfils later.
     func takesOrders(_ pool: String) -> Bool { self.templates.pool(named: pool)?.launchWaitSeconds ?? 0 > 0 }
 
+    /// Whether the provider keeps a launch open until a call with its token ends it, as for an order or a node group.
+    func keepsLaunchesOpen(_ pool: String) -> Bool { self.takesOrders(pool) || self.replacesLostMachines(pool) }
+
     func failsAsWhole(_ claim: LaunchClaim) -> Bool {
         claim.minCount > 1 && self.templates.pool(named: claim.pool)?.launchesFailLate ?? false
     }

@@ -7,7 +7,7 @@ struct AutoScalingLaunch: Equatable {
     enum State: String {
         /// More machines may still join.
         case open
-        /// The launch has failed and is being undone.
+        /// The launch has failed, and its missing machines are being cancelled.
         case undoing
         case done, refused
     }
@@ -41,6 +41,8 @@ struct AutoScalingLaunch: Equatable {
     }
 
     var text: String { "\(self.state.rawValue)/\(self.count)/\(self.target)/\(self.sinceSeconds)/\(self.token)" }
+
+    func isComplete(with new: [AutoScalingGroup.Instance]) -> Bool { new.count(where: \.isInService) >= self.count }
 
     var isOver: Bool {
         switch self.state {
@@ -82,6 +84,14 @@ struct AutoScalingGroup {
             .sorted { $0.id < $1.id }
         let tag = member.list("Tags").first { $0.text("Key") == AutoScalingLaunch.tag }
         self.launch = tag?.text("Value").flatMap(AutoScalingLaunch.init(parsing:))
+    }
+
+    /// The machines of a launch in progress, at most as many as it has requested. Those in service come first.
+    ///
+    /// - Parameter tokens: The launch tag of each machine that has one.
+    func instances(of launch: AutoScalingLaunch, _ tokens: [String: String]) -> [Instance] {
+        let new = self.instances.filter { tokens[$0.id] ?? launch.token == launch.token }
+        return Array((new.filter(\.isInService) + new.filter { !$0.isInService }).prefix(max(0, launch.count)))
     }
 }
 

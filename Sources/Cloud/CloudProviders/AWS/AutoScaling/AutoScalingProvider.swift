@@ -9,11 +9,12 @@ public import SchedulingModel
 /// returns. While machines are being launched it throws `inProgress`, and the caller repeats the call with the same
 /// token.
 ///
-/// A launch ends early if a scaling activity fails or `growthPatienceSeconds` pass, and keeps the machines that are in
-/// service by then. If there are fewer than `minCount`, the launch is undone.
+/// A launch ends early if a scaling activity fails or `growthPatienceSeconds` pass. The group then requests
+/// no further machines, and keeps those that it has.
 ///
 /// A group handles one launch at a time. Until that launch ends, the group's older machines cannot be deleted. Deleting
-/// a machine that belongs to the launch ends the launch.
+/// a machine that belongs to the launch ends the launch. Any call ends a launch that is complete or late, because its
+/// own caller may be gone.
 public struct AutoScalingProvider: NodePoolProvider {
     public static let growthPatienceSeconds: Int64 = 900
     /// The value of the launch tag on machines that Berth did not launch.
@@ -51,12 +52,12 @@ public struct AutoScalingProvider: NodePoolProvider {
                 var group = try await self.calls.group(resolved.name)
                 guard group.instances.contains(where: { wanted.contains($0.id) }) else { continue }
                 if let launch = group.launch, !launch.isOver {
-                    guard try await self.mayUndo(launch, of: group, without: wanted) else {
+                    let new = group.instances(of: launch, try await self.calls.launches(of: group.instances.map(\.id)))
+                    // A caller that deletes part of a launch does not need the missing machines.
+                    guard self.isDue(launch, new) || new.contains(where: { wanted.contains($0.id) }) else {
                         throw NodePoolError(.transient, "\(group.name): launch \(launch.token) is in progress")
                     }
-                    // The launch ends with the machines that exist, because pods may run on them.
-                    let minCount = launch.state == .undoing ? Int.max : 1
-                    _ = try await self.end(launch, of: resolved, minCount: minCount)
+                    try await self.end(launch, new, of: resolved)
                     group = try await self.calls.group(resolved.name)
                 }
                 try await self.calls.terminate(group.instances.map(\.id).filter(wanted.contains))
@@ -93,28 +94,42 @@ public struct AutoScalingProvider: NodePoolProvider {
         let group = try await self.calls.group(resolved.name)
         let launches = try await self.calls.launches(of: group.instances.map(\.id))
         let ours = group.instances.filter { launches[$0.id] == request.clientToken }
+        func outcome(
+            _ instances: [AutoScalingGroup.Instance], because failure: String = "the launch was cancelled"
+        ) throws(NodePoolError) -> [LaunchedMachine] {
+            let detail = "\(request.offering): \(instances.count) of \(request.count) machines; \(failure)"
+            return try request.outcome(
+                instances.map { $0.launched(resolved, clientToken: request.clientToken) },
+                or: NodePoolError(.noCapacity, detail))
+        }
         guard let launch = group.launch, launch.token == request.clientToken else {
-            if !ours.isEmpty { return ours.map { $0.launched(resolved, clientToken: request.clientToken) } }
+            if !ours.isEmpty { return try outcome(ours) }
             if let other = group.launch, !other.isOver {
-                guard other.state == .undoing || self.isLate(other) else {
-                    throw NodePoolError(.inProgress, "\(group.name): launch \(other.token) is in progress")
-                }
-                try await self.undo(other, of: resolved)
-                throw NodePoolError(.inProgress, "\(group.name): launch \(other.token) was cancelled first")
+                let new = group.instances(of: other, launches)
+                if self.isDue(other, new) { try await self.end(other, new, of: resolved) }
+                throw NodePoolError(.inProgress, "\(group.name): launch \(other.token) comes first")
             }
             return try await self.begin(request, group, launches)
         }
         guard (request.minCount...request.count).contains(launch.count) else {
             throw NodePoolError(.invalid, "token \(request.clientToken) belongs to another launch")
         }
-        switch launch.state {
-        case .done: return ours.map { $0.launched(resolved, clientToken: launch.token) }
-        case .refused: throw NodePoolError(.noCapacity, "\(request.offering): the launch was cancelled")
-        case .undoing:
-            try await self.undo(launch, of: resolved)
-            throw NodePoolError(.noCapacity, "\(request.offering): the launch was cancelled")
-        case .open: return try await self.goOn(launch, group, resolved, launches, minCount: request.minCount)
+        guard !launch.isOver else { return try outcome(ours) }
+        let new = group.instances(of: launch, launches)
+        if launch.state == .undoing || launch.isComplete(with: new) {
+            return try outcome(try await self.end(launch, new, of: resolved))
         }
+        let failure = try await self.calls.failure(of: group.name, since: launch.sinceSeconds)
+        let readyCount = new.count(where: \.isInService)
+        // After a failure, wait for the machines that are still starting if the caller accepts a partial launch.
+        let isOpen = failure == nil || request.minCount < launch.count && new.count > readyCount
+        guard !isOpen || self.isDue(launch, new) else {
+            // Set the desired capacity in case an earlier call wrote the launch tag but failed before setting it.
+            if group.desired < launch.target { try await self.calls.set(desired: launch.target, of: group.name) }
+            throw NodePoolError(.inProgress, "\(group.name): \(readyCount) of \(launch.count) machines are ready")
+        }
+        return try outcome(
+            try await self.end(launch, new, of: resolved), because: failure ?? "after \(Self.growthPatienceSeconds) s")
     }
 
     private func begin(
@@ -136,85 +151,39 @@ public struct AutoScalingProvider: NodePoolProvider {
         throw NodePoolError(.inProgress, "\(group.name): \(count) machines are requested")
     }
 
-    private func goOn(
-        _ launch: AutoScalingLaunch, _ group: AutoScalingGroup, _ resolved: ResolvedGroup,
-        _ launches: [String: String], minCount: Int
-    ) async throws(NodePoolError) -> [LaunchedMachine] {
-        var launch = launch
-        let new = group.instances.filter { launches[$0.id] ?? launch.token == launch.token }
-        let ready = new.filter(\.isInService).prefix(launch.count)
-        if ready.count == launch.count {
-            try await self.calls.tag(ready.map(\.id), launch: launch.token)
-            launch.state = .done
-            try await self.calls.set(launch, on: group.name)
-            return ready.map { $0.launched(resolved, clientToken: launch.token) }
-        }
-        let count = "\(ready.count) of \(launch.count) machines"
-        let failure = try await self.calls.failure(of: group.name, since: launch.sinceSeconds)
-        // After a failure, wait for the machines that are still starting if the caller accepts a partial launch.
-        let isOpen = failure == nil || minCount < launch.count && new.count > ready.count
-        guard !isOpen || self.isLate(launch) else {
-            // Set the desired capacity in case an earlier call wrote the launch tag but failed before setting it.
-            if group.desired < launch.target { try await self.calls.set(desired: launch.target, of: group.name) }
-            throw NodePoolError(.inProgress, "\(group.name): \(count) are ready")
-        }
-        let kept = try await self.end(launch, of: resolved, minCount: minCount)
-        guard kept.isEmpty else { return kept.map { $0.launched(resolved, clientToken: launch.token) } }
-        throw NodePoolError(
-            .noCapacity, "\(resolved.offering): \(count); \(failure ?? "after \(Self.growthPatienceSeconds) s")")
-    }
-
-    private func undo(_ launch: AutoScalingLaunch, of resolved: ResolvedGroup) async throws(NodePoolError) {
-        _ = try await self.end(launch, of: resolved, minCount: .max)
-    }
-
-    /// Ends a launch in three steps:
+    /// Records a launch as ended. It terminates no machine.
     ///
-    /// 1. Suspend the group's Launch process, so that the list of machines does not change after it is read.
-    /// 2. Reduce the desired capacity by the number of machines that were never launched.
-    /// 3. Terminate each unwanted machine by its ID, which reduces the desired capacity further.
+    /// If machines are missing, the desired capacity is lowered first. The group's Launch process is suspended meanwhile:
+    /// if a machine joined after the list was read, the group would terminate a machine of its own choice.
     ///
-    /// Without step 1, a machine could join meanwhile, and the group would then terminate a machine of its own choice.
-    ///
-    /// - Parameter minCount: If fewer machines of the launch are in service, no machine is kept.
-    /// - Returns: The machines that are kept.
+    /// - Parameter new: The machines of the launch, as last read.
+    /// - Returns: The machines of the launch.
+    @discardableResult
     private func end(
-        _ launch: AutoScalingLaunch, of resolved: ResolvedGroup, minCount: Int
+        _ launch: AutoScalingLaunch, _ new: [AutoScalingGroup.Instance], of resolved: ResolvedGroup
     ) async throws(NodePoolError) -> [AutoScalingGroup.Instance] {
-        var launch = launch
+        var (launch, new) = (launch, new)
         let name = try await self.calls.group(resolved.name).name
-        launch.state = .undoing
-        try await self.calls.set(launch, on: name)
-        try await self.calls.setLaunching(false, of: name)
-        let group = try await self.calls.group(resolved.name)
-        let launches = try await self.calls.launches(of: group.instances.map(\.id))
-        let new = group.instances.filter { launches[$0.id] ?? launch.token == launch.token }
-        try await self.calls.set(desired: launch.target - launch.count + new.count, of: name)
-        let ready = Array(new.filter(\.isInService).prefix(launch.count))
-        let kept = ready.count >= minCount ? ready : []
-        try await self.calls.terminate(new.map(\.id).filter { id in !kept.contains { $0.id == id } })
-        try await self.calls.setLaunching(true, of: name)
-        if !kept.isEmpty { try await self.calls.tag(kept.map(\.id), launch: launch.token) }
-        launch.state = kept.isEmpty ? .refused : .done
-        try await self.calls.set(launch, on: name)
-        return kept
-    }
-
-    /// Whether the launch in progress may be ended so that the machines in `wanted` can be deleted. True if the launch
-    /// has failed or timed out. Also true if one of these machines belongs to the launch, because a caller that deletes
-    /// part of a launch does not need the missing machines.
-    private func mayUndo(
-        _ launch: AutoScalingLaunch, of group: AutoScalingGroup, without wanted: Set<String>
-    ) async throws(NodePoolError) -> Bool {
-        if launch.state == .undoing || self.isLate(launch) { return true }
-        let launches = try await self.calls.launches(of: group.instances.map(\.id))
-        return group.instances.contains {
-            wanted.contains($0.id) && launches[$0.id] ?? launch.token == launch.token
+        if launch.state == .undoing || !launch.isComplete(with: new) {
+            launch.state = .undoing
+            try await self.calls.set(launch, on: name)
+            try await self.calls.setLaunching(false, of: name)
+            let group = try await self.calls.group(resolved.name)
+            new = group.instances(of: launch, try await self.calls.launches(of: group.instances.map(\.id)))
+            let size = max(group.instances.count, launch.target - launch.count + new.count)
+            if size < group.desired { try await self.calls.set(desired: size, of: name) }
+            try await self.calls.setLaunching(true, of: name)
         }
+        if !new.isEmpty { try await self.calls.tag(new.map(\.id), launch: launch.token) }
+        launch.state = new.isEmpty ? .refused : .done
+        try await self.calls.set(launch, on: name)
+        return new
     }
 
-    private func isLate(_ launch: AutoScalingLaunch) -> Bool {
-        self.now() - launch.sinceSeconds > Self.growthPatienceSeconds
+    /// Whether the launch has nothing left to wait for: it has failed, is complete, or is late.
+    private func isDue(_ launch: AutoScalingLaunch, _ new: [AutoScalingGroup.Instance]) -> Bool {
+        launch.state == .undoing || launch.isComplete(with: new)
+            || self.now() - launch.sinceSeconds > Self.growthPatienceSeconds
     }
 
     /// Runs one change of the groups at a time. Auto Scaling has no conditional writes. A lock in this process is

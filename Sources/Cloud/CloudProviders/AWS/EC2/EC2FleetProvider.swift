@@ -19,6 +19,18 @@ public struct EC2FleetProvider: NodePoolProvider {
         }
     }
 
+    /// The machines of partial launches. The caller deletes them so soon that EC2 may not find them yet.
+    private actor LeftMachines {
+        private var ids: Set<MachineID> = []
+
+        func add(_ machines: [MachineID]) { self.ids.formUnion(machines) }
+
+        func remove(_ machines: [MachineID]) { self.ids.subtract(machines) }
+
+        func contains(anyOf machines: [MachineID]) -> Bool { !self.ids.isDisjoint(with: machines) }
+    }
+
+    private let left: LeftMachines = LeftMachines()
     private let client: AWSServiceClient
     private let cluster: String
     private let templates: [String: Template]
@@ -38,14 +50,16 @@ public struct EC2FleetProvider: NodePoolProvider {
         let answer = try await self.call(try self.createFleet(request))
         let machines = answer.list("fleetInstanceSet").flatMap { $0.list("instanceIds") }.map { MachineID($0.text) }
         guard (request.minCount...request.count).contains(machines.count) else {
-            try await self.undo(machines)
-            throw Self.refusal(of: request, launched: machines.count, answer)
+            await self.left.add(machines)
+            throw Self.refusal(of: request, launched: machines.count, answer).leaving(machines)
         }
         return machines.sorted().map { EC2Instance.launched($0, request.offering, clientToken: request.clientToken) }
     }
 
     public func delete(_ machines: [MachineID], of pool: String) async throws(NodePoolError) {
-        try await EC2Termination(client: self.client).terminate(machines, areNew: false)
+        try await EC2Termination(client: self.client).terminate(
+            machines, areNew: await self.left.contains(anyOf: machines))
+        await self.left.remove(machines)
     }
 
     public func machines(of pool: String) async throws(NodePoolError) -> [LaunchedMachine] {
@@ -110,7 +124,7 @@ public struct EC2FleetProvider: NodePoolProvider {
             ("TagSpecification.1.ResourceType", "instance"),
         ]
         if isBlock {
-            // EC2 refuses these options for a Capacity Block. `grow` undoes a launch with too few machines.
+            // EC2 refuses these options for a Capacity Block. So a launch may get too few machines.
             parameters.removeAll { $0.key.hasPrefix(options) }
         } else if request.offering.capacityType == .reserved, reservation == nil {
             // Open capacity reservations of the account are used first. Machines beyond them would be bought on demand.
@@ -122,17 +136,6 @@ public struct EC2FleetProvider: NodePoolProvider {
             parameters.append(("TagSpecification.1.Tag.\(index + 1).Value", tag.value))
         }
         return Self.query("CreateFleet", parameters)
-    }
-
-    /// Terminates the machines of a partial launch. If that fails, the error is `transient`: the caller repeats `grow`
-    /// with the same token, EC2 returns the same machines, and the termination is tried again.
-    private func undo(_ machines: [MachineID]) async throws(NodePoolError) {
-        do throws(NodePoolError) {
-            try await EC2Termination(client: self.client).terminate(machines, areNew: true)
-        } catch {
-            let names = machines.map(\.rawValue).joined(separator: ", ")
-            throw NodePoolError(.transient, "machines of a partial launch are not terminated yet (\(names)): \(error)")
-        }
     }
 
     /// The error for a fleet with too few machines; `noCapacity` by default. The error is never retryable, because EC2
