@@ -61,6 +61,22 @@ tests:
               summary: No replica of Berth acts
               description: Gated pods stay gated, and no node is bought or removed, until a replica holds the lease.
 
+  - name: the leader's watch fails
+    interval: 1m
+    input_series:
+      - {series: 'berth_leader{instance="a"}', values: '1x30'}
+      - {series: 'berth_synced{instance="a"}', values: '1 0x30'}
+    alert_rule_test:
+      - alertname: BerthIsBlind
+        eval_time: 2m
+      - alertname: BerthIsBlind
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: Berth's leader cannot watch pods or nodes
+              description: It evicts no pod and deletes no machine, and new pods may wait, until its watches work again.
+
   - name: one refused plan
     interval: 1m
     input_series:

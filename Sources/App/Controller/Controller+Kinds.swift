@@ -3,8 +3,9 @@ import KubernetesClient
 extension Controller {
     /// Watches a collection until the task is cancelled.
     func follow(_ path: ResourcePath) async {
-        let reflector = Reflector(self.client, path, checkInterval: self.options.selfCheckInterval)
-        let watch = Task { await reflector.run { await self.receive($0, of: path) } }
+        var reflector = Reflector(self.client, path, checkInterval: self.options.selfCheckInterval)
+        if path == .pods || path == .nodes { reflector.onWatching = { await self.noteWatch(of: path, isOpen: $0) } }
+        let watch = Task { [reflector] in await reflector.run { await self.receive($0, of: path) } }
         self.watchTasks[path] = watch
         await withTaskCancellationHandler {
             await watch.value

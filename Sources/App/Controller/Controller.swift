@@ -38,6 +38,7 @@ public actor Controller {
     private var queue: ArraySlice<Action> = []
     /// The running watches.
     var watchTasks: [ResourcePath: Task<Void, Never>] = [:]
+    var failingWatches: FailingWatches = FailingWatches()
     /// The pause between two searches for newly installed kinds.
     var discoveryPause: Task<Void, Never>?
     /// Collections for which the API server returned 404, for example because their API version was removed.
@@ -246,10 +247,10 @@ public actor Controller {
         self.importDue = (task, urgency)
     }
 
-    private func importNow() {
+    func importNow() {
         self.importDue = nil
         guard !self.isStopping, self.cache.isSynced, let changes = self.cache.takeChanges() else { return }
-        self.metrics.set(.synced, to: 1)
+        self.metrics.set(.synced, to: self.failingWatches.paths.isEmpty ? 1 : 0)
         let watch = Stopwatch()
         let events = self.observer.observe(changes)
         self.metrics.set(.findings, to: Double(self.observer.findingCount))

@@ -157,7 +157,9 @@ extension Metrics.Family {
     )
     static let nodes = Self("berth_nodes", .gauge, "Nodes in the newest snapshot")
     static let leader = Self("berth_leader", .gauge, "1 on the replica that leads")
-    static let synced = Self("berth_synced", .gauge, "1 once all watched resources have been listed")
+    static let synced = Self(
+        "berth_synced", .gauge,
+        "1 once all watched resources have been listed; 0 while the watch of pods or nodes fails")
     static let watchFailures = Self(
         "berth_watch_failures_total", .counter, labels: ["resource"],
         "Lists and watches that failed and were restarted")

@@ -45,7 +45,7 @@ extension Controller {
         }
     }
 
-    private func emptyInbox() {
+    func emptyInbox() {
         for (change, path) in self.inbox.takeAll() { self.take(change, of: path) }
     }
 }

@@ -6,7 +6,7 @@ extension ControlLoop {
     /// has at most one action in progress.
     mutating func stepCapacity(_ now: Instant) {
         guard self.isLeader, self.hasSynced else { return }
-        self.perform(self.consolidation.step(self.taintWrites, self.view))
+        if !self.isBlind { self.perform(self.consolidation.step(self.taintWrites, self.view)) }
         self.perform(self.interruptions.step(self.view))
         self.stepLaunches(now)
         self.stepTaints(now)

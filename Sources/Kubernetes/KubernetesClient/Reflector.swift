@@ -30,6 +30,9 @@ public struct Reflector: Sendable {
     /// If the last list is older than this, the collection is listed again to verify the cache. The check waits for the
     /// end of the current watch, which lasts up to ten minutes.
     public let checkInterval: Duration
+    /// Called with false when changes stop being reported, and with true each time a watch is open. The missed changes
+    /// follow after that call.
+    package var onWatching: @Sendable (Bool) async -> Void = { _ in }
 
     public init(
         _ client: KubernetesClient, _ path: ResourcePath, _ selection: ListSelection = ListSelection(),
@@ -63,8 +66,12 @@ public struct Reflector: Sendable {
             do throws(KubernetesError) {
                 var open = try await self.begin(&position, handle)
                 while !Task.isCancelled {
+                    await self.onWatching(true)
                     let next = try await self.follow(open, &position, handle)
-                    guard case .watch = next else { break }
+                    guard case .watch = next else {
+                        await self.onWatching(false)
+                        break
+                    }
                     await self.checkIfDue(&position, handle)
                     open = try await self.reopen(&position, handle)
                 }
@@ -78,6 +85,7 @@ public struct Reflector: Sendable {
         _ error: KubernetesError, _ position: inout Position, _ handle: @Sendable (ReflectorChange) async -> Void
     ) async {
         if Task.isCancelled { return }
+        await self.onWatching(false)
         await handle(.failed(error))
         // Reset the backoff when an unreachable server responds again: its first errors may only mean that it has just
         // started.

@@ -10,6 +10,13 @@ groups:
         annotations:
           summary: No replica of Berth acts
           description: Gated pods stay gated, and no node is bought or removed, until a replica holds the lease.
+      - alert: BerthIsBlind
+        expr: count(berth_synced == 0 and berth_leader == 1) > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Berth's leader cannot watch pods or nodes
+          description: It evicts no pod and deletes no machine, and new pods may wait, until its watches work again.
       - alert: BerthPlanRefused
         expr: sum(increase(berth_cycles_total{result="refused"}[15m])) > 0
         labels: {severity: warning}

@@ -11,6 +11,8 @@ struct ObservedState: Sendable {
     private(set) var budgets: [DisruptionBudget] = []
     /// Whether a first list has arrived.
     private(set) var hasSynced = false
+    /// Whether the watch of pods or nodes is failing, so that this state may be outdated.
+    var isBlind: Bool = false
     private(set) var terminations = PodTimeline()
 
     /// The node of each cloud machine, for the nodes whose machine ID is known.

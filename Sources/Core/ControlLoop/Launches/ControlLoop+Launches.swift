@@ -32,7 +32,7 @@ extension ControlLoop {
         let view = self.poolView
         for token in self.launches.table.busyTokens.sorted() {
             guard let launch = self.launches[token], launch.call.isFree(now) else { continue }
-            let deletable = self.deletable(launch.claim)
+            let deletable = self.isBlind ? [] : self.deletable(launch.claim)
             let running = deletable.filter { self.isCertainlyThere($0, now) }
             self.launches.step(token, deletable: deletable, running: running, view, &self.outbox)
         }

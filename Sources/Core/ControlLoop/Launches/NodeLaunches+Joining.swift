@@ -11,11 +11,11 @@ extension NodeLaunches {
         var late: [NodeName] = []
         for token in self.table.busyTokens.sorted() {
             guard var launch = self.table[token] else { continue }
-            let isLate = now >= self.joinDeadline(launch)
+            let isLate = !view.cluster.isBlind && now >= self.joinDeadline(launch)
             for machine in launch.claim.machines where machine.phase != .leaving {
                 let node = view.cluster.node(of: machine.id)
                 if machine.phase == .joined {
-                    self.watchJoined(machine.id, node, &launch, now)
+                    if !view.cluster.isBlind { self.watchJoined(machine.id, node, &launch, now) }
                 } else if let node, view.templates.hasJoined(node, launch.claim, isLate: isLate) {
                     launch.claim.set(machine.id, to: .joined)
                     self.backoff[launch.claim.pool].machineJoined(launch.claim.offering)
