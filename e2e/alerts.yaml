@@ -77,6 +77,21 @@ tests:
               summary: Berth's leader cannot watch pods or nodes
               description: It evicts no pod and deletes no machine, and new pods may wait, until its watches work again.
 
+  - name: many bought nodes are down
+    interval: 1m
+    input_series:
+      - {series: 'berth_kept_down_nodes', values: '0 8x30'}
+    alert_rule_test:
+      - alertname: ManyNodesDown
+        eval_time: 2m
+      - alertname: ManyNodesDown
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: Many nodes are down at once
+              description: Berth suspects the network or the control plane, and keeps their machines. These still cost money.
+
   - name: one refused plan
     interval: 1m
     input_series:

@@ -92,6 +92,16 @@ extension Journal {
             "time": .string(Timestamp.now()), "level": "audit", "action": .string(action.kind.title),
         ]
         for (key, value) in action.kind.fields { line[key] = .string(value) }
+        if !action.deletions.isEmpty {
+            line["proofs"] = .array(
+                action.deletions.map { deletion in
+                    let node: JSONTree = deletion.node.map { .string($0.rawValue) } ?? .null
+                    return [
+                        "machine": .string(deletion.machine.rawValue), "node": node,
+                        "proof": .string(deletion.proof.rawValue),
+                    ]
+                })
+        }
         self.write(audit: line)
     }
 

@@ -51,6 +51,7 @@ extension ControlLoop {
 
     mutating func stepDownCapacity() {
         self.launches.stepDown()
+        self.deadNodes = DeadNodes()
         self.purchasing.stepDown()
         self.recovery.stepDown()
         self.consolidation = Consolidation()
@@ -76,7 +77,9 @@ extension ControlLoop {
             || self.interruptions.hasPublishedEnds
         {
             let view = self.view
-            let calls = self.launches.deadlines + self.taintWrites.deadlines + self.checkpointMarks.deadlines
+            let calls =
+                self.launches.deadlines + self.taintWrites.deadlines + self.checkpointMarks.deadlines
+                + self.deadNodes.deadlines(self.configuration)
             // Deadlines up to the time of the last event were already handled with that event.
             deadlines += [
                 calls.earliest(after: self.now), self.consolidation.nextStep(view), self.interruptions.nextStep(view),

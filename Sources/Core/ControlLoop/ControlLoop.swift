@@ -49,6 +49,7 @@ public struct ControlLoop: Sendable {
     /// When the first of them stops waiting although no event may come.
     var newNodeGraceDeadline: Instant?
     var launches: NodeLaunches
+    var deadNodes: DeadNodes = DeadNodes()
     var marketStore = RecordStore<MarketMemory>()
     var monthlyLimit: MonthlyLimit
     var taintWrites = TaintWrites()

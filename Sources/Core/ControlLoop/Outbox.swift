@@ -33,6 +33,14 @@ struct Outbox: Sendable {
         return id
     }
 
+    mutating func ask(_ deletions: [MachineDeletion], in pool: String, _ now: Instant) -> ActionID {
+        var action = PoolAction(id: self.nextActionID(), kind: .delete(pool: pool, deletions.map(\.machine)))
+        action.deletions = deletions
+        self.poolCalls[action.id] = (action.kind, now)
+        self.output.poolActions.append(action)
+        return action.id
+    }
+
     mutating func ask(_ kind: Cleanup.Kind, of target: PodTarget) -> ActionID {
         let id = self.nextActionID()
         self.output.cleanups.append(Cleanup(id: id, kind: kind, target: target))

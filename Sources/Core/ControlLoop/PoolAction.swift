@@ -24,6 +24,8 @@ public struct PoolAction: Hashable, Sendable {
 
     public let id: ActionID
     public let kind: Kind
+    /// For `.delete`, the proof for each machine.
+    package var deletions: [MachineDeletion] = []
 
     public init(id: ActionID, kind: Kind) {
         self.id = id

@@ -17,6 +17,13 @@ groups:
         annotations:
           summary: Berth's leader cannot watch pods or nodes
           description: It evicts no pod and deletes no machine, and new pods may wait, until its watches work again.
+      - alert: ManyNodesDown
+        expr: max(berth_kept_down_nodes) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Many nodes are down at once
+          description: Berth suspects the network or the control plane, and keeps their machines. These still cost money.
       - alert: BerthPlanRefused
         expr: sum(increase(berth_cycles_total{result="refused"}[15m])) > 0
         labels: {severity: warning}

@@ -45,6 +45,8 @@ extension Controller {
 
     /// Writes a pool action to the audit log. A repeated launch request is the same decision and is written only once.
     private func audit(_ action: PoolAction) {
+        // The performer writes a deletion once it has confirmed the proofs.
+        if case .delete = action.kind { return }
         if case .launch(let claim) = action.kind, !self.auditedLaunches.insert(claim.token).inserted { return }
         self.journal.audit(action)
     }
@@ -58,7 +60,7 @@ extension Controller {
             client: self.client.fenced(by: self.election.fence), fence: self.election.fence,
             provider: self.options.capacity?.provider,
             namespace: self.options.leaseNamespace, timestamp: { Timestamp.now() }, instance: self.options.identity,
-            autoscaledPools: self.observer.autoscaledPools)
+            autoscaledPools: self.observer.autoscaledPools, journal: self.journal)
         // Only checkpoint annotations (`mark` actions) are queued, because a large gang needs thousands and they must
         // not delay a purchase. The other actions are few and start at once.
         var next = actions.filter { !$0.kind.isMark }
@@ -82,7 +84,8 @@ extension Controller {
         self.metrics.observe(.actionTime, [action.kind.title], time.inSeconds)
         if result != .underWay {
             let answer = [("result", result.title)] + (problem.map { [("problem", $0)] } ?? [])
-            self.journal.log(.info, action.kind.title, action.kind.fields + answer)
+            let isFailedDeletion = !action.deletions.isEmpty && problem != nil
+            self.journal.log(isFailedDeletion ? .warning : .info, action.kind.title, action.kind.fields + answer)
         }
         self.apply(.poolFinished(action.id, result))
     }

@@ -27,6 +27,8 @@ extension Controller {
 }
 
 extension Metrics.Family {
+    static let keptInOutage: Self = Self(
+        "berth_kept_down_nodes", .gauge, "Bought nodes that are down, and are not deleted because many nodes are")
     static let keptNodes = Self(
         "berth_kept_idle_nodes", .gauge, labels: ["pool", "rule"],
         "Idle bought nodes that are not scaled down, by the rule that keeps them")

@@ -21,6 +21,8 @@ struct PoolActionPerformer: Sendable {
     let instance: String
     /// The pools whose nodes cluster-autoscaler may remove unless they are protected.
     var autoscaledPools: Set<String> = []
+    /// Gets the audit lines of deletions.
+    var journal: Journal = .silent
 
     /// The pod annotation with the time at which the pod's node is reclaimed: `2026-11-26T10:00:00Z`, or `unknown`.
     static let checkpointAnnotation = "berth.dev/checkpoint-by"
@@ -33,7 +35,15 @@ struct PoolActionPerformer: Sendable {
                 return (Self.result(of: error), "\(error)")
             }
         case .launch, .delete, .list:
+            do throws(KubernetesError) {
+                if let objection = try await DeletionCheck(client: self.client).objection(to: action.deletions) {
+                    return (.conflict, "not deleted: \(objection)")
+                }
+            } catch {
+                return (.unavailable, "not deleted: \(error)")
+            }
             guard self.fence.isOpen, let provider = self.provider else { return (.unavailable, nil) }
+            if case .delete = action.kind { self.journal.audit(action) }
             do throws(NodePoolError) {
                 let result = try await Self.ask(provider, action.kind)
                 return (result, Self.problem(result, action.kind))

@@ -11,12 +11,14 @@ struct HealthReporting {
     /// The task that writes conditions; nil if none is running.
     fileprivate(set) var round: Task<Void, Never>?
     fileprivate var doubtedSignals = RepeatFilter<String>()
+    fileprivate var isInOutage: Bool = false
 }
 
 extension Controller {
     /// Shows what is broken in the metrics and the log. The leader also writes events and conditions.
     func reportHealth(_ report: PlanReport) {
         self.metrics.showHealth(report)
+        if self.buysNodes { self.reportOutage() }
         let doubted = report.doubtedSignals
         for signal in self.health.doubtedSignals.due(doubted.keys.sorted(), atMillis: self.nowMillis) {
             self.journal.log(
@@ -29,6 +31,16 @@ extension Controller {
         self.reporting.events += self.health.events.due(
             HealthEvents.all(in: report, self.cache), atMillis: self.nowMillis)
         self.writeHealthConditions()
+    }
+
+    private func reportOutage() {
+        let count = self.loop.nodeCountKeptInOutage
+        self.metrics.set(.keptInOutage, to: Double(count))
+        if count > 0, !self.health.isInOutage {
+            self.journal.log(
+                .warning, "many nodes are down at once, so their machines are not deleted", [("nodes", "\(count)")])
+        }
+        self.health.isInOutage = count > 0
     }
 
     private func writeHealthConditions() {

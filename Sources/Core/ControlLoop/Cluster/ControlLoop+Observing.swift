@@ -127,6 +127,7 @@ extension ControlLoop {
         if self.isLeader { self.decisions.doubtPlacements(on: name, now) }
         for machine in self.cluster.machinesByNode[name] ?? [] { self.launches.nodeChanged(of: machine) }
         self.cluster.forgetMachine(of: name)
+        self.deadNodes.forget(name)
         self.consolidation.nodeRemoved(name)
         self.taintWrites.nodeRemoved(name)
         self.perform(self.interruptions.nodeRemoved(name, self.view))

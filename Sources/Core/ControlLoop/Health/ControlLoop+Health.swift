@@ -55,6 +55,7 @@ extension ControlLoop {
         guard self.hasSynced else { return }
         self.judgeAgain(self.health.reviewRefusals(self.nodes, now), now)
         self.judgeAgain(self.health.takeStale(now), now)
+        self.health.reviewOutage(nodeCount: self.nodes.count, now)
         if let call = self.health.takeStoreCall(isLeader: self.isLeader, now) { self.outbox.ask(call) }
     }
 

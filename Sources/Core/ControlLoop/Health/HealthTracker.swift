@@ -9,6 +9,7 @@ struct HealthTracker: Sendable {
     private(set) var memory = FaultMemory()
     private var store = RecordStore<FaultMemory>()
     private(set) var refusals = RefusalMemory()
+    private(set) var outage: Outage = Outage()
     /// Nodes that are down or have a report.
     private(set) var unhealthyNodes: Set<NodeName> = []
     private(set) var nodesOnProbation: Set<NodeName> = []
@@ -40,8 +41,6 @@ struct HealthTracker: Sendable {
     private static let unreachable = "Unreachable"
     /// How long a fault must last before the repair begins. In this time, a broken agent shows itself on other nodes.
     private static let repairDelayMillis: Int64 = 60_000
-    /// How long a node may take to recover from a common outage after most others have.
-    private static let recoveryMillis: Int64 = 600_000
     private static let hourMillis: Int64 = 3_600_000
 
     init(_ configuration: ControlLoopConfiguration) { self.configuration = configuration }
@@ -68,6 +67,7 @@ struct HealthTracker: Sendable {
         if let report = verdict?.report { node.healthFacts.reports.append(report) }
         let isStarting = self.noteStart(of: node, now)
         self.count(node, isStarting: isStarting)
+        self.outage.note(node, known: known, hasAccelerators: self.acceleratorNodes.contains(node.name))
         node.healthFacts = HealthFacts(
             reports: node.healthFacts.reports.map { report in
                 var report = report
@@ -87,6 +87,7 @@ struct HealthTracker: Sendable {
         self.startingNodes.remove(node.name)
         self.acceleratorNodes.remove(node.name)
         self.note([], of: node.name)
+        self.outage.remove(node.name)
         (self.faultySince[node.name], self.reviews[node.name], self.recovering[node.name]) = (nil, nil, nil)
         self.dueForRepair.remove(node.name)
         self.endFault(on: node.rememberedMachine, now)
@@ -122,7 +123,7 @@ struct HealthTracker: Sendable {
             stale.formUnion(self.nodesBySignal[signal] ?? [])
             guard doubted.contains(signal) else {
                 for node in self.nodesBySignal[signal] ?? [] {
-                    self.recovering[node] = (signal, now + Self.recoveryMillis)
+                    self.recovering[node] = (signal, now + Outage.recoveryMillis)
                 }
                 continue
             }
@@ -138,11 +139,15 @@ struct HealthTracker: Sendable {
         return stale.sorted()
     }
 
-    /// When `reviewRefusals`, `takeStale` or `takeStoreCall` has a result.
+    mutating func reviewOutage(nodeCount: Int, _ now: Instant) {
+        self.outage.review(limit: self.policy.faultLimit(among: nodeCount), acceleratorLimit: self.limit, now)
+    }
+
+    /// When `reviewRefusals`, `reviewOutage`, `takeStale` or `takeStoreCall` has a result.
     func nextDeadline(isLeader: Bool) -> Instant? {
         let call = self.policy.remembersFaults ? self.store.deadline(isLeader: isLeader) : nil
         let refusals = self.refusals.nextReviewSeconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
-        return [self.reviews.isEmpty ? nil : self.firstReview, call, refusals].compactMap(\.self).min()
+        return [self.reviews.isEmpty ? nil : self.firstReview, call, refusals, self.outage.end].compactMap(\.self).min()
     }
 
     /// A new node without devices is starting until it has devices and no fault, or until it should have joined.
@@ -181,12 +186,10 @@ struct HealthTracker: Sendable {
         for signal in signals { self.nodesBySignal[signal, default: []].insert(name) }
     }
 
-    /// The signals which show that the machine is broken, most serious first. An unreachable node does not count if it
-    /// is also cordoned, interrupted or scaled down, because it was then probably shut down on purpose.
+    /// The signals which show that the machine is broken, most serious first.
     private static func failureSignals(of node: NodeState) -> [String] {
         let reports = node.healthFacts.reports.filter(\.kind.isFailure).sorted { $0.kind > $1.kind }
-        let isDead =
-            node.health.state == .unreachable && !node.taints.contains { $0.isCondition && !$0.marksNodeDown }
+        let isDead = node.health.state == .unreachable && !node.isTakenOutOfService
         return reports.map(\.signal) + (isDead ? [Self.unreachable] : [])
     }
 

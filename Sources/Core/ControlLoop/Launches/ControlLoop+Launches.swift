@@ -12,13 +12,25 @@ extension ControlLoop {
                 || self.launches.unclaimed.orphans.values.contains { $0.machines.contains { $0.id == machine } })
     }
 
+    /// The number of bought nodes that are down, and that are kept because many nodes are.
+    package var nodeCountKeptInOutage: Int { self.deadNodes.areDoubted ? self.deadNodes.since.count : 0 }
+
     /// Updates the phases of the machines from their nodes. Scales down nodes that have been not ready for too long or
     /// did not become usable in time.
     mutating func noteMachines(_ now: Instant) {
+        if self.deadNodes.areDoubted != self.health.outage.isActive {
+            self.deadNodes.areDoubted.toggle()
+            self.outbox.requestCycle()
+        }
         let busy = self.launches.busy
         guard !busy.isEmpty else { return }
-        let joined = busy.flatMap { $0.claim.machines(.joined) }.compactMap(self.cluster.node(of:))
-        self.consolidation.drainDeadNodes(among: joined, self.view)
+        for machine in busy.flatMap(\.claim.machines) where machine.phase != .expected {
+            guard let node = self.cluster.node(of: machine.id) else { continue }
+            self.deadNodes.note(node, self.configuration, now)
+            guard node.isDown, machine.phase == .joined, !node.refusesDisruption, self.scaleDowns[node.name] == nil
+            else { continue }
+            if self.view.proofForDeleting(node) == .dead { self.consolidation.drain(node.name) }
+        }
         for name in self.launches.noteNodes(self.poolView, &self.outbox) { self.consolidation.drain(name) }
     }
 
@@ -32,9 +44,9 @@ extension ControlLoop {
         let view = self.poolView
         for token in self.launches.table.busyTokens.sorted() {
             guard let launch = self.launches[token], launch.call.isFree(now) else { continue }
-            let deletable = self.isBlind ? [] : self.deletable(launch.claim)
-            let running = deletable.filter { self.isCertainlyThere($0, now) }
-            self.launches.step(token, deletable: deletable, running: running, view, &self.outbox)
+            let deletions = self.view.deletions(in: launch.claim)
+            let running = deletions.filter { self.view.isCertainlyRunning($0) }.map(\.machine)
+            self.launches.step(token, deleting: deletions, running: running, view, &self.outbox)
         }
         self.launches.stepLists(of: self.templates.pools, &self.outbox, now)
     }
@@ -55,22 +67,6 @@ extension ControlLoop {
             guard let node = cluster.node(of: machine), deadNodes.since[node.name] == nil else { return false }
             return !node.isDown && !node.taints.contains { $0.key == Taint.scaleDown.key }
         }
-    }
-
-    /// The claim's machines that may be deleted now. A machine with a node, such as a machine that joined late, is
-    /// deleted only once that node is tainted and empty.
-    private func deletable(_ claim: LaunchClaim) -> [MachineID] {
-        claim.machines(.leaving).filter { machine in
-            guard let node = self.cluster.node(of: machine) else { return true }
-            return !self.isInUse(node.name) && node.taints.contains { $0.key == Taint.scaleDown.key }
-        }
-    }
-
-    /// Whether the machine certainly still runs: it has a node, and the cloud does not reclaim it within the next five
-    /// seconds.
-    private func isCertainlyThere(_ machine: MachineID, _ now: Instant) -> Bool {
-        guard let node = self.cluster.node(of: machine) else { return false }
-        return self.interrupted.notices[node.name].map { $0.takenMillis > now + 5000 } ?? true
     }
 
     /// The machines of a provider's list whose nodes are in use.

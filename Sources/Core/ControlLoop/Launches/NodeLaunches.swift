@@ -97,7 +97,7 @@ struct NodeLaunches: Sendable {
     /// yet.
     mutating func note(_ token: String, isWanted: Bool) { self.table[token]?.isWanted = isWanted }
 
-    /// Marks the machine for deletion. If it has a node, the machine is deleted once that node is tainted and empty.
+    /// Marks the machine for deletion. `ClusterView.deletions(in:)` decides when it is deleted.
     mutating func delete(_ machine: MachineID, of token: String) {
         self.table[token]?.claim.set(machine, to: .leaving)
     }
@@ -239,10 +239,10 @@ struct NodeLaunches: Sendable {
     /// Requests the launch's next action, unless an action is in progress or waits for its retry.
     ///
     /// - Parameters:
-    ///   - deletable: The launch's machines that may be deleted now.
-    ///   - running: The machines in `deletable` that are certainly still running.
+    ///   - deletions: The launch's machines that may be deleted now.
+    ///   - running: The machines in `deletions` that are certainly still running.
     mutating func step(
-        _ token: String, deletable: [MachineID] = [], running: [MachineID] = [], _ view: PoolView,
+        _ token: String, deleting deletions: [MachineDeletion] = [], running: [MachineID] = [], _ view: PoolView,
         _ outbox: inout Outbox
     ) {
         let now = view.now
@@ -269,9 +269,9 @@ struct NodeLaunches: Sendable {
                 launch.tries += 1
                 launch.call.begin(outbox.ask(.launch(launch.claim), now))
             }
-        } else if !deletable.isEmpty {
+        } else if !deletions.isEmpty {
             launch.closedFirst.formUnion(running)
-            launch.call.begin(outbox.ask(.delete(pool: launch.claim.pool, deletable), now))
+            launch.call.begin(outbox.ask(deletions, in: launch.claim.pool, now))
         } else if !launch.isSettled {
             self.lists.request(launch.claim.pool, atMillis: launch.uncertainUntil)
         }

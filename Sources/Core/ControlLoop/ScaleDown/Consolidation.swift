@@ -17,7 +17,6 @@ import SchedulingModel
 /// leader has this state.
 struct Consolidation: Sendable {
     private(set) var scaleDowns = ScaleDowns()
-    private(set) var deadNodes = DeadNodes()
     private(set) var history = ConsolidationState()
     /// When a node may next be judged differently without any event.
     private(set) var nextSurvey: Instant?
@@ -33,7 +32,6 @@ struct Consolidation: Sendable {
     }
 
     mutating func nodeRemoved(_ name: NodeName) {
-        self.deadNodes.forget(name)
         self.scaleDowns.nodeRemoved(name)
     }
 
@@ -42,18 +40,6 @@ struct Consolidation: Sendable {
         if node.taints.contains(.emptying) {
             self.scaleDowns.empty(node.name, Emptying(isRemembered: true))
         } else {
-            self.scaleDowns.drain(node.name)
-        }
-    }
-
-    /// Drains the nodes that have been unreachable or not ready for `unreadyMillis`, even with terminating pods: these
-    /// stay as long as the Node object exists. A pod that tolerates this state prevents the scale-down.
-    mutating func drainDeadNodes(among nodes: [NodeState], _ view: ClusterView) {
-        for node in nodes {
-            guard let since = self.deadNodes.note(node, view.configuration, view.now), !node.refusesDisruption,
-                view.now >= since + view.configuration.unreadyMillis, self.scaleDowns[node.name] == nil,
-                view.pods(on: node.name).allSatisfy({ $0.state.isDaemonOrStaticPod || view.isLeaving($0) })
-            else { continue }
             self.scaleDowns.drain(node.name)
         }
     }
@@ -144,7 +130,7 @@ struct Consolidation: Sendable {
                 guard let tainted = self.scaleDowns.noteTaint(of: name, isTainted: isTainted, view.now),
                     view.now >= tainted + view.configuration.settleMillis
                 else { continue }
-                if view.isInUse(name) {
+                if view.proofForDeleting(node) == nil {
                     self.scaleDowns.cancel(name)
                     self.scaleDowns.noteUse(of: name)
                 } else {
@@ -156,10 +142,10 @@ struct Consolidation: Sendable {
         return commands
     }
 
-    /// When `step` or `drainDeadNodes` has work to do.
+    /// When `step` has work to do.
     func nextStep(_ view: ClusterView) -> Instant? {
         let configuration = view.configuration
-        var times: [Instant?] = self.deadNodes.since.values.map { $0 + configuration.unreadyMillis }
+        var times: [Instant?] = []
         for step in self.scaleDowns.steps.values {
             switch step {
             case .draining(let tainted): times.append(tainted.map { $0 + configuration.settleMillis })

@@ -3,10 +3,10 @@ import SchedulingModel
 /// Bought nodes that are unreachable or not ready, and since when.
 struct DeadNodes: Hashable, Sendable {
     private(set) var since: [NodeName: Instant] = [:]
+    /// Whether the nodes are down in an `Outage`. None of them then counts as dead.
+    var areDoubted: Bool = false
 
-    /// - Returns: Since when the node has been unreachable or not ready; nil if it is ready.
-    @discardableResult
-    mutating func note(_ node: NodeState, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Instant? {
+    mutating func note(_ node: NodeState, _ configuration: ControlLoopConfiguration, _ now: Instant) {
         if !node.isDown {
             self.since[node.name] = nil
         } else if self.since[node.name] == nil {
@@ -14,12 +14,17 @@ struct DeadNodes: Hashable, Sendable {
             let reported = configuration.instant(at: WallTime(seconds: node.notReadySinceSeconds))
             self.since[node.name] = node.notReadySinceSeconds > 0 ? min(reported, now) : now
         }
-        return self.since[node.name]
     }
 
     mutating func forget(_ name: NodeName) { self.since[name] = nil }
 
-    func names(atMillis now: Instant, after delay: Int64) -> Set<NodeName> {
-        self.since.isEmpty ? [] : Set(self.since.filter { now >= $0.value + delay }.keys)
+    /// Whether the node has been down for `unreadyMillis`.
+    func isDead(_ name: NodeName, _ configuration: ControlLoopConfiguration, _ now: Instant) -> Bool {
+        !self.areDoubted && self.since[name].map { now >= $0 + configuration.unreadyMillis } ?? false
+    }
+
+    /// When each node counts as dead.
+    func deadlines(_ configuration: ControlLoopConfiguration) -> [Instant] {
+        self.since.values.map { $0 + configuration.unreadyMillis }
     }
 }

@@ -57,7 +57,7 @@ struct IdleNodes {
                     ConsolidationPlanner.OwnedNode(
                         name: name, pool: launch.claim.pool, pricePerHourMicroUSD: price,
                         emptySinceSeconds: since <= view.now - view.idleMillis(of: name) ? .min / 2 : .max / 2,
-                        mustStay: node.refusesDisruption))
+                        mustStay: node.refusesDisruption || view.doubts(node)))
             }
         }
         var proposals = [Proposal.noteIdle(idle)]

@@ -16,7 +16,6 @@ extension ControlLoop: PodLocations {
     }
 
     var scaleDowns: ScaleDowns { self.consolidation.scaleDowns }
-    var deadNodes: DeadNodes { self.consolidation.deadNodes }
     var interrupted: InterruptedNodes { self.interruptions.nodes }
     var pinned: PinnedPods { self.recovery.pinned }
     var partialGangs: PartialGangs { self.recovery.partialGangs }

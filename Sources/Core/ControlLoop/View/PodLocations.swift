@@ -42,8 +42,7 @@ extension PodLocations {
 
     /// Whether the node is one of `nodesInUse()`.
     func isInUse(_ name: NodeName) -> Bool {
-        let isDead =
-            self.deadNodes.since[name].map { self.now >= $0 + self.configuration.unreadyMillis } ?? false
+        let isDead = self.deadNodes.isDead(name, self.configuration, self.now)
         return self.pods(on: name).contains { !$0.state.isDaemonOrStaticPod && !(isDead && self.isLeaving($0)) }
     }
 
@@ -51,7 +50,7 @@ extension PodLocations {
     /// evicted pods on a node that has been not ready for `unreadyMillis`.
     func nodesInUse() -> Set<NodeName> {
         let users = self.pods.values.lazy.filter { !$0.state.isDaemonOrStaticPod }
-        let dead = self.deadNodes.names(atMillis: self.now, after: self.configuration.unreadyMillis)
+        let dead = Set(self.deadNodes.since.keys.filter { self.deadNodes.isDead($0, self.configuration, self.now) })
         guard !dead.isEmpty else { return Set(users.compactMap(self.place)) }
         return Set(
             users.compactMap { pod in
