@@ -112,8 +112,27 @@ struct NodeHealthTests {
     func deadKubelet(taints: [Taint], risk: FaultRisk) {
         var world = Self.world([Self.node("a")])
         world.apply(.nodeChanged(CapacityWorld.node("a", taints: taints)))
-        world.apply(.nodeChanged(Self.node("a")))
+        // The kubelet reports its new boot ID before Kubernetes removes the taints.
+        for taints in [taints, []] {
+            var node = CapacityWorld.node("a", taints: taints)
+            node.healthFacts.bootID = "second"
+            world.apply(.nodeChanged(node))
+        }
         #expect(world.node("a")?.faultRisk == risk)
+    }
+
+    @Test("a node that returns without a restart was not repaired", arguments: [false, true])
+    func lostConnection(wasDownAtStart: Bool) {
+        var up = Self.node("a")
+        up.healthFacts.bootID = "first"
+        var down = up
+        down.taints = [Self.unreachable]
+        var world = Self.world([wasDownAtStart ? down : up])
+        world.apply(.nodeChanged(down))
+        world.pass(20_000)
+        world.apply(.nodeChanged(up))
+        #expect(world.node("a")?.faultRisk == .usual)
+        #expect(world.node("a")?.isOnProbation == false)
     }
 
     @Test("a leader writes nothing until it has read the stored memory, and then writes both")

@@ -52,6 +52,12 @@ package struct FaultMemory: Hashable, Sendable {
         self.removeAll { $0.signal == signal && $0.endSeconds == nil && $0.startSeconds >= start }
     }
 
+    /// Forgets the machine's lasting fault if it has this signal.
+    mutating func retract(_ signal: String, on machine: MachineID) {
+        let rest = self[machine].filter { $0.signal != signal || $0.endSeconds != nil }
+        self.faultsByMachine[machine] = rest.isEmpty ? nil : rest
+    }
+
     /// Forgets the faults that no longer matter, and the oldest ones above the limit.
     mutating func prune(atSeconds now: Int64) {
         self.removeAll { $0.endSeconds.map { $0.addingSaturated(Self.keptSeconds) <= now } ?? false }

@@ -24,6 +24,9 @@ struct HealthTracker: Sendable {
     /// The nodes that still had a signal when it was no longer doubted, and until when that is not remembered. An outage
     /// ends node by node, and its last nodes are no worse than the first.
     private var recovering: [NodeName: (signal: String, end: Instant)] = [:]
+    /// The nodes whose only fault is that they are unreachable, and whose machines have not restarted since. If such a
+    /// node returns, it had only lost its connection, and nothing was repaired.
+    private var disconnected: Set<NodeName> = []
 
     /// Since when each node has had a fault without a break. Empty unless the policy repairs.
     private var faultySince: [NodeName: Instant] = [:]
@@ -68,12 +71,15 @@ struct HealthTracker: Sendable {
         let isStarting = self.noteStart(of: node, now)
         self.count(node, isStarting: isStarting)
         self.outage.note(node, known: known, hasAccelerators: self.acceleratorNodes.contains(node.name))
+        let bootID = node.healthFacts.bootID
+        if bootID != known?.healthFacts.bootID { self.disconnected.remove(node.name) }
         node.healthFacts = HealthFacts(
             reports: node.healthFacts.reports.map { report in
                 var report = report
                 report.isDoubted = report.kind.isFailure && self.doubted.contains(report.signal)
                 return report
             })
+        node.healthFacts.bootID = bootID
         node.healthFacts.pauses = verdict?.pauses ?? []
         guard self.acceleratorNodes.contains(node.name), !isStarting else { return node }
         if self.policy.remembersFaults { self.remember(&node, isFirstList: isFirstList, now) }
@@ -88,6 +94,7 @@ struct HealthTracker: Sendable {
         self.acceleratorNodes.remove(node.name)
         self.note([], of: node.name)
         self.outage.remove(node.name)
+        self.disconnected.remove(node.name)
         (self.faultySince[node.name], self.reviews[node.name], self.recovering[node.name]) = (nil, nil, nil)
         self.dueForRepair.remove(node.name)
         self.endFault(on: node.rememberedMachine, now)
@@ -216,6 +223,10 @@ struct HealthTracker: Sendable {
         let machine = node.rememberedMachine
         let before = self.memory[machine]
         if signals.isEmpty, !node.isDown {
+            if self.disconnected.remove(node.name) != nil {
+                self.memory.retract(Self.unreachable, on: machine)
+                self.store.noteChange()
+            }
             self.endFault(on: machine, now)
         } else if !self.memory.isBroken(machine),
             let signal = signals.first(where: { !self.doubted.contains($0) && $0 != excused })
@@ -223,6 +234,12 @@ struct HealthTracker: Sendable {
             let shown = signal == RefusalMemory.signal ? self.refusals.verdicts[node.name]?.faultStartSeconds : nil
             self.memory.begin(signal, on: machine, atSeconds: shown ?? self.seconds(now))
             self.store.noteChange()
+        }
+        if signals.contains(where: { $0 != Self.unreachable }) {
+            self.disconnected.remove(node.name)
+        } else if !signals.isEmpty, isFirstList || self.memory[machine].last?.startSeconds != before.last?.startSeconds
+        {
+            self.disconnected.insert(node.name)
         }
         let (risk, until) = self.memory.risk(of: machine, atSeconds: self.seconds(now))
         node.healthFacts.rememberedRisk = risk

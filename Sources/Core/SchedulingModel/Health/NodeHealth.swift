@@ -90,10 +90,12 @@ package enum FaultRisk: UInt8, Hashable, Comparable, Sendable, CaseIterable {
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// What is known about a node's health, besides its taints. The import sets `reports`. The control loop sets the rest,
-/// and `HealthReport.isDoubted`.
+/// What is known about a node's health, besides its taints. The import sets `reports` and `bootID`. The control loop
+/// sets the rest, and `HealthReport.isDoubted`.
 package struct HealthFacts: Hashable, Sendable {
     package var reports: [HealthReport] = []
+    /// `status.nodeInfo.bootID`, which changes when the machine restarts.
+    package var bootID: String?
     /// The machine's recent faults, oldest first.
     package var faults: [MachineFault] = []
     /// The risk that follows from `faults`.

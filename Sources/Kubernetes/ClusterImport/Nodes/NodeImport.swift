@@ -65,6 +65,7 @@ struct NodeImport {
             state.unreportedDevices = Self.silentResource(of: node, labels: labels)
         }
         state.healthFacts.reports = self.health.reports(of: node, unreported: state.unreportedDevices)
+        state.healthFacts.bootID = node.bootID
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
         state.creationSeconds = node.metadata.creationSeconds ?? 0
         state.endSeconds = node.metadata.annotations[Self.endAnnotation].flatMap(RFC3339.seconds)

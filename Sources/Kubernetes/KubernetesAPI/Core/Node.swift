@@ -40,6 +40,7 @@ public struct Node: Hashable, Sendable, ObjectReadable {
     /// Extended resources of which only a part is allocatable, because the other devices are unhealthy.
     package var reducedResources: [String: Reduction] = [:]
     public var conditions: [Condition]
+    package var bootID: String?
     /// Features that the kubelet supports and that some pods require.
     public var declaredFeatures: [String]
     /// Whether a field could not be read; a `Finding` names the field. The node may have less capacity or more taints
@@ -65,6 +66,7 @@ public struct Node: Hashable, Sendable, ObjectReadable {
             if usable > 0, usable < all { self.reducedResources[name] = Reduction(capacity: all, allocatable: usable) }
         }
         self.conditions = status?.objects("conditions", as: Condition.self) ?? []
+        self.bootID = status?.object("nodeInfo")?.string("bootID")
         self.declaredFeatures = status?.strings("declaredFeatures") ?? []
         self.hasErrors = fields.errorCount > errorsBefore
     }

@@ -87,7 +87,7 @@ extension KeptMembers {
         "status": .only([
             "allocatable": .shared(5, .everything), "capacity": .shared(14, .everything),
             "conditions": .shared(4, .whole("type", "status", "reason", "message")),
-            "declaredFeatures": .everything,
+            "declaredFeatures": .everything, "nodeInfo": .whole("bootID"),
         ]),
     ])
 
