@@ -9,10 +9,12 @@ struct LaunchBackoffTests {
     @Test("waits grow with each failure up to the maximum, with jitter in the upper half")
     func growth() {
         var backoff = LaunchBackoff(seed: 1)
+        var now: Int64 = 1000
         for failures in 0..<12 {
-            let until = backoff.launchFailed(self.key, atSeconds: 1000)
+            let until = backoff.launchFailed(self.key, atSeconds: now)
             let wait = min(1800, Int64(60) << Int64(failures))
-            #expect((1000 + wait / 2...1000 + wait).contains(until))
+            #expect((now + wait / 2...now + wait).contains(until))
+            now = until
         }
     }
 
@@ -24,5 +26,13 @@ struct LaunchBackoffTests {
         #expect(!backoff.isBlocked(OfferingKey(instanceType: "box", zone: "b", capacityType: .spot), atSeconds: 10))
         backoff.launchSucceeded(self.key)
         #expect(backoff.blocked(atSeconds: 10) == [])
+    }
+
+    @Test("refusals during a back-off do not lengthen it")
+    func oneShortage() {
+        var backoff = LaunchBackoff(seed: 1)
+        for second in Int64(0)..<7 { backoff.launchFailed(self.key, atSeconds: second) }
+        #expect(!backoff.isBlocked(self.key, atSeconds: 60))
+        #expect(backoff.launchFailed(self.key, atSeconds: 60) <= 180)
     }
 }

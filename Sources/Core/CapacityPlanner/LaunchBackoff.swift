@@ -22,12 +22,14 @@ public struct LaunchBackoff: Sendable {
 
     public init(seed: UInt64) { self.generator = SeededGenerator(seed: seed) }
 
-    /// Notes that a launch found no capacity.
+    /// Notes that a launch found no capacity. A refusal during a back-off changes nothing: launches that were sent
+    /// together report the same shortage.
     ///
     /// - Returns: When the offering may be tried again. The wait is between half and all of the current back-off.
     @discardableResult
     public mutating func launchFailed(_ key: OfferingKey, atSeconds now: Int64) -> Int64 {
         var entry = self.entries[key] ?? Entry(failures: 0, untilSeconds: now)
+        guard entry.failures == 0 || now >= entry.untilSeconds else { return entry.untilSeconds }
         entry.untilSeconds = max(entry.untilSeconds, now + self.wait(after: entry.failures))
         entry.failures += 1
         self.entries[key] = entry
