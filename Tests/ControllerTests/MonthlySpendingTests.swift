@@ -103,4 +103,23 @@ struct MonthlySpendingTests {
         #expect(await cloud.boughtCount == (isUsedUp ? 0 : 1))
         #expect(transport.forbidden.isEmpty)
     }
+
+    @Test("if the record is unreadable, the pod's condition says so")
+    func unreadable() async throws {
+        let cluster = Cluster()
+        try await RecordObject(namespace: "default", name: MonthlySpending.name, label: MonthlySpending.label)
+            .write(["spentMicroUSD": "12.5"], replacing: nil, with: cluster.client)
+        try await cluster.addPod("a", gated: true)
+        var configuration = BuyingWorld.configuration(zones: ["eu-west-1a"], priceStepMicroUSD: 0)
+        configuration.capacity.maxPerMonthMicroUSD = 1_000_000_000
+        var options = ControllerOptions()
+        options.leaseNamespace = "default"
+        options.capacity = CapacityOptions(provider: SimulatedNodePoolProvider(capacity: [:]))
+        try await cluster.withController(Controller(cluster.client, configuration: configuration, options: options)) {
+            try await eventually("the condition names the record") {
+                let message = try await cluster.condition("berth.dev/Placed", of: "a")?["message"]?.string
+                return message?.contains(MonthlySpending.name) == true
+            }
+        }
+    }
 }

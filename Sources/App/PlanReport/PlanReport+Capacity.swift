@@ -31,6 +31,9 @@ extension UnservedPod {
         guard let pool = short.min(by: { $0.neededPerHourMicroUSD < $1.neededPerHourMicroUSD }),
             let limit = pool.spendLimit
         else { return nil }
+        if limit.isSpendingUnknown {
+            return "the month's spending is unknown, because Berth cannot read its ConfigMap berth-spending"
+        }
         let amount = PurchaseReport.text(limit.maxPerHourMicroUSD)
         let name =
             switch limit.scope {

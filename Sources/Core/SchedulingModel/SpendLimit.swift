@@ -15,6 +15,8 @@ public struct SpendLimit: Hashable, Sendable {
     package var usedPerHourMicroUSD: Int64 = 0
     /// Whether the rest is kept for work of higher priority, which waits for more than the rest.
     package var isKeptForOthers = false
+    /// Whether nothing is allowed because the record of the month's spending could not be read.
+    package var isSpendingUnknown: Bool = false
 
     public init(_ scope: Scope, maxPerHourMicroUSD: Int64) {
         self.scope = scope

@@ -31,6 +31,7 @@ struct MonthlyLimit: Sendable {
             var pool = pool
             for index in pool.spendLimits.indices where pool.spendLimits[index].scope == .month {
                 pool.spendLimits[index].maxPerHourMicroUSD = max(0, limit - self.deductedMicroUSD)
+                pool.spendLimits[index].isSpendingUnknown = self.record == nil
             }
             return pool
         }
