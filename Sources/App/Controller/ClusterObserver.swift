@@ -35,6 +35,11 @@ final class ClusterObserver {
         self.podReader = ObservedPodReader(configuration: configuration)
     }
 
+    /// An observer with the same settings that has seen nothing.
+    func restarted() -> ClusterObserver {
+        ClusterObserver(configuration: self.configuration, buysNodes: self.buysNodes, isDryRun: self.isDryRun)
+    }
+
     /// The number of objects or fields in the cluster that cannot be used.
     var findingCount: Int { self.importer.findingCount + self.poolFindingCount }
 

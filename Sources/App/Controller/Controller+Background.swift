@@ -11,6 +11,7 @@ struct BackgroundJob {
     var pace: WorkPace
     /// Whether a piece of work runs, or waits for the end of a pause.
     var isStarted = false
+    var task: Task<Void, Never>?
     var pause: Task<Void, Never>?
     /// The longer pause of an analysis that nothing waits for.
     var routinePace = WorkPace.routineAnalysis
@@ -36,6 +37,16 @@ extension Controller {
         self.jobs[.analysis]?.routinePause?.cancel()
     }
 
+    /// Waits for the work in progress. Call it only while the controller is stopping.
+    func endBackgroundWork() async {
+        for job in self.jobs.values {
+            job.pause?.cancel()
+            job.routinePause?.cancel()
+            await job.task?.value
+        }
+        self.jobs = [:]
+    }
+
     private func start(_ kind: BackgroundJob.Kind) {
         var job = self.jobs[kind] ?? BackgroundJob(kind)
         guard !job.isStarted, !self.isStopping else { return }
@@ -44,9 +55,9 @@ extension Controller {
         job.routinePause =
             kind == .analysis && job.pause != nil ? Task { [pace = job.routinePace] in await pace.wait() } : nil
         self.jobs[kind] = job
-        Task { [job] in
-            await job.pause?.value
-            await job.routinePause?.value
+        let pauses = [job.pause, job.routinePause]
+        self.jobs[kind]?.task = Task {
+            for pause in pauses { await pause?.value }
             guard !self.isStopping else { return }
             let thread = kind == .analysis ? self.analysisThread : self.fillThread
             let before = thread.cpuTime

@@ -25,7 +25,7 @@ extension Controller {
             return report
         }
         if self.options.isDryRun { report.packing = await self.packing(of: report) }
-        guard published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
+        guard cache === self.cache, published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
         if let warning = report.ungatedClaims, self.report?.ungatedClaims == nil {
             self.journal.log(.warning, warning.message, [("objects", warning.objects.joined(separator: ", "))])
         }

@@ -24,7 +24,7 @@ public actor Controller {
     var loop: ControlLoop
     var queuedWork = QueuedWork()
     private(set) var cache = ClusterCache(paths: [])
-    let observer: ClusterObserver
+    private(set) var observer: ClusterObserver
     private let began = ContinuousClock.now
     private var wake: Task<Void, Never>?
     private var importDue: (task: Task<Void, Never>, urgency: ImportPace.Urgency)?
@@ -67,6 +67,8 @@ public actor Controller {
     var shortfalls = RepeatFilter<OfferingShortfall>()
     var spending = SpendMeter()
     var isStopping = false
+    /// The task that watches and leads, until the controller stops or etcd is restored.
+    private var serving: Task<Void, Never>?
     /// The newest plan that the verifier accepted, and its report.
     var accepted: (plan: PublishedPlan, report: PlanReport)?
     /// The decisions that the next plan of an analysis will list.
@@ -144,12 +146,29 @@ public actor Controller {
         for result in ["accepted", "refused"] { self.metrics.add(.cycleResults, [result], by: 0) }
         self.metrics.add(.setAside, [], by: 0)
         for path in paths { self.metrics.add(.selfCheckDifferences, [path.plural], by: 0) }
-        await withDiscardingTaskGroup { group in
+        while true {
+            let serving = Task { await self.serve() }
+            self.serving = serving
+            await withTaskCancellationHandler {
+                await serving.value
+            } onCancel: {
+                serving.cancel()
+            }
+            guard !Task.isCancelled else { return }
+            await self.forgetCluster()
+        }
+    }
+
+    private func serve() async {
+        let paths = self.paths
+        var election = self.election
+        election.onRestore = { await self.noteRestore() }
+        await withDiscardingTaskGroup { [election] group in
             for path in paths { group.addTask { await self.follow(path) } }
             if !self.options.isDryRun {
                 self.metrics.set(.leader, to: 0)
                 group.addTask {
-                    await self.election.run({ await self.take($0) }, finish: { await self.stop() })
+                    await election.run({ await self.take($0) }, finish: { await self.stop() })
                 }
             }
             while await self.pauseDiscovery() {
@@ -157,6 +176,30 @@ public actor Controller {
             }
         }
         await self.stop()
+    }
+
+    private func noteRestore() {
+        self.journal.log(
+            .warning, "the lease's resource version has fallen, as after a restore of etcd; starting again")
+        self.metrics.set(.synced, to: 0)
+        self.serving?.cancel()
+    }
+
+    /// Returns a stopped controller to its state at the start. After a restore of etcd, the cache and the loop would
+    /// ignore the cluster's objects as outdated, and the watches would wait for versions that do not exist yet.
+    private func forgetCluster() async {
+        await self.endBackgroundWork()
+        _ = self.inbox.takeAll()
+        self.cache = ClusterCache(paths: self.paths)
+        self.observer = self.observer.restarted()
+        var configuration = self.loop.configuration
+        configuration.tokenPrefix = CapacityOptions.newTokenPrefix()
+        self.loop = ControlLoop(configuration: configuration)
+        (self.queue, self.marksInQueue, self.cleanupsInQueue, self.answers) = ([], [], [], [])
+        (self.accepted, self.unpublishedDecisions, self.importDue, self.leaseProblem) = (nil, [], nil, nil)
+        (self.reporting, self.health, self.queuedWork) = (StatusReporting(), HealthReporting(), QueuedWork())
+        self.isStopping = false
+        self.reportWatches()
     }
 
     /// Starts no new calls and waits for the calls in progress. They are cancelled when the leadership fence closes,

@@ -70,6 +70,9 @@ public struct LeaseElection: Sendable {
     /// Open while this replica may write as the leader. Closed before `.lost` is reported, and as soon as the renew
     /// deadline passes.
     public let fence: LeadershipFence
+    /// Called if the lease's resource version has fallen, which shows that etcd was restored. The fence is closed by
+    /// then, and `run` ends. Without a handler, the election goes on.
+    package var onRestore: (@Sendable () async -> Void)?
 
     public init(
         _ client: KubernetesClient, _ configuration: Configuration, fence: LeadershipFence = LeadershipFence(),
@@ -104,7 +107,13 @@ public struct LeaseElection: Sendable {
         while !Task.isCancelled {
             let began = ContinuousClock.now
             lastAttempt = began
-            switch await self.attemptInTime(observed, lastRenewal: lastRenewal) {
+            let result = await self.attemptInTime(observed, lastRenewal: lastRenewal)
+            if case .success(let look) = result, self.showsRestore(look.seen, after: observed) {
+                self.fence.close()
+                await self.onRestore?()
+                break
+            }
+            switch result {
             case .success(let look):
                 observed = look.seen
                 if reported != nil { await handle(.available) }
@@ -148,6 +157,11 @@ public struct LeaseElection: Sendable {
         var seen: Observed
     }
 
+    private func showsRestore(_ seen: Observed, after before: Observed?) -> Bool {
+        guard self.onRestore != nil, let before, !seen.version.isEmpty else { return false }
+        return ResourceVersion.isNewer(before.version, than: seen.version)
+    }
+
     /// Makes one attempt and cancels it at the renew deadline. A request could otherwise hang for longer than the lease
     /// lasts.
     private func attemptInTime(
@@ -182,6 +196,7 @@ public struct LeaseElection: Sendable {
         }
         let now = ContinuousClock.now
         let seen = Self.observation(lease, at: now)
+        if self.showsRestore(seen, after: before) { return Look(isHeldHere: false, seen: seen) }
         let observed = before?.version == seen.version ? before ?? seen : seen
         let isHeldHere = seen.holder == self.configuration.identity
         let isFree = seen.holder.isEmpty

@@ -30,12 +30,14 @@ public struct CapacityOptions: Sendable {
         self.fence = fence
     }
 
+    static func newTokenPrefix() -> String { "berth-" + UUID().uuidString.lowercased().filter { $0 != "-" } }
+
     /// Applies the options to the loop's settings and adds the values that are specific to this process.
     ///
     /// - Parameter options: Nil if no nodes are bought. Berth then does not taint nodes either.
     static func apply(_ options: CapacityOptions?, to loop: inout ControlLoopConfiguration) {
         loop.epochMillis = options?.epochMillis ?? Int64(Date().timeIntervalSince1970 * 1000)
-        loop.tokenPrefix = "berth-" + UUID().uuidString.lowercased().filter { $0 != "-" }
+        loop.tokenPrefix = Self.newTokenPrefix()
         loop.taintsNodes = options != nil
         guard let options else { return }
         loop.joinMillis = Int64(options.joinTimeout.inSeconds * 1000)

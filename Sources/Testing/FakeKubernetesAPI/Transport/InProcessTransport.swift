@@ -54,6 +54,9 @@ public final class InProcessTransport: HTTPTransport {
         for waiter in waiters { waiter.resume() }
     }
 
+    /// Ends all open watches. Later ones work.
+    package func cutWatches() { self.withState { ($0.watches, $0.unread) = ([:], [:]) } }
+
     /// The number of open watches. A watch closes when its response body is released.
     public var openWatchCount: Int { self.state.withLock { $0.watches.count } }
 
