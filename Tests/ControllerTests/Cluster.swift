@@ -149,12 +149,14 @@ final class Cluster: Sendable {
     }
 }
 
-/// Waits up to twenty minutes for a condition, because the machine may be busy with other tests.
-func eventually(_ what: String, _ isSo: () async throws -> Bool) async throws {
-    let end = ContinuousClock.now + .seconds(1_200)
-    while ContinuousClock.now < end {
+/// Waits for a condition. One attempt counts as at most 50 ms, so the wait is longer if other tests keep the threads busy.
+func eventually(_ what: String, within limit: Duration = .seconds(120), _ isSo: () async throws -> Bool) async throws {
+    var waited = Duration.zero
+    while waited < limit {
+        let start = ContinuousClock.now
         if try await isSo() { return }
         try await Task.sleep(for: .milliseconds(10))
+        waited += min(.now - start, .milliseconds(50))
     }
     Issue.record("did not happen: \(what)")
     // End the test here: its later steps depend on this condition and would time out as well.

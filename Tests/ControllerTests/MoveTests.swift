@@ -15,6 +15,8 @@ import Testing
 struct MoveTests {
     private static let spot = BuyingWorld.offering("zone-a")
     private static let onDemand = OfferingKey(instanceType: "gpu-8", zone: "zone-a", capacityType: .onDemand)
+    /// A move waits 90 seconds for a checkpoint.
+    private static let moveLimit: Duration = .seconds(300)
 
     private static func impatient(_ options: inout CapacityOptions) {
         options.consolidationDelay = .seconds(1)
@@ -106,7 +108,9 @@ struct MoveTests {
     func replaced() async throws {
         let world = try await self.dearNode()
         try await world.run(as: "one", Self.impatient) {
-            try await eventually("the pod runs on spot alone") { try await self.isReplaced(world) }
+            try await eventually("the pod runs on spot alone", within: Self.moveLimit) {
+                try await self.isReplaced(world)
+            }
             let launched = try #require(world.position("launch"))
             let evicted = try #require(world.position("evict") { $0["emptiedNode"]?.string != nil })
             #expect(launched < evicted)
@@ -128,7 +132,7 @@ struct MoveTests {
             #expect(try await world.cloud.machines(of: "gpus").map(\.offering.zone) == ["zone-a"])
             let cheaper = BuyingWorld.configuration(zones: zones, priceStepMicroUSD: -7_000_000)
             await world.controller.use(cheaper.pools)
-            try await eventually("the pod runs in the second zone alone") {
+            try await eventually("the pod runs in the second zone alone", within: Self.moveLimit) {
                 let machines = try await world.cloud.machines(of: "gpus")
                 guard machines.map(\.offering.zone) == ["zone-b"] else { return false }
                 return try await world.runs("a") == machines.first?.id.rawValue
@@ -152,7 +156,9 @@ struct MoveTests {
             options.idleDelay = .seconds(1)
         }
         try await world.run(as: "two", change) {
-            try await eventually("the pod runs on spot alone") { try await self.isReplaced(world) }
+            try await eventually("the pod runs on spot alone", within: Self.moveLimit) {
+                try await self.isReplaced(world)
+            }
         }
         let bought = await world.cloud.boughtCount
         #expect(bought == 2)

@@ -43,10 +43,9 @@ struct World {
     }
 }
 
-/// Waits for a condition; false if it does not hold within a time that is enough for slow machines.
+/// Waits about a minute for a condition. The limit counts attempts, so the wait is longer on a busy machine.
 func eventually(_ isSo: () async throws -> Bool) async throws -> Bool {
-    let patience = ContinuousClock.now + .seconds(1_200)
-    while ContinuousClock.now < patience {
+    for _ in 0..<12_000 {
         if try await isSo() { return true }
         try await Task.sleep(for: .milliseconds(5))
     }
