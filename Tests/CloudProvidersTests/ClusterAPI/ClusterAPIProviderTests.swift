@@ -338,4 +338,15 @@ struct ClusterAPIProviderTests {
         try await provider.undo(leaving: []) { try await provider.grow(world.request(2, token: "t")) }
         #expect(try await world.replicas() == 2)
     }
+
+    @Test("a deletion that ends a launch does not lower the size below the other machines")
+    func loweredBeforeDeletion() async throws {
+        let world = try await ClusterAPIWorld("lowered-before-deletion", replicas: 2)
+        let provider = await world.provider()
+        _ = try? await provider.grow(world.request(3, token: "t"))
+        try await world.set(replicas: 3)
+        try await world.work()
+        try await provider.delete([MachineID("gpus-3")], of: "gpus")
+        #expect(try await world.replicas() == 2)
+    }
 }

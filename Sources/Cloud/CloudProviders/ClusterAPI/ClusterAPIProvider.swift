@@ -246,6 +246,11 @@ public struct ClusterAPIProvider: NodePoolProvider {
             record.close(
                 launch, machines: staying.map(\.name), refusal: staying.isEmpty ? "its machines were deleted" : nil)
             lost = rest.count { launch.before.contains($0.name) } + launch.count - staying.count
+            // As in `end`, the count never falls below the machines that stay in service.
+            let servingCount = present.count { machine in
+                machine.mayBeInService && !rest.contains { $0.name == machine.name }
+            }
+            lost = min(lost, max(0, group.replicas - servingCount))
         }
         try await self.mark(rest)
         record.removing.formIntersection(present.map(\.name))
