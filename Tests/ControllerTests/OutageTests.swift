@@ -2,11 +2,12 @@ import ControlLoop
 import FakeKubernetesAPI
 import KubernetesAPI
 import KubernetesClient
+import SchedulingModel
 import Testing
 
 @testable import Controller
 
-@Suite("The controller in an outage of the API server")
+@Suite("The controller in an outage")
 struct OutageTests {
     @Test("the loop is blind from the failure of a watch until it has caught up", arguments: ["pods", "nodes"])
     func failingWatch(resource: String) async throws {
@@ -42,6 +43,27 @@ struct OutageTests {
             cluster.transport.server.withServer { $0 = backup }
             try await cluster.addPod("new", scheduler: "berth")
             try await eventually("the new pod is bound") { try await cluster.node(of: "new") == "n1" }
+        }
+    }
+
+    @Test("an unreachable node returns on probation only if it has restarted", arguments: ["first", "second"])
+    func returningNode(bootID: String) async throws {
+        let cluster = Cluster()
+        try await cluster.addNode("n1")
+        let controller = cluster.controller()
+        try await cluster.withController(controller) {
+            for (isDown, bootID) in [(true, "first"), (false, bootID)] {
+                let ready: JSONTree = ["type": "Ready", "status": isDown ? "Unknown" : "True"]
+                let status: JSONTree = ["conditions": [ready], "nodeInfo": ["bootID": .string(bootID)]]
+                try await cluster.client.patch(
+                    ResourcePath.node("n1").subresource("status"), .merge, ["status": status])
+                let taints: JSONTree = isDown ? [["key": .string(Taint.unreachableKey), "effect": "NoExecute"]] : []
+                try await cluster.client.patch(.node("n1"), .merge, ["spec": ["taints": taints]])
+                try await eventually("the change is seen") {
+                    await controller.loop.node(NodeName("n1"))?.health.state == (isDown ? .unreachable : .healthy)
+                }
+            }
+            #expect(await controller.loop.node(NodeName("n1"))?.isOnProbation == (bootID == "second"))
         }
     }
 }
