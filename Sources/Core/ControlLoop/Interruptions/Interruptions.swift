@@ -105,9 +105,10 @@ struct Interruptions: Sendable {
     ///
     /// - Parameter evicted: Pods whose eviction the view does not show yet.
     private mutating func evict(from name: NodeName, besides evicted: inout Set<PodKey>, _ view: ClusterView) {
+        let isRetired = self.nodes.notices[name].map { view.isRetired(name, by: $0) } ?? false
         let staying = view.cluster.pods(on: name).filter {
             $0.state.node == name && !$0.state.isDaemonOrStaticPod && !view.isLeaving($0)
-                && !evicted.contains($0.state.key) && !($0.state.refusesDisruption && view.isExpiring(name))
+                && !evicted.contains($0.state.key) && !($0.state.refusesDisruption && isRetired)
                 && self.nodes.mustLeave($0, view)
         }
         guard !staying.isEmpty else { return }
@@ -123,6 +124,10 @@ struct Interruptions: Sendable {
         for gang in self.nodes.movingGangs.sorted() {
             let members = view.holders(of: gang).filter { !evicted.contains($0.state.key) }
             guard members.contains(where: { $0.state.node == name }) else { continue }
+            if isRetired, members.contains(where: \.state.refusesDisruption) {
+                evicted.formUnion(members.map(\.state.key))
+                continue
+            }
             self.nodes.moved(gang)
             for pod in members {
                 evicted.insert(pod.state.key)

@@ -21,7 +21,7 @@ struct NodeSignal: Hashable {
     /// The source of the signal of a node that is due for repair.
     static let faultSource = "fault"
 
-    private static let drainedByKarpenter = "karpenter.sh/disrupted"
+    static let drainedByKarpenter = "karpenter.sh/disrupted"
 
     /// The notice period that each taint stands for. The taints come from the AWS node termination handler, GKE,
     /// Karpenter, and Kubernetes itself for machines that are already off.

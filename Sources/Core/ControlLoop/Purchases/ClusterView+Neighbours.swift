@@ -23,9 +23,16 @@ extension ClusterView {
             && !self.templates.pools.isEmpty && self.templates.pools.allSatisfy(\.isBesideAutoscaler)
     }
 
-    /// Whether the node's known end is Karpenter's `expireAfter`, and near. Karpenter then waits for protected pods for as
-    /// long as the claim's `terminationGracePeriod` allows, so Berth does not evict them.
-    func isExpiring(_ name: NodeName) -> Bool {
+    /// Whether only Karpenter ends the node. It waits for protected pods for as long as the claim's `terminationGracePeriod`
+    /// allows, so Berth does not evict them.
+    func isRetired(_ name: NodeName, by notice: InterruptedNodes.Notice) -> Bool {
+        notice.sources.subtracting([Taint.interruptionKey, InterruptedNodes.Notice.replacementSource]) == [
+            NodeSignal.drainedByKarpenter
+        ] || self.isExpiring(name)
+    }
+
+    /// Whether the node's known end is Karpenter's `expireAfter`, and near.
+    private func isExpiring(_ name: NodeName) -> Bool {
         guard let claim = self.nodes[name].flatMap(self.claim), let end = claim.endMillis else { return false }
         return self.templates.pool(named: claim.pool)?.launchesFailLate == true
             && self.offering(of: claim)?.endSeconds == nil
