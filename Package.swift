@@ -103,11 +103,16 @@ let package = Package(
         module("BerthSettings", on: .kubernetes, imports: ["KubernetesAPI", "SchedulingModel"]),
         module(
             "ClusterImport", on: .kubernetes,
+            imports: ["BerthSettings", "CEL", "KubernetesAPI", "KueueAdmission", "Primitives", "SchedulingModel"]),
+        module(
+            "LoopImport", on: .kubernetes,
             imports: [
-                "BerthSettings", "CEL", "CapacityPlanner", "ControlLoop", "KubernetesAPI",
-                "KueueAdmission", "Primitives", "SchedulingCycle", "SchedulingModel",
+                "BerthSettings", "CapacityPlanner", "ClusterImport", "ControlLoop", "KubernetesAPI", "Primitives",
+                "SchedulingCycle", "SchedulingModel",
             ]),
-        module("ClusterReading", on: .kubernetes, imports: ["ClusterImport", "KubernetesAPI", "KubernetesClient"]),
+        module(
+            "ClusterReading", on: .kubernetes,
+            imports: ["ClusterImport", "KubernetesAPI", "KubernetesClient", "LoopImport"]),
 
         module("Digests", on: .cloud, imports: ["COpenSSL"]),
         module(
@@ -139,8 +144,8 @@ let package = Package(
         module(
             "Controller", on: .app,
             imports: [
-                "AuditLog", "CMalloc", "CapacityPlanner", "CloudProviders", "ClusterImport",
-                "ClusterReading", "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "KueueAdmission",
+                "AuditLog", "CMalloc", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
+                "ControlLoop", "HTTPTransport", "KubernetesAPI", "KubernetesClient", "KueueAdmission", "LoopImport",
                 "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel",
             ]),
         module(
@@ -155,15 +160,14 @@ let package = Package(
             imports: [
                 "AuditLog", "BerthSettings", "CapacityPlanner", "CloudProviders", "ClusterImport", "ClusterReading",
                 "CommandIO", "ControlLoop", "Controller", "GPUUsage", "HTTPTransport", "KubernetesAPI",
-                "KubernetesClient", "KueueAdmission", "PlacementVerifier", "PlanPage", "PlanReport", "Primitives",
-                "PrometheusClient",
-                "SchedulingCycle", "SchedulingModel",
+                "KubernetesClient", "KueueAdmission", "LoopImport", "PlacementVerifier", "PlanPage", "PlanReport",
+                "Primitives", "PrometheusClient", "SchedulingCycle", "SchedulingModel",
             ]),
         module(
             "Uninstalling", on: .app,
             imports: [
                 "ClusterImport", "ClusterReading", "CommandIO", "ControlLoop", "KubernetesAPI", "KubernetesClient",
-                "Primitives", "SchedulingModel",
+                "LoopImport", "Primitives", "SchedulingModel",
             ]),
         module(
             "Advising", on: .app,
@@ -181,6 +185,24 @@ let package = Package(
                 "PlanPage", "PlanReport", "Primitives", "PrometheusClient", "SchedulerExtender", "SchedulingModel",
                 "Services",
             ]),
+        module(
+            "TraceReplay", on: .app,
+            imports: [
+                "CapacityPlanner", "ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel",
+                "ServingAdvisor",
+            ]),
+        module(
+            "TraceRuns", on: .app,
+            imports: [
+                "BerthSettings", "CapacityPlanner", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI",
+                "LoopImport", "PlanReport", "SchedulingModel", "TraceReplay",
+            ]),
+        module(
+            "Comparing", on: .app,
+            imports: [
+                "BerthSettings", "ClusterHistory", "ClusterImport", "CommandIO", "ControlLoop", "LoopImport",
+                "PlanPage", "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel", "TraceReplay",
+            ]),
         executable(
             "Berth", on: .app,
             imports: [
@@ -196,24 +218,6 @@ let package = Package(
             imports: [
                 "CapacityPlanner", "ControlLoop", "ExtenderDecisions", "NodeOrders",
                 "SchedulingCycle", "SchedulingModel",
-            ]),
-        module(
-            "TraceReplay", on: .testing,
-            imports: [
-                "CapacityPlanner", "ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel",
-                "ServingAdvisor",
-            ]),
-        module(
-            "TraceRuns", on: .testing,
-            imports: [
-                "BerthSettings", "CapacityPlanner", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI",
-                "PlanReport", "SchedulingModel", "TraceReplay",
-            ]),
-        module(
-            "Comparing", on: .testing,
-            imports: [
-                "BerthSettings", "ClusterHistory", "ClusterImport", "CommandIO", "ControlLoop", "PlanPage",
-                "PlanReport", "Primitives", "SchedulingCycle", "SchedulingModel", "TraceReplay",
             ]),
         module("TestSupport", on: .testing, imports: ["PlacementVerifier", "SchedulingModel"]),
         module("FakeKubernetesAPI", on: .testing, imports: ["CEL", "HTTPTransport", "KubernetesAPI", "Primitives"]),
@@ -235,11 +239,10 @@ let package = Package(
             "BerthTests",
             imports: [
                 "Advising", "AuditLog", "Berth", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing",
-                "ControlLoop", "Controller",
-                "ControllerServices", "FakeAPIServerCommand", "FakeKubernetesAPI", "HTTPServing", "HTTPTransport",
-                "Inspection", "KubernetesAPI", "KubernetesClient", "PlacementVerifier", "PlanReport",
-                "PrometheusClient", "SchedulerExtender", "SchedulingCycle", "SchedulingModel", "ServingAdvisor",
-                "TestSupport", "TraceReplay", "TraceRuns",
+                "ControlLoop", "Controller", "ControllerServices", "FakeAPIServerCommand", "FakeKubernetesAPI",
+                "HTTPServing", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "LoopImport",
+                "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender", "SchedulingCycle",
+                "SchedulingModel", "ServingAdvisor", "TestSupport", "TraceReplay", "TraceRuns",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], exclude: ["KubeScheduler", "Openb", "SavedInputs"]),
         tests("CELTests", imports: ["CEL", "KubernetesAPI"]),
@@ -260,7 +263,7 @@ let package = Package(
             ]),
         tests(
             "ClusterImportTests",
-            imports: ["ClusterImport", "ControlLoop", "KubernetesAPI", "SchedulingModel", "TestSupport"]),
+            imports: ["ClusterImport", "ControlLoop", "KubernetesAPI", "LoopImport", "SchedulingModel", "TestSupport"]),
         tests(
             "ComparingTests",
             imports: [
@@ -275,7 +278,7 @@ let package = Package(
             "ControllerTests",
             imports: [
                 "AuditLog", "CloudProviders", "ClusterImport", "ControlLoop", "Controller", "FakeKubernetesAPI",
-                "HTTPTransport", "KubernetesAPI", "KubernetesClient", "PlanReport", "SchedulingCycle",
+                "HTTPTransport", "KubernetesAPI", "KubernetesClient", "LoopImport", "PlanReport", "SchedulingCycle",
                 "SchedulingModel",
             ]),
         tests(

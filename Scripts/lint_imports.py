@@ -27,8 +27,8 @@ MODULES = {
     "CloudProviders": {"SchedulingModel", "NodeOrders", "HTTPTransport", "Digests", "KubernetesAPI", "KubernetesClient", "BerthSettings",
                        "Primitives", "FoundationEssentials"},
     "Simulation": {"Core"},
-    # `berth simulate` and `berth compare` are commands of the product.
-    "Berth": FLOORS["App"] | {"Comparing", "Simulation", "TraceReplay", "TraceRuns"},
+    # For `berth simulate chaos`.
+    "Berth": FLOORS["App"] | {"Simulation"},
 }
 
 

@@ -1,6 +1,7 @@
 import ClusterImport
 import ControlLoop
 import Foundation
+import LoopImport
 import Testing
 import TraceReplay
 

@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import Foundation
 import KubernetesAPI
+import LoopImport
 import SchedulingModel
 import Testing
 

@@ -1,6 +1,7 @@
 import ClusterImport
 import ControlLoop
 import KubernetesAPI
+import LoopImport
 import SchedulingModel
 import Testing
 

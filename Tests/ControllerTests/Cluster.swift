@@ -4,6 +4,7 @@ import Foundation
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 import Synchronization
 import Testing

@@ -4,6 +4,7 @@ import ControlLoop
 import Foundation
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 import Testing
 

@@ -3,6 +3,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 import Testing
 

@@ -6,6 +6,7 @@ import Foundation
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 import Synchronization
 import Testing

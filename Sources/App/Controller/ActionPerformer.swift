@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 
 /// Performs the control loop's actions on pods through the API server. Some actions need more than one request: for

@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 
 /// Turns the changes in the cache into events for the loop. Not safe for concurrent use.

@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 
 /// The calls for the memories that every installation stores, by the name of the ConfigMap.
 struct MemoryCalls {

@@ -4,6 +4,7 @@ public import ClusterImport
 public import ControlLoop
 import KubernetesAPI
 public import KubernetesClient
+import LoopImport
 public import PlanReport
 import Primitives
 import SchedulingCycle

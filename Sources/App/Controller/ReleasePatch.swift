@@ -1,5 +1,6 @@
 import ClusterImport
 import KubernetesAPI
+import LoopImport
 import Primitives
 import SchedulingModel
 
@@ -20,7 +21,7 @@ struct ReleasePatch {
         guard var operations = Self.removal(of: gate, from: pod) else { return nil }
         operations += Self.pin(pod.value, assignment.node)
         var annotations = [
-            (ObservedPodReader.pinAnnotation, Optional(assignment.node.rawValue)),
+            (PlacementMarks.pinnedNode, Optional(assignment.node.rawValue)),
             (DeviceAnnotation.key, DeviceAnnotation(assignment.devices)?.text),
         ]
         annotations += assignment.marks.map { ($0.key, $0.text) }
@@ -118,9 +119,9 @@ struct ReleasePatch {
 extension Assignment {
     /// The annotations that let a restarted process treat the pod as this one would.
     var marks: [(key: String, text: String)] {
-        var marks = self.followsMove ? [(key: ObservedPodReader.moveAnnotation, text: "true")] : []
+        var marks = self.followsMove ? [(key: PlacementMarks.followsMove, text: "true")] : []
         if let until = self.borrowedUntilSeconds {
-            marks.append((ObservedPodReader.borrowedAnnotation, UTCCalendar.text(secondsSince1970: until)))
+            marks.append((PlacementMarks.borrowedUntil, UTCCalendar.text(secondsSince1970: until)))
         }
         return marks
     }

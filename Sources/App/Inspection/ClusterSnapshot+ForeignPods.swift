@@ -1,6 +1,7 @@
 import ClusterImport
 import ControlLoop
 import KubernetesAPI
+import LoopImport
 import SchedulingCycle
 import SchedulingModel
 

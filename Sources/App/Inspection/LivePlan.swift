@@ -6,6 +6,7 @@ import FoundationEssentials
 import HTTPTransport
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import Primitives
 import SchedulingModel
 

@@ -5,6 +5,7 @@ import ControlLoop
 import Controller
 import KubernetesAPI
 import KueueAdmission
+import LoopImport
 import PlacementVerifier
 package import PlanReport
 import SchedulingCycle
@@ -259,7 +260,7 @@ package struct PlanRun: Sendable {
     ) -> [PodKey: ManifestObject] {
         let pods = objects.filter { object in
             guard object.kind == "Pod" else { return false }
-            let pin = object.value["metadata"]?["annotations"]?[ObservedPodReader.pinAnnotation]?.string
+            let pin = object.value["metadata"]?["annotations"]?[PlacementMarks.pinnedNode]?.string
             return pin.map { snapshot.nodeIndex(of: NodeName($0)) == nil } ?? false
                 || ObservedPodReader.lostMember(namedBy: object) != nil
                 || pin != nil && ObservedPodReader.schedulerVerdict(on: object)?.isError == true

@@ -5,6 +5,7 @@ import ControlLoop
 import FoundationEssentials
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import PlanReport
 import Primitives
 import SchedulingModel

@@ -3,6 +3,7 @@ import ClusterReading
 package import CommandIO
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import Primitives
 
 /// Runs `berth cleanup`: removes what would hold pods and nodes back once Berth is gone. Repeating it is safe.

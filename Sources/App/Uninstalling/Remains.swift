@@ -1,6 +1,7 @@
 import ClusterImport
 import ControlLoop
 import KubernetesAPI
+import LoopImport
 import SchedulingModel
 
 /// What `berth cleanup` cannot remove, as sections of its output.

@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 
 /// What Berth left on one pod or node, and the patches that remove it.
@@ -107,7 +108,7 @@ extension ManifestObject {
     /// The node that Berth pinned the pod to.
     var ownPin: NodeName? {
         let pin = ObservedPodReader.pinnedNode(self.value)
-        return self.value["metadata"]?["annotations"]?[ObservedPodReader.pinAnnotation]?.string == pin?.rawValue
+        return self.value["metadata"]?["annotations"]?[PlacementMarks.pinnedNode]?.string == pin?.rawValue
             ? pin : nil
     }
 }

@@ -121,3 +121,9 @@ extension BerthConfiguration {
     /// 1 EiB. Larger values are clamped to this limit, so that sums over a thousand devices cannot overflow.
     package static let deviceMemoryMiBLimit: Int64 = 1 << 40
 }
+
+extension BerthConfiguration {
+    /// The minimum timeout for a machine to become a usable node: the largest `bootSeconds` of any pool plus five
+    /// minutes.
+    package var joinSeconds: Int64 { (self.pools.map(\.bootSeconds).max() ?? 0) + 300 }
+}

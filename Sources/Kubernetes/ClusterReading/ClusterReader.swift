@@ -1,6 +1,7 @@
 import ClusterImport
 public import KubernetesAPI
 public import KubernetesClient
+import LoopImport
 
 /// Reads a whole cluster once, without changing anything.
 public struct ClusterReader: Sendable {

@@ -1,5 +1,5 @@
-package import ClusterImport
 package import KubernetesClient
+package import LoopImport
 
 extension LaunchClaimObject {
     /// - Parameter namespace: Nil for the claims of all namespaces.

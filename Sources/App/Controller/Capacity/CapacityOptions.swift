@@ -3,6 +3,7 @@ import ClusterImport
 import ControlLoop
 import FoundationEssentials
 public import KubernetesClient
+import LoopImport
 import SchedulingModel
 
 /// The provider from which a controller buys nodes, and its timeouts.

@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 
 /// Reads and writes the ConfigMap with what the loop has learned about spot markets.
 extension Controller {

@@ -4,6 +4,7 @@ import ControlLoop
 import FoundationEssentials
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 
 /// Performs the loop's pool actions. Launch claims, taints and checkpoint annotations are written to the API server.

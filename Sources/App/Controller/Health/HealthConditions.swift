@@ -1,5 +1,6 @@
 import ClusterImport
 import KubernetesAPI
+import LoopImport
 import PlanReport
 import SchedulingModel
 

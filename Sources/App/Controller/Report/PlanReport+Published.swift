@@ -1,5 +1,6 @@
 package import ClusterImport
 package import ControlLoop
+import LoopImport
 package import PlanReport
 import SchedulingCycle
 package import SchedulingModel

@@ -1,6 +1,7 @@
 package import ClusterImport
 import ControlLoop
 package import KubernetesAPI
+import LoopImport
 package import PlanReport
 import SchedulingModel
 

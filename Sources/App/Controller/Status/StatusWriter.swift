@@ -1,6 +1,7 @@
 import ClusterImport
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import Primitives
 
 /// Writes reports to the object itself: an event, and a condition if the kind supports one from Berth.

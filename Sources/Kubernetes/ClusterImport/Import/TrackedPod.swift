@@ -1,4 +1,3 @@
-import ControlLoop
 import KubernetesAPI
 import SchedulingModel
 

@@ -1,6 +1,5 @@
-package import ControlLoop
 package import KubernetesAPI
-import SchedulingModel
+package import SchedulingModel
 
 /// The class of the ProvisioningRequests that Berth answers, and how it writes their status.
 package enum ProvisioningClass {

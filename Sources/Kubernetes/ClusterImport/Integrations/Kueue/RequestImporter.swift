@@ -1,6 +1,5 @@
-package import ControlLoop
 package import KubernetesAPI
-import SchedulingModel
+package import SchedulingModel
 
 /// Imports the ProvisioningRequests of Berth's class as their objects change. Requests of other classes, such as those
 /// that Berth itself sends to cluster-autoscaler, are ignored.

@@ -3,6 +3,7 @@ package import ClusterHistory
 import ClusterImport
 package import CommandIO
 import ControlLoop
+import LoopImport
 
 /// Compares a history with Berth's replay, for `berth compare` and for the controller's pages.
 package enum CompareRun {

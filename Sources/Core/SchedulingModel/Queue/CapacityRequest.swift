@@ -1,5 +1,3 @@
-package import SchedulingModel
-
 /// A ProvisioningRequest of Berth's class: a gang that asks for its nodes before it has pods.
 package struct CapacityRequest: Hashable, Sendable {
     package typealias Key = NamespacedName<CapacityRequest>
@@ -93,12 +91,4 @@ package struct RequestChanges: Sendable {
     package var consumers: [PodKey: Consumer] = [:]
 
     package init() {}
-}
-
-/// A status to write. It must be written only if the request still has the UID and the status `replaced`.
-package struct StatusWrite: Hashable, Sendable {
-    package let key: CapacityRequest.Key
-    package let uid: String
-    package let replaced: RequestStatus
-    package let status: RequestStatus
 }

@@ -1,3 +1,4 @@
+package import BerthSettings
 import CapacityPlanner
 package import ControlLoop
 import SchedulingCycle
@@ -17,10 +18,4 @@ extension ControlLoopConfiguration {
         self.interruptions.lostWorkHours = settings.capacity.lostWorkHours
         self.interruptions.restartHours = settings.capacity.restartHours
     }
-}
-
-extension BerthConfiguration {
-    /// The minimum timeout for a machine to become a usable node: the largest `bootSeconds` of any pool plus five
-    /// minutes.
-    package var joinSeconds: Int64 { (self.pools.map(\.bootSeconds).max() ?? 0) + 300 }
 }

@@ -2,6 +2,7 @@ import BerthSettings
 import ClusterImport
 package import CommandIO
 import ControlLoop
+import LoopImport
 package import SchedulingModel
 import TraceReplay
 

@@ -1,3 +1,5 @@
+package import BerthSettings
+import ClusterImport
 package import ControlLoop
 package import KubernetesAPI
 import Primitives
@@ -17,9 +19,9 @@ package struct ObservedPodReader {
         var pod = ObservedPod(
             state: state, uid: object.uid, version: object.revision, mechanism: mechanism, pinnedNode: pin,
             isRecreated: Self.hasController(object.value))
-        pod.isPinnedByUs = pin != nil && annotations?[Self.pinAnnotation]?.string == pin?.rawValue
+        pod.isPinnedByUs = pin != nil && annotations?[PlacementMarks.pinnedNode]?.string == pin?.rawValue
         pod.asksExtender = self.asksExtender(object.value)
-        pod.followsMove = annotations?[Self.moveAnnotation] != nil
+        pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
         pod.wasEvicted = state.isTerminating && Self.hasEvictionCondition(object.value)
         let answer = annotations?[Self.interruptionAnnotation] ?? annotations?[Self.formerInterruptionAnnotation]
         pod.restartsWithGang = answer?.string == InterruptionAnswer.move.rawValue
@@ -73,16 +75,6 @@ package struct ObservedPodReader {
     package static let interruptionAnnotation = "berth.dev/on-interruption"
     /// A deprecated name of `interruptionAnnotation` that is still read.
     private static let formerInterruptionAnnotation = "berth.dev/interruption"
-
-    /// The annotation on pods that Berth ungated, with the name of the node that Berth pinned the pod to. Any other
-    /// affinity to a single node was set by the pod's owner.
-    package static let pinAnnotation = "berth.dev/pinned-node"
-
-    /// The annotation on pods that may replace a pod that Berth has moved. It outlasts a restart of the controller.
-    package static let moveAnnotation = "berth.dev/follows-move"
-
-    /// The annotation on pods that got reserved capacity because of their estimate. See `RunTime.borrowedUntilSeconds`.
-    package static let borrowedAnnotation = "berth.dev/borrowed-until"
 
     /// Updates a pod that was imported before with its current state on the API server.
     package func refreshed(_ known: PodState, by object: ManifestObject) -> ObservedPod {
