@@ -58,7 +58,7 @@ def trainer(rank):
         "apiVersion": "v1", "kind": "Pod",
         "metadata": {
             "name": f"llm-{rank}", "labels": {"scheduling.x-k8s.io/pod-group": "llm"}, "ownerReferences": [owner],
-            "annotations": {"berth.dev/topology-required": "zone"},
+            "annotations": {"berth.dev/topology-required": "zone", "berth.dev/checkpoint-every": "10m"},
         },
         "spec": {
             "terminationGracePeriodSeconds": 1, "schedulingGates": [{"name": "berth.dev/placement"}],
@@ -70,7 +70,9 @@ def trainer(rank):
 def single(name, gpus):
     """A pod of a Job of its own."""
     pod = trainer(0)
-    pod["metadata"] = {"name": name, "ownerReferences": pod["metadata"]["ownerReferences"]}
+    pod["metadata"] = {
+        "name": name, "ownerReferences": pod["metadata"]["ownerReferences"], "annotations": {"berth.dev/checkpoint-every": "10m"},
+    }
     for amounts in pod["spec"]["containers"][0]["resources"].values():
         amounts["nvidia.com/gpu"] = str(gpus)
     return pod
@@ -183,11 +185,14 @@ class Play:
         bought = self.stage.wait_for("the sweep runs", lambda: self.node_of("sweep"), seconds=60)
         assert bought != first
         self.stage.call("DELETE", f"{PODS}/evaluation")
-        self.stage.wait_for("the sweep is asked to go", lambda: "sweep" not in self.stage.pods(), seconds=90)
+        deadline = self.stage.wait_for(
+            "the sweep gets its notice",
+            lambda: self.stage.pods()["sweep"]["metadata"]["annotations"].get("berth.dev/checkpoint-by"), seconds=90)
+        self.stage.call("DELETE", f"{PODS}/sweep")
+        self.stage.wait_for("the sweep has exited", lambda: "sweep" not in self.stage.pods())
         self.stage.call("POST", PODS, single("sweep", 4))
         self.stage.wait_for("the sweep runs on the first node", lambda: self.node_of("sweep") == first, seconds=60)
-        evicted = next(r for r in self.audit("evict") if r.get("emptiedNode"))
-        say(f"    {evicted['time'][11:19]}   {evicted['pod']} moved off {evicted['emptiedNode']}, once it was proven that it fits elsewhere")
+        say(f"    sweep   berth.dev/checkpoint-by: {deadline}; it saves a checkpoint and exits")
         self.stage.wait_for("the machine is deleted", lambda: self.size("north") + self.size("south") == 0, seconds=60)
         say(f"    the sweep continues on {first}, and the machine is deleted\n")
         self.stage.call("DELETE", f"{PODS}/sweep")

@@ -26,7 +26,7 @@ struct LearnedRateTests {
         var request = PlanRun.Request(output: output)
         request.atSeconds = Self.seconds
         let cluster = Manifest.file(
-            ([Manifest.pod("a", gpus: "8")] + objects).joined(separator: "\n---\n"), name: "cluster.yaml")
+            ([Manifest.jobPod("a", gpus: "8")] + objects).joined(separator: "\n---\n"), name: "cluster.yaml")
         return PlanRun(request: request)
             .respond(to: [cluster], configuration: Manifest.file(settings, name: "berth.yaml")).standardOutput
     }

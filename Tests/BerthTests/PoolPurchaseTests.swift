@@ -66,7 +66,7 @@ struct PoolPurchaseTests {
     @Test("an estimated spot price is marked")
     func estimate() {
         let pools = "pools: [{name: p, instanceTypes: [g6.xlarge], zones: [a]}]"
-        #expect(self.plan([Manifest.pod("p", gpus: "1")], configuration: pools, PlanRun.Request()).contains("~0.41"))
+        #expect(self.plan([Manifest.jobPod("p", gpus: "1")], configuration: pools, PlanRun.Request()).contains("~0.41"))
     }
 
     @Test(

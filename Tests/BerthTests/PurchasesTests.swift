@@ -79,7 +79,7 @@ struct PurchasesTests {
     @Test("for the time of the plan, workloads with time to spare get spot nodes, others on-demand nodes")
     func deadlines() throws {
         let annotations = #"{"berth.dev/finish-by":"2026-12-01T12:00:00Z","berth.dev/run-time":"2h"}"#
-        let pod = Manifest.pod("a", gpus: "8", annotations: annotations)
+        let pod = Manifest.jobPod("a", gpus: "8", annotations: annotations)
         // The pods must start by 10:00.
         let latest: Int64 = 1_796_119_200
         #expect(try self.bought([pod], at: latest - 86_400) == ["1 spot for [\"ml/a\"]"])
@@ -121,7 +121,7 @@ struct PurchasesTests {
             "labels":{"berth.dev/launch-claim":"true"}},"data":{"pool":"gpus","instanceType":"p4d.24xlarge","zone":"x",\
             "capacityType":"spot","count":"1","since":"0","phase":"launched","machines":"i-1=expected"}}
             """
-        let pods = [Manifest.pod("a", gpus: "8"), Manifest.pod("b", gpus: "8")]
+        let pods = [Manifest.jobPod("a", gpus: "8"), Manifest.jobPod("b", gpus: "8")]
         #expect(try self.bought(pods) == ["2 spot for [\"ml/a\", \"ml/b\"]"])
         #expect(try self.bought(pods + [claim]) == ["1 spot for [\"ml/b\"]"])
     }

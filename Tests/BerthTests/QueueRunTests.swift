@@ -113,7 +113,7 @@ struct QueueRunTests {
     @Test(
         "a suggested move says what it needs if Berth does not place the successor",
         arguments: [
-            ("", "", "; no controller replaces a/runs, so do that by hand"),
+            ("", "", "; that ends the work of a/runs; no controller replaces a/runs, so do that by hand"),
             (Self.owner, "", "; cordon the freed and empty nodes meanwhile, or kube-scheduler may use them again"),
             (Self.owner, ", schedulerName: berth", ""),
         ])

@@ -188,8 +188,10 @@ struct LoopPreemptionTests {
         #expect(actions.briefs.filter { $0.hasPrefix("evict") }.sorted() == ["evict g-0", "evict g-1", "evict g-2"])
         for action in actions { _ = loop.drive(.finished(action.id, .unavailable), atMillis: 5) }
         _ = loop.drive(.podRemoved(PodKey(namespace: "ml", name: "small"), uid: "small"), atMillis: 6)
-        let again = loop.drive(.tick, atMillis: 5000).briefs.filter { $0.hasPrefix("evict") }
-        #expect(again.sorted() == ["evict g-0", "evict g-1", "evict g-2"])
+        var again = loop.drive(.tick, atMillis: 5000)
+        for action in again { _ = loop.drive(.finished(action.id, .succeeded), atMillis: 5005) }
+        again += loop.drive(.tick, atMillis: 35_000)
+        #expect(again.briefs.filter { $0.hasPrefix("evict") }.sorted() == ["evict g-0", "evict g-1", "evict g-2"])
     }
 
     @Test("if a preemptor is deleted, its remaining victims are not evicted")

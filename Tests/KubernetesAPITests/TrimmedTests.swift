@@ -113,7 +113,7 @@ struct TrimmedTests {
             ports: [{containerPort: 1, hostPort: 2, hostIP: 1.2.3.4, protocol: UDP}], \
             resources: {requests: {cpu: 1}, limits: {cpu: 1}}}], \
             initContainers: [{name: i, restartPolicy: Always}], resources: {limits: {cpu: 2}}, overhead: {cpu: 1m}, \
-            runtimeClassName: kata, \
+            runtimeClassName: kata, restartPolicy: Never, \
             nodeName: n1, nodeSelector: {a: b}, affinity: {nodeAffinity: \
             {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchFields: \
             [{key: metadata.name, operator: In, values: [n1]}]}]}}}, tolerations: [{key: k, operator: Exists}], \

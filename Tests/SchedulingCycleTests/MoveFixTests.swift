@@ -9,7 +9,7 @@ struct MoveFixTests {
     func prefersRecreated(forGang: Bool, bare: String) throws {
         var cluster = QueuedCluster(nodes: 2)
         for (name, node) in [("a", "n0"), ("b", "n1")] {
-            cluster.run(name, 2, on: node) { $0.succession = name == bare ? .notRecreated : .placedByBerth }
+            cluster.run(name, 2, on: node) { $0.stopCost = StopCost(name == bare ? .noController : .replica) }
         }
         if forGang { cluster.gang("g", nodes: 1, hours: 1) } else { cluster.wait("large", 8, hours: 1) }
         let (pod, node) = bare == "a" ? ("b", "n0") : ("a", "n1")

@@ -34,7 +34,8 @@ struct SnapshotChangesTests {
         "preemptionCount": { $0.preemptionCount = 1 },
         "mayBorrow": { $0.mayBorrow.toggle() },
         "boxedStandIn": { $0.standIn = StandIn(for: .controller($0.controller), because: .moved) },
-        "succession": { $0.succession = .notRecreated },
+        "succession": { $0.succession = .placedByOthers },
+        "stopCost": { $0.stopCost = StopCost(.replica) },
         "boxedRollout": {
             $0.rollout = Rollout(workload: "w", replicas: 1, maxSurge: 1, maxUnavailable: 0, strategyField: nil)
         },
@@ -50,6 +51,7 @@ struct SnapshotChangesTests {
         "topologyPath": { $0.topologyPath.append("r") },
         "nvlinkDomain": { $0.nvlinkDomain = "d" },
         "providerID": { $0.providerID = "aws:///i-1" },
+        "isSpot": { $0.isSpot = true },
         "endSeconds": { $0.endSeconds = 1 },
         "numa": {
             let devices = NUMALayout.Devices(.nvidiaGPU, capacity: [4], allocatable: [4], available: [4])

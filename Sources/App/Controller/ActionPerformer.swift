@@ -31,6 +31,11 @@ struct ActionPerformer: Sendable {
             return await Self.result { () async throws(KubernetesError) in try await self.release(target, assignment) }
         case .bind(_, let assignment):
             return await Self.result { () async throws(KubernetesError) in try await self.bind(target, assignment) }
+        case .evict where action.isDryRun:
+            return await Self.result { () async throws(KubernetesError) in
+                try await self.client.evict(target.key.namespace, target.key.name, uid: target.uid, isDryRun: true)
+                return .succeeded
+            }
         case .evict(_, let reason):
             return await Self.result { () async throws(KubernetesError) in
                 try await self.evict(target, reason, loss)

@@ -98,6 +98,7 @@ public actor Controller {
         CapacityOptions.apply(options.capacity, to: &loop)
         loop.worksInBackground = onPlan == nil
         loop.storesHolds = true
+        loop.triesEvictions = true
         loop.isDryRun = options.isDryRun
         loop.bookingTimes = options.bookingTimes
         if options.capacity != nil, !options.isDryRun {
@@ -430,7 +431,7 @@ public actor Controller {
         self.auditNotices(output)
         if self.loop.isLeader { self.reporting.events += output.lapsedHolds.map(ClusterEvent.init) }
         self.countRepeatedWork(output.actions)
-        self.enqueue(output.actions)
+        self.enqueue(output.actions + output.evictionTrials)
         self.performQueued()
         self.reportStatus()
         self.perform(output.statusWrites)
@@ -493,12 +494,13 @@ public actor Controller {
 
     private func finished(_ action: Action, _ result: ActionResult, after time: Duration) {
         self.running[action.id] = nil
-        self.metrics.add(.actions, [action.kind.title, result.title])
-        self.metrics.observe(.actionTime, [action.kind.title], time.inSeconds)
+        let title = action.isDryRun ? "evict-dry-run" : action.kind.title
+        self.metrics.add(.actions, [title, result.title])
+        self.metrics.observe(.actionTime, [title], time.inSeconds)
         if case .rejected(let why) = result {
             let pod = action.target.key
-            self.journal.log(.warning, "\(action.kind.title) was rejected", [("pod", "\(pod)"), ("why", why)])
-            if case .evict = action.kind { self.journal.auditRefusedEviction(of: action.target) }
+            self.journal.log(.warning, "\(title) was rejected", [("pod", "\(pod)"), ("why", why)])
+            if case .evict = action.kind, !action.isDryRun { self.journal.auditRefusedEviction(of: action.target) }
         }
         if case .succeeded = result { self.notePlacement(action) }
         // The read updated the cache. Import it too, because the result omits some data, such as the devices reserved
@@ -523,7 +525,12 @@ public actor Controller {
 
     private func notePlacement(_ action: Action) {
         switch action.kind {
-        case .release, .bind:
+        case .release(let target, let assignment), .bind(let target, let assignment):
+            if let pod = self.loop.pod(target.key)?.state, pod.stopCost.kind == .ends, pod.usesDevices,
+                self.loop.read({ $0.isSpot(assignment.node) })
+            {
+                self.reporting.events.append(ClusterEvent(endingOnSpot: target, pod.stopCost, assignment.node))
+            }
             guard let created = self.loop.pod(action.target.key)?.state.creationSeconds, created > 0 else { return }
             self.metrics.observe(.placementTime, [action.kind.title], Double(max(0, Timestamp.seconds - created)))
         case .evict, .nominate, .read: break

@@ -207,7 +207,8 @@ package struct PlanRun: Sendable {
             let facts = LoopFacts(
                 faults: faults, market: market, refusals: objects.compactMap(KubeletRefusal.init),
                 stranded: Self.strandedPods(objects, cluster.snapshot),
-                foreign: snapshot.foreignPods(among: objects, settings))
+                foreign: snapshot.foreignPods(among: objects, settings),
+                allowedOnSpot: found.isEmpty ? [] : Set(snapshot.pods.lazy.filter { $0.node == nil }.map(\.key)))
             func plan(_ snapshot: ClusterSnapshot) throws(RefusedPlan) -> PublishedPlan {
                 try self.oneTick(snapshot, pools, claims, settings, facts)
             }
@@ -277,6 +278,8 @@ package struct PlanRun: Sendable {
         let stranded: [PodKey: ManifestObject]
         /// See `ControlLoopConfiguration.foreignPods`.
         let foreign: Set<PodKey>
+        /// The pods for which the controller can buy nothing else. It does not know the pools that a plan finds.
+        var allowedOnSpot: Set<PodKey>
     }
 
     /// Runs one cycle of the controller's loop as a leader, without performing its actions.
@@ -291,6 +294,7 @@ package struct PlanRun: Sendable {
         configuration.pinMillis = 0
         configuration.trustsClaims = true
         configuration.foreignPods = facts.foreign
+        configuration.podsAllowedOnSpot = facts.allowedOnSpot
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.
         if self.request.explain != nil { configuration.planner.fixStepLimit = .max }
@@ -313,6 +317,12 @@ package struct PlanRun: Sendable {
         }
         guard published.purchaseViolations.isEmpty else {
             throw RefusedPlan(plan: published.plan, violations: published.purchaseViolations)
+        }
+        // The controller would offer spot nodes in its next cycle to the pods for which it can buy no others.
+        if !loop.podsAllowedOnSpot.isSubset(of: facts.allowedOnSpot) {
+            var facts = facts
+            facts.allowedOnSpot.formUnion(loop.podsAllowedOnSpot)
+            return try self.oneTick(snapshot, pools, claims, settings, facts)
         }
         // The controller would reserve no nodes in its next cycle for the pods that it buys nodes for.
         var changes = SnapshotChanges()

@@ -65,6 +65,12 @@ extension KeptNode.Reason {
         return switch self.rule {
         case .annotation: "\(subject) has an annotation that forbids disruption"
         case .systemPod: "\(subject) is in kube-system"
+        case .noController where self.protection != nil: "a stop would end the work of \(subject)"
+        case .pinnedPod where self.protection == .localData:
+            "\(subject) has an emptyDir, and is not marked as safe to evict"
+        case .pinnedPod where self.protection == .minimumRun: "\(subject) has not run for queue.minRunSeconds"
+        case .pinnedPod where self.protection == .deadline:
+            "\(subject) would repeat its work, and might miss activeDeadlineSeconds"
         case .noController: "\(subject) has no controller that would create it again"
         case .pinnedPod: "\(subject) may run on this node only"
         case .terminatingPod: "\(subject) is still terminating"

@@ -73,6 +73,7 @@ extension PlanReport {
         let selector = pod.constraints.nodeSelector.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         if !selector.isEmpty { columns.add("selector", selector.joined(separator: ", ")) }
         if let group = pod.group { columns.add("group", group.description + (pod.rank.map { ", rank \($0)" } ?? "")) }
+        columns.add(pod.stopCost)
         return columns.lines(indentation: 2)
     }
 
@@ -192,6 +193,9 @@ extension PlanReport {
                     + (busy ? "; other pods must leave first" : "")
             )
         }
+        let costs = self.snapshot.pods.filter { $0.group != nil && self.topLevelGroup(of: $0.key) == group.key }.map(
+            \.stopCost)
+        if let worst = costs.max(by: { $0.kind < $1.kind }) { columns.add(worst) }
         if let problem = group.problem { columns.add("problem", problem) }
         return columns.lines(indentation: 2)
     }

@@ -31,9 +31,10 @@ extension PlanReport {
         }
         members += self.healthMembers()
         if !self.plan.preemptions.isEmpty {
-            members.append(.init("preemptions", .array(self.plan.preemptions.map(Self.value(of:)))))
+            members.append(.init("preemptions", .array(self.plan.preemptions.map(self.value(of:)))))
         }
         if let purchases { members += purchases.members() }
+        members += self.checkpointMembers
         if !self.keptNodes.isEmpty { members.append(.init("keptNodes", .array(self.keptNodes.map(Self.value(of:))))) }
         return .object(members)
     }

@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// Formats preemptions: the victims, and the pods for which they are evicted.
 extension PlanReport {
-    static func value(of preemption: Preemption) -> ReportValue {
+    func value(of preemption: Preemption) -> ReportValue {
         .object([
             .init("group", .optional(preemption.group?.description)),
             .init(
@@ -16,6 +16,9 @@ extension PlanReport {
                         ])
                     })),
             .init("disruptions", .array(preemption.disruptions.map(Self.value(of:)))),
+            .init(
+                "stop", .optional(preemption.victims.isEmpty ? nil : self.reasons.stopKind(of: preemption.victims).name)
+            ),
         ])
     }
 
@@ -37,6 +40,9 @@ extension PlanReport {
             let who = preemption.group.map { "gang \($0)" } ?? AmountText.list(pods)
             lines.append("  \(who)  capacity reserved on \(AmountText.list(nodes))")
             for disruption in preemption.disruptions { lines.append("      " + Self.text(of: disruption)) }
+            if case let cost = self.reasons.stopCost(of: preemption.victims), !cost.isEmpty {
+                lines.append("      " + cost.trimmingPrefix("; "))
+            }
             if preemption.disruptions.isEmpty { lines.append("      waits for terminating pods") }
         }
         return lines

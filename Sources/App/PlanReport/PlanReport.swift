@@ -18,6 +18,8 @@ public struct PlanReport: Sendable {
     package var packing: PackingGain?
     /// Nil unless a controller has paid for machines.
     package var savings: Savings?
+    /// The largest first.
+    var checkpointSavings: [CheckpointSaving] = []
     /// Nil if no pool is configured.
     public var purchases: PurchaseReport?
     /// Nodes that are bought or about to be bought, by the pod that they are for.

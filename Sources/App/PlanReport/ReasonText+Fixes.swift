@@ -60,21 +60,17 @@ extension ReasonText {
         return statesOthers ? "\(advice), and \(self.message(for: fix))" : advice
     }
 
+    /// What the fix's stops cost, and the budget that forbids them.
     func objection(to fix: Fix) -> String {
-        guard !self.snapshot.budgets.isEmpty else { return "" }
-        let leaving: [PodKey]
-        switch fix {
-        case .preempt(let pods, _), .freePods(let pods, _), .movePods(let pods, _): leaving = pods
-        default: return ""
-        }
-        let pods = leaving.compactMap { key in self.snapshot.podIndex(of: key).map { self.snapshot.pods[$0] } }
-        let budgets = self.snapshot.budgets.filter { pods.count(where: $0.covers) > $0.disruptionsAllowed }
-        guard budgets.isEmpty else {
-            return "; disruption budget \(Self.list(budgets)) currently forbids this"
-        }
-        let doubled = pods.lazy.map { pod in self.snapshot.budgets.filter { $0.covers(pod) } }.first { $0.count > 1 }
-        return doubled.map { "; the API server does not evict pods with two disruption budgets (\(Self.list($0)))" }
-            ?? ""
+        guard case let stopped = fix.stoppedPods, !stopped.isEmpty else { return "" }
+        let budget =
+            switch self.ledger.budgetObjection(to: self.pods(stopped)) {
+            case .exhausted(let budgets)?: "; disruption budget \(Self.list(budgets)) currently forbids this"
+            case .overlapping(let budgets)?:
+                "; the API server does not evict pods with two disruption budgets (\(Self.list(budgets)))"
+            case nil: ""
+            }
+        return budget + self.stopCost(of: stopped)
     }
 
     /// The fix as an instruction.

@@ -4,8 +4,8 @@ extension ReasonText {
     /// What a move needs besides deleting the pods. Empty if their successors get their nodes from Berth.
     func moveAdvice(_ fix: Fix) -> String {
         guard case .movePods(let keys, _) = fix else { return "" }
-        let pods = keys.compactMap(self.snapshot.podIndex).map { self.snapshot.pods[$0] }
-        let bare = pods.filter { $0.succession == .notRecreated }.map(\.key.description)
+        let pods = self.pods(keys)
+        let bare = pods.filter { $0.stopCost.ownCause == .noController }.map(\.key.description)
         guard bare.isEmpty else { return "; no controller replaces \(AmountText.list(bare)), so do that by hand" }
         return pods.contains { $0.succession == .placedByOthers }
             ? "; cordon the freed and empty nodes meanwhile, or kube-scheduler may use them again" : ""

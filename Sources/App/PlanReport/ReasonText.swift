@@ -5,6 +5,7 @@ import SchedulingModel
 /// Sentences start in lower case and have no full stop at the end, so that they can follow a pod's name.
 struct ReasonText: Sendable {
     let snapshot: ClusterSnapshot
+    let ledger: EvictionLedger
     /// For each resource, the largest allocatable amount of any node.
     let largestAllocatable: [ResourceName: Int64]
     /// Pods by node. Empty if no pod has affinity or anti-affinity to others.
@@ -40,6 +41,7 @@ struct ReasonText: Sendable {
     /// - Parameter pending: The pods for which messages will be needed.
     init(snapshot: ClusterSnapshot, pending: [PendingPod] = [], reservations: [Reservation] = []) {
         self.snapshot = snapshot
+        self.ledger = EvictionLedger(budgets: snapshot.budgets)
         self.spares = reservations.filter { $0.cause == .spare }
         let looksAtOthers = snapshot.pods.contains { $0.looksAtOtherPods || $0.keepsOthersAway }
         let bound = looksAtOthers ? snapshot.pods.indices.filter { snapshot.pods[$0].node != nil } : []
@@ -115,6 +117,14 @@ struct ReasonText: Sendable {
         let hardware = self.brokenHardware(pending) + refusals
         let partial = self.partialFit(pending, in: gang)
         var (cause, details) = (partial ?? self.reasonAlone(pending, in: gang), waitsForTurn ? refusals : hardware)
+        if let spot = self.spotAvoidance(pending) {
+            let isOnlyCause =
+                pending.reason == .nodeAffinityMismatch
+                && self.pods([pending.pod]).allSatisfy {
+                    $0.constraints.nodeSelector.isEmpty && $0.constraints.requiredNodeAffinity == nil
+                }
+            cause = isOnlyCause ? spot : "\(cause); \(spot)"
+        }
         // If repairs would let the pod start, the shortage is only a consequence.
         if case .relaxConstraint(let code, _)? = pending.fix, [.nodeUnhealthy, .kubeletRefused].contains(code),
             pending.reason != code, !hardware.isEmpty

@@ -62,6 +62,7 @@ struct AvailableOfferings {
     }
 
     func allows(_ offering: Int, _ scope: PurchaseScope) -> Bool {
+        if scope.avoidsSpot, self.offerings[offering].key.capacityType == .spot { return false }
         if scope.needsNoAccelerator, self.offerings[offering].deviceCount > 0 { return false }
         if scope.isSeenByAutoscaler, self.pools[self.poolByOffering[offering]].isBesideAutoscaler { return false }
         return scope.runSeconds == 0 || self.lifeSeconds(of: offering) ?? .max >= scope.runSeconds

@@ -12,8 +12,12 @@ public struct ConsolidationPlanner: Sendable {
     public var emptyDelaySeconds: Int64 = 300
     /// The period over which savings are counted, in hours: as long as the cluster is expected to stay the same.
     public var savingHours = 4.0
-    /// The work that a moved pod loses, in hours.
+    /// The work that a moved pod loses, in hours, unless its `StopCost` says more.
     public var lostWorkHours = 0.25
+    /// The time until a moved pod works again, in hours.
+    package var restartHours = 0.0
+    /// What else protects pods, besides the `Limits`.
+    package var evictions: EvictionLedger?
     /// The maximum number of under-used nodes that are tried in one call, highest savings first.
     public var trialLimit = 16
     public var configuration: PlannerConfiguration
@@ -102,7 +106,9 @@ public struct ConsolidationPlanner: Sendable {
         var trials = 0
         for node in byPrice where node.emptySinceSeconds == nil && trials < self.trialLimit {
             guard ledger.mayScaleDown(node), let pods = ledger.movablePods(on: node.name), !pods.isEmpty,
-                ledger.mayMove(pods), self.pays(node, moving: pods, ledger.snapshot)
+                ledger.mayMove(pods),
+                self.isWorthMoving(
+                    pods.map { ledger.snapshot.pods[$0] }, off: node.name, ledger.snapshot, atSeconds: now)
             else { continue }
             trials += 1
             if let moves = try ledger.moves(of: pods, awayFrom: node.name, self.configuration) {
@@ -112,14 +118,19 @@ public struct ConsolidationPlanner: Sendable {
         return ledger.scaleDowns
     }
 
-    /// Whether the cost of the node over `savingHours` exceeds the cost of the disruption: the work that the moved pods
-    /// lose, and their Jobs' back-off before they create new pods. Both are valued at the node's price per device, so a
-    /// gang on many nodes counts with all of its devices.
-    private func pays(_ node: OwnedNode, moving pods: [Int], _ snapshot: ClusterSnapshot) -> Bool {
-        let nodeState = snapshot.nodeIndex(of: node.name).map { snapshot.nodes[$0] } ?? NodeState(name: node.name)
-        let moved = pods.map { snapshot.pods[$0] }
-        let waitHours = Double(JobLosses(snapshot.pods).waitSeconds(afterEvicting: moved)) / 3600
-        return self.savingHours > (self.lostWorkHours + waitHours) * Self.share(of: moved, on: nodeState)
+    /// Whether nothing protects the pods, and the cost of the node over `savingHours` exceeds the cost of the disruption: the
+    /// work that the pods lose, and their Jobs' back-off. Both are valued at the node's price per device, so a gang on many
+    /// nodes counts with all of its devices.
+    package func isWorthMoving(
+        _ pods: [PodState], off name: NodeName, _ snapshot: ClusterSnapshot, atSeconds now: Int64
+    ) -> Bool {
+        guard self.evictions?.obstacle(to: pods, for: .move) == nil else { return false }
+        let node = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] } ?? NodeState(name: name)
+        let work = MovedWork(pods: pods, nowSeconds: now)
+        let lostHours = work.lostHours(usually: self.lostWorkHours) + self.restartHours + work.backOffHours
+        guard work.repeats else { return self.savingHours > lostHours * Self.share(of: pods, on: node) }
+        // Berth has paid for the whole node while the job did this work.
+        return min(self.savingHours, work.remainingHours) > lostHours * max(1, Self.share(of: pods, on: node))
     }
 
     /// The share of a node's devices that the pods hold, with at least one device counted. The share can exceed 1 if

@@ -8,12 +8,14 @@ struct PurchaseScope: Hashable, Comparable {
     var isSeenByAutoscaler = false
     /// Excludes machines that end earlier, counted from now; 0 if none does.
     var runSeconds: Int64 = 0
+    /// Excludes spot machines. Such work is bought for first, so that it takes none that are bought for other work.
+    var avoidsSpot = false
 
     static let all = PurchaseScope()
 
     static func < (lhs: Self, rhs: Self) -> Bool {
-        (lhs.needsNoAccelerator ? 1 : 0, lhs.isSeenByAutoscaler ? 1 : 0, rhs.runSeconds)
-            < (rhs.needsNoAccelerator ? 1 : 0, rhs.isSeenByAutoscaler ? 1 : 0, lhs.runSeconds)
+        (lhs.needsNoAccelerator ? 1 : 0, lhs.avoidsSpot ? 0 : 1, lhs.isSeenByAutoscaler ? 1 : 0, rhs.runSeconds)
+            < (rhs.needsNoAccelerator ? 1 : 0, rhs.avoidsSpot ? 0 : 1, rhs.isSeenByAutoscaler ? 1 : 0, lhs.runSeconds)
     }
 }
 
@@ -24,12 +26,15 @@ struct PurchaseScopes {
     private let available: AvailableOfferings
     private let seenByAutoscaler: Set<PodKey>
     private let sparesAccelerators: Bool
+    private let spotRule: SpotRule
+
     /// The lifetimes of the offerings that have one, ascending.
     private let lifetimes: [Int64]
 
     init(_ snapshot: ClusterSnapshot, _ available: AvailableOfferings, _ planner: CapacityPlanner) {
         self.snapshot = snapshot
         self.available = available
+        self.spotRule = SpotRule(pools: available.pools, interruptions: planner.interruptions)
         self.seenByAutoscaler = available.pools.contains(where: \.isBesideAutoscaler) ? planner.seenByAutoscaler : []
         self.sparesAccelerators = planner.sparesAccelerators && available.offerings.contains { $0.deviceCount > 0 }
         self.lifetimes = Set(available.offerings.indices.compactMap(available.lifeSeconds)).sorted()
@@ -37,8 +42,8 @@ struct PurchaseScopes {
 
     /// - Parameter pods: Pods that share a purchase, as positions in the snapshot.
     func scope(of pods: [Int]) -> PurchaseScope {
-        let states = pods.lazy.map { self.snapshot.pods[$0] }
-        var scope = PurchaseScope()
+        let states = pods.map { self.snapshot.pods[$0] }
+        var scope = PurchaseScope(avoidsSpot: self.spotRule.avoidsSpot(states))
         scope.needsNoAccelerator = self.sparesAccelerators && !states.contains(where: \.justifiesAccelerators)
         scope.isSeenByAutoscaler = states.allSatisfy { self.seenByAutoscaler.contains($0.key) }
         guard !self.lifetimes.isEmpty, let longest = states.compactMap(\.knownRunSeconds).max(),

@@ -102,24 +102,29 @@ public struct ReplacementPlanner: Sendable {
         guard DeadlineTerms(of: workload.pods, interruptions: self.interruptions, atSeconds: now) != .urgent else {
             return []
         }
-        let (zones, hours) = (Set(workload.staying.values), self.remainingHours(of: workload, atSeconds: now))
+        let (zones, hours) = (Set(workload.staying.values), self.hours(of: workload, atSeconds: now))
+        guard hours.lost < .infinity else { return [] }
+        let spotRule = SpotRule(pools: pools, interruptions: self.interruptions)
+        let avoidsSpot = Dictionary(grouping: workload.pods, by: \.controller).values.contains {
+            spotRule.successorsAvoidSpot($0, atSeconds: now)
+        }
         let end = now.addingSaturated(Int64(self.savingHours * 3600))
         var (offers, parts): ([(offer: Offer, cost: Double)], [Offer]) = ([], [])
         for pool in pools where pool.priority >= least && short.allSatisfy({ $0.name == pool.name }) {
             for offering in pool.offerings
             where !offering.isBlocked && offering.template.slice == nil && offering.endSeconds ?? .max > end
-                && zones.isSubset(of: [offering.key.zone])
+                && zones.isSubset(of: [offering.key.zone]) && !(avoidsSpot && offering.key.capacityType == .spot)
             {
                 let (count, available) = (
                     Self.count(of: offering, for: workload), min(pool.headroom, pool.availableCount(of: offering))
                 )
                 let offer = Offer(offering: offering, count: count)
                 if count > available {
-                    if let part = self.part(of: workload, on: offering, of: pool, runningFor: hours) {
+                    if let part = self.part(of: workload, on: offering, of: pool, hours) {
                         parts.append(part)
                     }
                 } else if short.isEmpty || count >= workload.bought.count,
-                    self.pays(offer, for: workload, runningFor: hours)
+                    self.pays(offer, for: workload, hours)
                 {
                     offers.append((offer, self.cost(offering, count: count) * Double(count)))
                 }
@@ -134,7 +139,7 @@ public struct ReplacementPlanner: Sendable {
     /// A spot offering that has just refused all of them is still asked for all, with a lower minimum. If spot has returned
     /// meanwhile, the gang would otherwise move again for its last node.
     private func part(
-        of workload: Workload, on offering: NodeOffering, of pool: NodePool, runningFor hours: Double
+        of workload: Workload, on offering: NodeOffering, of pool: NodePool, _ hours: Hours
     ) -> Offer? {
         let isAlike = workload.bought.allSatisfy {
             ($0.offering.key.instanceType, $0.offering.key.zone) == (offering.key.instanceType, offering.key.zone)
@@ -145,7 +150,7 @@ public struct ReplacementPlanner: Sendable {
             let kept = workload.bought.dropFirst(count).reduce(0) { $0 + Double($1.offering.pricePerHourMicroUSD) }
             return self.pays(
                 Offer(offering: offering, count: count), for: workload.replacing(count), keeping: kept,
-                runningFor: hours)
+                hours)
         }
         guard let least = stride(from: 1, through: count, by: max(1, count / 16)).first(where: pays) else { return nil }
         let all = min(workload.bought.count, pool.headroom, pool.countWithinLimits(offering))
@@ -154,19 +159,25 @@ public struct ReplacementPlanner: Sendable {
         return Offer(offering: offering, count: asksForAll ? all : count, minCount: least)
     }
 
-    /// How long the last pod of the workload is expected to run, at most `savingHours`. A job that states no run time is
-    /// expected to run twice as long again as it has so far: the jobs of production traces that last, last long.
-    private func remainingHours(of workload: Workload, atSeconds now: Int64) -> Double {
-        let users = workload.pods.filter(\.usesDevices)
-        let hours = (users.isEmpty ? workload.pods : users).map { pod in
-            if let end = pod.runTime.expectedEnd(atSeconds: now) { return Double(end - now) / 3600 }
-            return pod.runTime.isService ? .infinity : 2 * Self.hoursRun(by: pod, atSeconds: now)
-        }
-        return min(hours.max() ?? 0, self.savingHours)
+    /// The times that decide whether a move pays.
+    private struct Hours {
+        /// How long the move saves money.
+        let remaining: Double
+        /// The work that the move loses.
+        let lost: Double
+        /// How long the new nodes wait for a Job's new pods.
+        let backOff: Double
+        /// What a later interruption loses beyond `InterruptionModel.lostWorkHours`.
+        let furtherRisk: Double
     }
 
-    private static func hoursRun(by pod: PodState, atSeconds now: Int64) -> Double {
-        pod.runningSinceSeconds > 0 ? Double(max(0, now - pod.runningSinceSeconds)) / 3600 : .infinity
+    private func hours(of workload: Workload, atSeconds now: Int64) -> Hours {
+        let (work, usual) = (MovedWork(pods: workload.pods, nowSeconds: now), self.interruptions.lostWorkHours)
+        let lost = work.lostHours(usually: usual)
+        let risk = work.repeats ? (lost + min(work.remainingHours, self.savingHours)) / 2 : lost
+        return Hours(
+            remaining: min(work.remainingHours, self.savingHours), lost: lost, backOff: work.backOffHours,
+            furtherRisk: max(0, risk - usual))
     }
 
     /// As many nodes as the devices of the replaced ones' pods need.
@@ -188,16 +199,17 @@ public struct ReplacementPlanner: Sendable {
     ///
     /// - Parameter kept: The price of the nodes that could be replaced but stay. They share the new nodes' interruptions.
     private func pays(
-        _ offer: Offer, for workload: Workload, keeping kept: Double = 0, runningFor hours: Double
+        _ offer: Offer, for workload: Workload, keeping kept: Double = 0, _ hours: Hours
     ) -> Bool {
         let (count, others) = (workload.bought.count, workload.staying.count)
         let old = workload.bought.reduce(0) { $0 + self.cost($1.offering, count: count + others) }
         let new = self.cost(offer.offering, count: offer.count + others) * Double(offer.count)
         let share = ConsolidationPlanner.share(of: workload.pods, on: workload.bought[0].offering.template)
-        let restart = self.interruptions.lostWorkHours + self.interruptions.restartHours
+        let restart = hours.lost + self.interruptions.restartHours
         let rate = offer.offering.interruptionsPerHour(ofAnyOf: offer.count)
-        let saved = (old - new - kept * rate * restart) * hours / (1 + hours * rate)
-        return saved > old / Double(count) * share * restart + new * self.interruptions.restartHours
+        let risk = rate * (kept * restart + new * hours.furtherRisk)
+        let saved = (old - new - risk) * hours.remaining / (1 + hours.remaining * rate)
+        return saved > old / Double(count) * share * restart + new * (self.interruptions.restartHours + hours.backOff)
     }
 
     // MARK: Trials

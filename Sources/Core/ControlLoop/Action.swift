@@ -32,6 +32,8 @@ public struct Action: Hashable, Sendable {
 
     public let id: ActionID
     public let kind: Kind
+    /// True for the actions of `Output.evictionTrials`.
+    package internal(set) var isDryRun = false
 
     public init(id: ActionID, kind: Kind) {
         self.id = id

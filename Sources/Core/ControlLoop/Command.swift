@@ -2,7 +2,7 @@ import SchedulingModel
 
 /// What a part asks the loop to do at once. Parts never call each other: the loop passes each command on.
 enum Command: Sendable {
-    case evict(ObservedPod, EvictionReason)
+    case evict([Eviction])
     case mark(PodTarget, CheckpointMark)
     /// Forgets the checkpoint marks about a node whose notice has ended.
     case forgetMarks(NodeName)
@@ -31,7 +31,7 @@ extension ControlLoop {
     mutating func perform(_ commands: [Command]) {
         for command in commands {
             switch command {
-            case .evict(let pod, let reason): self.evict(pod, because: reason)
+            case .evict(let evictions): self.evict(evictions)
             case .mark(let target, let mark): self.checkpointMarks.tell(target, mark)
             case .forgetMarks(let node): self.checkpointMarks.noticeEnded(of: node)
             case .delete(let machine, let token): self.launches.delete(machine, of: token)

@@ -8,6 +8,7 @@ extension ControlLoop {
         guard self.isLeader, self.hasSynced else { return }
         if !self.isBlind { self.perform(self.consolidation.step(self.taintWrites, self.view)) }
         self.perform(self.interruptions.step(self.view))
+        self.stepEvictions(now)
         self.stepLaunches(now)
         self.stepTaints(now)
         self.checkpointMarks.step(&self.outbox, now)

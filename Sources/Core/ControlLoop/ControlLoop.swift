@@ -35,7 +35,9 @@ public struct ControlLoop: Sendable {
     var gathering: GatheringGroups
     var topologyWaits = TopologyWaits()
     var preemptions = Preemptions()
-    var preemptionCounts = PreemptionCounts()
+    var evictions = Evictions()
+    var predecessors = Predecessors()
+    var spotAvoidance: SpotAvoidance
     var holds = Holds()
     var holdStore = RecordStore<HoldMemory>()
     /// Until when a new leader plans nothing, because it does not know the stored holds yet.
@@ -83,6 +85,7 @@ public struct ControlLoop: Sendable {
         self.health = HealthTracker(configuration)
         self.placer = Placer(configuration: configuration.planner)
         self.decisions = PodDecisions(configuration)
+        self.spotAvoidance = SpotAvoidance(excusing: configuration.podsAllowedOnSpot)
         self.bookings = Bookings(times: configuration.bookingTimes)
         self.launches = NodeLaunches(configuration)
         self.monthlyLimit = MonthlyLimit(configuration)
@@ -109,6 +112,7 @@ public struct ControlLoop: Sendable {
         var deadlines = [self.cycleDueMillis ?? self.cycleDeadlines(after: self.cycleMillis).min()].compactMap(\.self)
         if self.isLeader {
             deadlines += self.decisions.deadlines + self.capacityDeadlines + self.holds.nominations.writeDeadlines
+            deadlines += self.evictions.deadlines
         }
         if self.hasSynced, let due = self.health.nextDeadline(isLeader: self.isLeader) {
             deadlines.append(max(due, self.now))
@@ -301,6 +305,7 @@ public struct ControlLoop: Sendable {
     private mutating func stepDown(_ now: Instant) {
         self.isLeader = false
         self.analyses.forgetRequest()
+        self.take(self.evictions.stepDown())
         self.outbox.stepDown()
         self.decisions.stepDown(now)
         self.preemptions = Preemptions()

@@ -93,10 +93,14 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var worksInBackground = false
     /// Whether the caller answers `Output.holdStoreCall`.
     package var storesHolds = false
+    /// Whether the caller answers `Output.evictionTrials`.
+    package var triesEvictions = false
     /// Whether this process never leads, and only shows its plans.
     package var isDryRun = false
     /// The waiting pods that cannot reserve or borrow nodes. Nil if each pod's mechanism says so; `berth plan` passes none.
     package var foreignPods: Set<PodKey>?
+    /// What an earlier pass of `berth plan` has found. See `ControlLoop.podsAllowedOnSpot`.
+    package var podsAllowedOnSpot: Set<PodKey> = []
 
     /// How often the month's spending is recorded, if the pools have a limit for it. Nil if the caller stores no record.
     package var spendingIntervalMillis: Int64?

@@ -47,6 +47,14 @@ struct Outbox: Sendable {
         return id
     }
 
+    mutating func ask(dryRunOf kind: Action.Kind, _ now: Instant) -> ActionID {
+        var action = Action(id: self.nextActionID(), kind: kind)
+        action.isDryRun = true
+        self.podCalls[action.id] = (action, now)
+        self.output.evictionTrials.append(action)
+        return action.id
+    }
+
     mutating func ask(_ call: StoreCall<FaultMemory>) { self.output.faultStoreCall = call }
 
     mutating func ask(_ call: StoreCall<HoldMemory>) { self.output.holdStoreCall = call }

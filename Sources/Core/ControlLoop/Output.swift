@@ -2,6 +2,8 @@
 package struct Output: Sendable {
     /// To be performed and answered with `Event.finished`.
     package var actions: [Action] = []
+    /// Evictions to try as dry runs, and to answer with `Event.finished`. Empty unless the loop `triesEvictions`.
+    package var evictionTrials: [Action] = []
     /// To be performed and answered with `Event.poolFinished`.
     package var poolActions: [PoolAction] = []
     package var cleanups: [Cleanup] = []

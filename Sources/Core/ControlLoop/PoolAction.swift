@@ -47,6 +47,8 @@ public struct CheckpointMark: Hashable, Sendable {
     package var fault: String?
     /// Whether the cause is that Berth replaces the node by a cheaper one.
     package var isForReplacement = false
+    /// Set if the node stays, and Berth evicts the pod for this reason.
+    package var eviction: EvictionReason?
 
     public init(node: NodeName, byMillis: Int64?, comesBack: Bool = false) {
         self.node = node

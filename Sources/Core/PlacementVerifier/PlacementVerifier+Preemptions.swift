@@ -83,7 +83,7 @@ extension PlacementVerifier {
             self.snapshot.pods[index].node != nil && !self.snapshot.pods[index].isTerminating
         }
         func stays(_ index: Int) -> Bool { runs(index) && !victims.contains(self.snapshot.pods[index].key) }
-        for root in roots.sorted() {
+        for root in roots.sorted() where forest[root]?.isEvictedSingly != true {
             let left = forest.members(under: root).filter(stays)
             guard !left.isEmpty else { continue }
             if let fewest = forest[root]?.minPods, left.count < fewest {

@@ -3,12 +3,12 @@ import SchedulingModel
 /// Which pods may be evicted or moved for a pending pod or gang. Preemption, reservations and fixes all ask this rule;
 /// the verifier has its own.
 ///
-/// Disruption budgets are counted in `BudgetLedger`.
+/// It compares priorities. `EvictionCause` has the protections.
 struct EvictionRule {
     /// Whether Berth may evict by itself. If not, a fix can still name the pods to evict by hand.
     let mayPreempt: Bool
-    /// Whether a fix may ask to move a pod that its owner would have to create again.
-    private var movesPodsWithoutController = false
+    /// The most expensive stop that a fix may propose.
+    private var dearestStop = StopCost.Kind.ends
     private let lowestPriority: Int32
     /// The highest priority of a pod that may be asked to move.
     private let movablePriority: Int32
@@ -35,48 +35,44 @@ struct EvictionRule {
 
     /// Whether the pod may be evicted now, for any workload of a higher priority.
     static func isPossibleVictim(_ pod: PodState, _ rules: QueueRules) -> Bool {
-        pod.isEvictable && !rules.isYoung(pod)
+        pod.node != nil && !pod.isTerminating
+            && EvictionCause.preemption.protection(of: pod, isYoung: rules.isYoung(pod)) == nil
     }
 
     /// Whether a fix may propose to evict the pod. A terminating pod needs no protection.
     func mayEvict(_ pod: PodState) -> Bool {
-        self.outranks(pod.priority) && (pod.isTerminating || Self.isPossibleVictim(pod, self.rules))
+        self.outranks(pod.priority)
+            && (pod.isTerminating || pod.stopCost.kind <= self.dearestStop && Self.isPossibleVictim(pod, self.rules))
     }
 
     /// Whether Berth can evict the pod at any time from now on or, if it is pending, after it has got a node.
     func mayEvictAtAnyTime(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
-        guard self.mayPreempt, self.outranks(pod.priority) else { return false }
-        let isPossible =
-            pod.node == nil
-            ? self.rules.policy.minRunSeconds == 0 && !pod.isDaemonOrStaticPod && !pod.isProtected && !pod.isTerminating
-            : Self.isPossibleVictim(pod, self.rules)
-        return isPossible && !budgets.contains { $0.covers(pod) }
+        guard self.mayPreempt, self.outranks(pod.priority), !pod.isTerminating else { return false }
+        let isYoung = pod.node == nil ? self.rules.policy.minRunSeconds > 0 : self.rules.isYoung(pod)
+        return EvictionCause.preemption.protection(of: pod, isYoung: isYoung) == nil
+            && !budgets.contains { $0.covers(pod) }
     }
 
     /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
-    func mayMove(_ pod: PodState, under budgets: [DisruptionBudget]) -> Bool {
-        Self.isPossibleVictim(pod, self.rules) && !pod.refusesDisruption && pod.priority <= self.movablePriority
-            && !self.rules.isPreemptedRepeatedly(pod)
-            && (self.movesPodsWithoutController || pod.succession != .notRecreated)
-            && Self.mayMoveTogether([pod], under: budgets)
+    func mayMove(_ pod: PodState, _ ledger: EvictionLedger) -> Bool {
+        !pod.isTerminating && pod.priority <= self.movablePriority && pod.stopCost.kind <= self.dearestStop
+            && !self.rules.isPreemptedRepeatedly(pod) && ledger.obstacle(to: [pod], for: .advice) == nil
     }
 
-    /// A move that `search` finds. It names pods without a controller only if no other move is found.
-    func bestMove(in snapshot: ClusterSnapshot, _ search: (EvictionRule) -> Fix?) -> Fix? {
-        var lenient = self
-        lenient.movesPodsWithoutController = true
-        // Most searches find nothing, so the wider one comes first.
-        let fix = search(lenient)
-        guard case .movePods(let pods, _)? = fix,
-            pods.compactMap(snapshot.podIndex).contains(where: { snapshot.pods[$0].succession == .notRecreated })
-        else { return fix }
-        return search(self) ?? fix
-    }
-
-    /// Whether the budgets allow evicting all these pods, and their Jobs replace them.
-    static func mayMoveTogether(_ pods: [PodState], under budgets: [DisruptionBudget]) -> Bool {
-        budgets.allSatisfy { pods.count(where: $0.covers) <= max(0, $0.disruptionsAllowed) }
-            && JobLosses(pods).endedJobs(byEvicting: pods).isEmpty
+    /// The fix with the cheapest kind of stop that `search` finds.
+    func cheapestFix(in snapshot: ClusterSnapshot, _ search: (EvictionRule) -> Fix?) -> Fix? {
+        // Most searches find nothing, so the widest one comes first.
+        guard let fix = search(self) else { return nil }
+        let stopped = fix.stoppedPods.compactMap(snapshot.podIndex).map { snapshot.pods[$0] }.filter {
+            !$0.isTerminating
+        }
+        var stricter = self
+        switch stopped.map(\.stopCost.kind).max() {
+        case .ends?: stricter.dearestStop = .repeats
+        case .repeats?: stricter.dearestStop = .resumes
+        case .resumes?, .serves?, nil: return fix
+        }
+        return stricter.cheapestFix(in: snapshot, search) ?? fix
     }
 
     /// The fix that evicts these pods.

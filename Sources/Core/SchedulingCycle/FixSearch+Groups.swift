@@ -126,8 +126,10 @@ extension FixSearch {
     }
 
     private mutating func groupPreemption(_ top: Int, under rule: EvictionRule, on nodes: [Int]) -> Fix? {
-        guard let needed = self.release(on: nodes, lettingIn: top, where: rule.mayEvict) else { return nil }
-        return rule.fix(evicting: self.keys(needed), from: self.nodes(of: needed))
+        rule.cheapestFix(in: self.snapshot) { rule in
+            guard let needed = self.release(on: nodes, lettingIn: top, where: rule.mayEvict) else { return nil }
+            return rule.fix(evicting: self.keys(needed), from: self.nodes(of: needed))
+        }
     }
 
     /// A fix that moves other pods to other nodes so that the gang fits.
@@ -136,9 +138,9 @@ extension FixSearch {
     }
 
     private mutating func groupMove(_ top: Int, under rule: EvictionRule, from nodes: [Int]) -> Fix? {
-        let budgets = self.snapshot.budgets
-        return rule.bestMove(in: self.snapshot) { rule in
-            self.groupMove(top, from: nodes) { rule.mayMove($0, under: budgets) }
+        let ledger = self.ledger
+        return rule.cheapestFix(in: self.snapshot) { rule in
+            self.groupMove(top, from: nodes) { rule.mayMove($0, ledger) }
         }
     }
 

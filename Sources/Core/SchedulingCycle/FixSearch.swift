@@ -8,6 +8,8 @@ import SchedulingModel
 struct FixSearch {
     var state: SolverState
     let rules: QueueRules
+    lazy var ledger = EvictionLedger(
+        budgets: self.snapshot.budgets, minRunSeconds: self.rules.policy.minRunSeconds, atSeconds: self.rules.now)
     /// What is left of `PlannerConfiguration.fixStepLimit`. The search only counts; its caller decides when to stop.
     var stepsLeft = 0
     /// Why the most recently examined pod may not run on each node, in the state before any trial.
@@ -191,12 +193,18 @@ struct FixSearch {
     }
 
     private mutating func preemption(_ pod: Int, _ candidates: [Int]) -> Fix? {
-        let rule = EvictionRule(for: self.snapshot.pods[pod], self.rules)
-        var best: (victims: [Int], node: Int)?
+        EvictionRule(for: self.snapshot.pods[pod], self.rules).cheapestFix(in: self.snapshot) {
+            self.preemption(pod, candidates, under: $0)
+        }
+    }
+
+    private mutating func preemption(_ pod: Int, _ candidates: [Int], under rule: EvictionRule) -> Fix? {
+        var best: (victims: [Int], node: Int, cost: (Int64, Int))?
         for node in candidates {
             let lower = self.victims(on: node) { rule.mayEvict(self.snapshot.pods[$0]) }
             guard let needed = self.smallestRelease(lower, lettingIn: pod, on: node) else { continue }
-            if best.map({ needed.count < $0.victims.count }) ?? true { best = (needed, node) }
+            let cost = (self.repeatedWork(of: needed), needed.count)
+            if best.map({ cost < $0.cost }) ?? true { best = (needed, node, cost) }
         }
         guard let best else { return nil }
         return rule.fix(evicting: self.keys(best.victims), from: [self.snapshot.nodes[best.node].name])
@@ -248,22 +256,32 @@ struct FixSearch {
         return needed.isEmpty ? nil : needed
     }
 
+    /// The device seconds that these pods would repeat. The loss of local data counts as more than any.
+    private func repeatedWork(of pods: [Int]) -> Int64 {
+        pods.map { self.snapshot.pods[$0] }.reduce(0) { sum, pod in
+            guard !pod.stopCost.hasLocalData else { return .max }
+            let seconds = pod.stopCost.kind == .repeats ? pod.secondsRun(atSeconds: self.rules.now) ?? 0 : 0
+            return sum.addingSaturated(seconds.multipliedSaturated(by: Int64(max(1, pod.deviceCount))))
+        }
+    }
+
     /// Moves up to `moveLimit` pods off one node to others where they fit.
     private mutating func move(_ pod: Int, _ nodes: [Int]) -> Fix? {
-        EvictionRule(for: self.snapshot.pods[pod], self.rules).bestMove(in: self.snapshot) {
+        EvictionRule(for: self.snapshot.pods[pod], self.rules).cheapestFix(in: self.snapshot) {
             self.move(pod, nodes, under: $0)
         }
     }
 
     private mutating func move(_ pod: Int, _ nodes: [Int], under rule: EvictionRule) -> Fix? {
         var moves: [(pods: [Int], node: Int)] = []
+        let ledger = self.ledger
         for node in nodes {
-            let movable = self.victims(on: node) { rule.mayMove(self.snapshot.pods[$0], under: self.snapshot.budgets) }
+            let movable = self.victims(on: node) { rule.mayMove(self.snapshot.pods[$0], ledger) }
             guard let needed = self.smallestRelease(movable, lettingIn: pod, on: node) else { continue }
             if needed.count <= Self.moveLimit { moves.append((needed, node)) }
         }
-        let fewestFirst = moves.indices.sorted { (moves[$0].pods.count, $0) < (moves[$1].pods.count, $1) }
-        for move in fewestFirst {
+        let costs = moves.indices.map { (self.repeatedWork(of: moves[$0].pods), moves[$0].pods.count, $0) }
+        for (_, _, move) in costs.sorted(by: <) {
             let node = moves[move].node
             guard let fix = self.move(pod, to: node, moves[move].pods),
                 self.holdsAfterMoving(fix, { $0.state.fit(pod, on: node) != nil })
@@ -287,9 +305,8 @@ struct FixSearch {
     ///
     /// - Parameter isAllowed: Whether pods may move to a node. A pod never moves to its original node.
     mutating func moves(_ released: [Int], where isAllowed: (Int) -> Bool = { _ in true }) -> Fix? {
-        guard EvictionRule.mayMoveTogether(released.map { self.snapshot.pods[$0] }, under: self.snapshot.budgets) else {
-            return nil
-        }
+        let pods = released.map { self.snapshot.pods[$0] }
+        guard self.ledger.obstacle(to: pods, for: .advice) == nil else { return nil }
         var targets: [PodKey: NodeName] = [:]
         let sizes = released.map {
             (devices: self.deviceCount($0), cpu: self.snapshot.pods[$0].requests[.cpu], pod: $0)

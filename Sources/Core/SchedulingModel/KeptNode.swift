@@ -5,9 +5,9 @@ public struct KeptNode: Hashable, Sendable {
         case annotation = "Annotation"
         /// The pod is part of the cluster's own components.
         case systemPod = "SystemPod"
-        /// No controller would recreate the pod.
+        /// No controller is known to recreate the pod's work.
         case noController = "NoController"
-        /// The pod can run only on this node.
+        /// The pod must stay on this node, for example for its affinity or its data.
         case pinnedPod = "PinnedPod"
         /// The pod is terminating.
         case terminatingPod = "TerminatingPod"
@@ -34,6 +34,8 @@ public struct KeptNode: Hashable, Sendable {
         public var rule: Rule
         /// The pod that prevents the scale-down; nil if the cause is the node or its pool.
         public var pod: PodKey?
+        /// Set if it says more than `rule`.
+        package var protection: Protection?
 
         public init(_ rule: Rule, pod: PodKey? = nil) {
             self.rule = rule

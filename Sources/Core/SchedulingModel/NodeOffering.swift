@@ -67,6 +67,7 @@ public struct NodeOffering: Hashable, Sendable {
         self.pricePerHourMicroUSD = pricePerHourMicroUSD
         self.interruptionsPerHour = interruptionsPerHour
         self.template = template
+        self.template.isSpot = key.capacityType == .spot
     }
 }
 

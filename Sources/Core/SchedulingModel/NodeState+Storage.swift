@@ -11,6 +11,7 @@ extension NodeState {
         @usableFromInline var nvlinkDomain: String?
         var providerID: String?
         var refusesDisruption = false
+        var isSpot = false
         var creationSeconds: Int64 = 0
         var notReadySinceSeconds: Int64 = 0
         var endSeconds: Int64?

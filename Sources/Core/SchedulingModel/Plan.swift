@@ -391,3 +391,13 @@ public struct ServedDevices: Hashable, Sendable {
         self.atMost = atMost
     }
 }
+
+extension Fix {
+    /// The running pods that the fix would evict or move.
+    package var stoppedPods: [PodKey] {
+        switch self {
+        case .preempt(let pods, _), .freePods(let pods, _), .movePods(let pods, _): pods
+        default: []
+        }
+    }
+}

@@ -27,6 +27,8 @@ public struct PodGroup: Hashable, Sendable {
     package var hasFixedSize = false
     /// Whether preemption must evict all members or none, even those above the minimum.
     package var isEvictedWhole = false
+    /// Whether preemption takes single members: the gang is only inferred, and its Job would fail if it lost them all.
+    package var isEvictedSingly = false
     /// Whether the group requires an NVLink domain only because its members claim channels of a ComputeDomain.
     package var isNVLinkInferred = false
     /// Whether the members are a group only to be placed near each other. Each one preempts for itself.

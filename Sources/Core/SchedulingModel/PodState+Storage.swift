@@ -22,6 +22,7 @@ extension PodState {
         var refusesDisruption: Bool = false
         var deadline: WorkDeadline?
         var jobRetries: JobRetries?
+        var stopCost = StopCost(.unstated)
         var controllerName: String?
         var boxedStall: SharedStorage<Stall>?
         var runTime = RunTime()

@@ -293,6 +293,8 @@ public struct SchedulingConstraints: Hashable, Sendable {
     public var deviceChoices: [NodeName: [DeviceSet]] = [:]
     /// Whether the pod stays off nodes that are on probation after a repair. Only the control loop sets this.
     package var avoidsProbation = false
+    /// Whether the pod stays off spot nodes, as if by its node affinity. Only the control loop sets this.
+    package var avoidsSpot = false
     /// The pod's controller, if a `RefusalPause` concerns only its pods. Only the control loop sets this.
     package var refusedController: ControllerKey?
     /// The extended resources of each container that requests any, in order. Nil unless several containers do.
@@ -317,11 +319,13 @@ public struct SchedulingConstraints: Hashable, Sendable {
     }
 
     /// Whether `selects` is true for every node.
-    public var selectsEveryNode: Bool { self.nodeSelector.isEmpty && self.requiredNodeAffinity == nil }
+    public var selectsEveryNode: Bool {
+        self.nodeSelector.isEmpty && self.requiredNodeAffinity == nil && !self.avoidsSpot
+    }
 
     /// Whether the node's labels and name match nodeSelector and required node affinity.
     public func selects(_ node: NodeState) -> Bool {
-        self.nodeSelector.allSatisfy { node.labels[$0.key] == $0.value }
+        !(self.avoidsSpot && node.isSpot) && self.nodeSelector.allSatisfy { node.labels[$0.key] == $0.value }
             && (self.requiredNodeAffinity?.matches(name: node.name, labels: node.labels) ?? true)
     }
 

@@ -54,6 +54,10 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public var highestPriority = Int.min
     /// Jobs that fail permanently because they lose more pods than their retry limits allow.
     public var endedJobs = 0
+    /// Added to `endedJobs` in comparisons: the victims of other owners whose work ends.
+    package var endedPods = 0
+    /// The work that starts again from the beginning: devices times seconds. At least 1 if any victim repeats its work.
+    package var repeatedDeviceSeconds: Int64 = 0
     /// The number of victims that are single pods or members of a gang that is evicted as a whole.
     public var evictedPods = 0
     /// Added to `evictedPods` in comparisons: a victim that was preempted repeatedly counts as several.
@@ -64,7 +68,9 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public var jobWaitSeconds = 0
     /// The number of devices that all victims request together.
     public var accelerators = 0
-    /// The work that is lost: each victim's devices times the seconds that it has run.
+    /// The sum of the times that the victims state between their checkpoints.
+    package var checkpointSeconds: Int64 = 0
+    /// Each victim's devices times the seconds that it has run.
     package var lostDeviceSeconds: Int64 = 0
     /// The negated start time of the victim that has run longest, so that younger victims are preferred.
     public var age = Int64.min
@@ -74,6 +80,9 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public mutating func add(_ other: Self) {
         self.highestPriority = max(self.highestPriority, other.highestPriority)
         self.endedJobs += other.endedJobs
+        self.endedPods += other.endedPods
+        self.repeatedDeviceSeconds = self.repeatedDeviceSeconds.addingSaturated(other.repeatedDeviceSeconds)
+        self.checkpointSeconds += other.checkpointSeconds
         self.evictedPods += other.evictedPods
         self.extraWeight += other.extraWeight
         self.shrunkPods += other.shrunkPods
@@ -86,12 +95,15 @@ public struct DisruptionCost: Hashable, Comparable, Sendable {
     public static func < (lhs: Self, rhs: Self) -> Bool {
         // Swift cannot compare tuples of more than six elements.
         guard lhs.harm == rhs.harm else { return lhs.harm < rhs.harm }
-        return (lhs.jobWaitSeconds, lhs.accelerators, lhs.lostDeviceSeconds, lhs.age)
-            < (rhs.jobWaitSeconds, rhs.accelerators, rhs.lostDeviceSeconds, rhs.age)
+        return (lhs.jobWaitSeconds, lhs.accelerators, lhs.checkpointSeconds, lhs.lostDeviceSeconds, lhs.age)
+            < (rhs.jobWaitSeconds, rhs.accelerators, rhs.checkpointSeconds, rhs.lostDeviceSeconds, rhs.age)
     }
 
-    private var harm: (Int, Int, Int, Int) {
-        (self.highestPriority, self.endedJobs, self.evictedPods + self.extraWeight, self.shrunkPods)
+    private var harm: (Int, Int, Int64, Int, Int) {
+        (
+            self.highestPriority, self.endedJobs + self.endedPods, self.repeatedDeviceSeconds,
+            self.evictedPods + self.extraWeight, self.shrunkPods
+        )
     }
 }
 

@@ -24,13 +24,21 @@ extension KubernetesClient {
     public func evict(
         _ namespace: String, _ name: String, uid: String, graceSeconds: Int64? = nil
     ) async throws(KubernetesError) {
+        try await self.evict(namespace, name, uid: uid, graceSeconds: graceSeconds, isDryRun: false)
+    }
+
+    /// - Parameter isDryRun: The server checks the budgets and its admission policies, but evicts nothing.
+    package func evict(
+        _ namespace: String, _ name: String, uid: String, graceSeconds: Int64? = nil, isDryRun: Bool
+    ) async throws(KubernetesError) {
         var options: JSONTree = ["preconditions": ["uid": .string(uid)]]
         options["gracePeriodSeconds"] = graceSeconds.map(JSONTree.integer)
+        if isDryRun { options["dryRun"] = ["All"] }
         let eviction: JSONTree = [
             "apiVersion": "policy/v1", "kind": "Eviction",
             "metadata": ["name": .string(name), "namespace": .string(namespace)], "deleteOptions": options,
         ]
-        let target = ResourcePath.pod(namespace, name).subresource("eviction").target
+        let target = ResourcePath.pod(namespace, name).subresource("eviction").target + (isDryRun ? "?dryRun=All" : "")
         _ = try await self.send("POST", target, body: eviction)
     }
 

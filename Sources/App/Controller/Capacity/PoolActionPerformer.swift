@@ -158,7 +158,8 @@ struct PoolActionPerformer: Sendable {
         // failure to write the event is ignored.
         let event = ClusterEvent(
             apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
-            reason: "NodeInterrupted", note: "node \(mark.node) \(what); checkpoint by \(time)",
+            reason: mark.eviction == nil ? "NodeInterrupted" : "EvictionPlanned",
+            note: (mark.eviction?.sentence(fault: nil) ?? "node \(mark.node) \(what)") + "; checkpoint by \(time)",
             isWarning: true, action: "Interrupting")
         try? await event.create(with: self.client, at: self.timestamp(), by: self.instance)
         try await self.client.patch(

@@ -1,3 +1,4 @@
+import CapacityPlanner
 package import ClusterImport
 package import ControlLoop
 import LoopImport
@@ -11,12 +12,14 @@ package struct ReportSettings: Sendable {
     let pools: [NodePool]
     /// For the trials of a report.
     let planner: PlannerConfiguration
+    let interruptions: InterruptionModel
 
     /// - Parameter pools: The pools that the loop was given.
     package init(_ configuration: BerthConfiguration, pools: [NodePool]) {
         self.hoursPerWeek = configuration.capacity.hoursPerWeek
         self.pools = pools
-        self.planner = ControlLoopConfiguration(configuration).planner
+        let loop = ControlLoopConfiguration(configuration)
+        (self.planner, self.interruptions) = (loop.planner, loop.interruptions)
     }
 }
 
@@ -40,5 +43,7 @@ extension PlanReport {
         self.keptNodes = published.keptNodes
         self.startingNodes = published.startingNodes
         self.unbound = published.unbound
+        self.reviewSpot(
+            saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints)
     }
 }

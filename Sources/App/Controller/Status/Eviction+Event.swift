@@ -1,4 +1,5 @@
 import ControlLoop
+import PlanReport
 import SchedulingModel
 
 extension ClusterEvent {
@@ -14,20 +15,29 @@ extension ClusterEvent {
             reason: isPreempted ? "Preempted" : "Evicted", note: reason.sentence(fault: fault) + (loss?.sentence ?? ""),
             isWarning: true, action: "Evicting")
     }
+
+    /// The warning for a pod that Berth has placed on a spot node although a stop ends its work.
+    init(endingOnSpot target: PodTarget, _ cost: StopCost, _ node: NodeName) {
+        self.init(
+            apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
+            reason: "WorkEndsOnSpot",
+            note: "node \(node) is a spot machine, and one interruption ends this work: \(cost.causeText)",
+            isWarning: true, action: "Scheduling")
+    }
 }
 
 extension JobLosses.Loss {
     fileprivate var sentence: String {
         if self.isEnd {
-            return ". Job \(self.job) exceeds its backoffLimit and fails. To prevent this, add a podFailurePolicy that "
-                + "ignores DisruptionTarget"
+            return ". Job \(self.job) exceeds its backoffLimit and fails. To prevent this, give a gang "
+                + "backoffLimitPerIndex instead, and a single pod a podFailurePolicy that ignores DisruptionTarget"
         }
         return ". Job \(self.job) creates a new pod after its back-off of \(self.waitSeconds) s"
     }
 }
 
 extension EvictionReason {
-    fileprivate func sentence(fault: String?) -> String {
+    func sentence(fault: String?) -> String {
         func cause(_ node: NodeName) -> String {
             fault.map { "node \(node) reports \($0)" } ?? "the cloud reclaims node \(node)"
         }

@@ -76,6 +76,10 @@ extension ControlLoop {
     mutating func publish(_ analysis: Analysis, _ now: Instant) {
         let capacity = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
         self.noteNewNodes(capacity, now)
+        for pod in self.spotAvoidance.excuse(capacity.purchases?.unserved ?? []) {
+            self.kept.noteChange(of: pod)
+            self.outbox.requestCycle()
+        }
         self.published = PublishedPlan(
             cycle: self.cycleCount, atMillis: analysis.time.millis, snapshot: analysis.snapshot,
             plan: self.addingStuckPods(self.correctingReasons(analysis.outcome.plan), analysis.snapshot),

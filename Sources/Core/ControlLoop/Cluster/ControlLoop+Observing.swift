@@ -30,6 +30,9 @@ extension ControlLoop {
     ///   changes no plan.
     @discardableResult
     mutating func see(_ pod: ObservedPod, _ now: Instant) -> Bool {
+        var pod = pod
+        // A program that uses the library can say this only through `isRecreated`.
+        if !pod.isRecreated, pod.state.stopCost.ownCause == .unstated { pod.state.stopCost.ownCause = .noController }
         let key = pod.state.key
         let known = self.pods[key]
         if let known {
@@ -44,7 +47,7 @@ extension ControlLoop {
         {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
-        if known?.uid != pod.uid, !pod.isLateMember { self.preemptionCounts.noteNew(pod.state, now) }
+        if known?.uid != pod.uid, !pod.isLateMember { self.predecessors.noteNew(pod.state, now) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.noteIfRival(pod, known: known?.uid == pod.uid ? known : nil, now)
         self.cluster.take(pod, now)
@@ -52,7 +55,7 @@ extension ControlLoop {
             self.lateMembers.noteChange(in: pod.state.group ?? known?.state.group)
         }
         if pod.wasEvicted, known?.wasEvicted != true { self.moves.noteEviction(of: pod.state, self.configuration, now) }
-        if pod.state.isTerminating, known?.state.isTerminating == false { self.countIfEvicted(pod) }
+        if pod.state.isTerminating, known?.state.isTerminating == false { self.noteStop(of: pod) }
         self.health.podChanged(pod.state, now)
         self.consolidation.podChanged(pod, known: known)
         if known?.uid != pod.uid, pod.state.node == nil, let key = pod.state.group {
@@ -95,17 +98,23 @@ extension ControlLoop {
             self.holds.noteLoss(of: pod, from: gang, self.now)
         }
         self.lateMembers.noteChange(in: pod.state.group)
-        if !pod.state.isTerminating { self.countIfEvicted(pod) }
+        if !pod.state.isTerminating { self.noteStop(of: pod) }
         self.cluster.remove(key)
         self.noteDeparture(of: pod.state)
         self.kept.noteChange(of: key)
         self.decisions.podRemoved(key)
         self.recovery.podRemoved(key)
         self.preemptions.forget(key)
-        self.preemptionCounts.forget(key)
+        self.predecessors.forget(key)
+        self.spotAvoidance.forget(key)
         self.holds.nominations.forget(key)
         self.checkpointMarks.podRemoved(key)
         return true
+    }
+
+    private mutating func noteStop(of pod: ObservedPod) {
+        self.evictions.podLeft(pod.state.key)
+        self.predecessors.noteStop(of: pod, self.view)
     }
 
     mutating func noteChange(of group: PodGroupKey) {

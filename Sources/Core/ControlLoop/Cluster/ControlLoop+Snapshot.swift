@@ -48,7 +48,7 @@ extension ControlLoop {
         let snapshot = ClusterSnapshot(
             nodes: self.nodes.values.map { Self.state($0, decided) }, pods: pods,
             groups: groups + missing.map(PodGroup.init(missing:)), topology: self.topology,
-            budgets: self.remainingBudgets)
+            budgets: self.plannedBudgets)
         return (snapshot, missing)
     }
 
@@ -75,6 +75,12 @@ extension ControlLoop {
             let machines = (Array(ends.keys) + formerEnds.keys).filter { ends[$0] != formerEnds[$0] }
             nodes.formUnion(machines.compactMap { self.cluster.nodeByMachine[$0] })
         }
+        if decided.spotMachines != before.spotMachines {
+            nodes.formUnion(
+                decided.spotMachines.symmetricDifference(before.spotMachines).compactMap {
+                    self.cluster.nodeByMachine[$0]
+                })
+        }
         for name in nodes {
             let before = snapshot.node(name)
             let state = self.nodes[name].map { Self.state($0, decided) }
@@ -82,11 +88,15 @@ extension ControlLoop {
             if let state { changes.nodes.append(state) } else { changes.removedNodes.append(name) }
         }
         if snapshot.topology != self.topology { changes.topology = self.topology }
-        if case let budgets = self.remainingBudgets, snapshot.budgets != budgets { changes.budgets = budgets }
+        if case let budgets = self.plannedBudgets, snapshot.budgets != budgets { changes.budgets = budgets }
         return changes
     }
 
     // MARK: Decisions
+
+    private var plannedBudgets: [DisruptionBudget] {
+        self.budgets.isEmpty || !self.decisions.isEvicting ? self.budgets : self.ledger().budgets
+    }
 
     /// Decisions change pods, and so do the passing of time, their nodes and the other members of their gangs.
     private mutating func notePodsChangedWithoutEvent(_ now: Instant) {
@@ -102,12 +112,18 @@ extension ControlLoop {
         let overdue = self.cluster.terminations.reaching(
             self.configuration.leavingMillis, after: self.kept.decided.time)
         for (pod, _) in overdue.prefix(while: { $0.time <= now }) { self.kept.noteChange(of: pod) }
+        if self.hasPools || !self.spotAvoidance.isEmpty {
+            for pod in self.spotAvoidance.review(self.kept.changedPods, self.predecessors, self.view) {
+                self.kept.noteChange(of: pod)
+            }
+        }
         if self.configuration.planner.preempts { self.kept.reviewUnsettledGroups(in: self.cluster, self.decisions) }
     }
 
     private mutating func decidedFacts(_ now: Instant) -> DecidedFacts {
         var facts = DecidedFacts(time: now)
         facts.endSecondsByMachine = self.launches.table.endSecondsByMachine
+        facts.spotMachines = self.launches.table.spotMachines
         let gathering = self.gatheringGroups(now)
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
@@ -133,6 +149,7 @@ extension ControlLoop {
         if !decided.endSecondsByMachine.isEmpty, node.endSeconds == nil, let machine = node.machine {
             node.endSeconds = decided.endSecondsByMachine[machine]
         }
+        if !decided.spotMachines.isEmpty, node.machine.map(decided.spotMachines.contains) == true { node.isSpot = true }
         guard decided.closedNodes.contains(node.name), !node.taints.contains(.scaleDown) else { return node }
         node.taints.append(.scaleDown)
         return node
@@ -165,6 +182,7 @@ extension ControlLoop {
         {
             (state.queueStanding, state.creationSeconds) = (.resumes, min(since, state.creationSeconds))
         }
+        if state.node == nil, self.spotAvoidance.pods.contains(state.key) { state.constraints.avoidsSpot = true }
         decided.probation.restrict(&state, in: self.groups)
         state.markRefused(ifAmong: decided.pausedControllers)
         return self.withPreemptionFacts(state, pod, self.kept.unsettledGroups, now)

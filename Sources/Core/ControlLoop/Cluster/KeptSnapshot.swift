@@ -62,6 +62,7 @@ struct DecidedFacts {
     /// The pods whose state depends on the time or on other pods. Each cycle compares them again.
     var pods: Set<PodKey> = []
     var endSecondsByMachine: [MachineID: Int64] = [:]
+    var spotMachines: Set<MachineID> = []
     /// Leaf groups (groups without subgroups) whose member pods may still be being created.
     var gatheringGroups: Set<PodGroupKey> = []
     /// Nodes that are being scaled down or are interrupted. They get no new pods, even before the watch shows their

@@ -11,10 +11,10 @@ extension GangRecovery {
     /// fit. `Instant.max` if there is no such member.
     func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> Instant {
         let hierarchy = GroupHierarchy(snapshot.groups)
-        let losses = view.jobLosses
+        let ledger = view.ledger()
         return self.pinned.holds.compactMap { key, pin -> Instant? in
             guard let pod = view.pods[key], hierarchy.gang(of: pod.state) == group, let node = pod.pinnedNode,
-                !view.isLeaving(pod), !Self.isReplaced(pod, losses)
+                !view.isLeaving(pod), ledger.obstacle(to: [pod.state], for: .lostPin) != nil
             else { return nil }
             if view.nodes[node] == nil { return .min }
             return pin.isFutile ? pin.sinceMillis + view.configuration.leavingMillis : nil
@@ -22,17 +22,12 @@ extension GangRecovery {
         .min() ?? .max
     }
 
-    /// Whether the pod's controller would create a replacement if this pod alone were evicted.
-    private static func isReplaced(_ pod: ObservedPod, _ losses: JobLosses) -> Bool {
-        pod.isRecreated && losses.spared([pod.state]) == [true]
-    }
-
     // MARK: Reasons
 
     /// The data needed to explain why pods are stuck. It is collected once for all stuck pods.
     private struct Surroundings {
         let hierarchy: GroupHierarchy
-        let losses: JobLosses
+        let ledger: EvictionLedger
         /// The pods on each node, without DaemonSet and static pods.
         let podsByNode: [NodeName: [PodState]]
         let memberCounts: [PodGroupKey: Int]
@@ -48,7 +43,7 @@ extension GangRecovery {
             if let gang = hierarchy.gang(of: pod.state), !view.isLeaving(pod) { memberCounts[gang, default: 0] += 1 }
         }
         return Surroundings(
-            hierarchy: hierarchy, losses: view.jobLosses, podsByNode: podsByNode, memberCounts: memberCounts)
+            hierarchy: hierarchy, ledger: view.ledger(), podsByNode: podsByNode, memberCounts: memberCounts)
     }
 
     /// Adds the stuck pods to the plan's pending pods.
@@ -86,12 +81,16 @@ extension GangRecovery {
         var detail =
             "the pod \(relation) node \(pod.pinnedNode?.rawValue ?? ""), which \(self.stateOfNode(pod, surroundings, view))"
         var fix: Fix?
+        let hasNode = pod.pinnedNode.flatMap { view.nodes[$0] } != nil
+        let stays = surroundings.ledger.obstacle(to: [pod.state], for: hasNode ? .restart : .lostPin) != nil
         if !pod.isRecreated {
             detail += "; a pod cannot change its node, and no controller replaces this one"
             fix = pod.isPinnedByUs ? .createAgain(pods: [key]) : .correctObject
-        } else if !Self.isReplaced(pod, surroundings.losses), let job = pod.state.jobRetries?.job {
+        } else if stays, let job = pod.state.jobRetries?.job {
             detail += "; a pod cannot change its node, and Job \(job) would fail if it lost this one"
             fix = .raiseBackoffLimit(job: "\(key.namespace)/\(job)")
+        } else if stays {
+            detail += "; a pod cannot change its node, and its owner may fail if it loses this one"
         } else {
             detail += "; the pod is evicted, and its controller creates a new pod"
         }

@@ -56,14 +56,14 @@ struct GangRecovery: Sendable {
         for (key, reason) in self.uselessPins(isNews: isNews, view) { reasons[key] = reason }
         if let group = self.gangToHoldAgain(snapshot, view) {
             var members = self.evictableMembers(of: group, snapshot, view)
-            let comeBack = !view.areReplaced(members).contains(false)
+            let comeBack = view.survivesRestart(view.stayingPods(members))
             let brokenMillis = comeBack ? view.now : self.brokenMillis(group, snapshot, view)
             if !comeBack { members.removeAll { view.pods[$0]?.state.node == nil } }
             if brokenMillis > view.now {
                 // Not all members would be re-created, so evicting them would end a gang that can still become
                 // complete.
                 self.partialGangs.leave(group, untilMillis: brokenMillis, isFutile: true)
-            } else if !view.budgetsAllow(members) {
+            } else if !view.ledger().budgetsAllow(view.stayingPods(members)) {
                 // A PodDisruptionBudget forbids the eviction. Check again when the budgets change.
                 self.partialGangs.leave(group, isFutile: false)
             } else if let waiting = self.podsHelped(
@@ -90,11 +90,16 @@ struct GangRecovery: Sendable {
         if isNews { self.pinned.lookAtStuck(view.now) }
         let useless = self.uselessPinsOfAll(view)
         if useless.isEmpty { return [] }
-        let areReplaced = view.areReplaced(useless.map(\.0))
-        for (pin, isReplaced) in zip(useless, areReplaced) where !isReplaced {
-            self.pinned.rest(pin.0, patienceMillis: view.configuration.leavingMillis, view.now)
+        var ledger = view.ledger()
+        return useless.filter { key, reason in
+            let pod = view.stayingPods([key])
+            guard ledger.obstacle(to: pod, for: view.cause(of: reason)) == nil else {
+                self.pinned.rest(key, patienceMillis: view.configuration.leavingMillis, view.now)
+                return false
+            }
+            ledger.spend(pod)
+            return true
         }
-        return zip(useless, areReplaced).filter(\.1).map(\.0)
     }
 
     private mutating func uselessPinsOfAll(_ view: ClusterView) -> [(PodKey, EvictionReason)] {

@@ -41,10 +41,12 @@ struct MovesForGangs: Sendable {
         self.moved.append(Moved(namespace: pod.key.namespace, requests: pod.requests, time: now))
     }
 
-    /// Notes the eviction of a pod for the gang.
-    mutating func noteMove(of pod: PodState, for gang: PodGroupKey, _ view: ClusterView) {
+    /// Ends the reservation of the gang, because a pod is not moved after all.
+    mutating func cancel(_ now: Instant) { self.deadline = self.deadline.map { min($0, now) } }
+
+    /// Notes that pods are about to be evicted for the gang.
+    mutating func begin(for gang: PodGroupKey, _ view: ClusterView) {
         let oldest = view.now - view.configuration.restMillis
-        self.noteEviction(of: pod, view.configuration, view.now)
         self.served = self.served.filter { $0.value > oldest }
         self.served[gang] = view.now
         self.awaiting = Set(
@@ -66,9 +68,13 @@ struct MovesForGangs: Sendable {
             Self.gangLimit)
         guard !gangs.isEmpty else { return [] }
         let rules = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds)
+        let (ledger, leavingSpot) = (view.ledger(), view.podsLeavingSpot(among: snapshot.pods))
         var pods = snapshot.pods.map { state in
             var state = state
-            if state.node != nil, !self.mayMove(state, view) { state.refusesDisruption = true }
+            if state.node != nil, !self.isCandidate(state, view) || !view.mayEvict([state], for: .move, ledger) {
+                state.refusesDisruption = true
+            }
+            if leavingSpot.contains(state.key) { state.constraints.avoidsSpot = true }
             return state
         }
         pods.bindStandIns(of: plan.reservations, in: snapshot)
@@ -78,8 +84,7 @@ struct MovesForGangs: Sendable {
                 budgets: snapshot.budgets), rules)
         for entry in gangs {
             guard let gang = entry.group, let move = search.moves(for: gang) else { continue }
-            guard view.budgetsAllow(move.pods), view.areReplaced(move.pods).allSatisfy(\.self)
-            else { continue }
+            guard view.mayEvict(view.stayingPods(move.pods), for: .move, ledger) else { continue }
             self.targets = Dictionary(zip(move.pods, move.to)) { $1 }
             let reasons = Dictionary(move.pods.map { ($0, EvictionReason.moved(for: gang)) }) { $1 }
             return [.evict(reasons, groups: Self.leaves(of: gang, view), waiting: entry.pods)]
@@ -105,9 +110,8 @@ struct MovesForGangs: Sendable {
     }
 
     /// Whether the pod gets a successor that Berth places, and is not itself the successor of a recent move.
-    private func mayMove(_ state: PodState, _ view: ClusterView) -> Bool {
-        guard let pod = view.pods[state.key], pod.isRecreated, pod.state.node != nil,
-            pod.mechanism == .binding || pod.isPinnedByUs
+    private func isCandidate(_ state: PodState, _ view: ClusterView) -> Bool {
+        guard let pod = view.pods[state.key], pod.mechanism == .binding || pod.isPinnedByUs
         else { return false }
         let created = view.configuration.instant(at: WallTime(seconds: state.creationSeconds))
         return !(pod.followsMove && view.now < created + view.configuration.restMillis)

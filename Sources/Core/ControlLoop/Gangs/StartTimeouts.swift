@@ -64,7 +64,7 @@ struct StartTimeouts: Sendable {
         let others = members.map(\.state).filter { !late.contains($0.key) }
         guard others.isEmpty || !GangStatus(groups, members: others).incompleteTopGroups.isEmpty,
             members.contains(where: \.state.usesDevices), members.allSatisfy(\.wasPlacedByUs),
-            !view.areReplaced(keys).contains(false), view.budgetsAllow(keys)
+            view.mayEvict(members.map(\.state), for: .restart, view.ledger())
         else { return nil }
         let reasons = Dictionary(uniqueKeysWithValues: keys.map { ($0, EvictionReason.notStarted(gang)) })
         return .evict(reasons, groups: groups.map(\.key), waiting: [])

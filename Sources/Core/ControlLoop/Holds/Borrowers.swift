@@ -12,7 +12,7 @@ enum Borrowers {
             }
             let gangs = Set(late.compactMap(view.gangs.gang(of:)))
             let keys = Set(late.map(\.key)).union(gangs.flatMap(view.holders(of:)).map(\.state.key))
-            guard view.budgetsAllow(Array(keys)) else { return nil }
+            guard view.mayEvict(view.stayingPods(keys), for: .lateBorrower, view.ledger()) else { return nil }
             return .evict(
                 Dictionary(uniqueKeysWithValues: keys.map { ($0, .overran(for: holder.key)) }),
                 groups: gangs.sorted().flatMap(view.gangs.groups(of:)).map(\.key), waiting: [holder.key])

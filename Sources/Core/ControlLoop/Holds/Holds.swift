@@ -26,7 +26,7 @@ struct Holds: Sendable {
     private var replacements: Set<String> = []
     private var restarts: [PodGroupKey: HoldMemory.Restart] = [:]
 
-    /// How long a controller may take to replace a pod. A Job waits 10 s after the first loss, and twice as long each time.
+    /// How long a controller may take to replace a pod, after a Job's back-off.
     private static let successorMillis: Int64 = 120_000
     /// How long a gang has to take its nodes after the last one has joined.
     private static let launchMillis: Int64 = 30_000
@@ -48,10 +48,10 @@ struct Holds: Sendable {
             Successor(pod: pod.state, node: node, end: now + Self.successorMillis))
     }
 
-    /// - Parameter eviction: When the pod is evicted.
-    mutating func noteMove(of pod: PodState, in gang: PodGroupKey?, to node: NodeName, _ eviction: Instant) {
+    /// - Parameter created: When the successor can first be created.
+    mutating func noteMove(of pod: PodState, in gang: PodGroupKey?, to node: NodeName, _ created: Instant) {
         self.successors[Self.moved(pod, gang), default: []].append(
-            Successor(pod: pod, node: node, end: eviction + Self.successorMillis))
+            Successor(pod: pod, node: node, end: created + Self.successorMillis))
     }
 
     /// Ends the wait for one moved pod of the same workload, if possible the one that was expected on this node.
@@ -69,8 +69,9 @@ struct Holds: Sendable {
     /// Call it for each member that Berth evicts in order to start the gang again.
     mutating func noteRestart(of gang: PodGroupKey, evicting member: PodState, _ now: WallTime) {
         let since = min(member.creationSeconds, self.restarts[gang]?.waitingSinceSeconds ?? .max)
+        let backOff = member.jobRetries == nil ? 0 : Int64(JobRetries.longestWaitSeconds)
         self.restarts[gang] = HoldMemory.Restart(
-            waitingSinceSeconds: since, endSeconds: now.seconds + Self.restartSeconds)
+            waitingSinceSeconds: since, endSeconds: now.seconds + backOff + Self.restartSeconds)
     }
 
     // MARK: A change of the leader
@@ -96,7 +97,8 @@ struct Holds: Sendable {
     mutating func recall(_ memory: HoldMemory, _ configuration: ControlLoopConfiguration, _ now: Instant) {
         self.restarts.merge(memory.restarts) { own, _ in own }
         // Another process may have written it with a clock that is ahead.
-        let latest = now + InterruptedNodes.Notice.replacementMillis + Self.successorMillis
+        let backOffMillis = Int64(JobRetries.longestWaitSeconds) * 1000
+        let latest = now + InterruptedNodes.Notice.replacementMillis + Self.successorMillis + backOffMillis
         for (standIn, stored) in Dictionary(grouping: memory.successors, by: \.standIn)
         where self.successors[standIn] == nil {
             if standIn.cause == .moved { self.recalled.insert(standIn) }
@@ -113,9 +115,9 @@ struct Holds: Sendable {
         for standIn in exchange(&self.recalled, with: []) {
             var arrived: Set<PodKey> = []
             self.successors[standIn]?.removeAll { successor in
-                let eviction = view.configuration.wallTime(at: successor.end - Self.successorMillis).seconds
+                let earliest = view.configuration.wallTime(at: successor.end - Self.successorMillis).seconds
                 return view.cluster.pods(on: successor.node).map(\.state).sorted { $0.key < $1.key }.contains {
-                    $0.creationSeconds >= eviction && Self.moved($0, view.gangs.gang(of: $0)) == standIn
+                    $0.creationSeconds >= earliest && Self.moved($0, view.gangs.gang(of: $0)) == standIn
                         && arrived.insert($0.key).inserted
                 }
             }

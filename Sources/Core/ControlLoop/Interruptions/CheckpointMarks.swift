@@ -20,6 +20,7 @@ struct CheckpointMarks: Sendable {
     /// it.
     mutating func tell(_ target: PodTarget, _ mark: CheckpointMark) {
         if let known = self.writes[target.key], known.target.uid == target.uid,
+            mark.eviction == nil || known.mark.eviction == nil,
             (known.mark.byMillis ?? .max) <= (mark.byMillis ?? .max)
         {
             return
@@ -28,6 +29,10 @@ struct CheckpointMarks: Sendable {
     }
 
     mutating func podRemoved(_ pod: PodKey) { self.writes[pod] = nil }
+
+    mutating func evictionDropped(of pod: PodKey) {
+        if self.writes[pod]?.mark.eviction != nil { self.writes[pod] = nil }
+    }
 
     /// Forgets the marks for a node that is gone or is not reclaimed after all. The marks of a later notice are then
     /// written even if their time is not earlier.

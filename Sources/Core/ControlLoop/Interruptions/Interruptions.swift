@@ -81,7 +81,7 @@ struct Interruptions: Sendable {
                 continue
             }
             if self.nodes.beginEvicting(from: name) { self.record(name, notice, .evicting, view) }
-            self.evict(from: name, besides: &evicted, view)
+            self.evict(from: name, notice, besides: &evicted, view)
         }
         return self.takeCommands()
     }
@@ -101,43 +101,48 @@ struct Interruptions: Sendable {
         return (notices + announcements + ends).earliest(after: view.now)
     }
 
-    /// Evicts the node's pods. Of a gang that moves as a whole, the members on other nodes are evicted, too.
+    /// Proposes to evict the node's pods. Of a gang that moves as a whole, the members on other nodes go, too.
     ///
     /// - Parameter evicted: Pods whose eviction the view does not show yet.
-    private mutating func evict(from name: NodeName, besides evicted: inout Set<PodKey>, _ view: ClusterView) {
-        let isRetired = self.nodes.notices[name].map { view.isRetired(name, by: $0) } ?? false
+    private mutating func evict(
+        from name: NodeName, _ notice: InterruptedNodes.Notice, besides evicted: inout Set<PodKey>, _ view: ClusterView
+    ) {
+        let cause = view.cause(of: notice, on: name)
         let staying = view.cluster.pods(on: name).filter {
             $0.state.node == name && !$0.state.isDaemonOrStaticPod && !view.isLeaving($0)
-                && !evicted.contains($0.state.key) && !($0.state.refusesDisruption && isRetired)
-                && self.nodes.mustLeave($0, view)
-        }
-        guard !staying.isEmpty else { return }
+                && !evicted.contains($0.state.key) && self.nodes.mustLeave($0, view)
+        }.sorted { $0.state.key < $1.state.key }
+        guard
+            staying.contains(where: { notice.isForReplacement || cause.protection(of: $0.state, isYoung: false) == nil }
+            )
+        else { return }
         self.markPods(view)
-        if self.nodes.notices[name]?.isForReplacement == true {
-            for pod in view.podsRestarting(on: [name])
-            where !view.isLeaving(pod) && evicted.insert(pod.state.key).inserted {
-                if let gang = view.gangs.gang(of: pod.state) { self.nodes.moved(gang) }
-                let own = pod.state.node.flatMap { self.nodes.notices[$0]?.isForReplacement == true ? $0 : nil }
-                self.commands.append(.evict(pod, .replaced(own ?? name)))
+        var evictions: [Eviction] = []
+        func propose(_ pods: [ObservedPod], _ reason: (NodeName) -> EvictionReason) {
+            let new = pods.filter { !view.isLeaving($0) && evicted.insert($0.state.key).inserted }.map(\.state)
+            if !new.isEmpty {
+                evictions.append(Eviction(uniqueKeysWithValues: new.map { ($0.key, reason($0.node ?? name)) }))
             }
         }
-        for gang in self.nodes.movingGangs.sorted() {
-            let members = view.holders(of: gang).filter { !evicted.contains($0.state.key) }
-            guard members.contains(where: { $0.state.node == name }) else { continue }
-            if isRetired, members.contains(where: \.state.refusesDisruption) {
-                evicted.formUnion(members.map(\.state.key))
-                continue
-            }
-            self.nodes.moved(gang)
-            for pod in members {
-                evicted.insert(pod.state.key)
-                self.commands.append(
-                    .evict(pod, pod.state.node == name ? .interrupted(name) : .gangMoves(gang, from: name)))
+        if notice.isForReplacement {
+            let pods = view.podsRestarting(on: [name])
+            for case let gang? in pods.map({ view.gangs.gang(of: $0.state) }) { self.nodes.moved(gang) }
+            propose(pods) { .replaced(self.nodes.notices[$0]?.isForReplacement == true ? $0 : name) }
+        }
+        let membersByGang = Dictionary(grouping: staying) { view.gangs.gang(of: $0.state) }
+        for gang in membersByGang.keys.compactMap(\.self).sorted() {
+            let (members, answer) = (view.holders(of: gang), self.nodes.answers[gang])
+            // A survey forgets the answer while the gang's dry runs are tried.
+            let moves =
+                answer == .move
+                || answer == nil && cause != .reclaimedNode && members.contains(where: \.restartsWithGang)
+            if moves, cause == .reclaimedNode { self.nodes.moved(gang) }
+            propose(moves ? members : membersByGang[gang, default: []]) {
+                $0 == name ? .interrupted(name) : .gangMoves(gang, from: name)
             }
         }
-        for pod in staying.sorted(by: { $0.state.key < $1.state.key }) where evicted.insert(pod.state.key).inserted {
-            self.commands.append(.evict(pod, .interrupted(name)))
-        }
+        for pod in membersByGang[nil, default: []] { propose([pod], EvictionReason.interrupted) }
+        self.commands.append(.evict(evictions))
     }
 
     /// Marks the pods that are affected by an interruption. It runs in each cycle and before evictions, because a pod

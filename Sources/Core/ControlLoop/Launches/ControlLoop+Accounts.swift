@@ -46,7 +46,7 @@ extension ControlLoop {
         return Int64(min(prices.reduce(0, +), 9e18))
     }
 
-    /// The price of the pod's share of its bought node, for the time that an interruption loses on average, but at most its age. Nil if the
+    /// The price of the pod's share of its bought node, for the work that its stop loses. Nil if the
     /// eviction has another cause than the cloud or a saving.
     package func restartCostMicroUSD(of key: PodKey, because reason: EvictionReason) -> Int64? {
         if !reason.isInterruption { guard case .consolidated = reason else { return nil } }
@@ -55,7 +55,8 @@ extension ControlLoop {
         else { return nil }
         let age = Double(self.view.wallSeconds.subtractingSaturated(pod.state.runningSinceSeconds)) / 3600
         let costs = self.configuration.interruptions
-        let hours = min(max(0, age), costs.lostWorkHours + costs.restartHours)
+        let hours = min(
+            max(0, age), pod.state.stopCost.kind >= .repeats ? .infinity : costs.lostWorkHours + costs.restartHours)
         return Int64(min(Double(self.view.price(of: claim)) * Self.share(of: [pod], on: node) * hours, 9e18))
     }
 

@@ -12,6 +12,8 @@ struct LaunchTable: Sendable {
     /// The known ends of machines, in seconds since 1970. It is written only if an end changes, so that comparing it
     /// with an earlier copy is usually O(1).
     private(set) var endSecondsByMachine: [MachineID: Int64] = [:]
+    /// Like `endSecondsByMachine`, it is written only if it changes.
+    private(set) var spotMachines: Set<MachineID> = []
 
     struct PricedOffering: Hashable {
         var offering: NodeOffering.ID
@@ -31,8 +33,10 @@ struct LaunchTable: Sendable {
             guard machines != before else { return }
             for machine in before where self.tokenByMachine[machine.id] == token {
                 self.tokenByMachine[machine.id] = nil
+                self.spotMachines.remove(machine.id)
             }
             for machine in machines { self.tokenByMachine[machine.id] = token }
+            if newValue?.claim.offering.capacityType == .spot { self.spotMachines.formUnion(machines.map(\.id)) }
         }
     }
 

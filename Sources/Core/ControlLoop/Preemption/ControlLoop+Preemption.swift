@@ -21,12 +21,13 @@ extension ControlLoop {
         let reserved = self.admitBorrowers(
             on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places), now)
         self.nominate(own.flatMap(\.reservations) + reserved + self.plannedForOthers(plan), now)
-        for preemption in own where !preemption.disruptions.isEmpty {
-            guard let lead = preemption.reservations.first?.pod else { continue }
+        let evicting = own.filter { !$0.disruptions.isEmpty && !$0.reservations.isEmpty }
+        let evictions = evicting.map { preemption in
+            Eviction(preemption.victims.map { ($0, .preempted(for: preemption.reservations[0].pod)) }) { $1 }
+        }
+        self.evict(evictions)
+        for preemption in evicting where !self.isBlind {
             self.preemptions.pause(preemption.reservations.map(\.pod), self.configuration, now)
-            for pod in preemption.victims.compactMap({ self.pods[$0] }) where !self.isLeaving(pod) {
-                self.evict(pod, because: .preempted(for: lead))
-            }
         }
     }
 
@@ -114,46 +115,17 @@ extension ControlLoop {
         self.recovery.budgetsChanged(now)
     }
 
-    /// What the budgets allow after the evictions in progress. Otherwise each cycle would spend the same allowance
-    /// again, until the watch shows the evictions.
-    var remainingBudgets: [DisruptionBudget] {
-        var budgets = self.budgets
-        if budgets.isEmpty { return [] }
-        let victims = self.decisions.evictions.keys.compactMap { [pods = self.pods] in pods[$0]?.state }
-        if victims.isEmpty { return budgets }
-        var selectors = SelectorIndex<Int>()
-        for index in budgets.indices { selectors.add(index, budgets[index].selector) }
-        for victim in victims where victim.node != nil && !victim.isTerminating {
-            for index in selectors.candidates(for: victim.labels)
-            where budgets[index].disruptionsAllowed > 0 && budgets[index].covers(victim) {
-                budgets[index].disruptionsAllowed -= 1
-            }
-        }
-        return budgets
-    }
-
     // MARK: Preemptors and protected pods
 
     /// Whether Berth has stopped preempting for this pod, because it has reached `preemptionLimit`.
     package func hasGivenUpEvicting(for key: PodKey) -> Bool { self.preemptions.hasGivenUp(key) }
-
-    /// Call it once, when the pod begins to terminate or is gone. Every eviction counts, because a standby replica cannot
-    /// tell their causes apart.
-    mutating func countIfEvicted(_ pod: ObservedPod) {
-        let isOwn = self.decisions.evictions[pod.state.key] != nil
-        guard pod.state.node != nil, isOwn || pod.wasEvicted else { return }
-        var state = pod.state
-        state.preemptionCount = self.preemptionCounts.byPod[state.key] ?? 0
-        let rules = QueueRules(self.configuration.planner, atSeconds: self.configuration.wallTime(at: self.now).seconds)
-        self.preemptionCounts.noteEviction(of: state, after: rules.recentPreemptions(of: state), self.now)
-    }
 
     /// The pod's state, with the facts about preemption that only the control loop knows, such as its nominated node.
     func withPreemptionFacts(
         _ state: PodState, _ pod: ObservedPod, _ unsettled: UnsettledGroups, _ now: Instant
     ) -> PodState {
         var state = state
-        if let count = self.preemptionCounts.byPod[state.key] { state.preemptionCount = count }
+        self.predecessors.apply(to: &state)
         if state.isTerminating { state.isTerminationOverdue = self.isTerminationOverdue(state.key, now) }
         // A pod is not a victim while its binding is in progress, because the binding may still succeed. Neither is a
         // pod on which the API server recently rejected an action.

@@ -35,7 +35,7 @@ extension Purchasing {
         for gang in view.interrupted.answers.keys.sorted() where view.interrupted.answers[gang] == .replace {
             let members = view.holders(of: gang)
             let keys = Set(members.map(\.state.key))
-            guard !keys.isDisjoint(with: unserved), !view.areReplaced(members.map(\.state.key)).contains(false) else {
+            guard !keys.isDisjoint(with: unserved), view.survivesRestart(members.map(\.state)) else {
                 continue
             }
             let future = FutureCluster(view, plan, snapshot, moving: gang)

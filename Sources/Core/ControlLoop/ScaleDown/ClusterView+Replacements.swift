@@ -1,4 +1,5 @@
 import CapacityPlanner
+import SchedulingCycle
 import SchedulingModel
 
 /// Which nodes are replaced together, and whether they may be.
@@ -60,27 +61,16 @@ extension ClusterView {
         return workload.bought.isEmpty || workload.pods.isEmpty ? nil : workload
     }
 
-    /// When the oldest pod has run for `consolidateMillis`, and the youngest for its pool's `consolidateAfterSeconds`. So new pods
-    /// do not keep a node alive, unless its pool asks for that.
+    /// When the oldest pod has run for `consolidateMillis`, and the youngest for its pool's `consolidateAfterSeconds` and
+    /// `minRunSeconds`. So new pods do not keep a node alive, unless a setting asks for that.
     func earliestMove(of pods: [PodState], on node: NodeName) -> Instant {
         let starts = pods.map {
             self.configuration.instant(at: WallTime(seconds: min($0.runningSinceSeconds, self.wallSeconds)))
         }
         guard let oldest = starts.min(), let youngest = starts.max() else { return self.now }
-        return max(oldest + self.configuration.consolidateMillis, youngest + self.poolDelayMillis(of: node))
-    }
-
-    /// Whether all these pods run, and may be evicted together.
-    ///
-    /// - Parameter others: Pods that go first. They use up the same budgets and retries of Jobs.
-    func mayMove(_ pods: [PodState], after others: some Sequence<PodKey> = []) -> Bool {
-        let namespaces = Set(pods.map(\.key.namespace))
-        let keys = others.filter { namespaces.contains($0.namespace) }.sorted() + pods.map(\.key)
-        return pods.allSatisfy { pod in
-            var state = pod
-            if self.pods[pod.key]?.isPinnedByUs == true { state.dropPin() }
-            return pod.node != nil && !pod.isTerminating && !MoveTrials.mustNotMove(state, self)
-        } && self.budgetsAllow(keys) && !self.areReplaced(keys).suffix(pods.count).contains(false)
+        let minRunMillis = self.configuration.planner.queue.minRunSeconds.multipliedSaturated(by: 1000)
+        return max(
+            oldest + self.configuration.consolidateMillis, youngest + max(minRunMillis, self.poolDelayMillis(of: node)))
     }
 
     /// How many more nodes the pools' disruption budgets allow to be replaced. Pools without a budget are left out.
@@ -117,9 +107,11 @@ extension ClusterView {
             claim.replaces.map(nodes.contains) == true
                 && self.readyNodes(of: claim)?.count ?? -1 >= min(claim.count, noticed.count)
         }
+        var ledger = self.ledger()
+        ledger.spend(self.stayingPods(evicted))
         return (isReady || own.compactMap { self.gangs.gang(of: $0.state) }.contains(where: self.isBelowMinimum))
             && !noticed.contains { self.nodes[$0]?.refusesDisruption == true }
-            && self.mayMove(self.podsRestarting(on: noticed).filter(stays).map(\.state), after: evicted)
+            && self.mayEvict(self.podsRestarting(on: noticed).filter(stays).map(\.state), for: .move, ledger)
     }
 }
 

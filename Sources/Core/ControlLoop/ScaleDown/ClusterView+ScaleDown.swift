@@ -1,4 +1,5 @@
 import CapacityPlanner
+import SchedulingCycle
 import SchedulingModel
 
 extension ClusterView {
@@ -59,7 +60,9 @@ extension ClusterView {
 
     /// How long the pods on the bought node must not have changed before they are moved.
     func consolidateMillis(of name: NodeName) -> Int64 {
-        max(self.configuration.consolidateMillis, self.poolDelayMillis(of: name))
+        max(
+            self.configuration.consolidateMillis, self.poolDelayMillis(of: name),
+            self.configuration.planner.queue.minRunSeconds.multipliedSaturated(by: 1000))
     }
 
     func poolDelayMillis(of name: NodeName) -> Int64 {

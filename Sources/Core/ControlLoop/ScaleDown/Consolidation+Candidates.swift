@@ -7,7 +7,9 @@ extension Consolidation {
         _ snapshot: ClusterSnapshot, _ candidates: [ConsolidationPlanner.OwnedNode], _ reserved: Set<NodeName>,
         _ view: ClusterView
     ) -> ConsolidationQuestion {
-        let fixed = snapshot.pods.filter { $0.refusesDisruption || view.pods[$0.key]?.isRecreated == false }
+        let fixed = snapshot.pods.filter {
+            $0.stopCost.kind == .repeats || EvictionCause.move.protection(of: $0, isYoung: false) != nil
+        }
         return ConsolidationQuestion(
             snapshot: SnapshotDigest.text(of: snapshot), fixed: Set(fixed.map(\.key)),
             budgets: view.scaleDownLimits.nodeBudgets,

@@ -55,9 +55,8 @@ extension Consolidation {
         else { return [] }
         if node.refusesDisruption { return [.init(.annotation)] }
         let sorted = pods.sorted { $0.state.key < $1.state.key }
-        let blocking = sorted.compactMap { pod in
-            self.ruleAgainstMoving(pod, view).map { KeptNode.Reason($0, pod: pod.state.key) }
-        }
+        let ledger = view.ledger()
+        let blocking = sorted.compactMap { KeptNode.Reason(keeping: $0, ledger) }
         if !blocking.isEmpty { return blocking }
         let pool = view.claim(of: node).flatMap { claim in view.templates.pool(named: claim.pool) }
         if pool?.movesPods == false { return [.init(.whenEmpty)] }
@@ -65,12 +64,23 @@ extension Consolidation {
         return sorted.map { .init(.noRoomElsewhere, pod: $0.state.key) }
     }
 
-    private func ruleAgainstMoving(_ pod: ObservedPod, _ view: ClusterView) -> KeptNode.Rule? {
-        if pod.state.isTerminating { return .terminatingPod }
-        if pod.state.refusesDisruption { return .annotation }
-        if pod.state.isProtected { return .systemPod }
-        if !pod.isRecreated { return .noController }
-        if pod.state.constraints.requiredNodeAffinity?.onlyNode != nil, !pod.isPinnedByUs { return .pinnedPod }
-        return view.budgets.contains { $0.covers(pod.state) && $0.disruptionsAllowed < 1 } ? .podDisruptionBudget : nil
+}
+
+extension KeptNode.Reason {
+    /// Nil if the pod could be moved.
+    fileprivate init?(keeping pod: ObservedPod, _ ledger: EvictionLedger) {
+        let protection = pod.state.isTerminating ? nil : ledger.obstacle(to: [pod.state], for: .move)
+        let rule: KeptNode.Rule? =
+            switch protection {
+            case .doNotDisrupt?: .annotation
+            case .notPreemptible?: .systemPod
+            case .noSuccessor?, .endsWork?, .retries?: .noController
+            case .minimumRun?, .localData?, .deadline?: .pinnedPod
+            case .budget?: .podDisruptionBudget
+            case nil: pod.state.isTerminating ? .terminatingPod : pod.isPinnedByOwner ? .pinnedPod : nil
+            }
+        guard let rule else { return nil }
+        self.init(rule, pod: pod.state.key)
+        if rule == .pinnedPod || rule == .noController && pod.isRecreated { self.protection = protection }
     }
 }

@@ -100,7 +100,7 @@ struct Consolidation: Sendable {
             emptying.returns = []
             self.scaleDowns.empty(move.node, emptying)
         }
-        return moved.map { .evict($0, .consolidated(move.node)) }
+        return [.evict([Eviction(move.pods.map { ($0, .consolidated(move.node)) }) { $1 }])]
             + tokens.map { .rest(token: $0, until: view.configuration.wallTime(at: until)) }
     }
 

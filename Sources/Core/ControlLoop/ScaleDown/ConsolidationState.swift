@@ -55,7 +55,7 @@ struct AwaitedReturn: Hashable {
 struct ConsolidationQuestion: Hashable {
     /// The digest of the snapshot.
     var snapshot: String
-    /// Pods that are annotated against disruption, or that no controller would create again.
+    /// Pods that are protected, or that would repeat their work.
     var fixed: Set<PodKey>
     /// How many nodes may still be disrupted, per pool.
     var budgets: [String: Int]

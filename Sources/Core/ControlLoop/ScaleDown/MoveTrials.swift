@@ -7,12 +7,17 @@ struct MoveTrials {
     private let view: ClusterView
     private let snapshot: ClusterSnapshot
     private let limits: ConsolidationPlanner.Limits
+    private var planner: ConsolidationPlanner
 
     /// - Parameter reserved: Nodes that get no further pods.
     init(_ plan: Plan, _ snapshot: ClusterSnapshot, closing reserved: Set<NodeName>, _ view: ClusterView) {
         self.view = view
         self.snapshot = Self.settled(plan, snapshot, closing: reserved, view)
         self.limits = Self.limits(self.snapshot, view)
+        self.planner = ConsolidationPlanner(configuration: view.lookingAhead)
+        self.planner.lostWorkHours = view.configuration.interruptions.lostWorkHours
+        self.planner.restartHours = view.configuration.interruptions.restartHours
+        self.planner.evictions = view.ledger()
     }
 
     /// Whether all pods of a node that is not closed yet can move.
@@ -60,13 +65,10 @@ struct MoveTrials {
                 && pod.constraints.selects(plain) && pod.constraints.volumes.allow(plain)
         }
         let total = pods.reduce(into: ResourceAmounts()) { $0.add($1.requests) }
-        let keys = pods.map(\.key)
         guard mayGo, total.entries.allSatisfy({ !$0.name.isExtended && $0.amount <= node.allocatable[$0.name] / 2 }),
-            limits.podBudgets.allSatisfy({
-                $0.pods.isDisjoint(with: keys) || $0.pods.intersection(keys).count <= $0.allowedDisruptions
-            })
+            self.planner.isWorthMoving(pods, off: node.name, self.snapshot, atSeconds: self.view.wallSeconds)
         else { return [] }
-        return keys
+        return pods.map(\.key)
     }
 
     /// The labels that a node of any type in the same zone has.
@@ -79,11 +81,9 @@ struct MoveTrials {
         off node: ConsolidationPlanner.OwnedNode, _ limits: ConsolidationPlanner.Limits,
         _ pools: [NodePool]
     ) throws(RefusedPlan) -> ConsolidationPlanner.ScaleDown? {
-        var planner = ConsolidationPlanner(configuration: self.view.configuration.planner)
-        planner.configuration.preempts = false
-        planner.lostWorkHours =
-            self.view.configuration.interruptions.lostWorkHours + self.view.configuration.interruptions.restartHours
-        return try planner.plan(self.snapshot, owned: [node], pools: pools, limits: limits, atSeconds: 0).first
+        try self.planner.plan(
+            self.snapshot, owned: [node], pools: pools, limits: limits, atSeconds: self.view.wallSeconds
+        ).first
     }
 
     private static func limits(_ snapshot: ClusterSnapshot, _ view: ClusterView) -> ConsolidationPlanner.Limits {
@@ -91,17 +91,9 @@ struct MoveTrials {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let protected = snapshot.pods.filter { pod in
             let isInterrupted = hierarchy.gang(of: pod).map { view.interrupted.answers[$0] != nil } ?? false
-            return isInterrupted || Self.mustNotMove(pod, view)
+            return isInterrupted || !view.canMove(pod.key)
         }
         limits.protectedPods = Set(protected.map(\.key))
-        limits.podBudgets = view.budgets.map { budget in
-            ConsolidationPlanner.PodBudget(
-                pods: Set(snapshot.pods.filter { $0.node != nil && budget.covers($0) }.map(\.key)),
-                allowedDisruptions: budget.disruptionsAllowed)
-        }
-        limits.podBudgets += JobLosses(snapshot.pods).accounts(snapshot.pods).map { pods, left in
-            ConsolidationPlanner.PodBudget(pods: pods, allowedDisruptions: left)
-        }
         // Do not move pods to empty nodes that Berth bought: these are kept warm for other pods, or will be scaled down.
         limits.closedNodes = view.boughtNodes.subtracting(view.nodesInUse())
         // A move to a node that ends soon would be followed by another move, and perhaps by a purchase.
@@ -110,22 +102,16 @@ struct MoveTrials {
         return limits
     }
 
-    static func mustNotMove(_ state: PodState, _ view: ClusterView) -> Bool {
-        guard let pod = view.pods[state.key] else { return true }
-        let isDeciding = state.node != nil && pod.state.node == nil
-        let isPinnedByOthers = state.constraints.requiredNodeAffinity?.onlyNode != nil
-        return state.refusesDisruption || state.isProtected || isDeciding || isPinnedByOthers || !pod.isRecreated
-    }
-
     /// The cluster after this cycle's plan has been carried out. Pods that Berth pinned to a node when it released them
     /// count as free to go elsewhere, because re-created pods will not have the pin.
     static func settled(
         _ plan: Plan, _ snapshot: ClusterSnapshot, closing reserved: Set<NodeName>, _ view: ClusterView
     ) -> ClusterSnapshot {
+        let leavingSpot = view.podsLeavingSpot(among: snapshot.pods)
         let pods = FutureCluster.pods(plan, snapshot, taken: []).map { state in
-            guard state.node != nil, view.pods[state.key]?.isPinnedByUs == true else { return state }
             var pod = state
-            pod.dropPin()
+            if state.node != nil, view.pods[state.key]?.isPinnedByUs == true { pod.dropPin() }
+            if leavingSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
             return pod
         }
         let nodes = snapshot.nodes.map { state in

@@ -58,7 +58,7 @@ struct Replacements: Sendable {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
             let workload = view.workload(replacedBy: claim),
-            view.mayMove(workload.pods), workload.isWithin(view.nodeBudgets)
+            view.mayEvict(workload.pods, for: .move, view.ledger()), workload.isWithin(view.nodeBudgets)
         else { return nil }
         guard
             let places = try trials.planner.places(
@@ -86,12 +86,14 @@ struct Replacements: Sendable {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
             if self.worthRetrying.contains(first) { self.look(at: self.pauseEnds[first]) }
-            guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, let workload = view.workload(on: first)
+            guard closed.isDisjoint(with: nodes), self.pauseEnds[first] == nil, var workload = view.workload(on: first)
             else { continue }
             if case let ripe = view.earliestMove(of: workload.pods, on: first), ripe > view.now {
                 self.look(at: ripe)
                 continue
             }
+            // Only the snapshot has the runs that the pods have lost.
+            workload.pods = workload.pods.map(trials.planned)
             let offers = planner.offers(for: workload, pools: pools, leaving: going.counts, atSeconds: view.wallSeconds)
             guard !offers.isEmpty else {
                 // Look again if the move will pay within half the period over which savings are counted.
@@ -102,7 +104,9 @@ struct Replacements: Sendable {
                 if !view.launches.market.evidence.isEmpty { self.look(at: view.now + Self.fadeMillis) }
                 continue
             }
-            guard workload.isWithin(going.budgets), view.mayMove(workload.pods, after: going.pods) else { continue }
+            guard workload.isWithin(going.budgets), view.mayEvict(workload.pods, for: .move, going.ledger) else {
+                continue
+            }
             guard trialCount < Self.trialsPerSurvey, proposals.count < limit else {
                 if proposals.count < limit { self.look(at: view.now + view.configuration.settleMillis) }
                 break
@@ -128,15 +132,17 @@ struct Replacements: Sendable {
 
     /// The nodes and pods that other replacements will take away.
     private struct Departures {
-        var pods: Set<PodKey> = []
+        var ledger: EvictionLedger
         /// By pool: the nodes that will go, and how many more may.
         var counts: [String: Int]
         var budgets: [String: Int]
 
-        init(_ view: ClusterView) { (self.counts, self.budgets) = (view.leavingCounts, view.nodeBudgets) }
+        init(_ view: ClusterView) {
+            (self.ledger, self.counts, self.budgets) = (view.ledger(), view.leavingCounts, view.nodeBudgets)
+        }
 
         mutating func add(_ nodes: [NodeName], _ view: ClusterView) {
-            self.pods.formUnion(view.podsRestarting(on: nodes).filter { !view.isLeaving($0) }.map(\.state.key))
+            self.ledger.spend(view.podsRestarting(on: nodes).filter { !view.isLeaving($0) }.map(\.state))
             for name in nodes {
                 guard let pool = view.nodes[name].flatMap(view.claim)?.pool else { continue }
                 self.budgets[pool]? -= 1
@@ -158,6 +164,10 @@ struct Replacements: Sendable {
         }
 
         func node(_ name: NodeName) -> NodeState? { self.snapshot.nodeIndex(of: name).map { self.snapshot.nodes[$0] } }
+
+        func planned(_ pod: PodState) -> PodState {
+            self.snapshot.podIndex(of: pod.key).map { self.snapshot.pods[$0] } ?? pod
+        }
 
         mutating func settled() -> ClusterSnapshot {
             let settled = self.kept ?? MoveTrials.settled(self.plan, self.snapshot, closing: [], self.view)

@@ -40,7 +40,7 @@ extension ClusterView {
         case .buyReplacement(let node, _, _), .beginEmptying(let node): self.addWithPods(node, to: &grounds)
         case .replace(let nodes, let places):
             for node in Set(nodes + places.map(\.node)) { self.addWithPods(node, to: &grounds) }
-            grounds.rules = [self.mayMove(self.podsRestarting(on: nodes).map(\.state))]
+            grounds.rules = [self.mayEvict(self.podsRestarting(on: nodes).map(\.state), for: .move, self.ledger())]
         case .drain(let node, let unused):
             self.addWithPods(node, to: &grounds)
             grounds.rules = unused.map { self.nodes[$0] != nil && !self.isInUse($0) }
@@ -49,13 +49,15 @@ extension ClusterView {
             self.addWithPods(move.node, to: &grounds)
             self.addMembers(of: Set(keys.compactMap { self.pods[$0]?.state.group }), to: &grounds)
             for target in Set(move.assignments.map(\.node)) { self.add(target, to: &grounds) }
-            grounds.rules = [self.decisions.isEvicting, self.budgetsAllow(keys)] + self.areReplaced(keys)
+            grounds.rules = [
+                self.decisions.isEvicting, self.mayEvict(self.stayingPods(keys), for: .move, self.ledger()),
+            ]
         case .answer: grounds.answers = self.interrupted.answers
         case .moveGang(let gang):
             grounds.answers[gang] = self.interrupted.answers[gang]
             let members = self.holders(of: gang)
             for pod in members { grounds.pods[pod.state.key] = self.facts(of: pod) }
-            grounds.rules = self.areReplaced(members.map(\.state.key))
+            grounds.rules = [self.survivesRestart(members.map(\.state))]
         case .evict(let reasons, let groups, _):
             let keys = reasons.keys.sorted()
             for pod in keys.compactMap({ self.pods[$0] }) {
@@ -63,7 +65,6 @@ extension ClusterView {
                 if pod.state.node == nil, let node = pod.pinnedNode { self.addWithPods(node, to: &grounds) }
             }
             self.addMembers(of: Set(groups), to: &grounds)
-            grounds.rules = [self.budgetsAllow(keys)] + self.areReplaced(keys)
             if case .notStarted? = reasons.values.first {
                 grounds.rules += keys.map { self.pods[$0]?.state.stall?.isBeforeStart ?? false }
             }
@@ -79,7 +80,7 @@ extension ClusterView {
         Grounds.Pod(
             uid: pod.uid, place: self.place(of: pod), isBound: pod.state.node != nil, isLeaving: self.isLeaving(pod),
             isInterrupted: self.place(of: pod).map { self.interrupted.notices[$0] != nil } ?? false,
-            mayBeDisrupted: pod.isRecreated && !pod.state.refusesDisruption)
+            protection: EvictionCause.move.protection(of: pod.state, isYoung: false))
     }
 
     private func add(_ name: NodeName, to grounds: inout Grounds) {

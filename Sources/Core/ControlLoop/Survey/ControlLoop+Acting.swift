@@ -65,11 +65,7 @@ extension ControlLoop {
                 count.upperBound, offering.key, of: offering.pool, minCount: count.lowerBound, replacing: node,
                 needsEFA: self.pods(on: node).contains(where: \.state.needsEFA), self.poolView)
         case .replace(let nodes, let places):
-            let evictions = self.now + InterruptedNodes.Notice.replacementMillis
-            for place in places {
-                guard let pod = self.pods[place.pod]?.state else { continue }
-                self.holds.noteMove(of: pod, in: self.gangs.gang(of: pod), to: place.node, evictions)
-            }
+            self.holdPlaces(places, forPodsEvictedAt: self.now + InterruptedNodes.Notice.replacementMillis)
             self.perform(self.interruptions.replace(nodes, self.view))
         case .confirmLaunch(let token, _): self.launches.note(token, isWanted: true)
         case .dropLaunch(let token): self.launches.note(token, isWanted: false)
@@ -79,18 +75,22 @@ extension ControlLoop {
         case .keep(let node): self.keep(node)
         case .beginEmptying(let node): self.consolidation.beginEmptying(node)
         case .cancelEmptying(let node): self.perform(self.consolidation.cancelEmptying(node, self.view))
-        case .move(let move): self.perform(self.consolidation.carryOut(move, self.view))
+        case .move(let move):
+            let notice = Evictions.noticeMillis(for: self.stayingPods(move.pods))
+            if notice > 0 { self.holdPlaces(move.assignments, forPodsEvictedAt: self.now + notice) }
+            self.perform(self.consolidation.carryOut(move, self.view))
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))
         case .moveGang(let gang): self.perform(self.interruptions.move(gang, self.view))
         case .cleanUp(let needs): self.cleanups.replace(by: needs)
         case .evict(let reasons, _, _):
-            for (key, reason) in reasons.sorted(by: { $0.key < $1.key }) {
-                guard let pod = self.pods[key], !self.isLeaving(pod), !self.decisions.isLeftAlone(key, self.now) else {
-                    continue
-                }
-                self.evict(pod, because: reason)
+            if case .moved(let gang)? = reasons.values.first, !self.isBlind {
+                self.moves.begin(for: gang, self.view)
+                let places = self.moves.targets.sorted { $0.key < $1.key }.map { Assignment(pod: $0, node: $1) }
+                self.holdPlaces(
+                    places, forPodsEvictedAt: self.now + Evictions.noticeMillis(for: self.stayingPods(reasons.keys)))
             }
+            self.evict([reasons])
         }
     }
 }

@@ -117,6 +117,13 @@ struct FutureCluster {
         let occupied = Set(staying.compactMap { view.pods[$0]?.state.node })
         let blocked = Set(plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
         let reserved = plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes)
+        let leavingSpot =
+            lost.isEmpty
+            ? []
+            : view.podsLeavingSpot(
+                among: snapshot.pods.filter {
+                    lost.contains($0.key) || hierarchy.gang(of: $0).map(moving.contains) == true
+                })
         return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
             if blocked.contains(state.key) { return state.avoiding(reserved) }
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
@@ -127,10 +134,11 @@ struct FutureCluster {
                 state.node != nil && !state.isDaemonOrStaticPod
                 && (hierarchy.gang(of: state).map(moving.contains) ?? false)
             guard isMoving || lost.contains(state.key) else { return state }
-            guard view.pods[state.key]?.isRecreated != false else { return nil }
+            guard !state.stopCost.ownCause.hasNoSuccessor else { return nil }
             if !isMoving, let pod = view.pods[state.key], !view.interrupted.mustLeave(pod, view) { return nil }
             var pod = state
             pod.startAgain()
+            if leavingSpot.contains(pod.key) { pod.constraints.avoidsSpot = true }
             return pod
         }
     }

@@ -10,7 +10,7 @@ struct Grounds: Equatable, Sendable {
         var isBound: Bool
         var isLeaving: Bool
         var isInterrupted: Bool
-        var mayBeDisrupted: Bool
+        var protection: Protection?
     }
 
     struct Node: Equatable {

@@ -52,7 +52,7 @@ enum Proposal: Sendable {
     /// - Parameters:
     ///   - groups: The leaf groups of the gang that is restarted; empty if none is.
     ///   - waiting: Pending pods that would get the freed capacity; empty if the eviction helps without any.
-    case evict([PodKey: EvictionReason], groups: [PodGroupKey], waiting: [PodKey])
+    case evict(Eviction, groups: [PodGroupKey], waiting: [PodKey])
     /// Replaces the pending pods that need a cleanup.
     case cleanUp([Cleanups.Need])
 

@@ -156,6 +156,7 @@ extension NodeState {
             self.devicePools.append(pool)
         }
         self.reservedPorts = template.reservedPorts
+        self.isSpot = template.isSpot
         if let expected = template.claimableDevices, !self.publishes(expected) { self.claimableDevices = expected }
         guard hasAmounts else { return }
         var missing = overhead

@@ -97,10 +97,6 @@ extension NodeState {
         if let text = self.labels["eks.amazonaws.com/capacityType"] {
             return ["SPOT": .spot, "ON_DEMAND": .onDemand, "CAPACITY_BLOCK": .reserved][text]
         }
-        let spotLabels = [
-            "cloud.google.com/gke-spot": "true", "cloud.google.com/gke-preemptible": "true",
-            "kubernetes.azure.com/scalesetpriority": "spot",
-        ]
-        return spotLabels.contains { self.labels[$0.key] == $0.value } ? .spot : nil
+        return NodeState.isSpot(self.labels) ? .spot : nil
     }
 }

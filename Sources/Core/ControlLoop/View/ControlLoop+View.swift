@@ -35,6 +35,11 @@ extension ControlLoop: PodLocations {
     /// Whether the pod is terminating or being evicted.
     package func countsAsLeaving(_ pod: ObservedPod) -> Bool { self.isLeaving(pod) }
 
+    package func isSpot(_ node: NodeName) -> Bool { self.kept.snapshot.node(node)?.isSpot ?? false }
+
+    /// See `SpotAvoidance.excused`.
+    package var podsAllowedOnSpot: Set<PodKey> { self.spotAvoidance.excused }
+
     /// Whether any pool is configured to buy nodes from.
     package var hasPools: Bool { !self.templates.pools.isEmpty }
 

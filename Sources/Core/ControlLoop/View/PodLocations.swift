@@ -64,38 +64,4 @@ extension PodLocations {
         self.cluster.terminations.since[key].map { now - $0 >= self.configuration.leavingMillis } ?? false
     }
 
-    // MARK: Evictions
-
-    /// Whether the PodDisruptionBudgets allow evicting all these pods. Pods without a node do not count against any
-    /// budget.
-    func budgetsAllow(_ keys: [PodKey]) -> Bool {
-        let running = keys.compactMap { self.pods[$0]?.state }.filter { $0.node != nil }
-        return self.budgets.allSatisfy { budget in
-            let count = running.count(where: budget.covers)
-            return count == 0 || count <= budget.disruptionsAllowed
-        }
-    }
-
-    /// The pods that each Job is losing, including those whose eviction is in progress.
-    var jobLosses: JobLosses {
-        let keys = Set(self.cluster.terminations.since.keys).union(self.decisions.byPod.keys)
-        return JobLosses(
-            keys.lazy.compactMap { self.pods[$0] }.filter { $0.state.jobRetries != nil }.map { pod in
-                var state = pod.state
-                state.isTerminating = self.isLeaving(pod)
-                return state
-            })
-    }
-
-    /// For each of these pods, whether its controller replaces it if all are evicted together. A Job replaces only as
-    /// many pods as it has retries left, in the order of `keys`.
-    func areReplaced(_ keys: [PodKey]) -> [Bool] {
-        let pods = keys.map { self.pods[$0] }
-        let areSpared = self.jobLosses.spared(pods.compactMap { $0?.state })
-        var next = areSpared.makeIterator()
-        return pods.map { pod in
-            guard let pod else { return false }
-            return next.next() == true && pod.isRecreated
-        }
-    }
 }

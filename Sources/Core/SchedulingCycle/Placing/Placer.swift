@@ -114,7 +114,7 @@ package struct Placer: Sendable {
             if old?.devicePools != new?.devicePools { self.fill.losePlan() }
             if new != nil { self.gain.note(name) }
             // The labels of a node say which pods share a domain with it, and a gang may have lost a member with its node.
-            if let old, old.labels != new?.labels { self.gain.noteEverywhere() }
+            if let old, old.labels != new?.labels || old.isSpot != new?.isSpot { self.gain.noteEverywhere() }
         }
         if !changes.nodes.isEmpty { self.keeper.noteNewNodes() }
         if changes.topology != nil { self.gain.noteEverywhere() }

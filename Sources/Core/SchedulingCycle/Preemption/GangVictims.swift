@@ -27,7 +27,10 @@ struct GangVictims {
     private func costPerNode(_ units: [VictimUnit]) -> DisruptionCost {
         units.reduce(into: DisruptionCost()) { sum, unit in
             var cost = unit.cost
-            cost.evictedPods /= max(1, min(unit.pods.count, self.members.count))
+            let nodeCount = max(1, min(unit.pods.count, self.members.count))
+            cost.evictedPods /= nodeCount
+            cost.endedPods = (cost.endedPods + nodeCount - 1) / nodeCount
+            cost.repeatedDeviceSeconds /= Int64(nodeCount)
             sum.add(cost)
         }
     }

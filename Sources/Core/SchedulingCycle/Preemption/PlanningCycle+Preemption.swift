@@ -7,8 +7,9 @@ struct PreemptionRecord {
     /// Top-level groups that lose members. They get no new members in the same plan.
     var victimGroups: Set<Int> = []
     /// The lazy values take a pass over all budgets or pods, which a plan whose pods all fit does not need.
-    lazy var budgets = BudgetLedger(self.snapshot)
-    lazy var hasCoveredPods = self.budgets.coversAnyPod
+    lazy var ledger = EvictionLedger(budgets: self.snapshot.budgets)
+    lazy var hasCoveredPods =
+        !self.snapshot.budgets.isEmpty && self.snapshot.pods.contains(where: self.ledger.hasBudget)
     var steps: PreemptionSteps
     /// Single pods for which no victims were found; identical pods share a key. The value is the fix that would help if
     /// disruption budgets allowed its evictions. Entries stay valid for the whole cycle, because free capacity only
@@ -95,7 +96,7 @@ extension PlanningCycle {
         }
         return PreemptionSearch(
             subject: subject, victims: self.candidates(), bounds: self.preemption.bounds ?? [], rule: rule,
-            budgets: self.preemption.budgets,
+            ledger: self.preemption.ledger,
             stepLimit: max(1, self.preemption.steps.allowance(for: subject)))
     }
 
@@ -121,7 +122,7 @@ extension PlanningCycle {
             return nil
         }
         var search = search
-        search.budgets = BudgetLedger()
+        search.ledger = EvictionLedger()
         guard let victims = self.run(search).victims, !victims.isEmpty else { return nil }
         let pods = victims.flatMap(\.pods).map { self.snapshot.pods[$0] }
         return .preempt(pods: pods.map(\.key).sorted(), nodes: Set(pods.compactMap(\.node)).sorted())
@@ -140,7 +141,7 @@ extension PlanningCycle {
         let groups = Set(victims.map(\.group).filter { $0 >= 0 })
         self.preemption.victimGroups.formUnion(groups)
         self.preemption.candidates?.remove(groups: groups, pods: Set(evicted))
-        self.preemption.budgets.spend(evicted)
+        self.preemption.ledger.spend(evicted.map { self.state.snapshot.pods[$0] })
         self.holds.all.append(
             NodeHolds.Hold(
                 unit: unit, cause: .preemption, standIn: nil, pods: reserved,

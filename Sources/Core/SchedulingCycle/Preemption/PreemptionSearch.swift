@@ -21,7 +21,7 @@ struct PreemptionSearch {
     /// Only for a single pod.
     let bounds: [VictimBounds.Rank]
     let rule: EvictionRule
-    var budgets: BudgetLedger
+    var ledger: EvictionLedger
     let stepLimit: Int
 
     /// The query for each trial placement of a gang.

@@ -123,13 +123,18 @@ struct RegionSearch {
         return victims.sorted(victims.completed(needed + further))
     }
 
+    private func areWithinBudgets(_ units: [VictimUnit]) -> Bool {
+        self.search.ledger.budgets.isEmpty || self.search.ledger.budgetsAllow(self.search.victims.pods(of: units))
+    }
+
     /// As many units as the disruption budgets allow, in their order.
     private func withinBudgets(_ units: [VictimUnit]) -> [VictimUnit] {
-        if self.search.budgets.isEmpty { return units }
-        var budgets = self.search.budgets
+        if self.search.ledger.budgets.isEmpty { return units }
+        var ledger = self.search.ledger
         return units.filter { unit in
-            guard budgets.allows(unit.pods) else { return false }
-            budgets.spend(unit.pods)
+            let pods = self.search.victims.pods(of: [unit])
+            guard ledger.budgetsAllow(pods) else { return false }
+            ledger.spend(pods)
             return true
         }
     }
@@ -139,7 +144,7 @@ struct RegionSearch {
         than tried: [VictimUnit], among eligible: [VictimUnit], _ region: Region, _ state: inout SolverState
     ) {
         guard tried.count < eligible.count else { return }
-        let possible = eligible.filter { self.search.budgets.allows($0.pods) }
+        let possible = eligible.filter { self.areWithinBudgets([$0]) }
         if tried.count < possible.count, possible.count <= Self.exhaustiveUnitLimit {
             self.tryOut(self.search.victims.sorted(possible), region, &state)
         }
@@ -162,7 +167,7 @@ struct RegionSearch {
 
     private mutating func offer(_ units: [VictimUnit]) {
         let set = self.search.victims.completed(units)
-        guard self.search.budgets.allows(set.flatMap(\.pods)) else { return }
+        guard self.areWithinBudgets(set) else { return }
         let cost = self.search.victims.cost(set)
         self.stepLimit = min(self.stepLimit, self.stepCount + self.improvingStepLimit)
         if self.best.map({ cost < $0.cost }) ?? true { self.best = (set, cost) }
@@ -205,7 +210,7 @@ struct RegionSearch {
         // Adding units only raises the cost. If a set is not cheaper than the best, neither is any larger set that
         // contains it.
         let isCheaper = self.best.map { self.search.victims.cost(set) < $0.cost } ?? true
-        if isCheaper, self.search.budgets.allows(set.flatMap(\.pods)) {
+        if isCheaper, self.areWithinBudgets(set) {
             if self.isEnough(with, region, &state) {
                 self.offer(with)
             } else if open.count > 1, self.isEnough(with + open.dropFirst(), region, &state) {

@@ -60,6 +60,10 @@ struct VictimBounds: Sendable {
             let (ahead, isOver) = secondsAhead.multipliedReportingOverflow(by: Int64(rank.cost.accelerators))
             rank.cost.lostDeviceSeconds = isOver ? 0 : max(0, rank.cost.lostDeviceSeconds - ahead)
             if ahead != 0, rank.cost.lostDeviceSeconds == 0 { rank.cost.age = bound.leastAge }
+            if rank.cost.repeatedDeviceSeconds > 0 {
+                // This victim has the fewest devices, but another one may be younger.
+                rank.cost.repeatWork(ofSeconds: max(0, now.addingSaturated(bound.leastAge).addingSaturated(1)))
+            }
             return rank
         }.sorted()
     }

@@ -59,6 +59,8 @@ final class VictimUnits {
             + self.sorted(gangs.flatMap { self.gangs[$0, default: Gang()].shrinks.values })
     }
 
+    func pods(of units: [VictimUnit]) -> [PodState] { units.flatMap(\.pods).map { self.snapshot.pods[$0] } }
+
     func release(_ units: [VictimUnit], in state: inout SolverState) {
         for unit in self.completed(units) { for pod in unit.pods { state.release(pod) } }
     }
@@ -92,6 +94,7 @@ final class VictimUnits {
     func cheapestPossibleUnit(of pod: Int, _ state: SolverState) -> VictimUnit? {
         let top = state.groups.topGroupByPod[pod]
         guard top >= 0, self.isEvictable(pod) else { return self.unit(of: pod, state) }
+        if state.groups.groups[top].isEvictedSingly { return self.shard(pod, of: top) }
         if self.rigidGangs[top] == nil {
             let isRigid = self.membersAboveMinimum(top, state).isEmpty
             self.rigidGangs[top] = .some(
@@ -110,6 +113,10 @@ final class VictimUnits {
         }
         var gang = Gang()
         guard placed.allSatisfy({ state.node(of: $0) != nil && self.snapshot.pods[$0].node != nil }) else {
+            return gang
+        }
+        guard !state.groups.groups[top].isEvictedSingly else {
+            for pod in placed where self.isEvictable(pod) { gang.shrinks[pod] = self.shard(pod, of: top) }
             return gang
         }
         let above = self.membersAboveMinimum(top, state).prefix(self.spareCount(top, placed.count, state))
@@ -137,7 +144,19 @@ final class VictimUnits {
             self.snapshot.pods[$0].node != nil && !self.snapshot.pods[$0].isTerminating
         }
         let extra = max(0, placed.count - state.groups.groups[top].minMember)
-        return placed.reversed().filter(self.isEvictable).prefix(extra).map(\.self)
+        let dispensable = placed.reversed().filter { pod in
+            if case .ownerFails = self.snapshot.pods[pod].stopCost.ownCause { false } else { self.isEvictable(pod) }
+        }
+        return Array(dispensable.prefix(extra))
+    }
+
+    /// A member of a gang that `isEvictedSingly`. It loses its work like a pod without a gang.
+    private func shard(_ pod: Int, of top: Int) -> VictimUnit? {
+        self.unit(.pod, [pod], group: top).map {
+            VictimUnit(
+                kind: .shrink, group: top, pods: $0.pods, priority: $0.priority, protectingPriority: $0.priority,
+                cost: $0.cost)
+        }
     }
 
     private func highestPriority(of pods: [Int]) -> Int32 {
@@ -173,7 +192,7 @@ final class VictimUnits {
     }
 
     private func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
-        var cost = DisruptionCost()
+        var (cost, repeats) = (DisruptionCost(), false)
         for index in pods {
             let pod = self.snapshot.pods[index]
             var one = DisruptionCost()
@@ -183,6 +202,10 @@ final class VictimUnits {
                 one.evictedPods = 1
                 if self.rules.isPreemptedRepeatedly(pod) { one.extraWeight = 1 << min(pod.preemptionCount, 10) - 1 }
                 one.highestPriority = Int(pod.priority)
+                // `addingJobs` counts the ends of Jobs.
+                if pod.stopCost.ownCause.kind == .ends, pod.jobRetries == nil { one.endedPods = 1 }
+                if pod.stopCost.ownCause.kind == .repeats { repeats = true }
+                one.checkpointSeconds = pod.stopCost.checkpointSeconds ?? 0
             }
             one.accelerators = pod.deviceCount
             let ranSeconds = pod.runningSinceSeconds > 0 ? max(0, self.rules.now - pod.runningSinceSeconds) : 0
@@ -191,6 +214,17 @@ final class VictimUnits {
             one.age = -pod.runningSinceSeconds
             cost.add(one)
         }
+        guard repeats else { return cost }
+        // The youngest job loses least, so it would be chosen for ever.
+        let penalty = Int64(cost.extraWeight / pods.count) * QueueRules.preemptionMemorySeconds
+        cost.repeatWork(ofSeconds: max(0, self.rules.now.addingSaturated(cost.age)).addingSaturated(1 + penalty))
         return cost
+    }
+}
+
+extension DisruptionCost {
+    /// Work without devices counts as work on one.
+    mutating func repeatWork(ofSeconds seconds: Int64) {
+        self.repeatedDeviceSeconds = seconds.multipliedSaturated(by: Int64(max(1, self.accelerators)))
     }
 }

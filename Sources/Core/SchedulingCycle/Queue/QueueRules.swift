@@ -64,10 +64,12 @@ package struct QueueRules: Sendable {
     /// Whether the pod has not had its minimum run time.
     package func isYoung(_ pod: PodState) -> Bool { self.endOfProtection(of: pod) != nil }
 
+    static let preemptionMemorySeconds: Int64 = 4 * 3600
+
     /// The pod's `preemptionCount`, or 0 once it has run for four hours.
     package func recentPreemptions(of pod: PodState) -> Int {
         guard pod.preemptionCount > 0, pod.node != nil, pod.runningSinceSeconds > 0 else { return pod.preemptionCount }
-        return self.now - pod.runningSinceSeconds < 4 * 3600 ? pod.preemptionCount : 0
+        return self.now - pod.runningSinceSeconds < Self.preemptionMemorySeconds ? pod.preemptionCount : 0
     }
 
     /// Whether other pods should give way first. The youngest pod is the cheapest victim, so it would be chosen for ever.

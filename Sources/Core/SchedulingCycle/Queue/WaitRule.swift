@@ -21,7 +21,8 @@ struct WaitRule {
 
     /// Whether Berth may evict the pod for the workload if it borrows capacity and exceeds its estimate.
     func canRecall(_ pod: PodState) -> Bool {
-        self.recallsBorrowers && Int(pod.priority) <= self.priority && !pod.isProtected && !pod.refusesDisruption
+        self.recallsBorrowers && Int(pod.priority) <= self.priority && pod.stopCost.kind != .ends
+            && EvictionCause.lateBorrower.protection(of: pod, isYoung: false) == nil
             && !self.budgets.contains { $0.covers(pod) }
     }
 

@@ -1,11 +1,8 @@
-/// What takes the place of a running pod that is deleted. It decides whether a move works by itself.
+/// Which scheduler places the successor of a running pod. It decides whether a move works by itself.
 package enum Succession: Hashable, Sendable {
-    /// The pod's controller creates a successor, and Berth chooses its node.
     case placedByBerth
-    /// The pod's controller creates a successor, and another scheduler chooses its node.
     case placedByOthers
-    /// The pod has no controller.
-    case notRecreated
+
 }
 
 extension PodState {

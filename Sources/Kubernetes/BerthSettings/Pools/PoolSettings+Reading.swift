@@ -121,7 +121,9 @@ extension CapacitySettings {
         self.maxPerHourMicroUSD = fields.spendLimit("maxUSDPerHour")
         self.maxPerMonthMicroUSD = fields.spendLimit("maxUSDPerMonth")
         let (hoursOfAYear, secondsOfAMonth) = (8760, 2_592_000)
-        self.lostWorkHours = fields.positiveNumber("lostWorkHours", atMost: hoursOfAYear) ?? self.lostWorkHours
+        if let hours = fields.positiveNumber("lostWorkHours", atMost: hoursOfAYear) {
+            (self.lostWorkHours, self.assumesCheckpoints) = (hours, true)
+        }
         self.restartHours = fields.positiveNumber("restartHours", atMost: hoursOfAYear) ?? self.restartHours
         self.emptyDelaySeconds =
             fields.positiveNumber("emptyDelaySeconds", atMost: secondsOfAMonth) ?? self.emptyDelaySeconds

@@ -15,7 +15,7 @@ public struct NodePrices: Sendable {
     /// Dollars per hour; nil if neither the pools nor the catalogue know the machine.
     public func dollarsPerHour(of node: NodeState) -> Double? {
         guard let type = node.labels["node.kubernetes.io/instance-type"] else { return nil }
-        let terms = FoundNode.isSpot(node.labels) ? CapacityType.spot : .onDemand
+        let terms = NodeState.isSpot(node.labels) ? CapacityType.spot : .onDemand
         let zone = node.labels["topology.kubernetes.io/zone"] ?? ""
         let own =
             self.prices[OfferingKey(instanceType: type, zone: zone, capacityType: terms)]

@@ -10,7 +10,22 @@ package enum DisruptionMarks {
     package static let ofOwnedNode = [DisruptionOwner.annotation, Self.doNotDisrupt, Self.scaleDownDisabled]
 
     static func protectPod(_ annotations: [String: String]) -> Bool {
-        self.says(annotations[self.doNotDisrupt]) || annotations[self.safeToEvict] == "false"
+        self.says(annotations[self.doNotDisrupt]) || annotations[self.safeToEvict].flatMap(self.boolean) == false
+    }
+
+    static func isSafeToEvict(_ annotations: [String: String], problems: inout [Problem]) -> Bool {
+        guard let text = annotations[self.safeToEvict] else { return false }
+        if let value = self.boolean(text) { return value }
+        problems.append(
+            .warning(
+                Problem.annotation(self.safeToEvict), found: "\"\(text.prefix(80))\"",
+                expected: "\"true\" or \"false\"; the annotation is ignored"))
+        return false
+    }
+
+    /// With `on-completion`, cluster-autoscaler waits for the pod to end.
+    private static func boolean(_ text: String) -> Bool? {
+        text == "on-completion" ? false : Bool(text.lowercased().filter { !$0.isWhitespace })
     }
 
     static func protectNode(_ annotations: [String: String]) -> Bool {

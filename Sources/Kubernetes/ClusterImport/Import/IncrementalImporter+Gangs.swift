@@ -114,6 +114,15 @@ extension IncrementalImporter {
 
     // MARK: Reporting
 
+    /// Whether the members are a gang only because their Job is indexed, and the Job survives the loss of one.
+    private func mayBeShards(_ gang: TrackedGang) -> Bool {
+        let conventions = self.conventions
+        return gang.identity.source == .job
+            && !gang.members.contains {
+                $0.state?.stopCost.ownCause == .noRetries || $0.wire.map(conventions.asksForGang) == true
+            }
+    }
+
     /// Sets each member's group and rank, and adds changed groups to `changes`. A group is left out if none of its
     /// members is bound or planned by Berth.
     private func report(_ gang: TrackedGang, _ changes: inout ClusterChanges) {
@@ -122,6 +131,10 @@ extension IncrementalImporter {
             resolution.add(root, key: key, parent: nil, gang.identity.source)
         }
         gang.root = nil
+        let cause = StopCost.cause(ofGang: gang.members.compactMap(\.state).sorted { $0.key < $1.key })
+        if cause == .noRetries, resolution.groups.count == 1, resolution.groups[0].topology.isEmpty {
+            resolution.groups[0].isEvictedSingly = self.mayBeShards(gang)
+        }
         let parents = Dictionary(resolution.groups.map { ($0.key, $0.parent) }) { $1 }
         var used: Set<PodGroupKey> = []
         for pod in gang.members {
@@ -129,7 +142,12 @@ extension IncrementalImporter {
             let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
             var next = membership?.group
             while let key = next, used.insert(key).inserted { next = parents[key] ?? nil }
-            guard state.group != membership?.group || state.rank != membership?.rank else { continue }
+            let gangCause = membership != nil && cause.kind > state.stopCost.ownCause.kind ? cause : nil
+            guard
+                state.group != membership?.group || state.rank != membership?.rank
+                    || state.stopCost.gangCause != gangCause
+            else { continue }
+            pod.state?.stopCost.gangCause = gangCause
             pod.state?.group = membership?.group
             pod.state?.rank = membership?.rank
             self.markChanged(pod)

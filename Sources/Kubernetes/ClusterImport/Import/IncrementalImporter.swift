@@ -152,7 +152,9 @@ public final class IncrementalImporter {
         if key.kind.subject == .topology { self.mustReadDeclaredTopology = true }
         let dependencies = self.objects.put(object, key)
         var found = self.objects.findings(about: key)
-        if let object, key.kind.workload != nil { found += DeadlineAnnotations.findings(ofWorkload: object) }
+        if let object, key.kind.workload != nil {
+            found += DeadlineAnnotations.findings(ofWorkload: object) + StopCostReader.findings(ofWorkload: object)
+        }
         self.setFindings(found, about: key)
         if key.kind == .node || key.kind == .csiNode || key.kind == .nodeResourceTopology {
             // Most node updates do not affect the node's pods. `importNodes` marks the pods stale if the imported node

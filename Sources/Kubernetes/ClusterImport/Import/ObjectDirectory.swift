@@ -97,14 +97,10 @@ final class ObjectDirectory {
         return self.entries[workload.kind]?[workload.namespace]?[workload.name]?.traits(as: workload.kind)
     }
 
-    /// How evictions affect the Job that created the pod; nil for other pods.
-    func jobRetries(of pod: Pod) -> JobRetries? {
-        guard let owner = pod.metadata.controller, owner.kind == "Job", owner.apiVersion.hasPrefix("batch/") else {
-            return nil
-        }
-        let key = PodGroupKey(namespace: pod.metadata.planNamespace, name: owner.name)
+    /// Nil if the Job is not in the input, or if another controller manages it.
+    func evictionRules(ofJob key: PodGroupKey) -> JobEvictionRules? {
         self.note(JobEvictionIndex.dependency(key))
-        return self.jobs.rules(of: key, self)?.retries(of: pod)
+        return self.jobs.rules(of: key, self)
     }
 
     func runTime(ofControllersOf pod: Pod) -> RunTime { self.runTimes.runTime(ofControllersOf: pod, note: self.note) }

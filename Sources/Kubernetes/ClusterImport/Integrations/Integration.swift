@@ -31,6 +31,8 @@ struct Integration: Sendable {
     ]
 
     var kinds: [ObjectKind] = []
+    /// What the stop of a pod costs, by its owner as `Kind.group`. The work of any other owner ends.
+    var stops: [String: StopRule] = [:]
     var gangs: [GangRule] = []
     var members: MemberRule?
     var topology: TopologyRule?

@@ -67,6 +67,7 @@ struct NodeImport {
         state.healthFacts.reports = self.health.reports(of: node, unreported: state.unreportedDevices)
         state.healthFacts.bootID = node.bootID
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
+        state.isSpot = NodeState.isSpot(node.metadata.labels)
         state.creationSeconds = node.metadata.creationSeconds ?? 0
         state.endSeconds = node.metadata.annotations[Self.endAnnotation].flatMap(RFC3339.seconds)
         state.notReadySinceSeconds = Self.notReadySeconds(of: node) ?? 0

@@ -115,6 +115,8 @@ public struct Volume: Hashable, Sendable, ObjectReadable {
 
     public var name: String
     public var source: Source
+    /// Whether the volume is an `emptyDir` that is not in memory.
+    package private(set) var isEmptyDirOnDisk = false
     /// Storage for `claimTemplate`, with at most one element. An empty array takes less memory than an optional, and
     /// few volumes have a claim template.
     private var claimTemplates: [PersistentVolumeClaim] = []
@@ -142,6 +144,7 @@ public struct Volume: Hashable, Sendable, ObjectReadable {
             self.source = .inlineDisk(disk)
         } else {
             self.source = .other
+            self.isEmptyDirOnDisk = fields.object("emptyDir").map { $0.string("medium") ?? "" == "" } ?? false
         }
     }
 }

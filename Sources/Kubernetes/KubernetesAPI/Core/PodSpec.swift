@@ -19,6 +19,8 @@ public struct PodSpec: Hashable, Sendable, ObjectReadable {
     public var tolerations: [Toleration]
     public var topologySpreadConstraints: [TopologySpreadConstraint]
     public var schedulerName: String?
+    /// Whether `restartPolicy` is `Never`; nil if it is not set.
+    package var neverRestarts: Bool?
     public var schedulingGates: [String]
     public var priority: Int64?
     public var priorityClassName: String?
@@ -94,6 +96,7 @@ public struct PodSpec: Hashable, Sendable, ObjectReadable {
 
     private mutating func readScheduling(_ fields: ObjectReader) {
         self.schedulerName = fields.string("schedulerName").flatMap { $0.isEmpty ? nil : $0 }
+        self.neverRestarts = fields.string("restartPolicy").map { $0 == "Never" }
         self.schedulingGates = fields.objects("schedulingGates").compactMap { $0.requiredString("name") }
         self.priority = fields.integer("priority")
         self.priorityClassName = fields.string("priorityClassName").flatMap { $0.isEmpty ? nil : $0 }

@@ -110,7 +110,8 @@ extension KeptMembers {
         "state": .only(["waiting": .whole("reason"), "running": .whole(), "terminated": .whole("exitCode")]),
     ])
     private static let volumes = Self.whole(
-        "name", "persistentVolumeClaim", "ephemeral", "gcePersistentDisk", "awsElasticBlockStore", "iscsi", "rbd")
+        "name", "persistentVolumeClaim", "ephemeral", "gcePersistentDisk", "awsElasticBlockStore", "iscsi", "rbd",
+        "emptyDir")
 
     fileprivate static let pod = Self.only([
         "metadata": Self.metadata,
@@ -119,7 +120,7 @@ extension KeptMembers {
             "resources": .everything, "overhead": .everything, "runtimeClassName": .everything, "nodeName": .everything,
             "nodeSelector": .shared(9, .everything), "affinity": .shared(10, .everything),
             "tolerations": .shared(11, .everything), "topologySpreadConstraints": .shared(12, .everything),
-            "schedulerName": .everything, "activeDeadlineSeconds": .everything,
+            "schedulerName": .everything, "restartPolicy": .everything, "activeDeadlineSeconds": .everything,
             "schedulingGates": .everything, "priority": .everything, "priorityClassName": .everything,
             "preemptionPolicy": .everything, "volumes": Self.volumes, "hostNetwork": .everything,
             "resourceClaims": .everything, "schedulingGroup": .everything, "workloadRef": .everything,

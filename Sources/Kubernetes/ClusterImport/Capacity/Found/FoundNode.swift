@@ -33,7 +33,7 @@ struct FoundNode {
         }.filter { !$0.isCondition && $0 != .queued }
         self.zone = labels["topology.kubernetes.io/zone"]
         let isReserved = labels["cloud.google.com/reservation-name"] != nil
-        self.capacityType = Self.isSpot(labels) ? .spot : isReserved ? .reserved : .onDemand
+        self.capacityType = NodeState.isSpot(labels) ? .spot : isReserved ? .reserved : .onDemand
         self.isQueued =
             labels[ProvisionedNode.label] != nil || labels[Taint.queued.key] == "true"
             || taints.contains { $0["key"]?.string == Taint.queued.key }
@@ -61,14 +61,6 @@ struct FoundNode {
     private static func amount(_ key: String, of amounts: JSONValue?) -> Int64 {
         guard let text = amounts?[key]?.string ?? amounts?[key]?.integer.map(String.init) else { return 0 }
         return (try? Quantity(parsing: text))?.units(rounding: .down) ?? 0
-    }
-
-    static func isSpot(_ labels: [String: String]) -> Bool {
-        [
-            "karpenter.sh/capacity-type": "spot", "eks.amazonaws.com/capacityType": "SPOT",
-            "cloud.google.com/gke-spot": "true", "cloud.google.com/gke-preemptible": "true",
-            "kubernetes.azure.com/scalesetpriority": "spot",
-        ].contains { labels[$0.key] == $0.value }
     }
 
     /// The machine type's name in the catalogue. GPUs are attached separately to Google's N1 machines, so the name

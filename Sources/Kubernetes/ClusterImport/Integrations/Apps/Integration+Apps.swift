@@ -1,9 +1,15 @@
 import KubernetesAPI
+import SchedulingModel
 
 extension Integration {
     /// Kubernetes' workloads that keep a number of replicas running. They imply no gangs.
     static let apps = Integration(
         kinds: [.autoscaler, .replicationController, .deployment, .replicaSet, .statefulSet, .daemonSet],
+        stops: [
+            "ReplicaSet.apps": { _ in .replica }, "ReplicationController": { _ in .replica },
+            "Deployment.apps": { _ in .replica }, "DaemonSet.apps": { _ in .replica }, "Node": { _ in .replica },
+            "StatefulSet.apps": { $0.pod.metadata.labels[AppsKeys.notebook] == nil ? .replica : .session },
+        ],
         members: MemberRule(.ordinal, indexLabel: AppsKeys.podIndex),
         serviceKinds: [.replicationController, .deployment, .replicaSet, .statefulSet],
         rollout: { $1.deploymentRollout(of: $0) })
@@ -41,4 +47,6 @@ extension ObjectKind {
 enum AppsKeys {
     static let podIndex = "apps.kubernetes.io/pod-index"
     static let templateHash = "pod-template-hash"
+    /// On the pod of a Kubeflow notebook.
+    static let notebook = "notebook-name"
 }

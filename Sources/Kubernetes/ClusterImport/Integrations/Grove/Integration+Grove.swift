@@ -5,6 +5,7 @@ extension Integration {
     /// Grove, which Dynamo uses. In a running cluster its PodGangs are enough, so the other kinds are only read from files.
     static let grove = Integration(
         kinds: [.podGang, .podCliqueSet, .clusterTopologyBinding],
+        stops: ["PodClique.grove.io": { _ in .replica }, "PodCliqueSet.grove.io": { _ in .replica }],
         gangs: [
             GangRule(
                 .grove, isInferred: true, hasFixedSize: true, serves: { _ in true }, markers: [.label(GroveKeys.gang)],

@@ -41,7 +41,7 @@ extension GangConventions {
             && TPURequest(pod) == nil && !self.asksForGang(pod)
     }
 
-    private func asksForGang(_ pod: Pod) -> Bool {
+    func asksForGang(_ pod: Pod) -> Bool {
         pod.metadata.annotations[BerthKeys.minMember] != nil || pod.metadata.annotations[BerthKeys.groupSize] != nil
             || !self.wish(of: pod).isEmpty || self.catalog.objects.computeDomain(claimedBy: pod) != nil
     }

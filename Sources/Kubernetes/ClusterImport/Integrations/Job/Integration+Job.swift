@@ -5,6 +5,7 @@ extension Integration {
     /// Kubernetes' Jobs.
     static let job = Integration(
         kinds: [.job, .cronJob],
+        stops: ["Job.batch": { $0.ofJob }],
         gangs: [
             GangRule(
                 .job, isInferred: true,

@@ -13,7 +13,7 @@ struct JobEvictionRules: Equatable {
     private let outcome: Outcome
     private let backoffLimitPerIndex: Int?
     private let isRestartedWhole: Bool
-    /// The retries that all pods of the Job share. Not used for pods whose retries are counted per index.
+    /// The retries that all pods of the Job share. They hold beside a limit for each index.
     private let shared: JobRetries
     /// The JobSet that created the Job.
     let jobSet: String?
@@ -32,7 +32,9 @@ struct JobEvictionRules: Equatable {
         let left: Int? =
             switch outcome {
             case .isIgnored: nil
-            case .counts, .failsIndex: max(0, policy.backoffLimit - job.status.failedCount)
+            // With a limit for each index, the default is the largest number.
+            case .counts, .failsIndex:
+                policy.backoffLimit >= Int32.max ? nil : max(0, policy.backoffLimit - job.status.failedCount)
             case .failsJob: 0
             }
         self.shared = JobRetries(
@@ -52,7 +54,13 @@ struct JobEvictionRules: Equatable {
             }
         return JobRetries(
             job: self.shared.job, index: index, evictionsLeft: self.isRestartedWhole ? nil : left,
-            lossCount: counted + ignored)
+            inJob: self.shared.evictionsLeft, lossCount: counted + ignored)
+    }
+
+    /// How many of a new Job's pods may be evicted at once. Nil: any number.
+    var evictionsOfNewJob: Int? {
+        let failsIndex = self.outcome == .failsIndex || self.outcome == .counts && self.backoffLimitPerIndex == 0
+        return failsIndex && !self.isRestartedWhole ? 0 : self.shared.evictionsLeft
     }
 
     private static func count(_ annotation: String, _ pod: Pod) -> Int {

@@ -5,6 +5,7 @@ extension Integration {
     /// JobSet: Jobs that are created and restarted together.
     static let jobSet = Integration(
         kinds: [.jobSet],
+        stops: [ObjectKind.jobSet.title: { $0.ofJobSet }],
         gangs: [
             GangRule(
                 .jobSet, isInferred: true, hasFixedSize: true, markers: [.label(JobSetKeys.jobSetName)],
@@ -37,4 +38,6 @@ enum JobSetKeys {
     static let nodeSelector = "alpha.jobset.sigs.k8s.io/node-selector"
     static let namespacedJob = "alpha.jobset.sigs.k8s.io/namespaced-job"
     static let noSchedule = "alpha.jobset.sigs.k8s.io/no-schedule"
+    /// Only on the planned pods of a JobSet that a TrainJob has yet to create. No real annotation has a parenthesis.
+    static let evictionsLeft = "(evictions left)"
 }

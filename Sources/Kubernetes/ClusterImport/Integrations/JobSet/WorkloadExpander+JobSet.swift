@@ -9,10 +9,15 @@ extension WorkloadExpander {
             sum.addingSaturated(max(1, replicated.activeCount).multipliedSaturated(by: replicated.replicas))
         }
         guard self.admits(podCount, of: workload, field: "spec.replicatedJobs") else { return }
+        let isInInput = self.objects.entry(.jobSet, workload.namespace, workload.name) != nil
         var globalIndex = 0
         for replicated in set.replicatedJobs {
             for index in 0..<replicated.replicas {
-                let job = set.job(of: replicated, index: index)
+                var job = set.job(of: replicated, index: index)
+                if !isInInput {
+                    job.spec.template.metadata.annotations[JobSetKeys.evictionsLeft] =
+                        set.evictionsLeft(of: replicated).map(String.init) ?? "any"
+                }
                 let id = WorkloadID(namespace: workload.namespace, kind: "Job", name: job.metadata.name)
                 if !self.workloads.contains(id) {
                     self.expand(

@@ -5,6 +5,8 @@ extension Integration {
     /// The jobs of Kubeflow's training operator and MPI operator.
     static let kubeflow = Integration(
         kinds: ObjectKind.trainingJobs,
+        stops: ObjectKind.trainingJobs.reduce(into: [:]) { rules, kind in rules[kind.title] = { $0.ofTrainingJob(kind) }
+        },
         gangs: [
             GangRule(
                 .kubeflow, isInferred: true, hasFixedSize: true, markers: [.label(TrainingJobKeys.jobName)],

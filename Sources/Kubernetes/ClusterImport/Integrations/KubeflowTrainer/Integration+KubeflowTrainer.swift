@@ -1,9 +1,11 @@
 import KubernetesAPI
+import SchedulingModel
 
 extension Integration {
     /// Kubeflow Trainer, which creates a JobSet from each TrainJob and its runtime.
     static let kubeflowTrainer = Integration(
         kinds: [.trainJob, .trainingRuntime, .clusterTrainingRuntime],
+        stops: [ObjectKind.trainJob.title: { $0.ofJobSet }],
         controllerNames: ["trainer.kubeflow.org/trainjob-controller"])
 }
 

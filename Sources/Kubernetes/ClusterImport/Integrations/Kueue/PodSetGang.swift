@@ -11,6 +11,8 @@ struct PodSetGang {
     let source: (kind: String, metadata: ObjectMeta)
     /// The annotations of the job. Its topology request applies to templates that have none.
     var jobAnnotations: [String: String] = [:]
+    /// The job, if it is known. It decides what the stop of the pods costs.
+    var job: WorkloadID?
 
     var podCount: Int { self.parts.reduce(0) { $0.addingSaturated($1.count) } }
 
@@ -34,6 +36,8 @@ struct PodSetGang {
                     annotations[key] = self.jobAnnotations[key]
                 }
             }
+            annotations[StopCostReader.checkpointEvery] =
+                annotations[StopCostReader.checkpointEvery] ?? self.jobAnnotations[StopCostReader.checkpointEvery]
             let size = zip(self.parts, subgroups).filter { $1 == subgroup }.reduce(0) { $0 + $1.0.count }
             annotations[BerthKeys.podGroup] = self.name + subgroup
             annotations[BerthKeys.groupSize] = String(size)
@@ -43,9 +47,20 @@ struct PodSetGang {
             template.spec.schedulingGates = []
             return (0..<part.count).map { _ in
                 defer { number += 1 }
-                return template.pod(named: podName(number), ownedBy: owner, of: metadata)
+                var pod = template.pod(named: podName(number), ownedBy: owner, of: metadata)
+                if let job = self.job {
+                    pod.metadata.ownerReferences.append(
+                        OwnerReference(controllerOf: "", kind: job.kind, name: job.name))
+                }
+                return pod
             }
         }
+    }
+
+    /// The job of a pod that `pods` has made; nil for any other pod. No real pod has a second controller.
+    static func job(of pod: Pod) -> OwnerReference? {
+        let owners = pod.metadata.ownerReferences
+        return owners.count == 2 && owners.allSatisfy { $0.isController && $0.apiVersion.isEmpty } ? owners[1] : nil
     }
 }
 

@@ -197,7 +197,8 @@ package struct RequestImporter {
         metadata.creationSeconds = (workload ?? request).value["metadata"]?["creationTimestamp"]?.string
             .flatMap(RFC3339.seconds)
         var gang = PodSetGang(name: request.key.name, parts: parts, source: (request.kind, metadata))
-        if let job = workload?.controller { gang.jobAnnotations = importer.conventions.catalog.annotations(of: job) }
+        gang.job = workload?.controller
+        if let job = gang.job { gang.jobAnnotations = importer.conventions.catalog.annotations(of: job) }
         return gang
     }
 

@@ -63,8 +63,8 @@ struct WorkloadPods {
             (name: set.name, template: part.0, count: part.1.count)
         }
         var gang = PodSetGang(name: workload.metadata.name, parts: parts, source: ("Workload", workload.metadata))
-        gang.jobAnnotations = self.importer.conventions.catalog.annotations(
-            of: WorkloadID(namespace: name.namespace, kind: name.kind, name: name.name))
+        let job = WorkloadID(namespace: name.namespace, kind: name.kind, name: name.name)
+        (gang.job, gang.jobAnnotations) = (job, self.importer.conventions.catalog.annotations(of: job))
         guard gang.podCount <= self.podsLeft, !workload.isDelegated else { return [] }
         self.podsLeft -= gang.podCount
         let taken = self.importer.pods[name.namespace] ?? [:]

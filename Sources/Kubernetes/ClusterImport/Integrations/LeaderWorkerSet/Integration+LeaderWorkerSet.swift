@@ -5,6 +5,7 @@ extension Integration {
     /// LeaderWorkerSet: replicated groups of a leader and its workers.
     static let leaderWorkerSet = Integration(
         kinds: [.leaderWorkerSet],
+        stops: [ObjectKind.leaderWorkerSet.title: { _ in .replica }],
         gangs: [
             GangRule(
                 .leaderWorkerSet, isInferred: true, hasFixedSize: true, serves: { _ in true },

@@ -5,6 +5,10 @@ extension Integration {
     /// KubeRay's clusters, and the jobs and services that create them.
     static let ray = Integration(
         kinds: [.rayCluster, .rayJob, .rayService],
+        stops: [
+            "RayCluster.ray.io": { $0.ofRayCluster }, "RayJob.ray.io": { $0.ofRayCluster },
+            "RayService.ray.io": { _ in .replica },
+        ],
         gangs: [
             GangRule(
                 .ray, isInferred: true, serves: { $0.metadata.labels[RayKeys.serve] != nil },

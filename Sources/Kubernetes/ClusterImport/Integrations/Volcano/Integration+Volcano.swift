@@ -5,6 +5,7 @@ extension Integration {
     /// Volcano's PodGroups, Jobs and HyperNodes.
     static let volcano = Integration(
         kinds: [.volcanoJob, .volcanoPodGroup, .hyperNode],
+        stops: [ObjectKind.volcanoJob.title: { $0.ofVolcanoJob }],
         gangs: [
             GangRule(
                 .volcano,

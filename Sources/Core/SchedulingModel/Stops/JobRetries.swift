@@ -2,8 +2,7 @@
 /// creates new pods. After too many failures, the Job fails permanently.
 ///
 /// All pods of a Job share one `JobRetries`. If each completion index has its own limit, only the pods of one index
-/// share it. Pods of other controllers have no `JobRetries`, because those controllers replace pods at once and without
-/// a limit.
+/// share it. For the pods of other controllers, see `StopCost`.
 public final class JobRetries: Hashable, Sendable {
     /// The name of the Job, which is in the same namespace as its pods.
     public let job: String
@@ -14,12 +13,28 @@ public final class JobRetries: Hashable, Sendable {
     /// The number of pods that the Job has lost since one of its pods last succeeded.
     public let lossCount: Int
 
-    public init(job: String, index: Int? = nil, evictionsLeft: Int?, lossCount: Int = 0) {
+    /// If `index` is set: how many more pods of all indexes together may be evicted. Nil: any number.
+    package let evictionsLeftInJob: Int?
+
+    public convenience init(job: String, index: Int? = nil, evictionsLeft: Int?, lossCount: Int = 0) {
+        self.init(job: job, index: index, evictionsLeft: evictionsLeft, inJob: nil, lossCount: lossCount)
+    }
+
+    package init(job: String, index: Int?, evictionsLeft: Int?, inJob: Int?, lossCount: Int) {
         self.job = job
         self.index = index
         self.evictionsLeft = evictionsLeft
+        self.evictionsLeftInJob = index == nil ? nil : inJob
         self.lossCount = lossCount
     }
+
+    /// The limit that the indexes share; nil if there is none. The delay depends only on the losses of one index.
+    fileprivate var ofAllIndexes: JobRetries? {
+        self.evictionsLeftInJob.map { JobRetries(job: self.job, evictionsLeft: $0) }
+    }
+
+    /// The limits against which the loss of a pod counts.
+    fileprivate var limits: [JobRetries] { self.ofAllIndexes.map { [self, $0] } ?? [self] }
 
     /// How long the Job waits before it replaces lost pods: 10 s after the first loss, doubled with each further one,
     /// at most 10 minutes.
@@ -30,12 +45,12 @@ public final class JobRetries: Hashable, Sendable {
     }
 
     private static let firstWaitSeconds = 10
-    private static let longestWaitSeconds = 600
+    package static let longestWaitSeconds = 600
 
     public static func == (lhs: JobRetries, rhs: JobRetries) -> Bool {
         lhs === rhs
             || lhs.job == rhs.job && lhs.index == rhs.index && lhs.evictionsLeft == rhs.evictionsLeft
-                && lhs.lossCount == rhs.lossCount
+                && lhs.lossCount == rhs.lossCount && lhs.evictionsLeftInJob == rhs.evictionsLeftInJob
     }
 
     public func hash(into hasher: inout Hasher) {
@@ -62,7 +77,7 @@ public struct JobLosses: Sendable {
     /// True if it is known that no pod belongs to a Job.
     public let isEmpty: Bool
     /// The number of terminating pods. Their Job may not have counted them as failures yet.
-    private let leaving: [Account: Int]
+    private var leaving: [Account: Int]
 
     public init(_ pods: some Sequence<PodState>) {
         var leaving: [Account: Int] = [:]
@@ -70,7 +85,8 @@ public struct JobLosses: Sendable {
         for pod in pods {
             guard let retries = pod.jobRetries else { continue }
             isEmpty = false
-            if pod.isTerminating { leaving[Account(pod, retries), default: 0] += 1 }
+            guard pod.isTerminating else { continue }
+            for limit in retries.limits { leaving[Account(pod, limit), default: 0] += 1 }
         }
         self.isEmpty = isEmpty
         self.leaving = leaving
@@ -82,11 +98,18 @@ public struct JobLosses: Sendable {
         self.leaving = Self(pods).leaving
     }
 
+    /// Counts a pod that is about to terminate.
+    package mutating func add(_ pod: PodState) {
+        for limit in pod.jobRetries?.limits ?? [] { self.leaving[Account(pod, limit), default: 0] += 1 }
+    }
+
     /// Jobs that fail permanently if these pods are evicted together, as `namespace/name`, sorted.
     public func endedJobs(byEvicting pods: some Sequence<PodState>) -> [String] {
         if self.isEmpty { return [] }
         return Set(
-            self.losses(pods).filter { self.isEnded($0.key, $0.value) }.map { "\($0.key.namespace)/\($0.key.job)" }
+            self.losses(pods, against: \.limits).filter { self.isEnded($0.key, $0.value) }.map {
+                "\($0.key.namespace)/\($0.key.job)"
+            }
         )
         .sorted()
     }
@@ -94,7 +117,7 @@ public struct JobLosses: Sendable {
     /// The longest time that any Job waits before it creates new pods, if these pods are evicted.
     public func waitSeconds(afterEvicting pods: some Sequence<PodState>) -> Int {
         if self.isEmpty { return 0 }
-        return self.losses(pods).map { account, loss in
+        return self.losses(pods, against: { [$0] }).map { account, loss in
             loss.retries.waitSeconds(afterLosing: loss.count + self.leaving[account, default: 0])
         }.max() ?? 0
     }
@@ -106,7 +129,7 @@ public struct JobLosses: Sendable {
         for victim in victims where !pods[victim].isTerminating {
             guard let retries = pods[victim].jobRetries else { continue }
             let account = Account(pods[victim], retries)
-            if let first, first.account != account {
+            if retries.evictionsLeftInJob != nil || first.map({ $0.account != account }) == true {
                 let states = victims.map { pods[$0] }
                 return (self.endedJobs(byEvicting: states).count, self.waitSeconds(afterEvicting: states))
             }
@@ -122,11 +145,9 @@ public struct JobLosses: Sendable {
     public func spared<Pods: Collection<PodState>>(_ pods: Pods) -> [Bool] {
         var taken: [Account: Int] = [:]
         return pods.map { pod in
-            guard let retries = pod.jobRetries, let left = retries.evictionsLeft else { return true }
-            let account = Account(pod, retries)
-            let count = taken[account, default: 0] + 1
-            guard count + self.leaving[account, default: 0] <= left else { return false }
-            taken[account] = count
+            let limits = (pod.jobRetries?.limits ?? []).map { (Account(pod, $0), $0) }
+            guard !limits.contains(where: { self.isEnded($0, (taken[$0, default: 0] + 1, $1)) }) else { return false }
+            for (account, _) in limits { taken[account, default: 0] += 1 }
             return true
         }
     }
@@ -137,9 +158,11 @@ public struct JobLosses: Sendable {
         if self.isEmpty { return [] }
         var accounts: [Account: (pods: Set<PodKey>, evictionsLeft: Int)] = [:]
         for pod in pods where pod.node != nil && !pod.isTerminating {
-            guard let retries = pod.jobRetries, let left = retries.evictionsLeft else { continue }
-            let account = Account(pod, retries)
-            accounts[account, default: ([], max(0, left - self.leaving[account, default: 0]))].pods.insert(pod.key)
+            for limit in pod.jobRetries?.limits ?? [] {
+                guard let left = limit.evictionsLeft else { continue }
+                let account = Account(pod, limit)
+                accounts[account, default: ([], max(0, left - self.leaving[account, default: 0]))].pods.insert(pod.key)
+            }
         }
         return Array(accounts.values)
     }
@@ -159,17 +182,20 @@ public struct JobLosses: Sendable {
     /// - Parameter pod: One of the terminating pods.
     public func loss(ofLeaving pod: PodState) -> Loss? {
         guard let retries = pod.jobRetries else { return nil }
-        let count = max(1, self.leaving[Account(pod, retries), default: 0])
+        func count(_ limit: JobRetries) -> Int { max(1, self.leaving[Account(pod, limit), default: 0]) }
         return Loss(
-            job: "\(pod.key.namespace)/\(retries.job)", isEnd: retries.evictionsLeft.map { count > $0 } ?? false,
-            waitSeconds: retries.waitSeconds(afterLosing: count))
+            job: "\(pod.key.namespace)/\(retries.job)",
+            isEnd: retries.limits.contains { count($0) > $0.evictionsLeft ?? .max },
+            waitSeconds: retries.waitSeconds(afterLosing: count(retries)))
     }
 
-    private func losses(_ pods: some Sequence<PodState>) -> [Account: (count: Int, retries: JobRetries)] {
+    private func losses(
+        _ pods: some Sequence<PodState>, against limits: (JobRetries) -> [JobRetries]
+    ) -> [Account: (count: Int, retries: JobRetries)] {
         var losses: [Account: (count: Int, retries: JobRetries)] = [:]
         for pod in pods where !pod.isTerminating {
             guard let retries = pod.jobRetries else { continue }
-            losses[Account(pod, retries), default: (0, retries)].count += 1
+            for limit in limits(retries) { losses[Account(pod, limit), default: (0, limit)].count += 1 }
         }
         return losses
     }

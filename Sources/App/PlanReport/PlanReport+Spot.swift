@@ -1,0 +1,92 @@
+package import SchedulingModel
+
+/// What work would save if it resumed from checkpoints, and so ran on spot.
+struct CheckpointSaving: Sendable {
+    let workload: String
+    let cost: StopCost
+    let perHourMicroUSD: Int64
+}
+
+/// Work that is not prepared for spot: the risk if it runs there, and the price if it does not.
+extension PlanReport {
+    /// A gang or a single pod with devices that does not resume, and that has or gets nodes.
+    private struct Unprepared {
+        let name: String
+        var pods: [PodState] = []
+        var isOnSpot: Bool = false
+        /// Whether a pool has bought its nodes, or will.
+        var isBought: Bool = false
+    }
+
+    private static let shownSavings: Int = 5
+
+    private var unpreparedWork: [Unprepared] {
+        let placed = Dictionary(self.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
+        var (singles, gangs) = ([Unprepared](), [PodGroupKey: Unprepared]())
+        for pod in self.snapshot.pods where pod.stopCost.kind >= .repeats && pod.usesDevices && !pod.isTerminating {
+            let (node, new) = ((pod.node ?? placed[pod.key]).flatMap(self.node), self.newNodes[pod.key])
+            let isOnSpot = node?.isSpot ?? (new?.capacityType == .spot)
+            let isBought =
+                node.map { $0.labels[NodePool.label] != nil } ?? (new != nil && new?.capacityType != .reserved)
+            guard isOnSpot || isBought else { continue }
+            let gang = self.topLevelGroup(of: pod.key)
+            var work =
+                gang.flatMap { gangs.removeValue(forKey: $0) }
+                ?? Unprepared(name: gang?.description ?? "\(pod.key.namespace)/\(pod.controller.name)")
+            work.pods.append(pod)
+            (work.isOnSpot, work.isBought) = (work.isOnSpot || isOnSpot, work.isBought || isBought)
+            if let gang { gangs[gang] = work } else { singles.append(work) }
+        }
+        return (singles + gangs.values).sorted { $0.name < $1.name }
+    }
+
+    /// Warns of work on spot that one interruption ends, and sets `checkpointSavings`. Needs `newNodes`.
+    ///
+    /// - Parameter saving: See `SpotRule.savingWithCheckpoints`.
+    package mutating func reviewSpot(saving: ([PodState], _ isOnSpot: Bool) -> Int64) {
+        let work = self.unpreparedWork
+        self.checkpointSavings = Dictionary(grouping: work.filter(\.isBought), by: \.name).map { name, parts in
+            CheckpointSaving(
+                workload: name, cost: parts[0].pods[0].stopCost,
+                perHourMicroUSD: parts.reduce(0) { $0.addingSaturated(saving($1.pods, $1.isOnSpot)) })
+        }
+        .filter { $0.perHourMicroUSD >= 5000 }.sorted {
+            ($1.perHourMicroUSD, $0.workload) < ($0.perHourMicroUSD, $1.workload)
+        }
+        let ending = work.filter { $0.isOnSpot && $0.pods[0].stopCost.kind == .ends }
+        guard let first = ending.first else { return }
+        let (names, cost) = (Set(ending.map(\.name)).sorted(), first.pods[0].stopCost)
+        let message =
+            "one spot interruption ends the work of \(AmountText.list(names))\(names.count > 1 ? ". For \(first.name)" : ""): "
+            + cost.causeText + (cost.advice.map { "; \($0)" } ?? "")
+        self.warnings.append(
+            PlanWarning(code: "WorkEndsOnSpot", message: message, objects: ending.map { "Pod \($0.pods[0].key)" }))
+    }
+
+    var checkpointMembers: [ReportValue.Member] {
+        let values = self.checkpointSavings.map { saving in
+            ReportValue.object([
+                .init("workload", .string(saving.workload)), .init("stop", .string(saving.cost.kind.name)),
+                .init("savingPerHourUSD", .number(Double(saving.perHourMicroUSD) / 1e6)),
+                .init("advice", .optional(saving.cost.advice)),
+            ])
+        }
+        return values.isEmpty ? [] : [.init("checkpointSavings", .array(values))]
+    }
+
+    func checkpointSection(_ style: TableStyle) -> [String] {
+        guard !self.checkpointSavings.isEmpty else { return [] }
+        let total = PurchaseReport.text(self.checkpointSavings.reduce(0) { $0.addingSaturated($1.perHourMicroUSD) })
+        var columns = AlignedColumns()
+        columns.add("WORKLOAD", "USD/HOUR", "A STOP", "NEXT STEP")
+        for saving in self.checkpointSavings.prefix(Self.shownSavings) {
+            columns.add(
+                saving.workload, PurchaseReport.text(saving.perHourMicroUSD), "\(saving.cost.kind.name) it",
+                saving.cost.advice ?? "")
+        }
+        let others = self.checkpointSavings.count - Self.shownSavings
+        return [style.heading("Checkpoints and retries would save about \(total) USD per hour on spot")]
+            + columns.lines(indentation: 2)
+            + (others > 0 ? ["  and \(others) more; -o json has all"] : [])
+    }
+}

@@ -1,0 +1,46 @@
+import SchedulingModel
+
+/// What stops cost, in reasons, fixes and preemptions.
+extension ReasonText {
+    func pods(_ keys: [PodKey]) -> [PodState] { keys.compactMap(self.snapshot.podIndex).map { self.snapshot.pods[$0] } }
+
+    /// The most expensive kind of stop, if these pods and no others stop.
+    func stopKind(of keys: [PodKey]) -> StopCost.Kind { StopCost.cause(ofGang: self.pods(keys)).kind }
+
+    /// A suffix that says what is lost if these pods stop together. Empty if they all serve or resume.
+    func stopCost(of keys: [PodKey]) -> String {
+        let pods = self.pods(keys).filter { !$0.isTerminating }
+        func names(_ pods: [PodState]) -> String { AmountText.list(NameFolding.fold(pods.map(\.key.description))) }
+        let jobs = JobLosses(leaving: []).endedJobs(byEvicting: pods)
+        guard jobs.isEmpty else {
+            return "; Job \(AmountText.list(jobs)) will fail, because it has too few retries left"
+        }
+        let ending = pods.filter { $0.stopCost.ownCause.kind == .ends }
+        switch ending.first?.stopCost.ownCause {
+        case .ownerFails(let kind, _)?: return "; that ends the work of \(names(ending)), whose \(kind) will fail"
+        case .unknownOwner(let kind)?:
+            return "; that ends the work of \(names(ending)), whose \(kind.prefix(80)) may fail"
+        case .some: return "; that ends the work of \(names(ending))"
+        case nil: break
+        }
+        let (repeating, local) = (
+            pods.filter { $0.stopCost.ownCause.kind == .repeats }, pods.filter(\.stopCost.hasLocalData)
+        )
+        // The start does not change, so a pod's condition need not be written again and again.
+        let since =
+            repeating.map(\.runningSinceSeconds).filter { $0 > 0 }.min().map { " since \(WaitText.time($0))" } ?? ""
+        return (repeating.isEmpty ? "" : "; that repeats all work of \(names(repeating))\(since)")
+            + (local.isEmpty ? "" : "; the emptyDir of \(names(local)) is lost")
+    }
+
+    /// Why the pod takes no spot node; nil if it may, or if no node is refused for that.
+    func spotAvoidance(_ pending: PendingPod) -> String? {
+        guard pending.reason == .nodeAffinityMismatch || pending.evidence.nodesByReason[.nodeAffinityMismatch] != nil,
+            let pod = self.pods([pending.pod]).first, pod.constraints.avoidsSpot
+        else { return nil }
+        let why =
+            pod.stopCost.kind == .ends
+            ? "one interruption would end its work" : "interruptions cost it more than spot saves"
+        return "it stays off spot nodes, because \(why): \(pod.stopCost.causeText)"
+    }
+}

@@ -1,0 +1,74 @@
+package import SchedulingModel
+
+extension StopCost.Kind {
+    /// The name in JSON plans.
+    var name: String {
+        switch self {
+        case .serves: "serves"
+        case .resumes: "resumes"
+        case .repeats: "repeats"
+        case .ends: "ends"
+        }
+    }
+
+    var text: String {
+        switch self {
+        case .serves: "serves: the service lacks it until its successor is ready"
+        case .resumes: "resumes from its last checkpoint"
+        case .repeats: "repeats its work from the beginning"
+        case .ends: "ends its work"
+        }
+    }
+}
+
+extension StopCost {
+    static let checkpointLine: String = "berth.dev/checkpoint-every: 30m"
+    static let safeToEvictLine: String = "cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
+
+    package var causeText: String {
+        let pod = self.gangCause == nil ? "the pod" : "a member of its gang"
+        return switch self.cause {
+        case .unstated: "nothing is known about the owner of \(pod)"
+        case .replica: "its controller keeps its replicas running"
+        case .checkpoints(let seconds): "berth.dev/checkpoint-every is \(WaitText.duration(Int64(seconds)))"
+        case .safeToEvict: "\(pod) has \(Self.safeToEvictLine)"
+        case .lostWorkHours: "capacity.lostWorkHours is set in berth.yaml"
+        case .noCheckpoints: "\(pod) gets a successor, but states no checkpoints"
+        case .session: "\(pod) is a notebook or the head of a Ray cluster, and what runs in it is lost"
+        case .unknownOwner(let kind): "Berth does not know whether its \(kind.prefix(80)) replaces \(pod)"
+        case .noController: "\(pod) has no controller"
+        case .noRetries where self.gangCause == nil: "its Job has no retry left, and fails"
+        case .noRetries: "its Job has fewer retries left than pods, and fails"
+        case .ownerFails(let kind, _): "its \(kind) fails if it loses \(pod)"
+        }
+    }
+
+    /// The line that would make the stop cheaper; nil if it is cheap.
+    var advice: String? {
+        let annotate = "annotate \(self.gangCause == nil ? "the pod" : "all members") with"
+        return switch self.cause {
+        case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours: nil
+        case .noCheckpoints: "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine)"
+        case .session: "if that does no harm, \(annotate) \(Self.safeToEvictLine)"
+        case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
+        case .noController: "run it as a Job with retries"
+        case .noRetries where self.gangCause == nil:
+            "raise the Job's backoffLimit, or a JobSet's failurePolicy.maxRestarts"
+        case .noRetries:
+            "set backoffLimitPerIndex: 10 in place of backoffLimit, or raise a JobSet's failurePolicy.maxRestarts"
+        case .ownerFails(_, let remedy): "set \(remedy)"
+        }
+    }
+}
+
+extension AlignedColumns {
+    mutating func add(_ cost: StopCost) {
+        guard cost.cause != .unstated else { return }
+        self.add("stop", cost.kind.text)
+        self.add("because", cost.causeText)
+        if let advice = cost.advice { self.add("change", advice) }
+        if cost.hasLocalData {
+            self.add("emptyDir", "keeps Berth from moving it, unless it has \(StopCost.safeToEvictLine)")
+        }
+    }
+}

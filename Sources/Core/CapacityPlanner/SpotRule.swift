@@ -1,0 +1,143 @@
+package import SchedulingModel
+
+/// Decides which work stays off spot machines. Purchases, placements and moves all ask this rule.
+///
+/// | the work | stays off spot |
+/// |---|---|
+/// | ends | unless it states a short run time |
+/// | repeats | once its lost runs have cost more than such a run saves, or if its stated run time would cost more there |
+/// | resumes | if the time between its checkpoints would cost more there |
+///
+/// No work does if no pool could ever buy it other machines, for example because it selects spot.
+package final class SpotRule {
+    /// A run of at most this length is short.
+    private static let shortSeconds: Int64 = 3600
+
+    private let pools: [NodePool]
+    private let interruptions: InterruptionModel
+    /// Whether the pools offer both spot and other machines. If not, the rule keeps no work off spot.
+    package let hasChoice: Bool
+    private var knownOffers: [Size: [Offer]] = [:]
+
+    package init(pools: [NodePool], interruptions: InterruptionModel) {
+        (self.pools, self.interruptions) = (pools, interruptions)
+        let types = pools.lazy.flatMap(\.offerings).map(\.key.capacityType)
+        self.hasChoice = types.contains(.spot) && types.contains { $0 != .spot }
+    }
+
+    /// A quick test. If it is false for all members, `avoidsSpot` is false.
+    package static func concerns(_ pod: PodState) -> Bool {
+        if pod.stopCost.kind == .ends { return pod.runTime.statedSeconds ?? .max > Self.shortSeconds }
+        return pod.stopCost.lostRuns.count > 0 || Self.unsavedSeconds(of: pod) > Self.shortSeconds
+    }
+
+    /// - Parameter pods: One pod, or the members of a gang.
+    /// - Complexity: Linear in the offerings, for the first workload of each size that the rule `concerns`.
+    package func avoidsSpot(_ pods: [PodState]) -> Bool {
+        guard self.hasChoice, case let risky = pods.filter(Self.concerns), !risky.isEmpty else { return false }
+        let offers = self.offers(for: pods)
+        guard let steady = offers.filter({ !$0.isSpot }).map(\.price).min() else { return false }
+        if risky.contains(where: { $0.stopCost.kind == .ends }) { return true }
+        let lost = risky.map(\.stopCost.lostRuns).max { $0.seconds < $1.seconds } ?? StopCost.LostRuns()
+        let lostHours = Double(lost.seconds) / 3600 + Double(lost.count) * self.interruptions.restartHours
+        let runHours = Double(max(Self.shortSeconds, Int64(lost.seconds) / Int64(max(1, lost.count)))) / 3600
+        return offers.filter(\.isSpot).allSatisfy { spot in
+            spot.price * lostHours >= (steady - spot.price) * runHours || Self.cost(of: risky, on: spot) >= steady
+        }
+    }
+
+    /// The same for the successors of running pods, if these stopped now.
+    package func successorsAvoidSpot(_ pods: [PodState], atSeconds now: Int64) -> Bool {
+        guard self.hasChoice else { return false }
+        var losses = JobLosses(leaving: [])
+        for pod in pods { losses.add(pod) }
+        let isLastTry = !losses.endedJobs(byEvicting: pods).isEmpty
+        return self.avoidsSpot(
+            pods.map { state in
+                var pod = state
+                if isLastTry { pod.stopCost.gangCause = .noRetries }
+                if pod.stopCost.kind == .repeats {
+                    pod.stopCost.lostRuns.add(seconds: pod.secondsRun(atSeconds: now) ?? 0)
+                }
+                return pod
+            })
+    }
+
+    /// What the work would save per hour if it resumed from checkpoints on spot, in millionths of a dollar.
+    ///
+    /// - Parameter isOnSpot: Whether it runs there already, so that it saves only the work that it would repeat.
+    package func savingWithCheckpoints(of pods: [PodState], isOnSpot: Bool) -> Int64 {
+        guard pods.contains(where: { $0.stopCost.kind >= .repeats }) else { return 0 }
+        let offers = self.offers(for: pods)
+        let stopHours = self.interruptions.lostWorkHours + self.interruptions.restartHours
+        guard let present = offers.filter({ $0.isSpot == isOnSpot }).map({ Self.cost(of: pods, on: $0) }).min(),
+            let resuming = offers.filter(\.isSpot).map({ $0.price * (1 + $0.interruptionsPerHour * stopHours) }).min()
+        else { return 0 }
+        return Int64(min(max(0, present - resuming), 1e15))
+    }
+
+    // MARK: Prices
+
+    /// The machines of one offering that a workload needs.
+    private struct Offer {
+        let isSpot: Bool
+        /// For the workload's share of the machines, in millionths of a dollar per hour.
+        let price: Double
+        let interruptionsPerHour: Double
+    }
+
+    private struct Size: Hashable {
+        /// It stands for all members.
+        let largestPod: PodDemand
+        let podCount: Int
+        let deviceCount: Int
+    }
+
+    /// The offers that no other of their kind beats in both price and interruptions.
+    private func offers(for pods: [PodState]) -> [Offer] {
+        guard var largest = pods.max(by: { $0.deviceCount < $1.deviceCount }) else { return [] }
+        if largest.constraints.avoidsSpot { largest.constraints.avoidsSpot = false }
+        let size = Size(
+            largestPod: PodDemand(largest), podCount: pods.count, deviceCount: pods.reduce(0) { $0 + $1.deviceCount })
+        if let known = self.knownOffers[size] { return known }
+        var best: [Offer] = []
+        for offer in self.allOffers(for: pods, like: largest).sorted(by: { $0.price < $1.price })
+        where !best.contains(where: {
+            $0.isSpot == offer.isSpot && $0.interruptionsPerHour <= offer.interruptionsPerHour
+        }) {
+            best.append(offer)
+        }
+        self.knownOffers[size] = best
+        return best
+    }
+
+    /// The offerings that run the workload within the limits of an empty pool.
+    private func allOffers(for pods: [PodState], like largest: PodState) -> [Offer] {
+        self.pools.flatMap { pool in
+            pool.offerings.filter { CoverProblem.runs(largest, on: $0.template) }.compactMap { offering -> Offer? in
+                let share = ConsolidationPlanner.share(of: pods, on: offering.template)
+                let (count, price) = (
+                    min(share.rounded(.up), Double(pods.count)), Double(offering.pricePerHourMicroUSD)
+                )
+                guard Int(count) <= pool.maxNodes,
+                    pool.spendLimits.allSatisfy({ count * price <= Double($0.maxPerHourMicroUSD) })
+                else { return nil }
+                return Offer(
+                    isSpot: offering.key.capacityType == .spot, price: price * share,
+                    interruptionsPerHour: offering.interruptionsPerHour(ofAnyOf: Int(count)))
+            }
+        }
+    }
+
+    /// The longest time for which the pod is known to save nothing.
+    private static func unsavedSeconds(of pod: PodState) -> Int64 {
+        (pod.stopCost.kind >= .repeats ? pod.runTime.statedSeconds : pod.stopCost.checkpointSeconds) ?? 0
+    }
+
+    /// The expected cost of one useful hour. Work that expects *x* interruptions between two saves takes (eˣ − 1) / *x*
+    /// times as long (Daly, 2006). The first terms of that series are enough to compare prices.
+    private static func cost(of pods: [PodState], on offer: Offer) -> Double {
+        let x = offer.interruptionsPerHour * Double(pods.map(Self.unsavedSeconds).max() ?? 0) / 3600
+        return offer.price * (2...8).reversed().reduce(1.0) { 1 + $0 * x / Double($1) }
+    }
+}

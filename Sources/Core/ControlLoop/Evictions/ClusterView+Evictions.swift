@@ -1,0 +1,75 @@
+import SchedulingCycle
+import SchedulingModel
+
+/// Pods that are evicted together or not at all, each with its reason.
+typealias Eviction = [PodKey: EvictionReason]
+
+extension PodLocations {
+    /// A ledger that has counted the evictions in progress. Otherwise each cycle would spend the same allowance again, until
+    /// the watch shows the evictions.
+    ///
+    /// - Complexity: Linear in the budgets, and in the pods that are leaving.
+    func ledger(besides excluded: Eviction = [:]) -> EvictionLedger {
+        let pods = self.pods
+        var ledger = EvictionLedger(
+            budgets: self.budgets, terminating: self.cluster.terminations.since.keys.compactMap { pods[$0]?.state },
+            minRunSeconds: self.configuration.planner.queue.minRunSeconds,
+            atSeconds: self.configuration.wallTime(at: self.now).seconds)
+        ledger.spend(self.decisions.evictions.keys.compactMap { excluded[$0] == nil ? pods[$0]?.state : nil })
+        return ledger
+    }
+
+    /// The pods that exist and are not leaving.
+    func stayingPods(_ keys: some Sequence<PodKey>) -> [PodState] {
+        keys.compactMap { self.pods[$0] }.filter { !self.isLeaving($0) }.map(\.state)
+    }
+}
+
+/// What the parts ask before they propose an eviction. `Evictions` asks again before it evicts.
+extension ClusterView {
+    func cause(of reason: EvictionReason) -> EvictionCause {
+        switch reason {
+        case .interrupted(let node), .gangMoves(_, let node):
+            self.interrupted.notices[node].map { self.cause(of: $0, on: node) } ?? .reclaimedNode
+        case .preempted: .preemption
+        case .overran: .lateBorrower
+        case .consolidated, .replaced, .moved: .move
+        case .gangIncomplete, .notStarted, .pinnedWithoutRoom: .restart
+        case .pinnedToLostNode: .lostPin
+        case .gangBroken: .brokenGang
+        }
+    }
+
+    func cause(of notice: InterruptedNodes.Notice, on node: NodeName) -> EvictionCause {
+        if notice.isForRepair { return .repair }
+        return self.isRetired(node, by: notice) ? .retiredNode : .reclaimedNode
+    }
+
+    /// Whether nothing protects the pods, and the API server has not refused to evict one of them lately.
+    func mayEvict(_ pods: [PodState], for cause: EvictionCause, _ ledger: EvictionLedger) -> Bool {
+        ledger.obstacle(to: pods, for: cause) == nil
+            && pods.allSatisfy { cause == .move ? self.canMove($0.key) : !self.decisions.isLeftAlone($0.key, self.now) }
+    }
+
+    /// Whether the pod runs, and its successor could take another node. A refusal counts for longer than usual, because
+    /// each try may buy nodes.
+    func canMove(_ key: PodKey) -> Bool {
+        guard let pod = self.pods[key], pod.state.node != nil, !pod.state.isTerminating else { return false }
+        let refusal = self.decisions.refusals[key].flatMap { $0.evictionCount > 0 ? $0.untilMillis : nil }
+        return !pod.isPinnedByOwner && refusal.map { self.now >= $0 + self.configuration.restMillis } ?? true
+    }
+
+    /// Whether the pods' work goes on if all of them are evicted, whatever the budgets allow now.
+    func survivesRestart(_ pods: [PodState]) -> Bool {
+        self.ledger().obstacle(to: pods, for: .restart) ?? .budget == .budget
+    }
+
+    /// When the owners create the successors of these pods, if the pods are evicted at `time`.
+    func successorTime(of pods: [PodState], evictedAt time: Instant) -> Instant {
+        time + Int64(self.ledger().jobLosses.waitSeconds(afterEvicting: pods)) * 1000
+    }
+}
+
+extension ObservedPod {
+    var isPinnedByOwner: Bool { !self.isPinnedByUs && self.state.constraints.requiredNodeAffinity?.onlyNode != nil }
+}

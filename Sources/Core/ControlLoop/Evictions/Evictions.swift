@@ -1,0 +1,286 @@
+import SchedulingModel
+
+/// The one owner of evictions. Parts propose them, and this type decides whether and when the calls are made.
+///
+/// 1. `begin` checks the protections. From then on, plans count the pods as leaving.
+/// 2. Several pods are tried as dry runs. One refusal ends the eviction of all.
+/// 3. A job that is moved gets a checkpoint notice. The dry runs are repeated after it.
+/// 4. The protections are checked once more, and all calls are made at once.
+/// 5. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
+///
+/// Pods of a node that the cloud takes skip these steps. A blind leader makes no call.
+struct Evictions: Sendable {
+    /// What the loop does for an eviction.
+    enum Step {
+        /// Lets plans count the pod as leaving.
+        case assume(ObservedPod, EvictionReason)
+        case notify(ObservedPod, EvictionReason, by: Instant)
+        case call(ObservedPod, EvictionReason)
+        /// Reports that a proposed eviction does not begin.
+        case decline(EvictionReason)
+        /// Undoes `assume`.
+        case drop(PodKey, EvictionReason)
+        /// Notes that the API server refuses the eviction.
+        case leaveAlone(PodKey, message: String)
+    }
+
+    /// What follows a failed call.
+    enum Retry {
+        case now
+        case later
+        /// Ends the eviction of these pods.
+        case never([PodKey])
+    }
+
+    /// An eviction whose calls have not been made.
+    private struct Prepared {
+        var pods: Eviction
+        /// The dry runs that have not passed.
+        var dryRuns: [PodKey: RetryState] = [:]
+        var needsNotice: Bool
+        var noticeEnd: Instant?
+    }
+
+    /// The members of one gang whose calls have been made, and have not succeeded yet.
+    private struct Called {
+        var pods: Eviction
+        var hasLostMember: Bool = false
+        /// Until when a refused call is repeated.
+        let end: Instant
+    }
+
+    /// The time for a checkpoint. It is what a spot interruption leaves.
+    static let noticeMillis: Int64 = 90_000
+
+    private var prepared: [Int: Prepared] = [:]
+    private var called: [Int: Called] = [:]
+    private var numberByPod: [PodKey: Int] = [:]
+    private var lastNumber: Int = 0
+
+    var isPreparing: Bool { !self.prepared.isEmpty }
+
+    var deadlines: [Instant] {
+        self.prepared.values.flatMap { $0.dryRuns.values.compactMap(\.deadline) + [$0.noticeEnd].compactMap(\.self) }
+    }
+
+    /// How long these pods get for a checkpoint before a move. Services need no time.
+    static func noticeMillis(for pods: [PodState]) -> Int64 {
+        pods.contains { $0.stopCost.kind != .serves && $0.stopCost.cause != .unstated } ? Self.noticeMillis : 0
+    }
+
+    // MARK: Before the calls
+
+    mutating func begin(_ evictions: [Eviction], _ view: ClusterView) -> [Step] {
+        lazy var ledger = view.ledger()
+        return evictions.flatMap { proposed -> [Step] in
+            let eviction = proposed.filter { view.pods[$0.key].map(view.isLeaving) == false }
+            for key in eviction.keys { self.forget(key) }
+            if !view.isBlind, eviction.values.allSatisfy({ view.cause(of: $0) == .reclaimedNode }) {
+                return Self.steps(eviction, view, Step.call)
+            }
+            guard !view.isBlind, Self.admit(eviction, &ledger, view) else {
+                return Self.steps(eviction, view) { .decline($1) }
+            }
+            let needsNotice =
+                eviction.values.contains(where: \.needsNotice)
+                && Self.noticeMillis(for: view.stayingPods(eviction.keys)) > 0
+            let dryRuns = eviction.count > 1 || needsNotice ? Self.dryRuns(of: eviction, view) : [:]
+            guard needsNotice || !dryRuns.isEmpty else { return self.call(eviction, view) }
+            self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
+            return Self.steps(eviction, view, Step.assume)
+        }
+    }
+
+    /// The evictions whose dry runs have passed or whose notice has ended, oldest first. Pass each to `advance`.
+    func due(_ now: Instant) -> [(number: Int, pods: Eviction)] {
+        self.prepared.filter { $1.dryRuns.isEmpty && $1.noticeEnd ?? now <= now }.sorted { $0.key < $1.key }.map {
+            ($0, $1.pods)
+        }
+    }
+
+    /// - Parameter isWanted: Whether the reasons still hold.
+    mutating func advance(_ number: Int, isWanted: Bool, _ view: ClusterView) -> [Step] {
+        guard var eviction = self.prepared[number] else { return [] }
+        guard isWanted, !view.isBlind, Self.isStillAllowed(eviction.pods, view) else { return self.drop(number) }
+        if eviction.needsNotice {
+            let end = view.now + Self.noticeMillis
+            (eviction.needsNotice, eviction.noticeEnd) = (false, end)
+            self.prepared[number] = eviction
+            return Self.steps(eviction.pods, view) { .notify($0, $1, by: end) }
+        }
+        if eviction.noticeEnd.take() != nil, eviction.pods.count > 1 {
+            eviction.dryRuns = Self.dryRuns(of: eviction.pods, view)
+        }
+        self.prepared[number] = eviction.dryRuns.isEmpty ? nil : eviction
+        return eviction.dryRuns.isEmpty ? self.call(eviction.pods, view) : []
+    }
+
+    mutating func requestDryRuns(_ pods: PodTable, _ outbox: inout Outbox, _ now: Instant) {
+        for (number, eviction) in self.prepared.sorted(by: { $0.key < $1.key }) {
+            for key in eviction.dryRuns.filter({ $1.isFree(now) }).keys.sorted() {
+                guard let pod = pods[key], let reason = eviction.pods[key] else { continue }
+                self.prepared[number]?.dryRuns[key]?.begin(outbox.ask(dryRunOf: .evict(pod.target, reason), now))
+            }
+        }
+    }
+
+    mutating func finishDryRun(
+        _ action: Action, _ result: ActionResult, retryLimit: Int, _ outbox: inout Outbox, _ now: Instant
+    ) -> [Step] {
+        let key = action.target.key
+        guard let number = self.numberByPod[key], let call = self.prepared[number]?.dryRuns[key], call.busy == action.id
+        else { return [] }
+        switch result {
+        case .succeeded, .notFound, .found: self.prepared[number]?.dryRuns[key] = nil
+        case .rejected(let message): return self.drop(number) + [.leaveAlone(key, message: message)]
+        case .conflict, .unavailable, .unknown:
+            guard call.failures < retryLimit else {
+                return self.drop(number) + [.leaveAlone(key, message: "the dry runs of its eviction failed")]
+            }
+            self.prepared[number]?.dryRuns[key]?.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
+        }
+        return []
+    }
+
+    /// Drops the evictions whose calls have not been made.
+    mutating func stepDown() -> [Step] { self.prepared.keys.sorted().flatMap { self.drop($0) } }
+
+    private mutating func drop(_ number: Int) -> [Step] {
+        let pods = self.prepared.removeValue(forKey: number)?.pods ?? [:]
+        for key in pods.keys { self.numberByPod[key] = nil }
+        return pods.sorted { $0.key < $1.key }.map { .drop($0, $1) }
+    }
+
+    private mutating func call(_ eviction: Eviction, _ view: ClusterView) -> [Step] {
+        let gangs = Dictionary(grouping: eviction) { view.pods[$0.key].flatMap { view.gangs.gang(of: $0.state) } }
+        for key in eviction.keys { self.numberByPod[key] = nil }
+        for case (let gang?, let members) in gangs {
+            var pods = Eviction(uniqueKeysWithValues: members.map { ($0.key, $0.value) })
+            // This eviction counts on the members that are being evicted for other reasons.
+            for key in view.gangs.groups(of: gang).flatMap({ view.cluster.members(of: $0.key) }).map(\.state.key)
+            where pods[key] == nil && self.numberByPod[key].flatMap({ self.prepared[$0] }) == nil {
+                guard case .evict(let reason)? = view.decisions[key]?.kind else { continue }
+                self.forget(key)
+                pods[key] = reason
+            }
+            guard pods.count > 1 else { continue }
+
+            self.called[self.number(pods)] = Called(pods: pods, end: view.now + view.configuration.leavingMillis)
+        }
+        return Self.steps(eviction, view, Step.call)
+    }
+
+    private mutating func number(_ eviction: Eviction) -> Int {
+        self.lastNumber += 1
+        for key in eviction.keys { self.numberByPod[key] = self.lastNumber }
+        return self.lastNumber
+    }
+
+    // MARK: After the calls
+
+    /// Notes that the pod was evicted, or has ended in another way.
+    mutating func podLeft(_ key: PodKey) {
+        guard !self.numberByPod.isEmpty, let number = self.numberByPod[key] else { return }
+        self.called[number]?.hasLostMember = true
+        self.forget(key)
+    }
+
+    private mutating func forget(_ key: PodKey) {
+        guard let number = self.numberByPod.removeValue(forKey: key) else { return }
+        self.prepared[number]?.pods[key] = nil
+        self.prepared[number]?.dryRuns[key] = nil
+        self.called[number]?.pods[key] = nil
+        if self.prepared[number]?.pods.isEmpty == true { self.prepared[number] = nil }
+        if self.called[number]?.pods.isEmpty == true { self.called[number] = nil }
+    }
+
+    /// Whether a call that the API server has refused is tried again.
+    func outlastsRefusal(of key: PodKey, _ reason: EvictionReason, _ view: ClusterView) -> Bool {
+        view.cause(of: reason) == .reclaimedNode
+            || view.now < self.numberByPod[key].flatMap { self.called[$0]?.end } ?? .min
+    }
+
+    /// - Parameter isWanted: Whether the reason still holds.
+    func retry(of pod: ObservedPod, _ reason: EvictionReason, isWanted: Bool, _ view: ClusterView) -> Retry {
+        guard !view.isBlind else { return .later }
+        let (key, cause) = (pod.state.key, view.cause(of: reason))
+        let gang = self.numberByPod[key].flatMap { self.called[$0] }
+        let rest = gang?.pods.filter { view.decisions.evictions[$0.key] != nil } ?? [key: reason]
+        if let gang, gang.hasLostMember, view.now < gang.end, !view.gangRuns(of: pod.state, keeping: rest) {
+            // The Job may have counted the members that are still terminating.
+            let failsJob = !view.ledger(besides: rest).jobLosses.endedJobs(byEvicting: [pod.state]).isEmpty
+            return failsJob && cause.respects.contains(.retries) ? .later : .now
+        }
+        if isWanted, cause == .reclaimedNode || Self.isStillAllowed(rest, view) { return .now }
+        let isOpen = rest.keys.contains { other in
+            other != key && view.decisions[other].map { $0.call.busy != nil || $0.mayArriveUntil > view.now } == true
+        }
+        return isOpen ? .later : .never(rest.keys.sorted())
+    }
+
+    // MARK: Rules
+
+    /// Counts the eviction in the ledger if nothing protects its pods.
+    private static func admit(_ eviction: Eviction, _ ledger: inout EvictionLedger, _ view: ClusterView) -> Bool {
+        let keysByCause = Dictionary(grouping: eviction) { view.cause(of: $0.value) }
+        var after = ledger
+        for cause in EvictionCause.allCases {
+            guard let pods = keysByCause[cause]?.compactMap({ view.pods[$0.key]?.state }) else { continue }
+            guard view.mayEvict(pods, for: cause, after) else { return false }
+            after.spend(pods)
+        }
+        ledger = after
+        return true
+    }
+
+    /// - Parameter eviction: Its pods already count as leaving.
+    private static func isStillAllowed(_ eviction: Eviction, _ view: ClusterView) -> Bool {
+        var ledger = view.ledger(besides: eviction)
+        let chosen = eviction.filter { [.preemption, .lateBorrower, .move].contains(view.cause(of: $1)) }
+        return self.admit(eviction, &ledger, view) && !view.wouldSplitGroup(chosen)
+    }
+
+    private static func dryRuns(of eviction: Eviction, _ view: ClusterView) -> [PodKey: RetryState] {
+        guard view.configuration.triesEvictions else { return [:] }
+        return eviction.filter { view.pods[$0.key]?.state.standIn == nil }.mapValues { _ in RetryState() }
+    }
+
+    private static func steps(
+        _ eviction: Eviction, _ view: ClusterView, _ step: (ObservedPod, EvictionReason) -> Step
+    ) -> [Step] {
+        eviction.sorted { $0.key < $1.key }.compactMap { key, reason in view.pods[key].map { step($0, reason) } }
+    }
+}
+
+extension EvictionReason {
+    /// Whether `Evictions` gives the checkpoint notice. For the other moves, the node has had one.
+    fileprivate var needsNotice: Bool {
+        switch self {
+        case .consolidated, .moved, .overran: true
+        case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .interrupted, .gangMoves,
+            .notStarted, .replaced:
+            false
+        }
+    }
+}
+
+extension ClusterView {
+    /// Whether the pod's gang is known to have its minimum if these members stay after all.
+    fileprivate func gangRuns(of pod: PodState, keeping kept: Eviction) -> Bool {
+        guard let gang = self.gangs.gang(of: pod), self.groups[gang]?.isMinimumDeclared == true else { return false }
+        let members = (self.holders(of: gang) + kept.keys.compactMap { self.pods[$0] }).map(\.state)
+        return GangStatus(self.gangs.groups(of: gang), members: members).incompleteTopGroups.isEmpty
+    }
+
+    /// Whether a leaf group would fall below its minimum and keep members, because it has lost others meanwhile. Members
+    /// that are not bound yet do not count, because their binding may fail.
+    fileprivate func wouldSplitGroup(_ eviction: Eviction) -> Bool {
+        Dictionary(grouping: eviction.keys) { self.pods[$0]?.state.group }.contains { key, leaving in
+            guard let key, let group = self.groups[key], !group.isEvictedSingly else { return false }
+            let left = self.cluster.members(of: key).count {
+                !self.isLeaving($0) && $0.state.node.flatMap { self.nodes[$0] } != nil
+            }
+            return left > 0 && left < group.minMember && left + leaving.count >= group.minMember
+        }
+    }
+}

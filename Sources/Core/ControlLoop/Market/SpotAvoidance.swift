@@ -1,0 +1,70 @@
+import CapacityPlanner
+import SchedulingModel
+
+/// The waiting pods that Berth places on no spot node, because `SpotRule` would buy other machines for them.
+struct SpotAvoidance: Sendable {
+    private(set) var pods: Set<PodKey> = []
+    /// Pods for which the pools can buy nothing else after all. They take free spot capacity instead of waiting.
+    private(set) var excused: Set<PodKey>
+    /// The pools for which `pods` was decided.
+    private var pools: [NodePool] = []
+
+    init(excusing excused: Set<PodKey>) { self.excused = excused }
+
+    var isEmpty: Bool { self.pools.isEmpty }
+
+    /// Decides again for these pods and their gangs, or for all pods if the pools have changed.
+    ///
+    /// - Returns: The pods for which the answer has changed.
+    mutating func review(_ changed: Set<PodKey>, _ predecessors: Predecessors, _ view: ClusterView) -> [PodKey] {
+        let hasSamePools = exchange(&self.pools, with: view.templates.declared) == view.templates.declared
+        var (gangs, flipped) = (Set<PodGroupKey>(), [PodKey]())
+        lazy var rule = view.spotRule
+        for pod in hasSamePools ? changed.compactMap({ view.pods[$0] }) : Array(view.pods.values) {
+            let gang = view.gangs.gang(of: pod.state)
+            guard pod.state.node == nil, gang.map({ gangs.insert($0).inserted }) ?? true else { continue }
+            let members = gang.map(view.stayingMembers) ?? [pod]
+            var states = members.map(\.state).sorted { $0.key < $1.key }
+            for index in states.indices { predecessors.apply(to: &states[index]) }
+            let avoidsSpot = states.contains(where: \.usesDevices) && rule.avoidsSpot(states)
+            for member in members {
+                let key = member.state.key
+                let isForeign =
+                    view.configuration.foreignPods?.contains(key)
+                    ?? (member.mechanism == .scheduler && !member.asksExtender)
+                let avoids = avoidsSpot && !isForeign && !self.excused.contains(key)
+                if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
+            }
+        }
+        return flipped
+    }
+
+    /// Excuses the pods that no purchase serves. A pod waits if its machines are only sold out for now.
+    ///
+    /// - Returns: These pods.
+    mutating func excuse(_ unserved: [UnservedPod]) -> [PodKey] {
+        let keys = unserved.filter {
+            self.pods.contains($0.pod) && $0.reason != .notForLackOfNodes
+                && ($0.reason != .offeringsExhausted || !$0.fullPools.isEmpty)
+        }.map(\.pod)
+        self.excused.formUnion(keys)
+        return keys
+    }
+
+    mutating func forget(_ pod: PodKey) {
+        self.pods.remove(pod)
+        self.excused.remove(pod)
+    }
+}
+
+extension ClusterView {
+    var spotRule: SpotRule { SpotRule(pools: self.templates.pools, interruptions: self.configuration.interruptions) }
+
+    /// The running pods whose successors would stay off spot, if each workload's pods stopped now.
+    func podsLeavingSpot(among pods: [PodState]) -> Set<PodKey> {
+        guard case let rule = self.spotRule, rule.hasChoice else { return [] }
+        let jobs = pods.filter { $0.node != nil && $0.usesDevices && $0.stopCost.kind != .serves }
+        let workloads = Dictionary(grouping: jobs, by: self.gangs.gang).flatMap { $0 == nil ? $1.map { [$0] } : [$1] }
+        return Set(workloads.filter { rule.successorsAvoidSpot($0, atSeconds: self.wallSeconds) }.joined().map(\.key))
+    }
+}

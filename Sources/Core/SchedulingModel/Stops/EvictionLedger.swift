@@ -1,0 +1,77 @@
+/// Says whether pods may be evicted together, and counts evictions against disruption budgets and the retries of Jobs.
+/// Only the verifier has a count of its own.
+package struct EvictionLedger: Sendable {
+    /// With what they still allow.
+    package private(set) var budgets: [DisruptionBudget]
+    package private(set) var jobLosses: JobLosses
+    private var selectorsByNamespace: [String: SelectorIndex<Int>] = [:]
+    private let minRunSeconds: Int64
+    private let nowSeconds: Int64
+
+    /// - Parameter terminating: Pods that the budgets have counted, and their Jobs perhaps not yet.
+    /// - Complexity: Linear in the budgets and these pods.
+    package init(
+        budgets: [DisruptionBudget] = [], terminating: [PodState] = [], minRunSeconds: Int64 = 0,
+        atSeconds now: Int64 = 0
+    ) {
+        (self.budgets, self.jobLosses) = (budgets, JobLosses(leaving: terminating))
+        (self.minRunSeconds, self.nowSeconds) = (minRunSeconds, now)
+        for (index, budget) in budgets.enumerated() {
+            self.selectorsByNamespace[budget.namespace, default: SelectorIndex()].add(index, budget.selector)
+        }
+    }
+
+    /// What keeps these pods from being evicted together; nil if nothing does. A budget is named last.
+    package func obstacle(to pods: [PodState], for cause: EvictionCause) -> Protection? {
+        for pod in pods {
+            let isYoung =
+                self.minRunSeconds > 0 && pod.runningSinceSeconds.addingSaturated(self.minRunSeconds) > self.nowSeconds
+            if let protection = cause.protection(of: pod, isYoung: isYoung) { return protection }
+        }
+        if cause.respects.contains(.retries), !self.jobLosses.endedJobs(byEvicting: pods).isEmpty { return .retries }
+        return cause.respects.contains(.budget) && !self.budgetsAllow(pods) ? .budget : nil
+    }
+
+    /// Counts the eviction of these pods.
+    package mutating func spend(_ pods: some Sequence<PodState>) {
+        for pod in pods where !pod.isTerminating {
+            self.jobLosses.add(pod)
+            for budget in self.budgets(of: pod) where self.budgets[budget].disruptionsAllowed > 0 {
+                self.budgets[budget].disruptionsAllowed -= 1
+            }
+        }
+    }
+
+    // MARK: Budgets
+
+    /// Why the API server would refuse evictions.
+    package enum BudgetObjection: Sendable {
+        case exhausted([DisruptionBudget])
+        /// These budgets cover one pod. Such a pod can never be evicted.
+        case overlapping([DisruptionBudget])
+    }
+
+    package func budgetObjection(to pods: some Sequence<PodState>) -> BudgetObjection? {
+        guard !self.budgets.isEmpty else { return nil }
+        var taken: [Int: Int] = [:]
+        var overlap: [Int]?
+        for budgets in pods.lazy.map(self.budgets(of:)) {
+            if budgets.count > 1 { overlap = overlap ?? budgets }
+            for budget in budgets { taken[budget, default: 0] += 1 }
+        }
+        let exhausted = taken.compactMap { $1 > self.budgets[$0].disruptionsAllowed ? $0 : nil }
+        guard exhausted.isEmpty else { return .exhausted(exhausted.sorted().map { self.budgets[$0] }) }
+        return overlap.map { .overlapping($0.sorted().map { self.budgets[$0] }) }
+    }
+
+    package func budgetsAllow(_ pods: some Sequence<PodState>) -> Bool { self.budgetObjection(to: pods) == nil }
+
+    package func hasBudget(for pod: PodState) -> Bool { !self.budgets(of: pod).isEmpty }
+
+    /// A pod without a node counts against no budget.
+    private func budgets(of pod: PodState) -> [Int] {
+        guard !self.budgets.isEmpty, pod.node != nil else { return [] }
+        let candidates = self.selectorsByNamespace[pod.key.namespace]?.candidates(for: pod.labels) ?? []
+        return candidates.filter { self.budgets[$0].covers(pod) }
+    }
+}

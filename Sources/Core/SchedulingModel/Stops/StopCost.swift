@@ -1,0 +1,104 @@
+/// What is lost when a pod stops. Moves, victims, loans, fixes and purchases all read this value.
+package struct StopCost: Hashable, Sendable {
+    /// Cheapest first.
+    package enum Kind: Comparable, Sendable {
+        /// A service lacks one replica until the successor is ready.
+        case serves
+        /// The successor goes on from a checkpoint.
+        case resumes
+        /// The successor starts from the beginning.
+        case repeats
+        /// The work is lost, and a person must start it again.
+        case ends
+    }
+
+    package enum Cause: Hashable, Sendable {
+        /// The pod was not imported: it comes from a program that uses the library, or from a history.
+        case unstated
+        case replica
+        /// `berth.dev/checkpoint-every`.
+        case checkpoints(seconds: Int32)
+        /// `safe-to-evict: "true"`.
+        case safeToEvict
+        /// The operator has set `capacity.lostWorkHours`.
+        case lostWorkHours
+        /// The owner replaces the pod, and nothing says that the program resumes.
+        case noCheckpoints
+        /// A notebook or the head of a Ray cluster: the pod is replaced, but not what ran in it.
+        case session
+        indirect case unknownOwner(kind: String)
+        case noController
+        /// The pod's Job has too few retries left.
+        case noRetries
+        /// - Parameter remedy: The setting with which the owner would replace the pod.
+        indirect case ownerFails(kind: String, remedy: String)
+
+        package var kind: Kind {
+            switch self {
+            case .replica: .serves
+            case .unstated, .checkpoints, .safeToEvict, .lostWorkHours: .resumes
+            case .noCheckpoints: .repeats
+            case .session, .unknownOwner, .noController, .noRetries, .ownerFails: .ends
+            }
+        }
+
+        /// Whether the work is known to get no new pod. No annotation changes that.
+        package var hasNoSuccessor: Bool {
+            switch self {
+            case .noController, .noRetries, .ownerFails: true
+            case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours, .noCheckpoints, .session,
+                .unknownOwner:
+                false
+            }
+        }
+    }
+
+    /// The runs that a pod's predecessors have lost.
+    package struct LostRuns: Hashable, Sendable {
+        package private(set) var count: UInt16 = 0
+        package private(set) var seconds: Int32 = 0
+
+        package init() {}
+
+        package mutating func add(seconds: Int64) {
+            self.count = UInt16(clamping: Int(self.count) + 1)
+            self.seconds = Int32(clamping: seconds.addingSaturated(Int64(self.seconds)))
+        }
+    }
+
+    /// The cause for this pod alone.
+    package var ownCause: Cause
+    /// Set if the stop of the pod's gang costs more than that of the pod.
+    package var gangCause: Cause?
+    /// Only the control loop sets this, for work that repeats.
+    package var lostRuns: LostRuns = LostRuns()
+    /// Whether the pod of a job has an `emptyDir` on disk, and does not say that it is safe to evict.
+    package var hasLocalData: Bool = false
+
+    package init(_ cause: Cause) { self.ownCause = cause }
+
+    package var cause: Cause { self.gangCause ?? self.ownCause }
+    package var kind: Kind { self.cause.kind }
+
+    package var checkpointSeconds: Int64? {
+        if case .checkpoints(let seconds) = self.ownCause { Int64(seconds) } else { nil }
+    }
+
+    /// The cause for pods that stop together: the worst of theirs. Each pod also uses one of its Job's retries.
+    package static func cause(ofGang members: [PodState]) -> Cause {
+        guard JobLosses(leaving: []).endedJobs(byEvicting: members).isEmpty else { return .noRetries }
+        return members.lazy.map(\.stopCost.ownCause).max { $0.kind < $1.kind } ?? .unstated
+    }
+}
+
+extension PodState {
+    package var stopCost: StopCost {
+        get { self.storage.fields.stopCost }
+        set { self.ownStorage().fields.stopCost = newValue }
+    }
+
+    /// How long the pod has run. Nil if it has no node, or if either time is unknown.
+    package func secondsRun(atSeconds now: Int64) -> Int64? {
+        self.node != nil && self.runningSinceSeconds > 0 && now > 0 ? max(0, now - self.runningSinceSeconds) : nil
+    }
+}
