@@ -17,6 +17,7 @@ struct JobsReport {
     /// Nil if nodes are bought.
     private let baseline: BaselineReport?
     private let estimates: EstimateFigures?
+    private let failures: FailuresReport?
     private let sizes: [Row]
     private let owners: [Row]
 
@@ -27,6 +28,7 @@ struct JobsReport {
         self.total = JobFigures(outcomes)
         self.use = bill == nil ? ClusterUse(outcomes, gpuCount: cluster.gpuCount) : nil
         self.estimates = EstimateFigures(outcomes)
+        self.failures = FailuresReport(outcomes)
         self.sizes = JobFigures.bySize(outcomes)
         self.owners = JobFigures.byOwner(outcomes)
     }
@@ -35,6 +37,7 @@ struct JobsReport {
 
     var table: String {
         var lines = self.total.map { [self.verdict($0)] } ?? []
+        if let failures { lines.append(failures.line) }
         if let overall = self.use?.overall {
             let waiting = self.use?.whileJobsWait.map { ", and \(NumberText.percent($0)) while jobs waited" } ?? ""
             lines.append("GPUs in use until the last submission: \(NumberText.percent(overall))\(waiting).")
@@ -86,7 +89,7 @@ struct JobsReport {
             .init("owners", .object(self.owners.map { .init($0.name, .object($0.figures.reportedWaits)) })),
         ]
         let more = self.bill?.members ?? self.baseline.map { [$0.member] } ?? []
-        return ReportValue.object(members + more).text(lineDepth: 2) + "\n"
+        return ReportValue.object(members + more + (self.failures.map { [$0.member] } ?? [])).text(lineDepth: 2) + "\n"
     }
 
     private static func value(of estimates: EstimateFigures) -> ReportValue {

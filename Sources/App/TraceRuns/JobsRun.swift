@@ -46,6 +46,7 @@ package struct JobsRun {
                 try self.runnableJobs(of: list, on: cluster, &warnings), on: cluster,
                 configuration: ControlLoopConfiguration(settings))
             setup.declaresRunTimes = self.declaresRunTimes
+            setup.assumesCheckpoints = settings.capacity.assumesCheckpoints
             setup.topologyWait = self.topologyWait
             if let spotFolder {
                 let zones = cluster.pools.flatMap(\.offerings).filter { $0.key.capacityType == .spot }.map(\.key.zone)

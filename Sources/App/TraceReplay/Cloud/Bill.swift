@@ -28,7 +28,7 @@ package struct Bill: Sendable {
         }
         self.idleUSD = self.usd
         for outcome in outcomes {
-            let lost = Double(outcome.lostSeconds) / Double(max(1, outcome.lostSeconds + outcome.job.durationSeconds))
+            let lost = Double(outcome.lostSeconds) / Double(max(1, outcome.runningSeconds))
             for run in outcome.runs {
                 let gpuSeconds = Double(run.endSeconds - run.startSeconds) * Double(cluster.gpusPerPod(of: outcome.job))
                 for node in run.nodes where node >= cluster.nodeCount {

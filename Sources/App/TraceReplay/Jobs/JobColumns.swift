@@ -25,6 +25,8 @@ struct JobColumns {
     let gpus: String
     /// Whether `gpus` has Slurm's list of resources, and not a number.
     let hasResourceLists: Bool
+    let checkpoint: String?
+    let retries: String?
 
     /// Whether the cells name at least two of submission, duration and GPUs.
     static func isHeader(_ cells: [String]) -> Bool {
@@ -51,6 +53,9 @@ struct JobColumns {
         (self.gpus, self.hasResourceLists) = (gpus, find(Self.counts) == nil)
         (self.name, self.hasIDs) = (find(["job"] + Self.ids), find(["job"]) == nil && find(Self.ids) != nil)
         (self.user, self.team) = (find(["user", "username"]), find(["team", "account", "vc", "group"]))
+        (self.checkpoint, self.retries) = (
+            find(["checkpoints", "checkpointevery"]), find(["retries", "backofflimit"])
+        )
         guard self.hasIDs || !self.hasResourceLists else {
             throw table.missing("JobID", expected: "a header with JobID, which tells jobs from their steps")
         }

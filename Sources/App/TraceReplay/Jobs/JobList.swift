@@ -9,6 +9,10 @@ package struct Job: Hashable, Sendable {
     package var gpus: Int
     /// When the job must have ended.
     var deadlineSeconds: Int64?
+    /// The time between checkpoints; 0 for none, and nil for the replay's default.
+    package var checkpointSeconds: Int64?
+    /// How many pods the job may lose, like a Job's `backoffLimit`. Nil: any number.
+    package var retries: Int?
 
     package init(
         name: String, team: String = "", user: String = "", submitSeconds: Int64, durationSeconds: Int64, gpus: Int

@@ -8,7 +8,20 @@ package struct JobOutcome: Hashable, Sendable {
         package var nodes: [Int]
     }
 
+    /// Why a job did not finish.
+    package enum Failure: Hashable, Sendable {
+        /// An interruption or a fault took its last retry.
+        case interrupted
+        /// Berth evicted it by choice, and it had no retry left.
+        case evicted
+        /// The replay gave up, because the job had repeated 30 days of work.
+        case unfinished
+    }
+
     package let job: Job
+    package internal(set) var failure: Failure?
+    /// The number of pods that count against `Job.retries`.
+    var lostPodCount = 0
     /// More than one if the job was interrupted or moved.
     package internal(set) var runs: [Run] = []
     /// How many runs a fault of a node has ended.
@@ -24,15 +37,15 @@ package struct JobOutcome: Hashable, Sendable {
 
     init(_ job: Job) { self.job = job }
 
-    private var runningSeconds: Int64 { self.runs.reduce(0) { $0 + $1.endSeconds - $1.startSeconds } }
+    var runningSeconds: Int64 { self.runs.reduce(0) { $0 + $1.endSeconds - $1.startSeconds } }
 
     /// All waits together, before the first run and between runs.
     package var waitSeconds: Int64 {
         self.runs.last.map { $0.endSeconds - self.job.submitSeconds - self.runningSeconds } ?? 0
     }
 
-    /// The time spent on restarts, and on work that had been done before.
-    package var lostSeconds: Int64 { self.runningSeconds - self.job.durationSeconds }
+    /// The time spent on restarts, and on work that had been done before. A job that fails loses all its time.
+    package var lostSeconds: Int64 { self.runningSeconds - (self.failure == nil ? self.job.durationSeconds : 0) }
 
     /// The time from submission to the end, as a multiple of the duration. Jobs count as at least a minute long, so that
     /// the shortest do not decide the mean.

@@ -4,6 +4,7 @@ package import SchedulingModel
 extension JobReplay {
     /// How a job on bought nodes saves its work.
     struct Checkpoints: Sendable {
+        /// 0 for none.
         var intervalSeconds: Int64 = 1800
         /// The time that a job needs to go on from a checkpoint.
         var loadSeconds: Int64 = 300
@@ -12,6 +13,7 @@ extension JobReplay {
 
         /// The part of a run's work that the next run need not repeat.
         func saved(of seconds: Int64, afterNotice: Bool) -> Int64 {
+            guard self.intervalSeconds > 0 else { return 0 }
             let regular = seconds / self.intervalSeconds * self.intervalSeconds
             guard afterNotice, let loss = self.noticeLossSeconds else { return regular }
             return max(regular, seconds - loss)
@@ -26,6 +28,8 @@ extension JobReplay {
         package var configuration: ControlLoopConfiguration
         /// Whether the pods tell the loop how long they will run.
         package var declaresRunTimes = false
+        /// Whether the loop is told that jobs resume even if they have no checkpoints.
+        package var assumesCheckpoints = false
         /// How long each gang waits for one rack or block.
         package var topologyWait = TopologyWait.none
         /// Whether each large gang asks for one spare node.

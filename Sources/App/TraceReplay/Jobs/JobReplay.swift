@@ -33,6 +33,7 @@ package struct JobReplay {
 
     private let cluster: JobCluster
     private let declaresRunTimes: Bool
+    private let assumesCheckpoints: Bool
     private let asksForSpares: Bool
     private let topologyWait: TopologyWait
     private let calmSecondsBetweenAnalyses: Int64
@@ -65,6 +66,7 @@ package struct JobReplay {
         let (jobs, cluster) = (setup.jobs, setup.cluster)
         var configuration = setup.configuration
         configuration.worksInBackground = true
+        configuration.triesEvictions = true
         // The trace's faults are all true, however many there are at once.
         configuration.health.faultLimitPercent = 100
         configuration.epochMillis = Self.epochSeconds * 1000
@@ -73,6 +75,7 @@ package struct JobReplay {
         (configuration.planner.searchesFixes, configuration.planner.provesBound) = (false, false)
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
+        self.assumesCheckpoints = setup.assumesCheckpoints
         self.asksForSpares = setup.asksForSpares
         self.topologyWait = setup.topologyWait
         self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
@@ -162,6 +165,7 @@ package struct JobReplay {
             if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
             let output = self.loop.step(exchange(&self.events, with: []), atMillis: millis)
             for action in output.actions { try self.perform(action) }
+            self.events += output.evictionTrials.map { .finished($0.id, .succeeded) }
             for action in output.poolActions {
                 if case .mark(let pod, _) = action.kind, let job = self.jobByPod[pod.key] {
                     self.attempts[job]?.hasNotice = true
@@ -193,7 +197,7 @@ package struct JobReplay {
         for event in events {
             if case .nodeRemoved(let name) = event {
                 let residents = self.attempts.filter { $0.value.pods.contains { $0.state.node == name } }
-                for job in residents.keys.sorted() { self.restart(job) }
+                for job in residents.keys.sorted() { self.restart(job, because: .interrupted) }
                 self.nodeByName[name] = nil
             } else if case .nodeChanged(let node) = event {
                 self.nodeByName[node.name] = self.cloud?.machine(of: node.name)?.number
@@ -233,10 +237,14 @@ package struct JobReplay {
         var pod = attempt.pods[rank]
         switch action.kind {
         case .read: self.events.append(.finished(action.id, .found(pod)))
-        case .evict:
+        case .evict(_, let reason):
             self.events.append(.finished(action.id, .succeeded))
             let end = self.endings.first { $0.job == job }?.seconds ?? .max
-            if self.script == nil || end > self.now + ReplayScript.graceSeconds { self.restart(job) }
+            guard self.script == nil || end > self.now + ReplayScript.graceSeconds else { return }
+            switch reason {
+            case .interrupted, .gangMoves: self.restart(job, because: .interrupted)
+            default: self.restart(job, because: .evicted)
+            }
         case .nominate(_, let node):
             pod.state.nominatedNode = node
             self.update(job, rank: rank, to: pod, by: action)
@@ -336,6 +344,10 @@ package struct JobReplay {
             }
         }
         if self.cloud != nil { self.cluster.prepareForPools(&group, &states, named: "job-\(JobCluster.padded(job))") }
+        if self.script == nil {
+            self.outcomes[job].setStopCost(
+                of: &states, named: "job-\(JobCluster.padded(job))", assumesCheckpoints: self.assumesCheckpoints)
+        }
         let pods = states.map { state in
             var pod = ObservedPod(state: state, uid: state.key.name, version: self.version, mechanism: .binding)
             if self.cloud != nil { pod.restartsWithGang = true }
@@ -378,11 +390,15 @@ package struct JobReplay {
         let left = self.endings.remove(at: position).seconds - self.now
         let last = self.outcomes[job].runs.count - 1
         self.outcomes[job].runs[last].endSeconds = self.now
-        guard self.cloud == nil else {
-            let loaded = last == 0 ? 0 : self.checkpoints.loadSeconds
-            let saved = self.checkpoints.saved(
+        let interval = self.outcomes[job].job.checkpointSeconds
+        guard self.cloud == nil, interval == nil else {
+            var checkpoints = self.checkpoints
+            checkpoints.intervalSeconds = interval ?? checkpoints.intervalSeconds
+            if interval == 0 { checkpoints.loadSeconds = 0 }
+            let loaded = last == 0 ? 0 : checkpoints.loadSeconds
+            let saved = checkpoints.saved(
                 of: max(0, seconds - left - loaded), afterNotice: self.attempts[job]?.hasNotice == true)
-            self.attempts[job]?.seconds = seconds - loaded - saved + self.checkpoints.loadSeconds
+            self.attempts[job]?.seconds = seconds - loaded - saved + checkpoints.loadSeconds
             return
         }
         let costs = self.loop.configuration.interruptions
@@ -391,12 +407,15 @@ package struct JobReplay {
         self.attempts[job]?.seconds = min(left + lost + restart, seconds + (last == 0 ? restart : 0))
     }
 
-    /// Ends all the job's pods, and creates new ones for the rest of its work.
-    private mutating func restart(_ job: Int) {
+    /// Ends all the job's pods, and creates new ones for the rest of its work if it has enough retries.
+    private mutating func restart(_ job: Int, because cause: JobOutcome.Failure) {
         self.stopRun(of: job)
-        guard let seconds = self.attempts[job]?.seconds else { return }
+        guard let attempt = self.attempts[job] else { return }
         self.deletePods(of: job)
-        self.createPods(of: job, runningFor: seconds)
+        guard self.outcomes[job].survives(losing: attempt.pods.count { $0.state.node != nil }, because: cause) else {
+            return
+        }
+        self.createPods(of: job, runningFor: attempt.seconds)
     }
 
     /// Creates a successor for the job's pod on the node. The other members keep their nodes, and wait for it.
@@ -404,11 +423,20 @@ package struct JobReplay {
         self.stopRun(of: job)
         guard let attempt = self.attempts[job], let rank = attempt.pods.firstIndex(where: { $0.state.node == node })
         else { return }
+        guard self.outcomes[job].survives(losing: 1, because: .interrupted) else { return self.deletePods(of: job) }
         self.delete(attempt.pods[rank], of: job)
         var pod = self.newWorkload(of: job, runningFor: attempt.seconds).pods[rank]
         pod.state.group = attempt.group
         self.attempts[job]?.pods[rank] = pod
         self.show(new: pod, of: job)
+        // The other members have one retry fewer, too.
+        for (other, var member) in attempt.pods.enumerated() where other != rank && pod.state.jobRetries != nil {
+            (member.state.stopCost, member.state.jobRetries, member.version) = (
+                pod.state.stopCost, pod.state.jobRetries, pod.version
+            )
+            self.attempts[job]?.pods[other] = member
+            self.events.append(.podChanged(member))
+        }
     }
 
     private mutating func deletePods(of job: Int) {

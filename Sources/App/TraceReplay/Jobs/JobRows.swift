@@ -48,10 +48,16 @@ struct JobRows {
         } else {
             gpus = try self.table.number(columns.gpus, row: row)
         }
-        return .job(
-            Job(
-                name: name, team: self.text(columns.team, row), user: self.text(columns.user, row),
-                submitSeconds: submit, durationSeconds: duration, gpus: gpus))
+        var job = Job(
+            name: name, team: self.text(columns.team, row), user: self.text(columns.user, row), submitSeconds: submit,
+            durationSeconds: duration, gpus: gpus)
+        if let column = columns.checkpoint, case let text = self.text(column, row).lowercased(), !text.isEmpty {
+            job.checkpointSeconds = text == "none" || text == "never" ? 0 : try self.table.seconds(column, row: row)
+        }
+        if let column = columns.retries, !self.text(column, row).isEmpty {
+            job.retries = try self.table.number(column, row: row)
+        }
+        return .job(job)
     }
 
     private func text(_ column: String?, _ row: Int) -> String {
