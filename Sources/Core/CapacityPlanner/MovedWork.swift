@@ -19,7 +19,7 @@ struct MovedWork {
             case .ends: return .infinity
             case .repeats: return pod.stopCost.lostRuns.count > 0 ? .infinity : max(run, usual)
             case .serves, .resumes:
-                guard let interval = pod.stopCost.checkpointSeconds.map({ Double($0) / 3600 }) else { return usual }
+                guard let interval = Self.checkpointHours(of: pod.stopCost) else { return usual }
                 return max(interval / 2, run < interval ? run : 0)
             }
         }.max() ?? usual
@@ -38,6 +38,12 @@ struct MovedWork {
             }
             return pod.runTime.isService ? .infinity : 2 * self.hoursRun(by: pod)
         }.max() ?? 0
+    }
+
+    /// The optimiser of Swift 6.3.1 crashes if this is inlined.
+    @inline(never)
+    private static func checkpointHours(of cost: StopCost) -> Double? {
+        cost.checkpointSeconds.map { Double($0) / 3600 }
     }
 
     private func hoursRun(by pod: PodState) -> Double {
