@@ -305,7 +305,8 @@ struct Interruptions: Sendable {
                     node.name, atMillis: view.configuration.instant(at: wallTime), from: signal.source, view)
             case .within(let millis):
                 guard self.nodes.notices[node.name]?.sources.contains(signal.source) != true else { continue }
-                self.takeNotice(node.name, atMillis: view.now + millis, from: signal.source, view)
+                // An announcement would lose the source: its taint is read back as a notice of the cloud.
+                self.beginTaking(node.name, atMillis: view.now + millis, from: signal.source, view)
             case .unknown: self.nodes.recommend(node.name)
             }
         }
