@@ -18,6 +18,7 @@ struct CapacityWorld {
     /// The last written version of each claim, by token.
     private(set) var written: [String: LaunchClaim] = [:]
     private var version: UInt64 = 100
+    private let triesEvictions: Bool
 
     static let spot = OfferingKey(instanceType: "box-8", zone: "a", capacityType: .spot)
     static let onDemand = OfferingKey(instanceType: "box-8", zone: "b", capacityType: .onDemand)
@@ -54,6 +55,7 @@ struct CapacityWorld {
         configuration.planner.preempts = preempts
         self.loop = ControlLoop(configuration: configuration)
         self.holdsAnalyses = holdsAnalyses
+        self.triesEvictions = configuration.triesEvictions
         self.apply(.leadershipGained)
         self.apply(
             .observed(ObservedCluster(nodes: nodes, pods: pods, groups: groups, pools: [pool], claims: claims)))
@@ -92,6 +94,11 @@ struct CapacityWorld {
         if self.holdsAnalyses {
             self.actions += self.loop.apply(events, atMillis: self.now)
             self.loop.runFillPlan()
+        } else if self.triesEvictions {
+            for output in self.loop.drive(events, atMillis: self.now, by: { [now] in [$0.step($1, atMillis: now)] }) {
+                self.actions += output.actions + output.evictionTrials
+                self.asked += output.poolActions
+            }
         } else {
             self.actions += self.loop.drive(events, atMillis: self.now)
         }

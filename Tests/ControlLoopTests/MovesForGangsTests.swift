@@ -72,6 +72,19 @@ struct MovesForGangsTests {
         #expect(Self.analyse(&world) == ["move successor for next"])
     }
 
+    @Test(
+        "a job without checkpoints moves only if it repeats less than the gang has waited",
+        arguments: [600, 72_000] as [Int64])
+    func repeatedWork(secondsRun: Int64) {
+        var world = Self.world {
+            $0.state.stopCost = StopCost(.noCheckpoints)
+            $0.state.runTime.startSeconds = Self.epoch - secondsRun
+        }
+        #expect(Self.analyse(&world).isEmpty)
+        world.pass(90_000)
+        #expect(Self.analyse(&world) == (secondsRun == 600 ? ["move small for g"] : []))
+    }
+
     @Test("marks the successor, and a restarted loop does not move a marked pod")
     func restart() {
         var world = Self.world()

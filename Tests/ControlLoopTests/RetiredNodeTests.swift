@@ -32,6 +32,16 @@ struct RetiredNodeTests {
     @Test("a gang with a protected member on another node stays whole")
     func gang() { #expect(Self.evicted(taints: Self.drained, group: "g").isEmpty) }
 
+    @Test("once the notice has passed, no node is bought for a protected pod that stays")
+    func noReplacement() {
+        let pod = ConsolidationTests.pod("kept", on: "n1") { $0.refusesDisruption = true }
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("n1", taints: Self.drained)], pods: [pod], pool: CapacityWorld.pool(maxNodes: 0))
+        world.pass(200_000)
+        world.apply(.poolsChanged([CapacityWorld.pool()]))
+        #expect(!world.briefs.contains { $0.hasPrefix("record") })
+    }
+
     @Test("a protected pod is evicted if the cloud reclaims the node too")
     func reclaimed() {
         let spot = Taint(key: "aws-node-termination-handler/spot-itn", effect: .noSchedule)

@@ -474,7 +474,9 @@ public actor Controller {
         while self.running.count < self.options.parallelActions, !self.isStopping, let action = self.queue.popFirst() {
             let known = self.loop.read { $0.pod(action.target.key)?.state }
             let loss =
-                if case .evict = action.kind { self.loop.jobLoss(of: action.target.key) } else { JobLosses.Loss?.none }
+                if case .evict = action.kind, !action.isDryRun { self.loop.jobLoss(of: action.target.key) } else {
+                    JobLosses.Loss?.none
+                }
             var performer = ActionPerformer(
                 client: self.client.fenced(by: self.election.fence), cache: self.cache,
                 configuration: self.configuration, claims: self.deviceClaims,

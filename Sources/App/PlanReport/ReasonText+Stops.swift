@@ -23,6 +23,9 @@ extension ReasonText {
         case .some: return "; that ends the work of \(names(ending))"
         case nil: break
         }
+        if let job = pods.first(where: { $0.stopCost.gangCause == .noRetries })?.jobRetries?.job {
+            return "; Job \(job) will fail if its other pods stop too"
+        }
         let (repeating, local) = (
             pods.filter { $0.stopCost.ownCause.kind == .repeats }, pods.filter(\.stopCost.hasLocalData)
         )

@@ -125,7 +125,7 @@ public struct NodePoolError: Error, Equatable, Sendable, CustomStringConvertible
     /// A human-readable description. Callers branch on `code`, never on this text.
     public let detail: String
     /// The machines that the failed launch has created, sorted. The caller deletes them.
-    package private(set) var leftMachines: [MachineID] = []
+    public private(set) var leftMachines: [MachineID] = []
 
     public init(_ code: Code, _ detail: String = "") {
         self.code = code

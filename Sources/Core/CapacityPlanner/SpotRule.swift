@@ -8,21 +8,22 @@ package import SchedulingModel
 /// | repeats | once its lost runs have cost more than such a run saves, or if its stated run time would cost more there |
 /// | resumes | if the time between its checkpoints would cost more there |
 ///
-/// No work does if no pool could ever buy it other machines, for example because it selects spot.
+/// No work does if no pool could ever buy it on demand, for example because it selects spot. Capacity reservations do
+/// not count, because they may be in use for months.
 package final class SpotRule {
     /// A run of at most this length is short.
     private static let shortSeconds: Int64 = 3600
 
     private let pools: [NodePool]
     private let interruptions: InterruptionModel
-    /// Whether the pools offer both spot and other machines. If not, the rule keeps no work off spot.
+    /// Whether the pools offer both spot and on demand. If not, the rule keeps no work off spot.
     package let hasChoice: Bool
     private var knownOffers: [Size: [Offer]] = [:]
 
     package init(pools: [NodePool], interruptions: InterruptionModel) {
         (self.pools, self.interruptions) = (pools, interruptions)
         let types = pools.lazy.flatMap(\.offerings).map(\.key.capacityType)
-        self.hasChoice = types.contains(.spot) && types.contains { $0 != .spot }
+        self.hasChoice = types.contains(.spot) && types.contains(.onDemand)
     }
 
     /// A quick test. If it is false for all members, `avoidsSpot` is false.
@@ -87,21 +88,24 @@ package final class SpotRule {
     }
 
     private struct Size: Hashable {
-        /// It stands for all members.
-        let largestPod: PodDemand
+        let demands: Set<PodDemand>
         let podCount: Int
         let deviceCount: Int
     }
 
     /// The offers that no other of their kind beats in both price and interruptions.
     private func offers(for pods: [PodState]) -> [Offer] {
-        guard var largest = pods.max(by: { $0.deviceCount < $1.deviceCount }) else { return [] }
-        if largest.constraints.avoidsSpot { largest.constraints.avoidsSpot = false }
+        var examples: [PodDemand: PodState] = [:]
+        let usesDevices = pods.contains(where: \.usesDevices)
+        for var pod in pods where pod.usesDevices == usesDevices {
+            if pod.constraints.avoidsSpot { pod.constraints.avoidsSpot = false }
+            examples[PodDemand(pod)] = pod
+        }
         let size = Size(
-            largestPod: PodDemand(largest), podCount: pods.count, deviceCount: pods.reduce(0) { $0 + $1.deviceCount })
+            demands: Set(examples.keys), podCount: pods.count, deviceCount: pods.reduce(0) { $0 + $1.deviceCount })
         if let known = self.knownOffers[size] { return known }
         var best: [Offer] = []
-        for offer in self.allOffers(for: pods, like: largest).sorted(by: { $0.price < $1.price })
+        for offer in self.allOffers(for: pods, like: Array(examples.values)).sorted(by: { $0.price < $1.price })
         where !best.contains(where: {
             $0.isSpot == offer.isSpot && $0.interruptionsPerHour <= offer.interruptionsPerHour
         }) {
@@ -112,9 +116,12 @@ package final class SpotRule {
     }
 
     /// The offerings that run the workload within the limits of an empty pool.
-    private func allOffers(for pods: [PodState], like largest: PodState) -> [Offer] {
+    private func allOffers(for pods: [PodState], like examples: [PodState]) -> [Offer] {
         self.pools.flatMap { pool in
-            pool.offerings.filter { CoverProblem.runs(largest, on: $0.template) }.compactMap { offering -> Offer? in
+            pool.offerings.compactMap { offering -> Offer? in
+                guard offering.key.capacityType != .reserved,
+                    examples.allSatisfy({ CoverProblem.runs($0, on: offering.template) })
+                else { return nil }
                 let share = ConsolidationPlanner.share(of: pods, on: offering.template)
                 let (count, price) = (
                     min(share.rounded(.up), Double(pods.count)), Double(offering.pricePerHourMicroUSD)

@@ -41,14 +41,24 @@ extension ClusterView {
     }
 
     func cause(of notice: InterruptedNodes.Notice, on node: NodeName) -> EvictionCause {
-        if notice.isForRepair { return .repair }
+        let voluntary = [NodeSignal.drainedByKarpenter, InterruptedNodes.Notice.replacementSource]
+        if notice.sources.subtracting(voluntary) == [NodeSignal.faultSource] { return .repair }
         return self.isRetired(node, by: notice) ? .retiredNode : .reclaimedNode
     }
 
     /// Whether nothing protects the pods, and the API server has not refused to evict one of them lately.
     func mayEvict(_ pods: [PodState], for cause: EvictionCause, _ ledger: EvictionLedger) -> Bool {
-        ledger.obstacle(to: pods, for: cause) == nil
+        // A pod that a fault has made unready may go although its budget is used up. Only the API server can tell.
+        (cause == .repair && pods.count == 1 || ledger.obstacle(to: pods, for: cause) == nil)
             && pods.allSatisfy { cause == .move ? self.canMove($0.key) : !self.decisions.isLeftAlone($0.key, self.now) }
+    }
+
+    /// Whether the notice of the pod's node has passed, and the pod stays because it is protected.
+    func outlastsNotice(_ pod: PodState) -> Bool {
+        guard let node = pod.node, let notice = self.interrupted.notices[node], notice.takenMillis <= self.now else {
+            return false
+        }
+        return self.cause(of: notice, on: node).protection(of: pod, isYoung: false) != nil
     }
 
     /// Whether the pod runs, and its successor could take another node. A refusal counts for longer than usual, because

@@ -10,6 +10,7 @@ extension ControlLoop {
     mutating func stepEvictions(_ now: Instant) {
         guard self.evictions.isPreparing else { return }
         let asked = self.outbox.podActions.count
+        self.take(self.evictions.yieldToInterruptions(self.view))
         for (number, pods) in self.evictions.due(now) {
             let isWanted = Dictionary(grouping: pods, by: \.value).allSatisfy {
                 self.stillWants($0, for: $1.map(\.key))

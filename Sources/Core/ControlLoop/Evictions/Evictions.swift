@@ -142,6 +142,18 @@ struct Evictions: Sendable {
         return []
     }
 
+    /// Drops the evictions whose notice would end too late for a node that the cloud reclaims.
+    mutating func yieldToInterruptions(_ view: ClusterView) -> [Step] {
+        guard !view.interrupted.notices.isEmpty else { return [] }
+        let late = self.prepared.filter { _, eviction in
+            eviction.pods.keys.compactMap { view.pods[$0]?.state.node }.contains { node in
+                guard let notice = view.interrupted.notices[node], let end = eviction.noticeEnd else { return false }
+                return notice.evictMillis < end && view.cause(of: notice, on: node) == .reclaimedNode
+            }
+        }
+        return late.keys.sorted().flatMap { self.drop($0) }
+    }
+
     /// Drops the evictions whose calls have not been made.
     mutating func stepDown() -> [Step] { self.prepared.keys.sorted().flatMap { self.drop($0) } }
 

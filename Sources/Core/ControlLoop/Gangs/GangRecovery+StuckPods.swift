@@ -14,7 +14,8 @@ extension GangRecovery {
         let ledger = view.ledger()
         return self.pinned.holds.compactMap { key, pin -> Instant? in
             guard let pod = view.pods[key], hierarchy.gang(of: pod.state) == group, let node = pod.pinnedNode,
-                !view.isLeaving(pod), ledger.obstacle(to: [pod.state], for: .lostPin) != nil
+                !view.isLeaving(pod),
+                ledger.obstacle(to: [pod.state], for: view.nodes[node] == nil ? .lostPin : .restart) != nil
             else { return nil }
             if view.nodes[node] == nil { return .min }
             return pin.isFutile ? pin.sinceMillis + view.configuration.leavingMillis : nil

@@ -84,12 +84,22 @@ struct MovesForGangs: Sendable {
                 budgets: snapshot.budgets), rules)
         for entry in gangs {
             guard let gang = entry.group, let move = search.moves(for: gang) else { continue }
-            guard view.mayEvict(view.stayingPods(move.pods), for: .move, ledger) else { continue }
+            let moved = view.stayingPods(move.pods)
+            guard view.mayEvict(moved, for: .move, ledger), Self.pays(moving: moved, for: entry, view.wallSeconds)
+            else { continue }
             self.targets = Dictionary(zip(move.pods, move.to)) { $1 }
             let reasons = Dictionary(move.pods.map { ($0, EvictionReason.moved(for: gang)) }) { $1 }
             return [.evict(reasons, groups: Self.leaves(of: gang, view), waiting: entry.pods)]
         }
         return []
+    }
+
+    /// Whether the gang has lost at least as much device time by waiting as the pods would repeat.
+    private static func pays(moving pods: [PodState], for entry: QueueEntry, _ now: Int64) -> Bool {
+        let repeated = pods.filter { $0.stopCost.kind == .repeats }.reduce(0.0) {
+            $0 + Double($1.deviceCount) * Double($1.secondsRun(atSeconds: now) ?? 0)
+        }
+        return repeated <= Double(entry.deviceCount) * Double(max(0, now - (entry.waitingSinceSeconds ?? now)))
     }
 
     /// Whether the entry is a gang that Berth places, and that would get the freed nodes.
@@ -109,9 +119,10 @@ struct MovesForGangs: Sendable {
             }
     }
 
-    /// Whether the pod gets a successor that Berth places, and is not itself the successor of a recent move.
+    /// Whether the pod gets a successor that Berth places, has lost no run, and does not follow a recent move.
     private func isCandidate(_ state: PodState, _ view: ClusterView) -> Bool {
-        guard let pod = view.pods[state.key], pod.mechanism == .binding || pod.isPinnedByUs
+        guard let pod = view.pods[state.key], pod.mechanism == .binding || pod.isPinnedByUs,
+            state.stopCost.lostRuns.count == 0
         else { return false }
         let created = view.configuration.instant(at: WallTime(seconds: state.creationSeconds))
         return !(pod.followsMove && view.now < created + view.configuration.restMillis)

@@ -71,7 +71,7 @@ struct Interruptions: Sendable {
             self.takeNotice(name, atMillis: end, from: Self.cloud, view)
         }
         self.stepAnnouncements(view)
-        var evicted: Set<PodKey> = []
+        var (evicted, evictions) = (Set<PodKey>(), [Eviction]())
         for (name, notice) in self.nodes.notices.sorted(by: { $0.key < $1.key }) {
             self.endIfUnused(name, notice, view)
             guard !self.liftIfOver(name, notice, view), notice.evictMillis <= view.now else { continue }
@@ -81,9 +81,9 @@ struct Interruptions: Sendable {
                 continue
             }
             if self.nodes.beginEvicting(from: name) { self.record(name, notice, .evicting, view) }
-            self.evict(from: name, notice, besides: &evicted, view)
+            evictions += self.evictions(from: name, notice, besides: &evicted, view)
         }
-        return self.takeCommands()
+        return self.takeCommands() + (evictions.isEmpty ? [] : [.evict(evictions)])
     }
 
     /// When `step` has work to do.
@@ -104,9 +104,9 @@ struct Interruptions: Sendable {
     /// Proposes to evict the node's pods. Of a gang that moves as a whole, the members on other nodes go, too.
     ///
     /// - Parameter evicted: Pods whose eviction the view does not show yet.
-    private mutating func evict(
+    private mutating func evictions(
         from name: NodeName, _ notice: InterruptedNodes.Notice, besides evicted: inout Set<PodKey>, _ view: ClusterView
-    ) {
+    ) -> [Eviction] {
         let cause = view.cause(of: notice, on: name)
         let staying = view.cluster.pods(on: name).filter {
             $0.state.node == name && !$0.state.isDaemonOrStaticPod && !view.isLeaving($0)
@@ -115,8 +115,8 @@ struct Interruptions: Sendable {
         guard
             staying.contains(where: { notice.isForReplacement || cause.protection(of: $0.state, isYoung: false) == nil }
             )
-        else { return }
-        self.markPods(view)
+        else { return [] }
+        if evicted.isEmpty { self.markPods(view) }
         var evictions: [Eviction] = []
         func propose(_ pods: [ObservedPod], _ reason: (NodeName) -> EvictionReason) {
             let new = pods.filter { !view.isLeaving($0) && evicted.insert($0.state.key).inserted }.map(\.state)
@@ -142,7 +142,7 @@ struct Interruptions: Sendable {
             }
         }
         for pod in membersByGang[nil, default: []] { propose([pod], EvictionReason.interrupted) }
-        self.commands.append(.evict(evictions))
+        return evictions
     }
 
     /// Marks the pods that are affected by an interruption. It runs in each cycle and before evictions, because a pod

@@ -22,14 +22,14 @@ extension Consolidation {
             if pod.state.deviceCount == 0 { pods[name, default: []].append(pod) } else { idle[name] = nil }
         }
         let pools = Dictionary(view.poolsWithoutLeaving.map { ($0.name, $0) }) { first, _ in first }
-        let budgets = view.scaleDownLimits.nodeBudgets
+        let (budgets, ledger) = (view.scaleDownLimits.nodeBudgets, view.ledger())
         return idle.compactMap { name, claim in
             guard let node = view.nodes[name] else { return nil }
             let pods = pods[name] ?? []
             let reasons =
                 pods.isEmpty
                 ? self.reasonsToKeep(node, in: pools[claim.pool], budget: budgets[claim.pool], view)
-                : self.reasonsToKeep(pods, on: node, view)
+                : self.reasonsToKeep(pods, on: node, ledger, view)
             return reasons.isEmpty ? nil : KeptNode(node: name, pool: claim.pool, reasons: reasons)
         }
         .sorted { $0.node < $1.node }
@@ -49,13 +49,14 @@ extension Consolidation {
     }
 
     /// Why a node is kept although its pods use no device.
-    private func reasonsToKeep(_ pods: [ObservedPod], on node: NodeState, _ view: ClusterView) -> [KeptNode.Reason] {
+    private func reasonsToKeep(
+        _ pods: [ObservedPod], on node: NodeState, _ ledger: EvictionLedger, _ view: ClusterView
+    ) -> [KeptNode.Reason] {
         guard let since = self.history.occupancy[node.name]?.sinceMillis,
             view.now >= since + view.consolidateMillis(of: node.name)
         else { return [] }
         if node.refusesDisruption { return [.init(.annotation)] }
         let sorted = pods.sorted { $0.state.key < $1.state.key }
-        let ledger = view.ledger()
         let blocking = sorted.compactMap { KeptNode.Reason(keeping: $0, ledger) }
         if !blocking.isEmpty { return blocking }
         let pool = view.claim(of: node).flatMap { claim in view.templates.pool(named: claim.pool) }

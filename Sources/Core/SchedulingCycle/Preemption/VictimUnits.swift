@@ -150,13 +150,15 @@ final class VictimUnits {
         return Array(dispensable.prefix(extra))
     }
 
-    /// A member of a gang that `isEvictedSingly`. It loses its work like a pod without a gang.
+    /// A member of a gang that `isEvictedSingly`. Its Job fails if the other members need it, so it costs more than any
+    /// work that surely goes on.
     private func shard(_ pod: Int, of top: Int) -> VictimUnit? {
-        self.unit(.pod, [pod], group: top).map {
-            VictimUnit(
-                kind: .shrink, group: top, pods: $0.pods, priority: $0.priority, protectingPriority: $0.priority,
-                cost: $0.cost)
-        }
+        guard let unit = self.unit(.pod, [pod], group: top) else { return nil }
+        var cost = unit.cost
+        cost.repeatedDeviceSeconds = cost.repeatedDeviceSeconds.addingSaturated(1 << 40)
+        return VictimUnit(
+            kind: .shrink, group: top, pods: unit.pods, priority: unit.priority, protectingPriority: unit.priority,
+            cost: cost)
     }
 
     private func highestPriority(of pods: [Int]) -> Int32 {
