@@ -74,6 +74,7 @@ bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (A
 
 bench-bill: build ## price the job lists in LISTS=folder on the spot traces in TRACES=folder
 	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)
+	@Scripts/bench_unprepared.py .build/release/berth $(LISTS) $(TRACES)
 
 bench-spot: build ## run jobs with deadlines on the spot traces in TRACES=folder, beside models of other autoscalers
 	@Scripts/bench_spot.py .build/release/berth $(TRACES)

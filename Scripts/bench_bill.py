@@ -16,6 +16,7 @@ import subprocess
 import tempfile
 import time
 from itertools import pairwise
+from typing import Any
 
 SPOT_USD, ON_DEMAND_USD, TICK, DAY = 8, 22, 300, 86400
 # The traces of each market's zones, and the factor on their counts. The calm zones always have 16 machines.
@@ -57,9 +58,20 @@ def ideal_usd(jobs: list[Job], zones: list[list[int]]) -> float:
     return usd
 
 
-def replay(berth: str, jobs: list[Job], zones: list[list[int]], folder: pathlib.Path) -> list[float]:
-    rows = "".join(f"{start},{seconds},{gpus},{owner}\n" for start, seconds, gpus, owner in jobs)
-    (folder / "jobs.csv").write_text("submit_s,duration_s,gpus,user\n" + rows)
+def simulate(berth: str, jobs: list[Job], zones: list[list[int]], **columns: int) -> dict[str, Any]:
+    """The report of a replay. Each further column has one value for all jobs."""
+    rows = [("submit_s", "duration_s", "gpus", "user", *columns), *((*job, *columns.values()) for job in jobs)]
+    with tempfile.TemporaryDirectory() as name:
+        folder = pathlib.Path(name)
+        (folder / "jobs.csv").write_text("".join(",".join(map(str, row)) + "\n" for row in rows))
+        write_market(zones, folder)
+        command = [berth, "simulate", "jobs", "--jobs", f"{folder}/jobs.csv", "--config", f"{folder}/berth.yaml",
+                   "--spot", name, "-o", "json"]
+        report: dict[str, Any] = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
+    return report
+
+
+def write_market(zones: list[list[int]], folder: pathlib.Path) -> None:
     for number, zone in enumerate(zones):
         (folder / f"z{number}.json").write_text(json.dumps({"metadata": {"gap_seconds": TICK}, "data": zone}))
     prices = [{"instanceType": "box", "capacityType": kind, "usdPerHour": usd}
@@ -68,10 +80,11 @@ def replay(berth: str, jobs: list[Job], zones: list[list[int]], folder: pathlib.
             "prices": prices, "machineTypes": [{"name": "box", "cpu": 96, "memoryMiB": 1048576, "deviceCount": 8}]}
     settings = {"apiVersion": "berth.dev/v1alpha1", "kind": "BerthConfiguration", "pools": [pool]}
     (folder / "berth.yaml").write_text(json.dumps(settings))
+
+
+def replay(berth: str, jobs: list[Job], zones: list[list[int]]) -> list[float]:
     began = time.monotonic()
-    command = [berth, "simulate", "jobs", "--jobs", str(folder / "jobs.csv"), "--config", str(folder / "berth.yaml"),
-               "--spot", str(folder), "-o", "json"]
-    report = json.loads(subprocess.run(command, capture_output=True, check=True).stdout)
+    report = simulate(berth, jobs, zones)
     bill = report["bill"]
     figures = [bill[key] for key in ("onSpotPercent", "idlePercent", "repeatedPercent", "meanDelayMinutes")]
     ratios = [bill["usd"] / ideal_usd(jobs, zones), bill["usd"] / report["billWithoutSpot"]["usd"]]
@@ -86,12 +99,16 @@ def show(name: str, rows: list[list[float]]) -> None:
     print(f"| {name} | {' | '.join(cells)} |", flush=True)
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
+def read_options(description: str) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=description, allow_abbrev=False)
     parser.add_argument("berth", help="an optimised executable")
     parser.add_argument("lists", type=pathlib.Path, help="the folder of the job lists, as NAME.csv.gz")
     parser.add_argument("traces", type=pathlib.Path, help="the folder of the spot traces")
-    options = parser.parse_args()
+    return parser.parse_args()
+
+
+def main() -> None:
+    options = read_options(__doc__)
     lists = {path.name.removesuffix(".csv.gz"): read_jobs(path) for path in sorted(options.lists.glob("*.csv.gz"))}
     print("| market | times the ideal bill | times the bill without spot | on spot, % | idle, % | repeated, % "
           "| a job's mean delay, min | replay, s |")
@@ -99,8 +116,7 @@ def main() -> None:
     rows: list[list[float]] = []
     for market in MARKETS:
         for name, jobs in lists.items():
-            with tempfile.TemporaryDirectory() as folder:
-                rows.append(replay(options.berth, jobs, read_zones(options.traces, market), pathlib.Path(folder)))
+            rows.append(replay(options.berth, jobs, read_zones(options.traces, market)))
             show(f"{market}, {name}", rows[-1:])
         show(f"**{market}**", rows[-len(lists):])
     show("**all**", rows)

@@ -1,0 +1,54 @@
+#!/usr/bin/env python3
+"""Prices jobs without checkpoints, or with few retries, on the markets of bench_bill.py.
+
+Each cell is the bill divided by the bill without spot. A lone job has endless retries, and is replayed from six starts.
+No job states its run time. Exits with 1 if a job does not finish.
+"""
+import statistics
+import sys
+from collections import Counter
+from typing import Any
+
+from bench_bill import CREDIT, MARKETS, TICK, read_jobs, read_options, read_zones, simulate
+
+HOUR: int = 3600
+LIST_COLUMNS: dict[str, dict[str, int]] = {
+    "the lists, no checkpoints, 6 retries": {"checkpoint_s": 0, "retries": 6},
+    "the lists, checkpoints, 6 retries": {"retries": 6},
+}
+
+
+def starts(zones: list[list[int]]) -> list[list[list[int]]]:
+    """The market as it goes on from six times, 41 hours apart."""
+    ticks = [number * 41 * HOUR // TICK for number in range(6)]
+    return [[zone[tick % len(zone):] + zone[:tick % len(zone)] for zone in zones] for tick in ticks]
+
+
+def show(name: str, markets: list[list[dict[str, Any]]]) -> Counter[str]:
+    """Prints the means of the markets and the worst single replay, and returns the failed jobs by cause."""
+    ratios = [[report["bill"]["usd"] / report["billWithoutSpot"]["usd"] for report in market] for market in markets]
+    means = [statistics.mean(market) for market in ratios]
+    cells = [f"{value:.2f}" for value in (*means, statistics.geometric_mean(means), max(map(max, ratios)))]
+    print(f"| {name} | {' | '.join(cells)} |", flush=True)
+    return sum((Counter(report["failedJobs"]) for market in markets for report in market), Counter())
+
+
+def main() -> int:
+    options = read_options(__doc__)
+    markets = [read_zones(options.traces, market) for market in MARKETS]
+    lists = [read_jobs(path) for path in sorted(options.lists.glob("*.csv.gz"))]
+    print(f"| jobs | {' | '.join(MARKETS)} | all | worst replay |\n|---|--:|--:|--:|--:|--:|")
+    failed: Counter[str] = Counter()
+    for gpus in (8, 32):
+        for hours in (4, 12, 24, 72):
+            job = (0, hours * HOUR, gpus, "lone")
+            failed += show(f"one of {hours} h on {gpus} GPUs", [
+                [simulate(options.berth, [job], start, checkpoint_s=0) for start in starts(zones)] for zones in markets])
+    for name, columns in LIST_COLUMNS.items():
+        failed += show(name, [[simulate(options.berth, jobs, zones, **columns) for jobs in lists] for zones in markets])
+    print(f"Jobs that did not finish: {dict(failed) or 'none'}.\n{CREDIT}")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
