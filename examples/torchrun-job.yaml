@@ -30,6 +30,9 @@ spec:
   backoffLimitPerIndex: 10
   maxFailedIndexes: 0
   template:
+    metadata:
+      # Tells Berth that the job resumes, so that it stays on spot and may be moved.
+      annotations: {berth.dev/checkpoint-every: 10m}
     spec:
       restartPolicy: Never
       subdomain: train

@@ -9,6 +9,8 @@ spec:
     - action: Ignore
       onPodConditions: [{type: DisruptionTarget}]
   template:
+    metadata:
+      annotations: {berth.dev/checkpoint-every: 30m}
     spec:
       restartPolicy: Never
       containers:
