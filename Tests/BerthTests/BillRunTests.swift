@@ -8,7 +8,8 @@ import TraceRuns
 struct BillRunTests {
     /// - Parameter capacity: The spot machines of the only zone in each hour. Nil: no traces.
     private func replay(
-        _ jobs: String, capacity: [Int]?, trace: String = "Z0.json", pool: String = "", mark: String = ""
+        _ jobs: String, capacity: [Int]?, trace: String = "Z0.json", pool: String = "", mark: String = "",
+        columns: String = ""
     ) throws -> (response: CommandResponse, machines: [[String]], runs: [[String]]) {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent("bill-\(UUID())").path
         try FileManager.default.createDirectory(atPath: "\(folder)/spot", withIntermediateDirectories: true)
@@ -28,7 +29,7 @@ struct BillRunTests {
                 \(pool)
             """
         let files = [
-            "berth.yaml": settings, "jobs.csv": "submit_s,duration_s,gpus\n" + jobs,
+            "berth.yaml": settings, "jobs.csv": "submit_s,duration_s,gpus\(columns)\n" + jobs,
             "spot/\(trace)": mark + #"{"metadata": {"gap_seconds": 3600}, "data": \#(capacity ?? [])}"#,
         ]
         for (name, text) in files { try text.write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8) }
@@ -49,6 +50,23 @@ struct BillRunTests {
         #expect(
             response.standardOutput.contains("cost 163 USD, 63.64 % less than without spot"),
             "\(response.standardOutput)")
+    }
+
+    @Test("a job without checkpoints leaves spot that goes every three hours, and finishes")
+    func noCheckpoints() throws {
+        let (response, machines, runs) = try self.replay(
+            "0,43200,8,0\n", capacity: [1, 1, 1, 0], columns: ",checkpoint_s")
+        #expect(machines.first?.last == "z0 spot" && machines.last?.last == "z0 on-demand")
+        #expect(runs.last.map { Int($0[3])! - Int($0[2])! } ?? 0 >= 43200)
+        #expect(response.standardOutput.contains("All jobs finished."))
+    }
+
+    @Test(
+        "a job without retries fails only if its pool has nothing but spot",
+        arguments: [("", "All jobs finished."), ("capacityTypes: [spot]", "1 failed by an interruption, 0 by")])
+    func noRetries(pool: String, line: String) throws {
+        let response = try self.replay("0,7200,8,0\n", capacity: [1, 0], pool: pool, columns: ",retries").response
+        #expect(response.standardOutput.contains(line))
     }
 
     @Test("a trace may begin with a byte order mark")

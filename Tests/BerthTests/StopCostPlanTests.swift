@@ -1,0 +1,91 @@
+import Foundation
+import Testing
+
+@testable import CommandIO
+@testable import Inspection
+
+@Suite("What stops cost, in berth plan")
+struct StopCostPlanTests {
+    private static let spotNode = SmallPlan.node("s1", labels: "karpenter.sh/capacity-type: spot")
+
+    private static func pools(_ more: String = "") -> String {
+        "{apiVersion: berth.dev/v1alpha1, kind: BerthConfiguration, pools: [{name: p, instanceTypes: [p4d.24xlarge], zones: [a], \(more)}]}"
+    }
+
+    private static func job(
+        _ spec: String, annotations: String = "", podSpec: String = "", isExported: Bool = false
+    ) -> String {
+        SmallPlan.object(
+            "batch/v1/Job", "train", isExported: isExported,
+            "\(spec) template: {metadata: {annotations: {\(annotations)}}, spec: {\(podSpec) \(SmallPlan.containers(gpus: 8))}}"
+        )
+    }
+
+    @Test("work that one interruption ends gets on demand, and the plan says what checkpoints would save")
+    func onDemand() {
+        let plan = SmallPlan([Self.job("backoffLimit: 0,")], configuration: Self.pools())
+        #expect(plan.table.contains(" on-demand ") && plan.table.contains("Checkpoints and retries would save about"))
+        #expect(!plan.warnings.contains("WorkEndsOnSpot"))
+    }
+
+    @Test(
+        "it gets spot and a warning if it is short, selects spot, or has no choice",
+        arguments: [
+            ("berth.dev/run-time: 20m", "", ""), ("", "nodeSelector: {eks.amazonaws.com/capacityType: SPOT},", ""),
+            ("", "", "capacityTypes: [spot]"),
+        ])
+    func spot(annotations: String, podSpec: String, pool: String) {
+        let plan = SmallPlan(
+            [Self.job("backoffLimit: 0,", annotations: annotations, podSpec: podSpec)], configuration: Self.pools(pool))
+        #expect(plan.purchaseCount == 1 && !plan.table.contains(" on-demand "), "\(plan.table)")
+        #expect(plan.warnings.contains("WorkEndsOnSpot"))
+    }
+
+    @Test(
+        "it takes a free spot node only if no other can be bought",
+        arguments: [(pools(), false), (pools("maxNodes: 0"), true), (nil, true)] as [(String?, Bool)])
+    func freeSpotNode(configuration: String?, isPlaced: Bool) {
+        let plan = SmallPlan([Self.spotNode, Self.job("backoffLimit: 0,")], configuration: configuration)
+        #expect(plan.placed.count == (isPlaced ? 1 : 0) && plan.purchaseCount == (isPlaced ? 0 : 1), "\(plan.table)")
+    }
+
+    @Test("a gang gets spot if one member selects it")
+    func mixedGang() {
+        let pods = [("a", ""), ("b", "nodeSelector: {eks.amazonaws.com/capacityType: SPOT},")].map {
+            SmallPlan.pod($0, on: nil, gpus: 8, labels: "scheduling.x-k8s.io/pod-group: g", spec: $1)
+        }
+        let gang = SmallPlan.object("scheduling.x-k8s.io/v1alpha1/PodGroup", "g", "minMember: 2")
+        #expect(SmallPlan(pods + [gang], configuration: Self.pools()).purchaseCount == 1)
+    }
+
+    @Test("the victim is the cheapest stop", arguments: [["ReplicaSet", "Workflow"], ["Job", "Workflow"]], [0, 1])
+    func victim(owners: [String], position: Int) {
+        let pods = [
+            SmallPlan.pod("cheap", on: "n\(position)", gpus: 8, owner: "\(owners[0])/a"),
+            SmallPlan.pod("dear", on: "n\(1 - position)", gpus: 8, owner: "\(owners[1])/b"),
+            SmallPlan.pod("urgent", on: nil, gpus: 8, spec: "priority: 9,"),
+        ]
+        let table = SmallPlan([SmallPlan.node("n0"), SmallPlan.node("n1")] + pods).table
+        #expect(table.contains("default/cheap") && !table.contains("default/dear"), "\(table)")
+    }
+
+    @Test("the plan says when a victim's Job will fail")
+    func failingVictim() {
+        let plan = SmallPlan([
+            SmallPlan.node("n1"), Self.job("backoffLimit: 0,", isExported: true),
+            SmallPlan.pod("train-0", on: "n1", gpus: 8, owner: "Job/train"),
+            SmallPlan.pod("urgent", on: nil, gpus: 8, spec: "priority: 9,"),
+        ])
+        #expect(plan.table.contains("train will fail"), "\(plan.table)")
+    }
+
+    @Test("an explanation has the cost, its cause, and the line that would change it")
+    func explanation() {
+        let objects = SmallPlan.node("n1") + "\n---\n" + SmallPlan.pod("step", on: "n1", gpus: 8, owner: "Workflow/w")
+        let text = PlanRun(request: .init(explain: "default/step")).respond(to: [Manifest.file(objects, name: "a.yaml")]
+        ).standardOutput
+        for part in ["ends its work", "whether its Workflow replaces the pod", "berth.dev/checkpoint-every: 30m"] {
+            #expect(text.contains(part))
+        }
+    }
+}

@@ -1,0 +1,99 @@
+import KubernetesAPI
+import SchedulingModel
+import Testing
+
+@testable import ClusterImport
+
+@Suite("What the stop of a pod costs")
+struct StopCostTests {
+    struct Case: CustomTestStringConvertible {
+        /// `apiVersion Kind`, or empty.
+        var owner: String
+        /// Nil if the owner is not in the input.
+        var spec: String?
+        var labels = ""
+        var kind: StopCost.Kind
+        /// With an annotation that says that the pod resumes.
+        var annotated: StopCost.Kind
+
+        var testDescription: String { "\(self.owner) \(self.labels) \(self.spec ?? "")" }
+
+        func cluster(
+            annotations: String = "", podSpec: String = "", assumesCheckpoints: Bool = false
+        ) -> ImportedCluster {
+            let type = "apiVersion: " + self.owner.replacing(" ", with: ", kind: ")
+            let pod = ManifestImport.pod(
+                annotations: annotations, labels: self.labels, spec: "nodeName: n1" + podSpec,
+                metadata: self.owner.isEmpty ? "" : "ownerReferences: [{\(type), name: o, controller: true}]")
+            let owner = self.spec.map { "{\(type), metadata: {name: o, uid: o}, spec: {\($0)}}" }
+            var configuration = BerthConfiguration()
+            configuration.capacity.assumesCheckpoints = assumesCheckpoints
+            return ManifestImport.cluster(ManifestImport.node(), pod, owner ?? "", configuration: configuration)
+        }
+    }
+
+    private static let template = "template: {spec: {containers: [{name: c}]}}"
+    private static let worker = "training.kubeflow.org/replica-type: worker"
+    private static let safe = #"cluster-autoscaler.kubernetes.io/safe-to-evict: "True""#
+    private static let job = Case(owner: "batch/v1 Job", spec: template, kind: .repeats, annotated: .resumes)
+
+    private static func pyTorch(_ policy: String) -> String {
+        "pytorchReplicaSpecs: {Worker: {replicas: 1, restartPolicy: \(policy), \(self.template)}}"
+    }
+
+    private static func volcano(_ action: String) -> String {
+        "policies: [{event: PodEvicted, action: \(action)}], tasks: [{name: t, replicas: 1, \(self.template)}]"
+    }
+
+    static let cases: [Case] = [
+        Case(owner: "", kind: .ends, annotated: .ends),
+        Case(owner: "apps/v1 ReplicaSet", kind: .serves, annotated: .serves),
+        Case(owner: "apps/v1 StatefulSet", labels: "notebook-name: lab", kind: .ends, annotated: .resumes),
+        job,
+        Case(owner: "batch/v1 Job", spec: "backoffLimit: 0, \(template)", kind: .ends, annotated: .ends),
+        Case(owner: "argoproj.io/v1alpha1 Workflow", kind: .ends, annotated: .resumes),
+        Case(owner: "example.com/v1 ReplicaSet", kind: .ends, annotated: .resumes),
+        Case(owner: "kubeflow.org/v1 TFJob", labels: worker, kind: .ends, annotated: .ends),
+        Case(
+            owner: "kubeflow.org/v1 PyTorchJob", spec: pyTorch("Never"), labels: worker, kind: .ends, annotated: .ends),
+        Case(
+            owner: "kubeflow.org/v1 PyTorchJob", spec: pyTorch("OnFailure"), labels: worker, kind: .repeats,
+            annotated: .resumes),
+        Case(owner: "ray.io/v1 RayCluster", labels: "ray.io/node-type: head", kind: .ends, annotated: .resumes),
+        Case(owner: "ray.io/v1 RayCluster", labels: "ray.io/node-type: worker", kind: .repeats, annotated: .resumes),
+        Case(owner: "batch.volcano.sh/v1alpha1 Job", spec: volcano("AbortJob"), kind: .ends, annotated: .ends),
+        Case(owner: "batch.volcano.sh/v1alpha1 Job", spec: volcano("RestartJob"), kind: .repeats, annotated: .resumes),
+    ]
+
+    @Test("the owner decides, and no statement overrides one that is known to fail", arguments: cases)
+    func owners(input: Case) {
+        #expect(input.cluster().pod("p")?.stopCost.kind == input.kind)
+        for statement in ["berth.dev/checkpoint-every: 30m", Self.safe] {
+            #expect(input.cluster(annotations: statement).pod("p")?.stopCost.kind == input.annotated)
+        }
+    }
+
+    @Test("lostWorkHours says that all work resumes which is known to be recreated", arguments: cases)
+    func setting(input: Case) {
+        let expected = input.kind == .repeats ? .resumes : input.kind
+        #expect(input.cluster(assumesCheckpoints: true).pod("p")?.stopCost.kind == expected)
+    }
+
+    @Test(
+        "a malformed time gets a warning and counts as absent",
+        arguments: ["often", "", "-5m", "0s", "99999999999999999999h"])
+    func malformed(text: String) {
+        let cluster = Self.job.cluster(annotations: "berth.dev/checkpoint-every: \"\(text)\"")
+        #expect(cluster.pod("p")?.stopCost.cause == .noCheckpoints)
+        #expect(cluster.findings.filter { $0.description.contains("checkpoint-every") }.map(\.severity) == [.warning])
+    }
+
+    @Test(
+        "an emptyDir on disk is local data, unless the pod is safe to evict",
+        arguments: [("", "", true), ("medium: Memory", "", false), ("", safe, false)])
+    func localData(medium: String, annotation: String, isLocal: Bool) {
+        let cluster = Self.job.cluster(
+            annotations: annotation, podSpec: ", volumes: [{name: v, emptyDir: {\(medium)}}]")
+        #expect(cluster.pod("p")?.stopCost.hasLocalData == isLocal)
+    }
+}

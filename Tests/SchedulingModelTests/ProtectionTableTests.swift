@@ -1,0 +1,17 @@
+import FoundationEssentials
+import SchedulingModel
+import Testing
+
+@Suite("The table of protections")
+struct ProtectionTableTests {
+    @Test("the manual has a row for each cause and a column for each protection, in the code's order")
+    func manual() throws {
+        let file = URL(filePath: #filePath).deletingLastPathComponent().appending(
+            path: "../../docs/reference/evictions.md")
+        let lines = String(decoding: try Data(contentsOf: file), as: UTF8.self).split(
+            separator: "\n", omittingEmptySubsequences: false)
+        let rows = lines.drop { !$0.hasPrefix("| cause |") }.dropFirst(2).prefix { $0.hasPrefix("|") }
+        let marks = rows.map { $0.split(separator: "|").dropFirst().map { $0 == " yes " } }
+        #expect(marks == EvictionCause.allCases.map { Protection.allCases.map($0.respects.contains) })
+    }
+}
