@@ -100,6 +100,22 @@ struct AuditorActionTests {
         #expect(start(["a"]) == "gang ml/gang is released with 1 of at least 2 members at 1")
     }
 
+    @Test("a pod that takes capacity which is held for another workload, by each mechanism")
+    func heldCapacity() throws {
+        let pod = Self.pod("a", on: nil, devices: 8)
+        var placements = try #require(Self.replica([pod]).loop.published)
+        let place = try #require(placements.plan.assignments.first)
+        let hold = StandIn(for: .gang(PodGroupKey(namespace: "ml", name: "gang")), because: .spare)
+        let standIn = pod.state.standingIn(hold, number: 0, on: place.node, .standard)
+        placements.snapshot = ClusterSnapshot(nodes: Array(placements.snapshot.nodes), pods: [pod.state, standIn])
+        let target = Self.target("a")
+        for kind in [Action.Kind.bind(target, place), .release(target, place), .nominate(target, place.node)] {
+            var auditor = Auditor()
+            auditor.checkStandIns([Action(id: ActionID(rawValue: 1), kind: kind)], in: placements, atMillis: 1)
+            #expect(auditor.finding?.hasPrefix("ml/a takes the capacity of ml/gang") == true)
+        }
+    }
+
     @Test("a gang member that passes the extender without enough peers")
     func tornGangAtExtender() throws {
         let pods = [Self.pod("a", on: nil, gang: 2), Self.pod("b", on: nil, gang: 2)]
@@ -191,22 +207,6 @@ struct AuditorActionTests {
         #expect(
             Self.finding(Self.evictions(["a": .gangIncomplete(gang)]), by: replica)
                 == "ml/a is evicted with its gang, which is whole, at 1")
-    }
-
-    @Test("an eviction that only saves money and makes a Job fail")
-    func job() {
-        func finding(evictionsLeft: Int?) -> String? {
-            let pod = Self.pod("a", on: Self.n0) {
-                $0.jobRetries = JobRetries(job: "w", evictionsLeft: evictionsLeft, lossCount: 0)
-            }
-            var replica = Self.replica([pod])
-            let actions = Self.evictions(["a": .consolidated(Self.n0)])
-            for action in actions { replica.noteAsked(action) }
-            return Self.finding(actions, by: replica)
-        }
-        #expect(finding(evictionsLeft: 0)?.hasPrefix("Job w fails for ml/a") == true)
-        #expect(finding(evictionsLeft: 1)?.hasPrefix("Job") != true)
-        #expect(finding(evictionsLeft: nil)?.hasPrefix("Job") != true)
     }
 
     // MARK: Moves for money

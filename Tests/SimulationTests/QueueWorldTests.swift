@@ -7,7 +7,7 @@ struct QueueWorldTests {
     @Test("every rule holds", arguments: Sample.first(3, of: UInt64(1)...30))
     func holds(seed: UInt64) {
         var options = ChaosOptions()
-        options.hasQueue = true
+        options.hasStreams = true
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
@@ -23,7 +23,7 @@ struct QueueWorldTests {
     @Test("the auditor finds work that waits past its bound", .allSeedsOnly)
     func findsOverdueWork() {
         var options = ChaosOptions()
-        (options.hasQueue, options.brokenRule) = (true, .reservesNothing)
+        (options.hasStreams, options.brokenRule) = (true, .reservesNothing)
         let findings = (UInt64(1)...40).lazy.compactMap { ChaosRun.run(seed: $0, options: options).finding }
         #expect(findings.contains { $0.contains("waits past its bound") })
     }

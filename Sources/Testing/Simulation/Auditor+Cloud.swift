@@ -45,13 +45,12 @@ extension Auditor {
     mutating func checkDeletion(_ machine: MachineID, _ world: ChaosWorld, atMillis now: Int64) {
         guard now > self.forgiveUntilMillis else { return }
         let name = NodeName(machine.rawValue)
-        guard let node = world.store.nodes[name], !node.taints.contains(where: { $0.key == Taint.interruptionKey })
-        else {
-            return
-        }
+        guard let node = world.store.nodes[name] else { return }
+        // A pod that is only pinned to an interrupted node would never start there.
+        let countsPins = !node.taints.contains { $0.key == Taint.interruptionKey }
         let pods = world.store.pods.values.filter { pod in
             !pod.state.isTerminating && !pod.state.isDaemonOrStaticPod
-                && (pod.state.node ?? pod.observed.pinnedNode) == name
+                && (pod.state.node ?? (countsPins ? pod.observed.pinnedNode : nil)) == name
         }
         if let pod = pods.min(by: { $0.key < $1.key }) {
             self.report("\(machine) is deleted under \(pod.key) at \(now)")

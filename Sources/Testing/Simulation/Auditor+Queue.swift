@@ -7,13 +7,13 @@ extension Auditor {
     /// How long the leader's decisions may differ from its own analysis of the whole cluster.
     private static let patienceMillis: Int64 = 60_000
 
-    /// Reports a pod that is bound to capacity which is kept for another workload of its own priority. A gang may
+    /// Reports a pod that is sent to capacity which is kept for another workload of its own priority. A gang may
     /// take what another one would use for members above its minimum.
-    mutating func checkStandIns(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
-        guard let placements = replica.loop.placements else { return }
+    mutating func checkStandIns(_ actions: [Action], in placements: PublishedPlan, atMillis now: Int64) {
         let snapshot = placements.snapshot
         for action in actions {
-            guard case .bind(let target, let assignment) = action.kind, let node = replica.view.nodes[assignment.node],
+            guard case let target = action.target, let name = Self.destination(of: action, in: placements.plan),
+                let node = snapshot.nodeIndex(of: name).map({ snapshot.nodes[$0] }),
                 let pod = snapshot.podIndex(of: target.key).map({ snapshot.pods[$0] }), pod.node == nil
             else { continue }
             let others = snapshot.pods.filter { $0.node == node.name }
@@ -32,6 +32,15 @@ extension Auditor {
         }
     }
 
+    /// The node on which the action places its pod. A gated pod is first nominated to its node.
+    private static func destination(of action: Action, in plan: Plan) -> NodeName? {
+        switch action.kind {
+        case .bind(_, let assignment), .release(_, let assignment): assignment.node
+        case .nominate(let target, let node): plan.assignments.first { $0.pod == target.key && $0.node == node }?.node
+        case .evict, .read: nil
+        }
+    }
+
     /// Whether the gang has its minimum after the plan, and still has a pending member.
     private static func lacksOnlyExtraMembers(_ gang: PodGroupKey, in placements: PublishedPlan) -> Bool {
         let (snapshot, assigned) = (placements.snapshot, Set(placements.plan.assignments.map(\.pod)))
@@ -47,7 +56,7 @@ extension Auditor {
         else { return self.queueDoubts = [:] }
         var doubts: [String] = []
         let held = Set(decided.plan.reservations.flatMap(\.places).map(\.pod))
-        let overdue = published.atMillis / 1000 - ChaosWorld.reserveAfterSeconds
+        let overdue = published.atMillis / 1000 - world.reserveAfterSeconds
         for entry in published.plan.queue where entry.position == 1 && entry.waitingSinceSeconds ?? .max <= overdue {
             if case .unknown = entry.start { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }

@@ -23,20 +23,23 @@ struct RefusalRecord {
 
     mutating func noteAnswer(_ id: ActionID, _ result: PoolResult, by process: String, atMillis time: Int64) {
         guard let claim = self.asked[process]?.removeValue(forKey: id) else { return }
+        // Smaller launches may follow the refusal of a gang at once.
+        let isForGang =
+            claim.offering.capacityType == .spot && claim.minCount > 1
+            && (claim.minCount == claim.count || claim.replaces != nil)
         switch result {
         case .launched(let machines) where machines.count >= claim.count: self.refused[process]?[claim.offering] = nil
-        case .refused(.noCapacity)
-        where claim.offering.capacityType == .spot && claim.minCount > 1
-            && (claim.minCount == claim.count || claim.replaces != nil):
-            // Smaller launches may follow the refusal of a gang at once.
-            break
+        case .refused(.noCapacity) where isForGang: break
+        case .launched(let machines) where isForGang && machines.count < claim.minCount: break
         case .launched, .refused:
             var entry = self.refused[process]?[claim.offering] ?? Refused()
             entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0
+            defer { self.refused[process, default: [:]][claim.offering] = entry }
+            // Launches that were decided together report the same shortage.
+            guard entry.count == 0 || claim.sinceMillis > entry.atMillis else { return }
             // An order that is repeated with fewer nodes does not lengthen the back-off.
             if entry.divisibleCount == 0 || !self.takesOrders { entry.count += 1 }
             entry.atMillis = time
-            self.refused[process, default: [:]][claim.offering] = entry
         default: break
         }
     }

@@ -29,6 +29,9 @@ struct Auditor {
     var forgottenMachines: Set<MachineID> = []
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]
+    var departures: Departures = Departures()
+    /// The gangs that an eviction has left below their minimum.
+    var tears: [PodGroupKey: Tear] = [:]
     var healthCounts = HealthCounts()
     var seenRefusals = SeenRefusals()
     /// Since when each pod that cannot start has been missing from the leader's plan, by UID.
@@ -63,8 +66,7 @@ struct Auditor {
         self.checkMoves(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
         self.checkFaults(actions, of: replica, atMillis: now)
-        self.checkStandIns(actions, of: replica, atMillis: now)
-        self.checkJobs(actions, of: replica, atMillis: now)
+        if let placements = replica.loop.placements { self.checkStandIns(actions, in: placements, atMillis: now) }
         for key in gangs.sorted() {
             guard let group = replica.view.groups[key] else { continue }
             let members = replica.view.pods.values.filter { $0.state.group == key }

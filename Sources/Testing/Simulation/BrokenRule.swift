@@ -43,17 +43,52 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
 
     /// The extender loses its plan when it is asked about another pod.
     case forgetsPlanWhenAsked
+    /// Berth takes a node that Karpenter retires for one that the cloud reclaims.
+    case takesRetirementForInterruption
+    /// A new leader leaves a group's launch open, and the next launch undoes it.
+    case undoesOpenLaunch
+    /// Berth does not notice that a watch fails, and confirms no deletion by a direct read.
+    case trustsFailingWatch
+    /// Berth takes every pod for one that resumes from a checkpoint.
+    case ignoresStopCosts
+    /// Berth evicts the members of a gang without dry runs.
+    case skipsDryRuns
 
     /// Deadlines at or after this time count as never. A run does not wait for them.
     static let neverMillis: Int64 = 1 << 50
 
     /// Changes the pool as Berth's configuration describes it.
     func apply(to pool: inout NodePool) {
-        if self == .ignoresSuccessors { pool.replacesLostMachines = false }
+        if self == .ignoresSuccessors || self == .undoesOpenLaunch { pool.replacesLostMachines = false }
         if self == .ignoresSpendLimits { pool.spendLimits = [] }
         if self == .ignoresPoolLimits { pool.limits = [:] }
         if self == .ignoresExpiry { pool.nodeLifeSeconds = nil }
         if self == .ignoresNeighbour { pool.isBesideAutoscaler = false }
+    }
+
+    /// The event as the broken Berth understands it.
+    func distorted(_ event: Event) -> Event {
+        if case .nodeChanged(let node) = event { return .nodeChanged(self.distorted(node: node)) }
+        if case .podChanged(let pod) = event { return .podChanged(self.distorted(pod: pod)) }
+        guard case .observed(var cluster) = event else { return event }
+        cluster.nodes = cluster.nodes.map(self.distorted(node:))
+        cluster.pods = cluster.pods.map(self.distorted(pod:))
+        return .observed(cluster)
+    }
+
+    private func distorted(node: NodeState) -> NodeState {
+        var node = node
+        if self == .ignoresFaults { node.healthFacts.reports = [] }
+        if self == .takesRetirementForInterruption, node.taints.contains(.beingDeleted) {
+            node.taints.append(Taint(key: "aws-node-termination-handler/spot-itn", effect: .noSchedule))
+        }
+        return node
+    }
+
+    private func distorted(pod: ObservedPod) -> ObservedPod {
+        var pod = pod
+        if self == .ignoresStopCosts { (pod.state.stopCost, pod.state.jobRetries) = (StopCost(.unstated), nil) }
+        return pod
     }
 
     func apply(to configuration: inout ControlLoopConfiguration) {
@@ -61,6 +96,8 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .ignoresSpendLimits, .ignoresPoolLimits, .ignoresExpiry, .ignoresNeighbour: break
         case .takesThrottlingForFailure, .writesFormerTaints: break
         case .forgetsRefusals: (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = (0, 0)
+        case .takesRetirementForInterruption, .undoesOpenLaunch, .trustsFailingWatch, .ignoresStopCosts: break
+        case .skipsDryRuns: configuration.triesEvictions = false
         case .reservesNothing: configuration.planner.queue.reserveAfterSeconds = nil
         case .keepsIdleNodes: configuration.idleMillis = Self.neverMillis
         case .ignoresPodsOfRequests, .ignoresDeletedRequests: break

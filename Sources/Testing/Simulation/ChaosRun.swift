@@ -33,10 +33,10 @@ public struct ChaosOptions: Hashable, Sendable {
     public var hasBrokenHardware: Bool?
     /// Whether device plugins fail and images cannot be pulled. Nil: in one world of 19.
     package var hasFailingKubelets: Bool?
-    /// Whether pods come in streams with run times, and nodes are reserved. Nil: in one world of eleven.
-    package var hasQueue: Bool?
-    /// Whether Berth moves pods for gangs, and controllers create some gangs' leaders first.
-    /// Such a world also has a queue, broken hardware, Kueue and a pool.
+    /// Whether pods come in streams with run times. Nil: in one world of eleven.
+    package var hasStreams: Bool?
+    /// Whether Berth moves pods for gangs. Such a world also has streams, leaders that are created first,
+    /// broken hardware, Kueue and a pool.
     package var hasEverything = false
     /// A rule that the simulated Berth breaks on purpose, to test that the auditor detects it.
     public var brokenRule: BrokenRule?

@@ -106,7 +106,16 @@ extension ChaosWorld {
             let result = self.store.bind(target.key, uid: target.uid, to: assignment.node, isPlacedByBerth: true)
             if result == .succeeded { self.auditor.checkRoom(for: assignment, self.store, atMillis: self.now) }
             return result
-        case .evict: return self.store.evict(target.key, uid: target.uid)
+        case .evict where action.isDryRun:
+            var copy = self.store
+            return copy.evict(target.key, uid: target.uid)
+        case .evict(_, let reason):
+            let pod = self.store.pod(target.key, uid: target.uid)
+            let result = self.store.evict(target.key, uid: target.uid)
+            if result == .succeeded, let pod, !pod.state.isTerminating {
+                self.auditor.checkEviction(of: pod.observed, reason, self)
+            }
+            return result
         case .nominate(_, let node): return self.store.nominate(target, node)
         case .read:
             return self.store.pods[target.key].map { .found(self.store.devices.imported($0.observed)) } ?? .notFound

@@ -98,8 +98,11 @@ extension ChaosWorld {
             }
             return result
         case .forget(let claim): return self.store.forget(claim)
+        case .launch(let claim) where self.cloud.pools.contains(where: \.replacesLostMachines):
+            return self.growGroup(claim)
         case .launch(let claim): return self.cloud.seller == .cloud ? self.launch(claim) : self.order(claim, by: call)
         case .delete(let pool, let machines):
+            guard self.confirmsDeletions(of: call) else { return .conflict }
             switch self.cloud.seller {
             case .cloud: for machine in machines { self.deleteMachine(machine) }
             case .karpenter: return self.deleteClaims(of: machines, in: pool)
@@ -150,6 +153,7 @@ extension ChaosWorld {
         guard !self.isHealing, self.cloud.instances[machine]?.isGone == false else { return }
         let lead = self.generator.pick([0, 5000, 35_000, 120_000])
         self.count("spot interruption")
+        self.cloud.reclaimed.insert(machine)
         self.note("\(machine) is taken in \(lead / 1000) s")
         self.queue.schedule(.take(machine), atMillis: self.now + Int64(lead))
         // Karpenter may get the interruption notice, too. It then drains the node at once.

@@ -25,7 +25,7 @@ extension ChaosWorld {
             self.stuckPods.remove(key)
             if let node = SimulatedDaemonSet.node(of: key) { return self.after(200...4000, .runDaemons(node)) }
             if self.deviceAllocator != nil { self.after(20...3000, .freeDeviceClaims(uid: uid)) }
-            for index in self.workloads.indices where key.name.hasPrefix("\(self.workloads[index].name)-") {
+            for index in self.workloads.indices where self.workloads[index].owns(key) {
                 self.jobLoses(uid, of: index)
                 self.after(100...2000, .reconcile(index))
             }
@@ -61,7 +61,6 @@ extension ChaosWorld {
         let others = self.store.pods(on: name).filter(\.isRunning).map(\.state)
         let failsAllocation = self.failsAllocation(pod.state, on: name)
         if node.takes(pod.state, beside: others), !failsAllocation {
-            self.store.update(key) { $0.isRunning = true }
             self.reportStart(of: key)
             self.startRun(of: key, uid: uid)
         } else {
@@ -80,9 +79,10 @@ extension ChaosWorld {
         }
         for ordinal in 0..<workload.podCount where self.store.pods[workload.podKey(ordinal)] == nil {
             guard ordinal == 0 || self.mayCreateFollowers(of: workload) else { return }
-            self.workloads[index].createdSeconds = self.now / 1000
+            self.workloads[index].createdSeconds = max(1, self.now / 1000)
             var pod = self.workloads[index].pod(ordinal)
             pod.controllerName = workload.name
+            if self.store.guards[pod.key] == .twoBudgets { pod.labels[SimulatedStore.guardLabel] = "yes" }
             self.store.create(pod, mechanism: workload.mechanism, asksExtender: workload.asksExtender)
             self.kueue?.annotate(self.store.pods[workload.podKey(ordinal)]?.observed, of: index)
         }

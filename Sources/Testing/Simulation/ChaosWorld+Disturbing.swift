@@ -8,7 +8,7 @@ extension ChaosWorld {
         var disturbances: [(inout ChaosWorld) -> Void] = [
             { $0.addWorkload() }, { $0.addWorkload() }, { $0.deleteWorkload() }, { $0.deletePod() }, { $0.deletePod() },
             { $0.failNode() }, { $0.removeNode() }, { $0.replaceNode() }, { $0.shrinkNode() }, { $0.moveNode() },
-            { $0.relabelNode() },
+            { $0.relabelNode() }, { $0.failAnyWatch() },
             { $0.cordonNode() }, { $0.crashAny() }, { $0.loseLease() }, { $0.breakWatch() }, { $0.jumpClock() },
             { $0.turnCallsAway() }, { $0.restartServer() }, { $0.restartScheduler() }, { $0.writeStatus() },
             { $0.writeStatus() }, { $0.addRivals() }, { $0.addRivals() },
@@ -67,19 +67,26 @@ extension ChaosWorld {
             if self.workloads.count % 4 == 3 { workload.cpuMillis = 60_000 }
             workload.needsPort = self.workloads.count % 4 == 0
         }
-        workload.refusesDisruption = self.workloads.count % 5 == 3
-        workload.job = SimulatedJob.any(number: self.workloads.count)
+        workload.refusesDisruption = self.generator.once(in: 5)
+        workload.job = SimulatedJob.any(&self.generator)
+        let isService = !isGang && workload.job == nil && self.generator.once(in: 2)
+        workload.work =
+            isService ? .replica : self.generator.pick([.checkpoints(seconds: 60), .safeToEvict, .noCheckpoints])
         if self.health.hasSpares { workload.spareNodes = 1 + self.workloads.count % 2 }
-        if self.hasQueue { self.addRunTime(to: &workload) }
+        if self.hasStreams { self.addRunTime(to: &workload) }
         self.note(
-            "\(workload.name): \(podCount) pods of \(workload.devicesPerPod)\(workload.sharesDevices ? " shared" : ""), min \(workload.minMember ?? 0), \(workload.mechanismText)"
+            "\(workload.name): \(podCount) pods of \(workload.devicesPerPod)\(workload.sharesDevices ? " shared" : ""), min \(workload.minMember ?? 0), \(workload.mechanismText), \(workload.stopCost.cause)"
         )
         self.workloads.append(workload)
         self.submitToKueue(self.workloads.count - 1)
-        if self.options.hasEverything { self.chooseLeaderFirst(self.workloads.count - 1) }
+        if self.hasLateMembers { self.chooseLeaderFirst(self.workloads.count - 1) }
         if let group = workload.podGroup { self.store.put(group) }
         if self.generator.once(in: 3) {
             self.store.minAvailable[workload.name] = self.generator.int(in: 0...podCount)
+        }
+        if self.generator.once(in: 4) {
+            self.count("pod whose eviction is refused")
+            self.store.guards[workload.podKey(podCount - 1)] = self.generator.pick([.policy, .policy, .twoBudgets])
         }
         self.after(0...300, .reconcile(self.workloads.count - 1))
     }
@@ -184,6 +191,7 @@ extension ChaosWorld {
     mutating func heal() {
         self.isHealing = true
         self.note("no more faults")
+        self.store.guards = self.store.guards.filter { $0.value == .twoBudgets }
         self.releaseSpares()
         self.endExpiry()
         for name in self.hardware.keys.sorted() { self.heal(name) }

@@ -1,17 +1,17 @@
 import ControlLoop
 import SchedulingModel
 
-/// Broken hardware, the agents that report it, and the object in which Berth remembers it.
+/// Broken hardware, and the agents that report it.
 extension ChaosWorld {
     struct HealthState {
         /// Whether Berth moves pods off faulty nodes.
         let repairs: Bool
         /// Whether gangs ask for spares, until the last fault.
         let hasSpares: Bool
+        /// The nodes that have ever reported a fault.
+        var reportedNodes: Set<NodeName> = []
         /// The reports of faults that last until a repair has run its course. Other recoveries of the node keep them.
         var lastingReports: [NodeName: [HealthReport]] = [:]
-        /// What the object with Berth's memory of faults holds.
-        var storedFaults = FaultMemory()
 
         init(seed: UInt64, hasBrokenHardware: Bool) {
             self.repairs = hasBrokenHardware && seed % 2 == 0
@@ -25,7 +25,6 @@ extension ChaosWorld {
         case flap(NodeName, left: Int)
         /// Kubernetes deletes the pods of a node that is still unreachable.
         case evictUnreachable(NodeName)
-        case storeFaults(Int, generation: Int, StoreCall<FaultMemory>)
     }
 
     private static let unreachable = Taint(key: Taint.unreachableKey, effect: .noExecute)
@@ -51,7 +50,6 @@ extension ChaosWorld {
             for pod in self.store.pods(on: name) where !pod.state.isDaemonOrStaticPod {
                 _ = self.store.delete(pod.key, uid: nil)
             }
-        case .storeFaults(let index, let generation, let call): self.answer(call, of: index, generation)
         }
     }
 
@@ -60,6 +58,7 @@ extension ChaosWorld {
     private mutating func report(_ signal: String?, on name: NodeName) {
         guard var node = self.store.nodes[name], self.health.lastingReports[name] == nil else { return }
         self.note("\(name) reports \(signal ?? "no fault")")
+        self.health.reportedNodes.insert(name)
         node.healthFacts.reports = signal.map { [HealthReport(.fault, signal: $0, text: "\($0)=True")] } ?? []
         self.store.put(node)
     }
@@ -115,32 +114,9 @@ extension ChaosWorld {
 
     // MARK: Berth
 
-    private mutating func answer(_ call: StoreCall<FaultMemory>, of index: Int, _ generation: Int) {
-        guard self.replicas[index].isAlive, self.replicas[index].generation == generation else { return }
-        var result = StoreResult<FaultMemory>.failed
-        if self.isHealing || !self.generator.once(in: self.options.callFaultOdds) {
-            switch call {
-            case .read: result = .read(self.health.storedFaults)
-            case .write(let memory): (self.health.storedFaults, result) = (memory, .written)
-            }
-        }
-        let time = self.now + self.replicas[index].clockOffset
-        self.replicas[index].loop.receive(result, atMillis: time)
-        self.apply(.tick, to: index)
-    }
-
     /// The replica's next deadline. A run does not wait for the day on which the risk of a node or a market falls.
     func deadline(of index: Int) -> Int64? {
         let horizon = self.now + self.replicas[index].clockOffset + 12 * 3_600_000
         return self.replicas[index].loop.nextDeadlineMillis.flatMap { $0 > horizon ? nil : $0 }
-    }
-}
-
-extension Event {
-    /// The event as a Berth that reads no health signals would get it.
-    var withoutHealthReports: Event {
-        guard case .nodeChanged(var node) = self else { return self }
-        node.healthFacts.reports = []
-        return .nodeChanged(node)
     }
 }

@@ -12,19 +12,27 @@ struct SimulatedJob {
     var lossCount = 0
     var replacesAtMillis: Int64 = 0
 
-    /// The Job for the workload with this number; nil if the workload is not a Job. Two in five workloads are Jobs.
-    static func any(number: Int) -> SimulatedJob? {
-        switch number % 5 {
-        case 1: SimulatedJob(backoffLimit: [0, 2, 6][number / 5 % 3], countsEvictions: true)
-        case 4: SimulatedJob(backoffLimit: 1, countsEvictions: false)
+    /// False for an owner whose kind Berth does not know. Its pods do not show its retries.
+    var isKnown: Bool = true
+
+    /// An owner that fails with its first lost pod, as a step of a workflow does.
+    static let unknown: SimulatedJob = SimulatedJob(backoffLimit: 0, countsEvictions: true, isKnown: false)
+
+    /// Nil for an owner that never gives up, as half of them are.
+    static func any(_ generator: inout SeededGenerator) -> SimulatedJob? {
+        switch generator.int(in: 0...7) {
+        case 0, 1: SimulatedJob(backoffLimit: generator.pick([0, 2, 6]), countsEvictions: true)
+        case 2: SimulatedJob(backoffLimit: 1, countsEvictions: false)
+        case 3: .unknown
         default: nil
         }
     }
 
     var hasFailed: Bool { self.failureCount > self.backoffLimit }
 
-    func retries(of workload: String) -> JobRetries {
-        JobRetries(
+    func retries(of workload: String) -> JobRetries? {
+        guard self.isKnown else { return nil }
+        return JobRetries(
             job: workload, evictionsLeft: self.countsEvictions ? max(0, self.backoffLimit - self.failureCount) : nil,
             lossCount: self.lossCount)
     }
@@ -53,6 +61,7 @@ extension ChaosWorld {
             for ordinal in 0..<workload.podCount where self.store.pods[workload.podKey(ordinal)] != nil {
                 self.store.update(workload.podKey(ordinal)) {
                     $0.observed.state.jobRetries = job.retries(of: workload.name)
+                    $0.observed.state.stopCost = workload.stopCost
                 }
             }
         }
@@ -67,35 +76,11 @@ extension ChaosWorld {
 }
 
 extension Auditor {
-    /// Whether evicting these pods would make a Job exceed its `backoffLimit`. Berth normally leaves such pods alone.
+    /// Whether evicting these pods would make their owner give up. Berth normally leaves such pods alone.
     func endsJob(_ pods: [PodState]) -> Bool {
         pods.contains { pod in
-            pod.jobRetries?.evictionsLeft.map { left in pods.count { $0.jobRetries?.job == pod.jobRetries?.job } > left
-            }
-                ?? false
-        }
-    }
-
-    /// Checks that an eviction makes a Job fail only for a preemption, for an interrupted node, or if the pod's gang
-    /// can never be complete.
-    mutating func checkJobs(_ actions: [Action], of replica: SimulatedReplica, atMillis now: Int64) {
-        for action in actions {
-            guard case .evict(let target, let reason) = action.kind, let victim = replica.pod(target.key),
-                let retries = victim.state.jobRetries, let left = retries.evictionsLeft
-            else { continue }
-            switch reason {
-            case .preempted, .overran, .interrupted, .gangMoves, .gangBroken: continue
-            case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .consolidated, .moved, .notStarted, .replaced:
-                break
-            }
-            let lost = replica.view.pods.values.count {
-                $0.state.jobRetries?.job == retries.job && replica.isLeaving($0)
-            }
-            if lost > left {
-                self.report(
-                    "Job \(retries.job) fails for \(target.key), evicted as \(reason), although that was avoidable, at \(now)"
-                )
-            }
+            if case .unknownOwner = pod.stopCost.ownCause { return true }
+            return pods.count { $0.jobRetries?.job == pod.jobRetries?.job } > pod.jobRetries?.evictionsLeft ?? .max
         }
     }
 }

@@ -87,10 +87,10 @@ extension ChaosWorld {
 
     /// Writes the status of an admitted pod.
     mutating func reportStart(of key: PodKey) {
-        guard self.kubelets.occur else { return }
         let seconds = self.now / 1000
         let isStuck = self.workloads.contains { self.kubelets.missingImages.contains($0.name) && $0.podKey(0) == key }
         self.store.update(key) {
+            $0.isRunning = true
             $0.observed.state.runTime.startSeconds = seconds
             if isStuck {
                 $0.observed.state.stall = Stall(.cannotStart(reason: "ImagePullBackOff"), sinceSeconds: seconds)

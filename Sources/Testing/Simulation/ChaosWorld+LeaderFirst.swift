@@ -26,7 +26,7 @@ extension ChaosWorld {
 
     /// Adds the members that the import would derive from the workloads that the replica knows.
     mutating func addingLateMembers(to events: [Event], for index: Int) -> [Event] {
-        guard self.options.hasEverything else { return events }
+        guard self.hasLateMembers else { return events }
         let view = self.replicas[index].view
         let known = self.workloads.filter { $0.createsLeaderFirst && $0.group.flatMap { view.groups[$0] } != nil }
         let missing = known.flatMap { (1..<$0.podCount).map($0.pod) }.filter { view.pods[$0.key] == nil }

@@ -68,6 +68,29 @@ extension ChaosWorld {
         self.queue.schedule(.boot(machine), atMillis: self.now + startMillis)
     }
 
+    /// The direct reads with which the controller confirms the proofs of a deletion.
+    mutating func confirmsDeletions(of call: PoolCall) -> Bool {
+        guard self.options.brokenRule != .trustsFailingWatch else { return true }
+        for deletion in call.action.deletions {
+            guard let node = self.store.nodes[NodeName(deletion.machine.rawValue)] else { continue }
+            // With a working watch, the loop's own proof must be right.
+            if deletion.proof == .empty, self.replicas[call.replica].failingWatch == nil,
+                self.cloud.seller != .autoscaler
+            {
+                self.auditor.checkDeletion(deletion.machine, self, atMillis: self.now)
+            }
+            let pods = self.store.workPods(on: node.name)
+            let holds =
+                switch deletion.proof {
+                case .unregistered: false
+                case .empty, .reclaimed: pods.isEmpty
+                case .dead: node.isDown && pods.allSatisfy(\.state.isTerminating)
+                }
+            guard holds else { return false }
+        }
+        return true
+    }
+
     mutating func deleteMachine(_ machine: MachineID) {
         guard let instance = self.cloud.instances[machine], !instance.isGone else {
             return self.cloud.keepFromReplacing(machine)

@@ -13,6 +13,7 @@ extension ChaosWorld {
             name: "w\(self.workloads.count)", podCount: 2, devicesPerPod: 8, priority: 20,
             mechanism: self.generator.pick([.gate, .binding]), minMember: 2)
         gang.nodeSelector[NodePool.label] = pools.first?.name
+        gang.work = .safeToEvict
         if self.health.hasSpares { gang.spareNodes = 1 }
         self.workloads.append(gang)
         if let group = gang.podGroup { self.store.put(group) }

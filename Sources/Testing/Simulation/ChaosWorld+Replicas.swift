@@ -5,8 +5,6 @@ import SchedulingModel
 /// Delivers events to the replicas of Berth, and simulates their leader election.
 extension ChaosWorld {
     private static let leaseMillis: Int64 = 15_000
-    /// The first and the longest backoff before a refused offering is tried again.
-    static let backoffSeconds: (first: Int64, longest: Int64) = (5, 120)
 
     // MARK: Watches
 
@@ -23,6 +21,7 @@ extension ChaosWorld {
                 let epoch = self.replicas[replica].epoch
                 self.queue.schedule(.deliver(replica, epoch: epoch, change), atMillis: time)
             }
+            self.auditor.departures.note(change, atMillis: self.now)
             self.watchForScheduler(change)
             self.showNeighbour(change)
             self.react(to: change)
@@ -30,7 +29,9 @@ extension ChaosWorld {
     }
 
     mutating func deliver(_ change: SimulatedStore.Change, to index: Int, _ epoch: Int) {
-        guard self.replicas[index].isAlive, self.replicas[index].epoch == epoch else { return }
+        guard self.replicas[index].isAlive, self.replicas[index].epoch == epoch,
+            self.replicas[index].failingWatch != change.kindIndex
+        else { return }
         self.take(change, by: index)
     }
 
@@ -63,6 +64,7 @@ extension ChaosWorld {
         self.auditor.seenRefusals.forget(replica: index)
         let list = Event.observed(self.listingRequests(self.store.observed, by: index))
         self.show(self.kubelets.refusals, to: index, before: [list])
+        self.regainSight(index)
     }
 
     // MARK: The loop
@@ -72,7 +74,7 @@ extension ChaosWorld {
     mutating func apply(_ events: [Event], to index: Int) {
         let time = self.now + self.replicas[index].clockOffset
         let placed = self.replicas[index].loop.placements?.cycle
-        let events = self.options.brokenRule == .ignoresFaults ? events.map(\.withoutHealthReports) : events
+        let events = self.options.brokenRule.map { events.map($0.distorted) } ?? events
         self.showConsumers(among: events, to: index)
         let all = self.addingLateMembers(to: events, for: index)
         let output = self.replicas[index].loop.step(all, atMillis: time)
@@ -83,12 +85,8 @@ extension ChaosWorld {
         for cleanup in output.cleanups {
             self.after(1...100, .cleanUp(index, generation: self.replicas[index].generation, cleanup))
         }
-        if self.hasBrokenHardware, let call = output.faultStoreCall {
-            self.after(1...100, .health(.storeFaults(index, generation: self.replicas[index].generation, call)))
-        }
-        if let call = output.holdStoreCall {
-            self.after(1...3000, .storeHolds(index, generation: self.replicas[index].generation, call))
-        }
+        self.sendMemoryCalls(of: output, from: index)
+        self.auditor.checkSight(output, of: self.replicas[index], atMillis: self.now)
         self.replicas[index].forgetNotices()
         self.publishToExtender(of: index)
         if !actions.isEmpty {
@@ -100,6 +98,8 @@ extension ChaosWorld {
             }
             self.send(actions, from: index)
         }
+        for trial in output.evictionTrials { self.note("replica \(index) tries \(trial.id) \(trial.kind.brief)") }
+        self.send(output.evictionTrials, from: index)
         if !poolActions.isEmpty {
             self.auditor.checkPurchases(poolActions, of: self.replicas[index], self)
             self.auditor.checkRequestPurchases(poolActions, of: self.replicas[index], self)
@@ -190,29 +190,7 @@ extension ChaosWorld {
     mutating func restart(_ index: Int) {
         guard !self.replicas[index].isAlive else { return }
         self.note("replica \(index) starts")
-        var configuration = ControlLoopConfiguration()
-        configuration.worksInBackground = true
-        configuration.planner.searchesFixes = false
-        configuration.planner.provesBound = false
-        configuration.planner.preempts = true
-        if self.hasQueue { configuration.planner.queue = Self.queuePolicy }
-        configuration.planner.queue.movesPods = self.options.hasEverything
-        configuration.storesHolds = self.options.hasEverything
-        (configuration.health.repairs, configuration.health.probationSeconds) = (self.health.repairs, 30)
-        configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
-        configuration.nominatesReleases = self.nominatesReleases
-        configuration.tokenPrefix = "r\(index)g\(self.replicas[index].generation)"
-        configuration.purchaseDelayMillis = 500
-        configuration.joinMillis = 60_000
-        configuration.idleMillis = 20_000
-        configuration.settleMillis = 5000
-        configuration.consolidateMillis = 20_000
-        configuration.returnMillis = 30_000
-        configuration.restMillis = 300_000
-        (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = Self.backoffSeconds
-        configuration.unreadyMillis = 60_000
-        self.options.brokenRule?.apply(to: &configuration)
-        self.replicas[index].loop = ControlLoop(configuration: configuration)
+        self.replicas[index].loop = ControlLoop(configuration: self.configuration(of: index))
         self.replicas[index].isAlive = true
         self.replicas[index].forgetActions()
         self.relist(index)

@@ -58,7 +58,8 @@ struct ChaosWorld {
         case cleanUp(Int, generation: Int, Cleanup)
         /// A driver publishes the devices of a node.
         case publish(NodeName, [String])
-        case storeHolds(Int, generation: Int, StoreCall<HoldMemory>)
+        case remember(Int, generation: Int, MemoryCall)
+        case watch(Int, epoch: Int, WatchStep)
         case kueue(KueueStep)
         case health(HealthStep)
         case kubeletFault(KubeletStep)
@@ -77,9 +78,15 @@ struct ChaosWorld {
     let hasBrokenHardware: Bool
     var health: HealthState
     var kubelets: KubeletFaults
-    /// Whether pods have run times, and Berth orders its queue and reserves nodes.
-    let hasQueue: Bool
-    var storedHolds = HoldMemory()
+    /// Whether single pods end after a time, and are created again.
+    let hasStreams: Bool
+    /// Whether controllers create the leaders of some gangs first.
+    let hasLateMembers: Bool
+    /// Whether plans have fixes and bounds. These are slow, and only advice.
+    let searchesFixes: Bool
+    var memories: Memories = Memories()
+    /// The launch that the node group of each offering records as open.
+    var openLaunches: [OfferingKey: OpenLaunch] = [:]
     var generator: SeededGenerator
     var now: Int64 = 0
     var queue = EventQueue<Step>()
@@ -127,7 +134,9 @@ struct ChaosWorld {
         self.hasBrokenHardware = options.hasBrokenHardware ?? (hasEverything || seed % 7 == 6)
         self.health = HealthState(seed: seed, hasBrokenHardware: self.hasBrokenHardware)
         self.kubelets = KubeletFaults(seed: seed, occur: options.hasFailingKubelets ?? (seed % 19 == 18))
-        self.hasQueue = options.hasQueue ?? (hasEverything || seed % 11 == 10)
+        self.hasStreams = options.hasStreams ?? (hasEverything || seed % 11 == 10)
+        self.hasLateMembers = hasEverything || seed % 8 == 5
+        self.searchesFixes = seed % 10 == 9
         self.generator = SeededGenerator(seed: seed)
         self.kueue = options.hasKueue ?? (hasEverything || seed % 17 == 16) ? SimulatedKueue() : nil
         let hasNeighbour = options.hasNeighbour ?? (options.seller == nil && self.kueue == nil && seed % 13 == 12)
@@ -139,11 +148,16 @@ struct ChaosWorld {
     /// - Returns: The first problem that was found, or nil.
     mutating func run() -> String? {
         self.build()
+        return self.run(untilMillis: .max) ?? self.auditor.finalFinding(of: self)
+    }
+
+    /// Performs the steps that are due by this time, and stops at the first problem.
+    mutating func run(untilMillis end: Int64) -> String? {
         var stepCount = 0
         // Berth limits its repairs per hour, and remembers repeated faults and announced expiries for an hour.
         let remembers = self.hasBrokenHardware || self.neighbour != nil
         let extraMillis = self.kubelets.memoryMillis + (remembers ? 4 * 3_600_000 : 0)
-        while let next = self.queue.popNext() {
+        while self.queue.nextMillis ?? end <= end, let next = self.queue.popNext() {
             if case .wake(let replica, _) = next.step, self.deadline(of: replica) == nil {
                 // The loop has no deadline any more. A new deadline schedules its own `wake` step.
                 self.replicas[replica].wakeAtMillis = nil
@@ -163,11 +177,12 @@ struct ChaosWorld {
             self.auditor.checkStandIns(self)
             self.auditor.checkDoublePayment(self)
             if self.hasBrokenHardware { self.auditor.checkStalledGangs(self) }
-            if self.hasQueue { self.auditor.checkQueue(self) }
+            self.auditor.checkQueue(self)
+            self.auditor.checkTornGangs(self)
             if self.kubelets.occur { self.auditor.checkIdleHolders(self) }
             if let finding = self.auditor.finding { return finding }
         }
-        return self.auditor.finalFinding(of: self)
+        return nil
     }
 
     mutating func perform(_ step: Step) {
@@ -205,7 +220,8 @@ struct ChaosWorld {
         case .freeDeviceClaims(let uid): self.freeDeviceClaims(of: uid)
         case .cleanUp(let replica, let generation, let cleanup): self.perform(cleanup, by: replica, generation)
         case .publish(let node, let devices): self.publish(node, devices)
-        case .storeHolds(let replica, let generation, let call): self.answer(holds: call, of: replica, generation)
+        case .remember(let replica, let generation, let call): self.answer(call, of: replica, generation)
+        case .watch(let replica, let epoch, let step): self.perform(step, of: replica, epoch)
         case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
         case .kubeletFault(let step): self.perform(step)

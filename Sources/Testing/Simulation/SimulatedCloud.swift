@@ -36,6 +36,8 @@ struct SimulatedCloud {
     private var capacity: [OfferingKey: Int] = [:]
     /// An offering whose machines are always reclaimed soon after they have joined.
     var stormyOffering: OfferingKey?
+    /// The machines that the cloud has decided to take back.
+    var reclaimed: Set<MachineID> = []
 
     init(pools: [NodePool], seller: NodeSeller = .cloud) {
         self.pools = pools
@@ -138,7 +140,9 @@ struct SimulatedCloud {
         if pool?.launchLevel != nil { node.topologyPath = ["rack of \(instance.token)"] }
         node.labels["rack"] = node.topologyPath.first ?? nil
         if instance.isStarting { node.taints.append(Self.startTaint) }
-        if instance.drainedSinceMillis != nil { node.taints.append(self.seller == .karpenter ? .disrupted : .removed) }
+        if instance.drainedSinceMillis != nil {
+            node.taints += self.seller == .karpenter ? [.disrupted, .beingDeleted] : [.removed]
+        }
         // The autoscaler's nodes have no pool label until Berth adds it.
         if self.seller == .autoscaler, instance.token.isEmpty { node.labels[NodePool.label] = nil }
         return node

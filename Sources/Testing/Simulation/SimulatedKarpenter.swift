@@ -99,6 +99,9 @@ extension ChaosWorld {
     private mutating func deleteClaims(_ names: [String]) -> PoolResult? {
         for name in names where self.karpenter.claims[name]?.isTerminating == false {
             if let error = self.errorInBetween() { return error }
+            if let machine = self.karpenter.claims[name]?.machine {
+                self.auditor.checkDeletion(machine, self, atMillis: self.now)
+            }
             self.endClaim(name)
         }
         return nil
@@ -106,7 +109,10 @@ extension ChaosWorld {
 
     private mutating func undoClaims(of token: String, because refusal: LaunchRefusal) -> PoolResult {
         if self.options.brokenRule == .keepsRestOfGang { return .refused(refusal) }
-        return self.deleteClaims(self.karpenter.names(of: token)) ?? .refused(refusal)
+        let names = self.karpenter.names(of: token).filter { self.karpenter.claims[$0]?.isTerminating == false }
+        let machines = names.compactMap { self.karpenter.claims[$0]?.machine }.sorted()
+        return self.deleteClaims(names.filter { self.karpenter.claims[$0]?.machine == nil })
+            ?? (machines.isEmpty ? .refused(refusal) : .launched(machines))
     }
 
     /// Deletes the NodeClaims of these machines. A claim that has no machine yet is identified by its own name.
@@ -117,11 +123,6 @@ extension ChaosWorld {
         let isLaunched = self.karpenter.claims.contains { name, claim in
             claim.machine.map { !machines.contains($0) } ?? false && !claim.isTerminating
                 && machines.contains(MachineID(name))
-        }
-        // Audit these deletions, but not those of `undoClaims`: a launch that is cancelled before it is complete may
-        // already have pods on its machines, which Karpenter drains.
-        for machine in names.values.filter({ !$0.isTerminating }).compactMap(\.machine).sorted() {
-            self.auditor.checkDeletion(machine, self, atMillis: self.now)
         }
         return self.deleteClaims(names.keys.sorted()) ?? (isLaunched ? .unavailable : .succeeded)
     }
@@ -193,6 +194,7 @@ extension ChaosWorld {
         guard let machine = claim.machine else { return self.removeClaimObject(name) }
         self.karpenter.claims[name]?.isTerminating = true
         self.close(machine, .disrupted)
+        self.close(machine, .beingDeleted)
         self.after(100...5000, .drain(machine))
     }
 
@@ -201,15 +203,17 @@ extension ChaosWorld {
         self.karpenter.claims[name] = nil
     }
 
-    /// Evicts the pods of the node within their budgets. Deletes the machine when the node is empty or the grace period
-    /// is over.
+    /// Evicts the pods of the node within their budgets, except those with `do-not-disrupt`. Deletes the machine when
+    /// the node is empty or the grace period is over.
     mutating func drain(_ machine: MachineID) {
         guard self.cloud.instances[machine]?.isGone == false else { return }
         let pods = self.store.workPods(on: NodeName(machine.rawValue))
-        for pod in pods where !pod.state.isTerminating { _ = self.store.evict(pod.key, uid: pod.observed.uid) }
+        for pod in pods where !pod.state.isTerminating && !pod.state.refusesDisruption {
+            _ = self.store.evict(pod.key, uid: pod.observed.uid)
+        }
         let since = self.cloud.instances[machine]?.drainedSinceMillis ?? self.now
-        // The 60 s simulate the NodeClaim's `terminationGracePeriod`, which is longer in a real cluster.
-        guard pods.isEmpty || self.now - since > 60_000 else { return self.after(1000...5000, .drain(machine)) }
+        // The 200 s simulate the NodeClaim's `terminationGracePeriod`, which is longer in a real cluster.
+        guard pods.isEmpty || self.now - since > 200_000 else { return self.after(1000...5000, .drain(machine)) }
         self.endMachine(machine)
     }
 

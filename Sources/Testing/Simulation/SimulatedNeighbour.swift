@@ -155,6 +155,6 @@ extension ChaosWorld {
     /// Whether nothing protects the pod from a move.
     func isMovable(_ pod: PodState) -> Bool {
         pod.group == nil && !pod.refusesDisruption && pod.jobRetries == nil && !pod.claimsDevices
-            && !self.store.budgets.contains { $0.covers(pod) }
+            && pod.stopCost.kind == .serves && !self.store.budgets.contains { $0.covers(pod) }
     }
 }

@@ -15,6 +15,8 @@ struct SimulatedReplica {
     var view = View()
     /// The time of the last delivery for each kind of object. Keeps the events of each watch in order.
     var lastDelivery = Array(repeating: Int64(0), count: 7)
+    /// The `kindIndex` of the watch that delivers nothing.
+    var failingWatch: Int?
     var wakeAtMillis: Int64?
     var runningJobs: Set<ChaosWorld.Job> = []
     /// How far the process's clock is ahead of the simulation's, after suspensions and jumps.
@@ -184,10 +186,13 @@ struct SimulatedReplica {
 }
 
 extension SimulatedStore.Change {
+    static let nodeKind: Int = 0
+    static let podKind: Int = 1
+
     var kindIndex: Int {
         switch self {
-        case .node, .nodeGone: 0
-        case .pod, .podGone, .podRefused: 1
+        case .node, .nodeGone: Self.nodeKind
+        case .pod, .podGone, .podRefused: Self.podKind
         case .group, .groupGone: 2
         case .budgets: 3
         case .claim, .claimGone: 4

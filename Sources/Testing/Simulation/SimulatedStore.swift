@@ -21,6 +21,16 @@ struct SimulatedStore {
         var isGone = false
     }
 
+    /// Why the API server refuses every eviction of a pod.
+    enum Guard {
+        /// An admission policy, which Berth cannot see.
+        case policy
+        /// Two disruption budgets cover the pod, because it has `guardLabel`. That counts once the pod runs.
+        case twoBudgets
+    }
+
+    static let guardLabel: String = "guarded"
+
     /// One event of a watch.
     enum Change {
         case node(NodeState)
@@ -43,6 +53,7 @@ struct SimulatedStore {
     private(set) var groups: [PodGroupKey: PodGroup] = [:]
     /// How many pods of each workload must stay healthy, by the value of their label `app`.
     var minAvailable: [String: Int] = [:]
+    var guards: [PodKey: Guard] = [:]
     private(set) var budgets: [DisruptionBudget] = []
     /// UIDs of evicted pods, which have the condition `DisruptionTarget`.
     private(set) var evictedUIDs: Set<String> = []
@@ -215,13 +226,19 @@ struct SimulatedStore {
 
     /// Updates the status of the budgets from the pods, as their controller does.
     mutating func updateBudgets() {
-        let now = self.minAvailable.sorted { $0.key < $1.key }.map { app, minimum in
+        var now = self.minAvailable.sorted { $0.key < $1.key }.map { app, minimum in
             let healthy = self.pods.values.count {
                 $0.state.labels["app"] == app && $0.isRunning && !$0.state.isTerminating
             }
             return DisruptionBudget(
                 namespace: "ml", name: app, selector: LabelSelector([LabelRequirement(key: "app", .isIn([app]))]),
                 disruptionsAllowed: max(0, healthy - minimum))
+        }
+        if self.guards.values.contains(.twoBudgets) {
+            let selector = LabelSelector([LabelRequirement(key: Self.guardLabel, .isIn(["yes"]))])
+            now += ["x", "y"].map {
+                DisruptionBudget(namespace: "ml", name: $0, selector: selector, disruptionsAllowed: 9)
+            }
         }
         guard now != self.budgets else { return }
         self.budgets = now
@@ -231,6 +248,7 @@ struct SimulatedStore {
     /// Whether budgets forbid evicting all of the gang's running members at once.
     func isHeldByBudget(_ group: PodGroupKey) -> Bool {
         let members = self.pods.values.filter { $0.state.group == group && $0.isRunning }
+        if members.contains(where: { self.guards[$0.key] == .twoBudgets }) { return true }
         return self.budgets.contains { budget in
             members.count { budget.covers($0.state) } > budget.disruptionsAllowed
         }
@@ -239,9 +257,12 @@ struct SimulatedStore {
     /// Evicts the pod, unless it is running and its disruption budget is exhausted. Lowers `disruptionsAllowed` at
     /// once.
     mutating func evict(_ key: PodKey, uid: String) -> ActionResult {
+        if self.guards[key] == .policy { return .rejected("denied by a policy") }
         if let pod = self.pod(key, uid: uid), pod.isRunning, !pod.state.isTerminating,
             let index = self.budgets.firstIndex(where: { $0.covers(pod.state) })
         {
+            // The API server answers with status 500.
+            if self.guards[key] == .twoBudgets { return .unknown }
             guard self.budgets[index].disruptionsAllowed > 0 else { return .rejected("the disruption budget is spent") }
             self.budgets[index].disruptionsAllowed -= 1
             self.changes.append(.budgets(self.budgets))

@@ -40,6 +40,8 @@ struct SimulatedWorkload {
     var refusesDisruption = false
     /// Nil for a workload that always replaces lost pods at once.
     var job: SimulatedJob?
+    /// What a stop costs as long as the owner replaces the pod.
+    var work: StopCost.Cause = .replica
     var isDeleted = false
     var createdSeconds: Int64 = 0
     /// How long each pod runs; nil if it runs for good.
@@ -48,6 +50,15 @@ struct SimulatedWorkload {
     var statesRunTime = false
 
     var group: PodGroupKey? { self.minMember.map { _ in PodGroupKey(namespace: "ml", name: self.name) } }
+
+    /// The value that the import would give the pods.
+    var stopCost: StopCost {
+        if self.job?.isKnown == false { return StopCost(.unknownOwner(kind: "Workflow")) }
+        let left = self.job?.retries(of: self.name)?.evictionsLeft ?? .max
+        var cost = StopCost(left == 0 ? .noRetries : self.work)
+        if self.minMember != nil, (1..<self.podCount).contains(left) { cost.gangCause = .noRetries }
+        return cost
+    }
 
     var podGroup: PodGroup? {
         guard let group, let minMember else { return nil }
@@ -59,6 +70,8 @@ struct SimulatedWorkload {
     }
 
     func podKey(_ index: Int) -> PodKey { PodKey(namespace: "ml", name: "\(self.name)-\(index)") }
+
+    func owns(_ pod: PodKey) -> Bool { pod.name.hasPrefix("\(self.name)-") }
 
     private func claimingPod(_ index: Int) -> PodState {
         var plain = self
@@ -87,6 +100,7 @@ struct SimulatedWorkload {
             deviceRequests: self.devicesPerPod > 0 ? [devices] : [],
             group: self.group)
         pod.refusesDisruption = self.refusesDisruption
+        pod.stopCost = self.stopCost
         pod.runTime = RunTime(
             limitSeconds: self.statesRunTime ? self.runSeconds : nil, isService: self.runSeconds == nil)
         pod.jobRetries = self.job?.retries(of: self.name)

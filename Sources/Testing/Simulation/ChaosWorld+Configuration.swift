@@ -1,0 +1,56 @@
+import ControlLoop
+import SchedulingCycle
+import SchedulingModel
+
+extension ControlLoopConfiguration {
+    /// What `berth controller` runs with an empty `berth.yaml`.
+    static var controllerDefaults: ControlLoopConfiguration {
+        var configuration = ControlLoopConfiguration()
+        configuration.planner.preempts = true
+        configuration.planner.queue = .standard
+        configuration.nominatesReleases = true
+        configuration.worksInBackground = true
+        configuration.storesHolds = true
+        configuration.triesEvictions = true
+        return configuration
+    }
+}
+
+/// The settings of the simulated Berth: the controller's defaults with shorter waits, and the options of the world.
+extension ChaosWorld {
+    /// The first and the longest backoff before a refused offering is tried again.
+    static let backoffSeconds: (first: Int64, longest: Int64) = (5, 120)
+
+    var reserveAfterSeconds: Int64 { self.hasStreams ? 15 : 120 }
+
+    func configuration(of index: Int) -> ControlLoopConfiguration {
+        var configuration = ControlLoopConfiguration.controllerDefaults
+        configuration.seed = self.replicas[index].seed
+        configuration.tokenPrefix = "r\(index)g\(self.replicas[index].generation)"
+        self.shortenWaits(of: &configuration)
+        configuration.planner.searchesFixes = self.searchesFixes
+        configuration.planner.provesBound = self.searchesFixes
+        if self.hasStreams { configuration.planner.queue.ownerLabel = "app" }
+        configuration.planner.queue.movesPods = self.options.hasEverything
+        configuration.health.repairs = self.health.repairs
+        configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
+        configuration.nominatesReleases = self.nominatesReleases
+        self.options.brokenRule?.apply(to: &configuration)
+        return configuration
+    }
+
+    /// Faults occur for only three minutes, and should meet every step of a machine's life.
+    private func shortenWaits(of configuration: inout ControlLoopConfiguration) {
+        configuration.planner.queue.reserveAfterSeconds = self.reserveAfterSeconds
+        configuration.health.probationSeconds = 30
+        configuration.purchaseDelayMillis = 500
+        configuration.joinMillis = 60_000
+        configuration.idleMillis = 20_000
+        configuration.settleMillis = 5000
+        configuration.consolidateMillis = 20_000
+        configuration.returnMillis = 30_000
+        configuration.restMillis = 300_000
+        (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = Self.backoffSeconds
+        configuration.unreadyMillis = 60_000
+    }
+}
