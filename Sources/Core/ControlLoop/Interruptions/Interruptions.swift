@@ -207,6 +207,7 @@ struct Interruptions: Sendable {
             !$0.value.isForReplacement && view.isFarAway($0.value.takenMillis) && view.isInUse($0.key)
         }
         for (name, notice) in early.sorted(by: { $0.key < $1.key }) {
+            if view.nodes[name].map(NodeSignal.all)?.contains(where: \.isActedOnAtOnce) == true { continue }
             self.commands.append(.noteUse(name))
             self.lift(name)
             let source = notice.sources.min() ?? Self.cloud
@@ -305,7 +306,6 @@ struct Interruptions: Sendable {
                     node.name, atMillis: view.configuration.instant(at: wallTime), from: signal.source, view)
             case .within(let millis):
                 guard self.nodes.notices[node.name]?.sources.contains(signal.source) != true else { continue }
-                // An announcement would lose the source: its taint is read back as a notice of the cloud.
                 self.beginTaking(node.name, atMillis: view.now + millis, from: signal.source, view)
             case .unknown: self.nodes.recommend(node.name)
             }

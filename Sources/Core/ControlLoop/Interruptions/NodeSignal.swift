@@ -18,6 +18,10 @@ struct NodeSignal: Hashable {
     /// Whether the machine comes back after the interruption, as it does after a reboot.
     var comesBack = false
 
+    /// Whether the signal is never kept as an announcement. That would lose its source, because the taint of an
+    /// announcement is read back as a notice of the cloud.
+    var isActedOnAtOnce: Bool { if case .within = self.time { !self.comesBack } else { false } }
+
     /// The source of the signal of a node that is due for repair.
     static let faultSource = "fault"
 
