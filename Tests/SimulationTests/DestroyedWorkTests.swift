@@ -29,6 +29,7 @@ struct DestroyedWorkTests {
             world.pass(seconds: 60)
             world.disruptClaim()
             world.pass(seconds: 150)
+            #expect(world.trace.count { $0.contains("mark ml/kept-0") } == 1)
         }
     }
 

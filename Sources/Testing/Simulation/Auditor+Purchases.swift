@@ -29,7 +29,8 @@ extension Auditor {
         // A launch whose claim is deleted in the same step no longer counts.
         replica.purchases.note(actions.filter { if case .forget = $0.kind { true } else { false } })
         let taken = replica.takenNodes.union(replica.purchases.interrupted.filter { replica.view.nodes[$0] != nil })
-        let pods = Self.futurePods(published, taken, moving: replica.loop.movingGangs)
+        let spot = SpotRule(pools: replica.view.pools, interruptions: replica.loop.configuration.interruptions)
+        let pods = Self.futurePods(published, taken, moving: replica.loop.movingGangs, spot)
         // A purchase is only reported if it is unnecessary under every assumption.
         let futures = Assumptions.all(in: world).map { assumptions in
             ClusterSnapshot(
@@ -171,7 +172,7 @@ extension Auditor {
     /// reserved for them. Victims and terminating pods are gone. Pods on interrupted nodes are pending again, and so
     /// are all members of the gangs in `moving`. A pod that waits behind a reservation cannot use its nodes.
     private static func futurePods(
-        _ published: PublishedPlan, _ taken: Set<NodeName>, moving: Set<PodGroupKey>
+        _ published: PublishedPlan, _ taken: Set<NodeName>, moving: Set<PodGroupKey>, _ spot: SpotRule
     ) -> [PodState] {
         let places = Dictionary(published.plan.assignments.map { ($0.pod, $0) }) { $1 }
         let preemptions = published.plan.preemptions
@@ -193,6 +194,14 @@ extension Auditor {
             let isMoving = pod.group.map(moving.contains) ?? false
             guard let node = pod.node, isMoving || taken.contains(node) else { return pod }
             if pod.isTerminating { return nil }
+            let stopping = published.snapshot.pods.filter {
+                $0.key == pod.key
+                    || pod.group != nil && $0.group == pod.group
+                        && $0.node.map { isMoving || taken.contains($0) } == true
+            }
+            if spot.successorsAvoidSpot(stopping, atSeconds: published.wallSeconds) {
+                pod.constraints.avoidsSpot = true
+            }
             pod.schedulingPhase = .pending
             pod.dropDevices()
             return pod

@@ -17,12 +17,16 @@ extension Auditor {
                 let pod = snapshot.podIndex(of: target.key).map({ snapshot.pods[$0] }), pod.node == nil
             else { continue }
             let others = snapshot.pods.filter { $0.node == node.name }
+            // What is kept at a higher priority may be borrowed, and is not kept for a lower one.
+            let higher = snapshot.pods.filter {
+                $0.standIn != nil && $0.nominatedNode == node.name && $0.priority > pod.priority
+            }
             for standIn in snapshot.pods where standIn.nominatedNode == node.name {
                 guard let held = standIn.standIn else { continue }
                 if held.cause == .spare { self.healthCounts.placementsOnSpares += 1 }
                 let own = pod.group.map(StandIn.Workload.gang) ?? .controller(pod.controller)
                 guard held.workload != own, pod.priority == standIn.priority, standIn.constraints.selects(node),
-                    node.takes(standIn, beside: others), !node.takes(standIn, beside: others + [pod])
+                    node.takes(standIn, beside: others + higher), !node.takes(standIn, beside: others + [pod])
                 else { continue }
                 if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
                     continue

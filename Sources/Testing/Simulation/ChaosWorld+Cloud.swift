@@ -29,6 +29,8 @@ extension ChaosWorld {
         func reply(_ result: PoolResult) -> Step {
             .replyPool(index, generation: generation, action.id, result)
         }
+        // A provider never reports a lack of capacity for a launch that goes on.
+        let mayGoOn = self.cloud.seller != .cloud || self.cloud.pools.contains(where: \.replacesLostMachines)
         let fate = self.fate()
         switch fate {
         case .done:
@@ -46,7 +48,7 @@ extension ChaosWorld {
             self.after(100...1000, reply(.unknown))
         case .unavailable: self.after(quick, reply(.unavailable))
         case .conflict:
-            if case .launch = action.kind, self.cloud.seller != .cloud {
+            if case .launch = action.kind, mayGoOn {
                 self.after(quick, reply(.unknown))
             } else if case .launch = action.kind {
                 self.after(quick, reply(.refused(.noCapacity)))

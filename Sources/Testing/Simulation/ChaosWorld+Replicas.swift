@@ -85,6 +85,9 @@ extension ChaosWorld {
         for cleanup in output.cleanups {
             self.after(1...100, .cleanUp(index, generation: self.replicas[index].generation, cleanup))
         }
+        for record in output.noticeRecords {
+            self.note("replica \(index) notes \(record.node) \(record.source): \(record.kind)")
+        }
         self.sendMemoryCalls(of: output, from: index)
         self.auditor.checkSight(output, of: self.replicas[index], atMillis: self.now)
         self.replicas[index].forgetNotices()
