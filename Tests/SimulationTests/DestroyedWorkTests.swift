@@ -33,6 +33,19 @@ struct DestroyedWorkTests {
         }
     }
 
+    @Test("a pod with do-not-disrupt stays on an expired node that the provider no longer lists")
+    func expiredNode() {
+        var world = ChaosWorld(calmWith: .karpenter, breaking: nil)
+        world.store.pools[0].nodeLifeSeconds = 100
+        world.relist(0)
+        world.add("kept") { $0.refusesDisruption = true }
+        world.pass(seconds: 100)
+        world.endClaim("r0g0-1-0")
+        world.apply([.leadershipLost, .leadershipGained], to: 0)
+        world.pass(seconds: 60)
+        #expect(world.auditor.finding == nil)
+    }
+
     @Test("the machines of a gang outlast a restart during their launch, and the next launch")
     func restartDuringLaunch() {
         Self.expect(.undoesOpenLaunch, isFoundAs: "is deleted under ml/gang") { world in

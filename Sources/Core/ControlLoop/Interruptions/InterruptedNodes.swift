@@ -24,6 +24,8 @@ struct InterruptedNodes: Sendable {
         /// Where the notice came from: `cloud`, or the keys of taints on the node.
         var sources: Set<String> = []
         var isEvicting = false
+        /// Whether the node has reached Karpenter's `expireAfter`. Its launch claim says so only until the drain begins.
+        var isExpiry: Bool = false
 
         /// The most time that pods get to terminate before the node is reclaimed. If the notice period is short, half
         /// of the period is for checkpointing and half for termination.
@@ -88,6 +90,8 @@ struct InterruptedNodes: Sendable {
     mutating func cancelAnnouncement(of name: NodeName) { self.announced.remove(name) }
 
     mutating func act(on notice: Notice, of name: NodeName) { self.notices[name] = notice }
+
+    mutating func noteExpiry(of name: NodeName) { self.notices[name]?.isExpiry = true }
 
     mutating func add(source: String, of name: NodeName) { self.notices[name]?.sources.insert(source) }
 

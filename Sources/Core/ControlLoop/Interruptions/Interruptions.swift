@@ -382,6 +382,7 @@ struct Interruptions: Sendable {
     private mutating func beginTaking(
         _ name: NodeName, atMillis time: Instant, from source: String, _ view: ClusterView
     ) {
+        defer { if view.isExpiring(name) { self.nodes.noteExpiry(of: name) } }
         var notice = self.nodes.notices[name] ?? InterruptedNodes.Notice(sinceMillis: view.now)
         notice.groups.formUnion(Self.groups(on: name, view))
         // A notice that was restored from Berth's taint after a restart gets its original source back here, when that

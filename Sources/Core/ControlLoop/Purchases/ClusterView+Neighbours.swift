@@ -28,11 +28,11 @@ extension ClusterView {
     func isRetired(_ name: NodeName, by notice: InterruptedNodes.Notice) -> Bool {
         notice.sources.subtracting([Taint.interruptionKey, InterruptedNodes.Notice.replacementSource]) == [
             NodeSignal.drainedByKarpenter
-        ] || self.isExpiring(name)
+        ] || notice.isExpiry || self.isExpiring(name)
     }
 
     /// Whether the node's known end is Karpenter's `expireAfter`, and near.
-    private func isExpiring(_ name: NodeName) -> Bool {
+    func isExpiring(_ name: NodeName) -> Bool {
         guard let claim = self.nodes[name].flatMap(self.claim), let end = claim.endMillis else { return false }
         return self.templates.pool(named: claim.pool)?.launchesFailLate == true
             && self.offering(of: claim)?.endSeconds == nil
