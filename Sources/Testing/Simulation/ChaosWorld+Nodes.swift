@@ -85,8 +85,8 @@ extension ChaosWorld {
 
     mutating func heal(_ name: NodeName) {
         guard var node = self.asDelivered(name) else { return }
-        // The node becomes ready again, and Berth's own taints stay.
-        node.taints = self.store.nodes[name]?.taints.filter { $0.key.contains("berth") } ?? []
+        // The node becomes ready again, and the taints of Berth and Karpenter stay.
+        node.taints = self.store.nodes[name]?.taints.filter { $0.key.contains("berth") || $0 == .disrupted } ?? []
         node.healthFacts.reports = self.health.lastingReports[name] ?? []
         if self.store.nodes[name] != node { self.store.put(node) }
         for pod in self.store.pods(on: name) {
