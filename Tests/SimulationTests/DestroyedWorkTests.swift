@@ -99,6 +99,18 @@ struct DestroyedWorkTests {
         }
     }
 
+    @Test("no capacity stays held for a move whose dry run was refused")
+    func refusedMove() {
+        var world = ChaosWorld(calmWith: .cloud, breaking: nil)
+        world.add("pod") { $0.devicesPerPod = 1 }
+        world.store.guards[world.workloads[0].podKey(0)] = .policy
+        world.pass(seconds: 60)
+        world.store.put(NodeState.simulated("n0", Hardware(devices: 8), rack: "a"))
+        world.pass(seconds: 60)
+        #expect(world.trace.contains { $0.contains("denied by a policy") })
+        #expect(world.replicas[0].loop.placements?.plan.reservations.count == 0)
+    }
+
     @Test("a member that runs on for minutes after its peer's eviction is found")
     func forgottenMember() throws {
         var world = ChaosWorld(calmWith: .cloud, breaking: nil)

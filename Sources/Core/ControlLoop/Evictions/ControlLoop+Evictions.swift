@@ -54,6 +54,7 @@ extension ControlLoop {
             case .drop(let key, let reason):
                 if self.decisions.evictions[key] != nil { self.decisions.end(on: key) }
                 self.checkpointMarks.evictionDropped(of: key)
+                if let pod = self.pods[key]?.state { self.holds.cancelMove(of: pod, in: self.gangs.gang(of: pod)) }
                 self.noteFailure(of: reason)
                 self.outbox.requestCycle()
             case .leaveAlone(let key, let message): self.decisions.noteRefusedEviction(of: key, message, self.now)

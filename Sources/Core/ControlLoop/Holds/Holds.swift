@@ -54,6 +54,13 @@ struct Holds: Sendable {
             Successor(pod: pod, node: node, end: created + Self.successorMillis))
     }
 
+    /// Ends the hold for the successor of a pod that stays after all.
+    mutating func cancelMove(of pod: PodState, in gang: PodGroupKey?) {
+        let standIn = Self.moved(pod, gang)
+        let left = self.successors[standIn, default: []].filter { $0.pod.key != pod.key }
+        self.successors[standIn] = left.isEmpty ? nil : left
+    }
+
     /// Ends the wait for one moved pod of the same workload, if possible the one that was expected on this node.
     mutating func notePlacement(of pod: PodState, in gang: PodGroupKey?, on node: NodeName) {
         guard !self.successors.isEmpty, case let standIn = Self.moved(pod, gang), var moved = self.successors[standIn]
