@@ -63,6 +63,8 @@ extension Auditor {
         let overdue = published.atMillis / 1000 - world.reserveAfterSeconds
         for entry in published.plan.queue where entry.position == 1 && entry.waitingSinceSeconds ?? .max <= overdue {
             if case .unknown = entry.start { continue }
+            // The estimate counts on the capacity of moved pods, which is kept for their successors.
+            if decided.plan.reservations.contains(where: { $0.standIn?.cause == .moved }) { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
             guard !hasStarted, held.isDisjoint(with: entry.pods),
                 entry.pods.allSatisfy({
