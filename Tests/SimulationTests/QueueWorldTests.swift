@@ -20,6 +20,9 @@ struct QueueWorldTests {
         #expect(ChaosRun.run(seed: seed, options: options).finding == nil)
     }
 
+    @Test("a reservation stops waiting for a pod that is stuck terminating", .allSeedsOnly)
+    func stuckPod() { self.holds(seed: 13) }
+
     @Test("the auditor finds work that waits past its bound", .allSeedsOnly)
     func findsOverdueWork() {
         var options = ChaosOptions()

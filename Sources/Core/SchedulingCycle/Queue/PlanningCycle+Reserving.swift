@@ -55,8 +55,9 @@ extension PlanningCycle {
             }
         }
         let awaited = kept.awaitedPods.compactMap(self.snapshot.podIndex)
-        // An awaited pod may have lost a node that the last round gave it.
+        // An awaited pod may have lost a node that the last round gave it, or be stuck terminating by now.
         guard places.count == kept.places.count, !awaited.contains(where: self.isWaiting) else { return false }
+        guard !awaited.contains(where: { self.snapshot.pods[$0].isTerminationOverdue }) else { return false }
         let lost = self.survivors.filter { Set($0.value).isSubset(of: awaited) }.keys.sorted()
         return self.hold(ReservationSearch.Result(places: places, awaited: awaited + lost), for: unit, becauseOf: cause)
     }
