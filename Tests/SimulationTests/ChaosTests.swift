@@ -66,11 +66,12 @@ struct ChaosTests {
             (1_798_581_372_013, "the new node of an extra member could not go to another gang's minimum: the auditor"),
             (1_798_581_372_122, "after a pause, a binding whose reply was lost was given up without a read"),
             (5_000_189, "a machine that would expire before it joined still counted: the auditor"),
-            (5_000_621, "the machines of one launch seemed to come in different racks: the auditor"),
+            (5_000_621, "the rest of a gang was evicted after its preemptor had been bound: the auditor"),
             (5_000_967, "a missing DaemonSet pod counted on a node that had started long ago: the auditor"),
             (7_000_639, "a shared claim whose devices were gone was planned on another node"),
             (7_000_778, "a lost machine did not count, although Berth could not know of the loss: the auditor"),
             (1_798_600_000_730, "the successor of a machine without a claim was credited to another launch"),
+            (1_798_620_000_182, "a former leader closed the claim of a new order, whose machine was then forgotten"),
         ])
     func onceFailed(seed: UInt64, why: String) {
         #expect(

@@ -175,6 +175,10 @@ struct NodeLaunches: Sendable {
         guard var launch = self.table[claim.token] else { return self.adopt(claim, view, &outbox) }
         guard claim.version > launch.claim.version else { return }
         launch.written = claim
+        if launch.claim.phase == .launching, claim.phase == .closing, launch.tries > 0 {
+            // Another leader has closed the claim without knowing of this process's order.
+            launch.uncertainUntil = view.now + self.configuration.doubtMillis
+        }
         launch.claim = launch.claim.merged(with: claim, without: Set(self.tombstones.machines.keys))
         launch.claim.version = claim.version
         self.scheduleEnd(of: launch)
