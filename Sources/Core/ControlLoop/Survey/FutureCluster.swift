@@ -134,7 +134,8 @@ struct FutureCluster {
                 state.node != nil && !state.isDaemonOrStaticPod
                 && (hierarchy.gang(of: state).map(moving.contains) ?? false)
             guard isMoving || lost.contains(state.key) else { return state }
-            guard !state.stopCost.ownCause.hasNoSuccessor, !view.outlastsNotice(state) else { return nil }
+            guard !state.stopCost.ownCause.hasNoSuccessor, !view.outlastsNotice(view.pods[state.key]?.state ?? state)
+            else { return nil }
             if !isMoving, let pod = view.pods[state.key], !view.interrupted.mustLeave(pod, view) { return nil }
             var pod = state
             pod.startAgain()
