@@ -26,6 +26,7 @@ extension Auditor {
                 if held.cause == .spare { self.healthCounts.placementsOnSpares += 1 }
                 let own = pod.group.map(StandIn.Workload.gang) ?? .controller(pod.controller)
                 guard held.workload != own, pod.priority == standIn.priority, standIn.constraints.selects(node),
+                    standIn.excludingPause(of: node) == nil,
                     node.takes(standIn, beside: others + higher), !node.takes(standIn, beside: others + [pod])
                 else { continue }
                 if pod.group != nil, let gang = held.workload.gang, Self.lacksOnlyExtraMembers(gang, in: placements) {
