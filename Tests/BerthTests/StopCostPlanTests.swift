@@ -58,7 +58,9 @@ struct StopCostPlanTests {
         #expect(SmallPlan(pods + [gang], configuration: Self.pools()).purchaseCount == 1)
     }
 
-    @Test("the victim is the cheapest stop", arguments: [["ReplicaSet", "Workflow"], ["Job", "Workflow"]], [0, 1])
+    @Test(
+        "the victim is the cheapest stop, and an only replica comes just before work that ends",
+        arguments: [["ReplicaSet", "Workflow"], ["Job", "Workflow"], ["Job", "ReplicaSet"]], [0, 1])
     func victim(owners: [String], position: Int) {
         let pods = [
             SmallPlan.pod("cheap", on: "n\(position)", gpus: 8, owner: "\(owners[0])/a"),

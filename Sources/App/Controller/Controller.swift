@@ -430,6 +430,7 @@ public actor Controller {
         if self.loop.configuration.worksInBackground { self.unpublishedDecisions += output.decisionRecords }
         self.auditNotices(output)
         if self.loop.isLeader { self.reporting.events += output.lapsedHolds.map(ClusterEvent.init) }
+        self.reporting.events += output.stalledMoves.map(ClusterEvent.init(stalledMoveOf:))
         self.countRepeatedWork(output.actions)
         self.enqueue(output.actions + output.evictionTrials)
         self.performQueued()

@@ -16,8 +16,8 @@ public struct ConsolidationPlanner: Sendable {
     public var lostWorkHours = 0.25
     /// The time until a moved pod works again, in hours.
     package var restartHours = 0.0
-    /// What else protects pods, besides the `Limits`.
-    package var evictions: EvictionLedger?
+    /// Whether pods may be moved together, as far as the `Limits` do not say.
+    package var mayMove: @Sendable ([PodState]) -> Bool = { _ in true }
     /// The maximum number of under-used nodes that are tried in one call, highest savings first.
     public var trialLimit = 16
     public var configuration: PlannerConfiguration
@@ -124,7 +124,7 @@ public struct ConsolidationPlanner: Sendable {
     package func isWorthMoving(
         _ pods: [PodState], off name: NodeName, _ snapshot: ClusterSnapshot, atSeconds now: Int64
     ) -> Bool {
-        guard self.evictions?.obstacle(to: pods, for: .move) == nil else { return false }
+        guard self.mayMove(pods) else { return false }
         let node = snapshot.nodeIndex(of: name).map { snapshot.nodes[$0] } ?? NodeState(name: name)
         let work = MovedWork(pods: pods, nowSeconds: now)
         let lostHours = work.lostHours(usually: self.lostWorkHours) + self.restartHours + work.backOffHours

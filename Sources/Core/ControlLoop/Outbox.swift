@@ -93,6 +93,8 @@ struct Outbox: Sendable {
 
     mutating func record(_ hold: LapsedHold) { self.output.lapsedHolds.append(hold) }
 
+    mutating func record(stalledMoveOf pod: PodTarget) { self.output.stalledMoves.append(pod) }
+
     mutating func record(_ node: LeftOverNode) { self.output.leftOverNodes.append(node) }
 
     mutating func record(_ kind: MachineEvent.Kind, of claim: LaunchClaim, count: Int = 1) {

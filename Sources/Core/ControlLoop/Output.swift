@@ -25,4 +25,6 @@ package struct Output: Sendable {
     /// Nodes that registered although their order to the autoscaler had already failed.
     package var leftOverNodes: [LeftOverNode] = []
     package var lapsedHolds: [LapsedHold] = []
+    /// Replicas that are not moved after all, because their service has not recovered.
+    package var stalledMoves: [PodTarget] = []
 }

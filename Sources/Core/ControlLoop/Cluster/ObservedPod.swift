@@ -45,6 +45,7 @@ public struct ObservedPod: Hashable, Sendable {
         var terminatesBySeconds: Int64?
         var lostMember: ImpairedGang.Member?
         var boxedVerdict: SharedStorage<SchedulerVerdict>?
+        var boxedReplica: SharedStorage<Replica>?
     }
 
     private var storage: SharedStorage<Fields>
@@ -122,6 +123,12 @@ public struct ObservedPod: Hashable, Sendable {
         set { self.ownStorage().fields.boxedVerdict = newValue.map(SharedStorage.init) }
     }
 
+    /// Nil unless the pod serves.
+    package var replica: Replica? {
+        get { self.storage.fields.boxedReplica?.fields }
+        set { self.ownStorage().fields.boxedReplica = newValue.map(SharedStorage.init) }
+    }
+
     public init(
         state: PodState, uid: String, version: UInt64, mechanism: PlacementMechanism, pinnedNode: NodeName? = nil,
         isRecreated: Bool = true
@@ -144,6 +151,8 @@ extension ObservedPod {
         var other = other
         other.version = self.version
         other.lostMember = self.lostMember
+        // The start of an ordinary web server should not cost a cycle.
+        if !self.state.usesDevices, let isReady = self.replica?.isReady { other.replica?.isReady = isReady }
         return self == other
     }
 }

@@ -23,6 +23,7 @@ struct ObservedState: Sendable {
     /// The pods that are bound or pinned to each node, and the members of each leaf group.
     private var podsByNode: [NodeName: Set<PodKey>] = [:]
     private var podsByGroup: [PodGroupKey: Set<PodKey>] = [:]
+    private var podsByService: [ServiceKey: Set<PodKey>] = [:]
 
     /// Pods without a node that have a nomination.
     private(set) var nominees: Set<PodKey> = []
@@ -41,6 +42,11 @@ struct ObservedState: Sendable {
 
     /// The members of a leaf group, in no particular order.
     func members(of group: PodGroupKey) -> [ObservedPod] { self.podsByGroup[group]?.compactMap { self.pods[$0] } ?? [] }
+
+    /// In no particular order.
+    func pods(of service: ServiceKey) -> [ObservedPod] {
+        self.podsByService[service]?.compactMap { self.pods[$0] } ?? []
+    }
 
     func node(of machine: MachineID) -> NodeState? { self.nodeByMachine[machine].flatMap { self.nodes[$0] } }
 
@@ -83,6 +89,7 @@ struct ObservedState: Sendable {
     private mutating func index(_ key: PodKey, from old: ObservedPod?, to new: ObservedPod?) {
         self.podsByNode.move(key, from: old?.state.node ?? old?.pinnedNode, to: new?.state.node ?? new?.pinnedNode)
         self.podsByGroup.move(key, from: old?.state.group, to: new?.state.group)
+        self.podsByService.move(key, from: old?.replica?.service, to: new?.replica?.service)
         let waiting = new?.state.node == nil ? new : nil
         if waiting?.state.nominatedNode != nil { self.nominees.insert(key) } else { self.nominees.remove(key) }
         if waiting?.isRival == true { self.rivals.insert(key) } else { self.rivals.remove(key) }

@@ -15,7 +15,8 @@ extension PodLocations {
             budgets: self.budgets, terminating: self.cluster.terminations.since.keys.compactMap { pods[$0]?.state },
             minRunSeconds: self.configuration.planner.queue.minRunSeconds,
             atSeconds: self.configuration.wallTime(at: self.now).seconds)
-        ledger.spend(self.decisions.evictions.keys.compactMap { excluded[$0] == nil ? pods[$0]?.state : nil })
+        let going = self.decisions.evictions.keys.filter { excluded[$0] == nil && !self.turns.pods.contains($0) }
+        ledger.spend(going.compactMap { pods[$0]?.state })
         return ledger
     }
 
@@ -47,10 +48,19 @@ extension ClusterView {
     }
 
     /// Whether nothing protects the pods, and the API server has not refused to evict one of them lately.
-    func mayEvict(_ pods: [PodState], for cause: EvictionCause, _ ledger: EvictionLedger) -> Bool {
+    ///
+    /// - Parameter going: The pods that the caller has added to the ledger.
+    func mayEvict(
+        _ pods: [PodState], for cause: EvictionCause, _ ledger: EvictionLedger, going: Set<PodKey> = []
+    ) -> Bool {
+        let obstacle = ledger.obstacle(to: pods, for: cause)
+        guard cause != .move else {
+            return obstacle ?? .budget == .budget && pods.allSatisfy { self.canMove($0.key) }
+                && self.budgetsAllowMove(of: pods, ledger, going: going)
+        }
         // A pod that a fault has made unready may go although its budget is used up. Only the API server can tell.
-        (cause == .repair && pods.count == 1 || ledger.obstacle(to: pods, for: cause) == nil)
-            && pods.allSatisfy { cause == .move ? self.canMove($0.key) : !self.decisions.isLeftAlone($0.key, self.now) }
+        return (obstacle == nil || cause == .repair && pods.count == 1)
+            && !pods.contains { self.decisions.isLeftAlone($0.key, self.now) }
     }
 
     /// Whether the notice of the pod's node has passed, and the pod stays because it is protected.

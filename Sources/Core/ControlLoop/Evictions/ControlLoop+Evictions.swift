@@ -11,11 +11,12 @@ extension ControlLoop {
         guard self.evictions.isPreparing else { return }
         let asked = self.outbox.podActions.count
         self.take(self.evictions.yieldToInterruptions(self.view))
+        if self.turns.nextLook ?? .max <= now {
+            self.take(self.evictions.advanceTurns(wanted: Set(self.turns.evictions.filter(self.stillWants)), self.view))
+            if self.turns.nextLook == nil { self.outbox.requestCycle() }
+        }
         for (number, pods) in self.evictions.due(now) {
-            let isWanted = Dictionary(grouping: pods, by: \.value).allSatisfy {
-                self.stillWants($0, for: $1.map(\.key))
-            }
-            self.take(self.evictions.advance(number, isWanted: isWanted, self.view))
+            self.take(self.evictions.advance(number, isWanted: self.stillWants(pods), self.view))
         }
         self.evictions.requestDryRuns(self.pods, &self.outbox, now)
         // The caller records the evictions of interrupted nodes with their notices.
@@ -57,6 +58,7 @@ extension ControlLoop {
                 if let pod = self.pods[key]?.state { self.holds.cancelMove(of: pod, in: self.gangs.gang(of: pod)) }
                 self.noteFailure(of: reason)
                 self.outbox.requestCycle()
+            case .reportStall(let pod): self.outbox.record(stalledMoveOf: pod.target)
             case .leaveAlone(let key, let message): self.decisions.noteRefusedEviction(of: key, message, self.now)
             }
         }
@@ -75,7 +77,9 @@ extension ControlLoop {
 
     private mutating func noteEviction(of pod: PodState, _ reason: EvictionReason) {
         switch reason {
-        case .moved: self.moves.noteEviction(of: pod, self.configuration, self.now)
+        case .moved:
+            self.moves.noteEviction(of: pod, self.configuration, self.now)
+            self.moves.prolong(self.configuration, self.now)
         case .notStarted(let gang): self.startTimeouts.noteEviction(of: gang, self.now)
         case .gangIncomplete, .gangMoves, .replaced:
             guard let gang = self.gangs.gang(of: pod) else { return }
@@ -89,6 +93,10 @@ extension ControlLoop {
     mutating func noteFailure(of reason: EvictionReason) {
         if case .consolidated(let node) = reason { self.accept(.cancelEmptying(node)) }
         if case .moved = reason { self.moves.cancel(self.now) }
+    }
+
+    private func stillWants(_ eviction: Eviction) -> Bool {
+        Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
     }
 
     private func stillWants(_ reason: EvictionReason, for keys: [PodKey]) -> Bool {

@@ -3,10 +3,11 @@ import SchedulingModel
 /// The one owner of evictions. Parts propose them, and this type decides whether and when the calls are made.
 ///
 /// 1. `begin` checks the protections. From then on, plans count the pods as leaving.
-/// 2. Several pods are tried as dry runs. One refusal ends the eviction of all.
-/// 3. A job that is moved gets a checkpoint notice. The dry runs are repeated after it.
-/// 4. The protections are checked once more, and all calls are made at once.
-/// 5. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
+/// 2. Replicas that are moved wait for their turn.
+/// 3. Several pods are tried as dry runs. One refusal ends the eviction of all.
+/// 4. A job that is moved gets a checkpoint notice. The dry runs are repeated after it.
+/// 5. The protections are checked once more, and all calls are made at once.
+/// 6. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
 ///
 /// Pods of a node that the cloud takes skip these steps. A blind leader makes no call.
 struct Evictions: Sendable {
@@ -20,8 +21,10 @@ struct Evictions: Sendable {
         case decline(EvictionReason)
         /// Undoes `assume`.
         case drop(PodKey, EvictionReason)
-        /// Notes that the API server refuses the eviction.
+        /// Notes that the eviction is not tried again for a while.
         case leaveAlone(PodKey, message: String)
+        /// Reports that a replica stays, because its service has not recovered.
+        case reportStall(ObservedPod)
     }
 
     /// What follows a failed call.
@@ -57,10 +60,13 @@ struct Evictions: Sendable {
     private var numberByPod: [PodKey: Int] = [:]
     private var lastNumber: Int = 0
 
-    var isPreparing: Bool { !self.prepared.isEmpty }
+    private(set) var turns: ServiceTurns = ServiceTurns()
+
+    var isPreparing: Bool { !self.prepared.isEmpty || self.turns.nextLook != nil }
 
     var deadlines: [Instant] {
         self.prepared.values.flatMap { $0.dryRuns.values.compactMap(\.deadline) + [$0.noticeEnd].compactMap(\.self) }
+            + [self.turns.nextLook].compactMap(\.self)
     }
 
     /// How long these pods get for a checkpoint before a move. Services need no time.
@@ -81,14 +87,32 @@ struct Evictions: Sendable {
             guard !view.isBlind, Self.admit(eviction, &ledger, view) else {
                 return Self.steps(eviction, view) { .decline($1) }
             }
-            let needsNotice =
-                eviction.values.contains(where: \.needsNotice)
-                && Self.noticeMillis(for: view.stayingPods(eviction.keys)) > 0
-            let dryRuns = eviction.count > 1 || needsNotice ? Self.dryRuns(of: eviction, view) : [:]
-            guard needsNotice || !dryRuns.isEmpty else { return self.call(eviction, view) }
-            self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
-            return Self.steps(eviction, view, Step.assume)
+            let queued = self.turns.add(from: eviction, view)
+            return Self.steps(queued, view, Step.assume) + self.prepare(eviction.filter { queued[$0.key] == nil }, view)
         }
+    }
+
+    /// - Parameter wanted: See `ServiceTurns.advance`.
+    mutating func advanceTurns(wanted: Set<Eviction>, _ view: ClusterView) -> [Step] {
+        self.turns.advance(wanted: wanted, view).flatMap { pods, outcome -> [Step] in
+            switch outcome {
+            case .goes: self.prepare(pods, view)
+            case .stays: Self.drops(pods)
+            case .timesOut:
+                Self.drops(pods) + Self.steps(pods, view) { pod, _ in .reportStall(pod) }
+                    + pods.keys.sorted().map { .leaveAlone($0, message: "its service has not recovered from a move") }
+            }
+        }
+    }
+
+    private mutating func prepare(_ eviction: Eviction, _ view: ClusterView) -> [Step] {
+        let needsNotice =
+            eviction.values.contains(where: \.needsNotice)
+            && Self.noticeMillis(for: view.stayingPods(eviction.keys)) > 0
+        let dryRuns = eviction.count > 1 || needsNotice ? Self.dryRuns(of: eviction, view) : [:]
+        guard needsNotice || !dryRuns.isEmpty else { return self.call(eviction, view) }
+        self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
+        return Self.steps(eviction, view, Step.assume)
     }
 
     /// The evictions whose dry runs have passed or whose notice has ended, oldest first. Pass each to `advance`.
@@ -155,13 +179,18 @@ struct Evictions: Sendable {
     }
 
     /// Drops the evictions whose calls have not been made.
-    mutating func stepDown() -> [Step] { self.prepared.keys.sorted().flatMap { self.drop($0) } }
+    mutating func stepDown() -> [Step] {
+        self.prepared.keys.sorted().flatMap { self.drop($0) }
+            + exchange(&self.turns, with: ServiceTurns()).evictions.flatMap(Self.drops)
+    }
 
     private mutating func drop(_ number: Int) -> [Step] {
         let pods = self.prepared.removeValue(forKey: number)?.pods ?? [:]
         for key in pods.keys { self.numberByPod[key] = nil }
-        return pods.sorted { $0.key < $1.key }.map { .drop($0, $1) }
+        return Self.drops(pods)
     }
+
+    private static func drops(_ pods: Eviction) -> [Step] { pods.sorted { $0.key < $1.key }.map { .drop($0, $1) } }
 
     private mutating func call(_ eviction: Eviction, _ view: ClusterView) -> [Step] {
         let gangs = Dictionary(grouping: eviction) { view.pods[$0.key].flatMap { view.gangs.gang(of: $0.state) } }
@@ -192,6 +221,7 @@ struct Evictions: Sendable {
 
     /// Notes that the pod was evicted, or has ended in another way.
     mutating func podLeft(_ key: PodKey) {
+        self.turns.forget(key)
         guard !self.numberByPod.isEmpty, let number = self.numberByPod[key] else { return }
         self.called[number]?.hasLostMember = true
         self.forget(key)

@@ -41,6 +41,11 @@ struct MovesForGangs: Sendable {
         self.moved.append(Moved(namespace: pod.key.namespace, requests: pod.requests, time: now))
     }
 
+    /// Keeps the gang's reservation while its pods are moved in turns.
+    mutating func prolong(_ configuration: ControlLoopConfiguration, _ now: Instant) {
+        if now < self.deadline ?? .min { self.deadline = now + configuration.leavingMillis }
+    }
+
     /// Ends the reservation of the gang, because a pod is not moved after all.
     mutating func cancel(_ now: Instant) { self.deadline = self.deadline.map { min($0, now) } }
 

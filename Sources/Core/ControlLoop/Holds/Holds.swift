@@ -141,6 +141,14 @@ struct Holds: Sendable {
     /// - Complexity: Linear in the busy launches, and in the members of the gangs with a hold.
     mutating func review(_ view: ClusterView) {
         self.dropArrived(view)
+        for pod in view.turns.pods.compactMap({ view.pods[$0]?.state }) {
+            let standIn = Self.moved(pod, view.gangs.gang(of: pod))
+            // Renewed in large steps, because each change is stored.
+            self.successors[standIn] = self.successors[standIn]?.map {
+                $0.end > view.now + Self.successorMillis
+                    ? $0 : Successor(pod: $0.pod, node: $0.node, end: view.now + 2 * Self.successorMillis)
+            }
+        }
         for (standIn, successors) in self.successors {
             let isNeeded = standIn.cause == .moved || standIn.workload.gang.map(view.isBelowMinimum) == true
             let left = isNeeded ? successors.filter { $0.end > view.now } : []

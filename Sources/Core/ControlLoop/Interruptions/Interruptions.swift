@@ -451,6 +451,7 @@ struct Interruptions: Sendable {
 
     private func isOver(_ takenMillis: Instant, _ node: NodeState, _ view: ClusterView) -> Bool {
         view.now >= takenMillis + Self.liftMillis && !node.isDown && NodeSignal.all(of: node).isEmpty
+            && !view.movesReplicas(off: node.name)
     }
 
     // MARK: Time

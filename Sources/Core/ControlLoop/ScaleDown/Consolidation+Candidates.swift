@@ -9,6 +9,7 @@ extension Consolidation {
     ) -> ConsolidationQuestion {
         let fixed = snapshot.pods.filter {
             $0.stopCost.kind == .repeats || EvictionCause.move.protection(of: $0, isYoung: false) != nil
+                || view.pods[$0.key]?.replica.map { !$0.isReady || $0.isSafeToEvict } == true
         }
         return ConsolidationQuestion(
             snapshot: SnapshotDigest.text(of: snapshot), fixed: Set(fixed.map(\.key)),

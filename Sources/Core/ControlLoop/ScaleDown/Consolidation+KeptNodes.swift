@@ -59,6 +59,13 @@ extension Consolidation {
         let sorted = pods.sorted { $0.state.key < $1.state.key }
         let blocking = sorted.compactMap { KeptNode.Reason(keeping: $0, ledger) }
         if !blocking.isEmpty { return blocking }
+        if let needed = view.replicas(among: sorted.map(\.state)).replicas.first(where: {
+            !view.budgetsAllowMove(of: $0.pods, ledger, going: [])
+        }) {
+            var reason = KeptNode.Reason(.podDisruptionBudget, pod: needed.pods[0].key)
+            reason.protection = .budget
+            return [reason]
+        }
         let pool = view.claim(of: node).flatMap { claim in view.templates.pool(named: claim.pool) }
         if pool?.movesPods == false { return [.init(.whenEmpty)] }
         guard self.history.tried.contains(node.name) else { return [] }

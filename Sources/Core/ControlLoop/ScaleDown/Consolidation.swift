@@ -167,6 +167,9 @@ struct Consolidation: Sendable {
     ) -> Bool {
         var emptying = before
         emptying.taintedMillis = isTainted ? before.taintedMillis ?? view.now : nil
+        if view.cluster.pods(on: name).contains(where: { view.turns.pods.contains($0.state.key) }) {
+            emptying.evictedMillis = view.now
+        }
         self.scaleDowns.empty(name, emptying)
         guard let tainted = emptying.taintedMillis, view.now >= tainted + view.configuration.settleMillis else {
             return false

@@ -55,7 +55,7 @@ struct AwaitedReturn: Hashable {
 struct ConsolidationQuestion: Hashable {
     /// The digest of the snapshot.
     var snapshot: String
-    /// Pods that are protected, or that would repeat their work.
+    /// Pods whose move depends on more than the digest shows, such as protected pods and unready replicas.
     var fixed: Set<PodKey>
     /// How many nodes may still be disrupted, per pool.
     var budgets: [String: Int]

@@ -82,6 +82,8 @@ struct Replacements: Sendable {
         var (proposals, seen, trialCount) = ([Proposal](), Set<NodeName>(), 0)
         var going = Departures(view)
         going.add(busy.sorted(), view)
+        going.addPods(
+            on: view.interrupted.notices.filter { $1.isForReplacement && !busy.contains($0) }.map(\.key), view)
         for first in view.nodesWithCheaperOfferings where !seen.contains(first) {
             let nodes = view.nodesRestarting(with: first)
             seen.formUnion(nodes)
@@ -104,7 +106,9 @@ struct Replacements: Sendable {
                 if !view.launches.market.evidence.isEmpty { self.look(at: view.now + Self.fadeMillis) }
                 continue
             }
-            guard workload.isWithin(going.budgets), view.mayEvict(workload.pods, for: .move, going.ledger) else {
+            guard workload.isWithin(going.budgets),
+                view.mayEvict(workload.pods, for: .move, going.ledger, going: going.pods)
+            else {
                 continue
             }
             guard trialCount < Self.trialsPerSurvey, proposals.count < limit else {
@@ -133,6 +137,7 @@ struct Replacements: Sendable {
     /// The nodes and pods that other replacements will take away.
     private struct Departures {
         var ledger: EvictionLedger
+        var pods: Set<PodKey> = []
         /// By pool: the nodes that will go, and how many more may.
         var counts: [String: Int]
         var budgets: [String: Int]
@@ -141,8 +146,14 @@ struct Replacements: Sendable {
             (self.ledger, self.counts, self.budgets) = (view.ledger(), view.leavingCounts, view.nodeBudgets)
         }
 
+        mutating func addPods(on nodes: [NodeName], _ view: ClusterView) {
+            let pods = view.podsRestarting(on: nodes).filter { !view.isLeaving($0) }.map(\.state)
+            self.ledger.spend(pods)
+            self.pods.formUnion(pods.map(\.key))
+        }
+
         mutating func add(_ nodes: [NodeName], _ view: ClusterView) {
-            self.ledger.spend(view.podsRestarting(on: nodes).filter { !view.isLeaving($0) }.map(\.state))
+            self.addPods(on: nodes, view)
             for name in nodes {
                 guard let pool = view.nodes[name].flatMap(view.claim)?.pool else { continue }
                 self.budgets[pool]? -= 1

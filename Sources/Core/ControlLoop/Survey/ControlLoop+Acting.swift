@@ -77,7 +77,9 @@ extension ControlLoop {
         case .cancelEmptying(let node): self.perform(self.consolidation.cancelEmptying(node, self.view))
         case .move(let move):
             let notice = Evictions.noticeMillis(for: self.stayingPods(move.pods))
-            if notice > 0 { self.holdPlaces(move.assignments, forPodsEvictedAt: self.now + notice) }
+            if notice > 0 || move.pods.contains(where: { self.pods[$0]?.replica != nil }) {
+                self.holdPlaces(move.assignments, forPodsEvictedAt: self.now + notice)
+            }
             self.perform(self.consolidation.carryOut(move, self.view))
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))

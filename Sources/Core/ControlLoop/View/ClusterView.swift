@@ -12,6 +12,7 @@ struct ClusterView: PodLocations {
     let decisions: PodDecisions
     let scaleDowns: ScaleDowns
     let deadNodes: DeadNodes
+    let turns: ServiceTurns
     var templates: PoolTemplates
     var launches: NodeLaunches
     var interrupted: InterruptedNodes

@@ -11,12 +11,14 @@ extension ControlLoop: PodLocations {
     func view(at now: Instant) -> ClusterView {
         ClusterView(
             configuration: self.configuration, now: now, cluster: self.cluster, decisions: self.decisions,
-            scaleDowns: self.scaleDowns, deadNodes: self.deadNodes, templates: self.templates, launches: self.launches,
+            scaleDowns: self.scaleDowns, deadNodes: self.deadNodes, turns: self.turns, templates: self.templates,
+            launches: self.launches,
             interrupted: self.interrupted)
     }
 
     var scaleDowns: ScaleDowns { self.consolidation.scaleDowns }
     var interrupted: InterruptedNodes { self.interruptions.nodes }
+    var turns: ServiceTurns { self.evictions.turns }
     var pinned: PinnedPods { self.recovery.pinned }
     var partialGangs: PartialGangs { self.recovery.partialGangs }
 

@@ -7,6 +7,7 @@ protocol PodLocations {
     var cluster: ObservedState { get }
     var decisions: PodDecisions { get }
     var deadNodes: DeadNodes { get }
+    var turns: ServiceTurns { get }
     var now: Instant { get }
 }
 

@@ -20,6 +20,18 @@ final class VictimUnits {
     private let losses: JobLosses
     private let rules: QueueRules
 
+    /// `VictimBounds` turns this off, because a node's bound must not depend on other nodes.
+    var sparesOnlyReplicas = true
+    /// The running pods with devices of each controller that serves.
+    private lazy var replicaCounts: [ControllerKey: Int] = self.snapshot.pods.reduce(into: [:]) { counts, pod in
+        if pod.node != nil, pod.usesDevices, !pod.isTerminating, pod.stopCost.kind == .serves {
+            counts[pod.controller, default: 0] += 1
+        }
+    }
+
+    /// A cost in repeated device seconds that is above that of any work that surely goes on.
+    private static let nearlyEnding: Int64 = 1 << 40
+
     private struct Gang {
         var whole: VictimUnit?
         /// By pod.
@@ -150,12 +162,11 @@ final class VictimUnits {
         return Array(dispensable.prefix(extra))
     }
 
-    /// A member of a gang that `isEvictedSingly`. Its Job fails if the other members need it, so it costs more than any
-    /// work that surely goes on.
+    /// A member of a gang that `isEvictedSingly`. Its Job fails if the other members need it.
     private func shard(_ pod: Int, of top: Int) -> VictimUnit? {
         guard let unit = self.unit(.pod, [pod], group: top) else { return nil }
         var cost = unit.cost
-        cost.repeatedDeviceSeconds = cost.repeatedDeviceSeconds.addingSaturated(1 << 40)
+        cost.repeatedDeviceSeconds = cost.repeatedDeviceSeconds.addingSaturated(2 * Self.nearlyEnding)
         return VictimUnit(
             kind: .shrink, group: top, pods: unit.pods, priority: unit.priority, protectingPriority: unit.priority,
             cost: cost)
@@ -193,6 +204,11 @@ final class VictimUnits {
         return cost
     }
 
+    private func isOnlyReplica(_ pod: PodState) -> Bool {
+        self.sparesOnlyReplicas && pod.group == nil && pod.stopCost.kind == .serves
+            && self.replicaCounts[pod.controller] == 1
+    }
+
     private func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
         var (cost, repeats) = (DisruptionCost(), false)
         for index in pods {
@@ -207,6 +223,7 @@ final class VictimUnits {
                 // `addingJobs` counts the ends of Jobs.
                 if pod.stopCost.ownCause.kind == .ends, pod.jobRetries == nil { one.endedPods = 1 }
                 if pod.stopCost.ownCause.kind == .repeats { repeats = true }
+                if self.isOnlyReplica(pod) { one.repeatedDeviceSeconds = Self.nearlyEnding }
                 one.checkpointSeconds = pod.stopCost.checkpointSeconds ?? 0
             }
             one.accelerators = pod.deviceCount

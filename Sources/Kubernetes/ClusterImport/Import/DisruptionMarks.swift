@@ -3,7 +3,7 @@ package enum DisruptionMarks {
     /// Karpenter also accepts a duration as the value, after which the pod may be evicted. To be safe, Berth treats a
     /// duration as `true`.
     private static let doNotDisrupt = "karpenter.sh/do-not-disrupt"
-    private static let safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
+    static let safeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict"
     private static let scaleDownDisabled = "cluster-autoscaler.kubernetes.io/scale-down-disabled"
 
     /// The annotations with which Berth keeps other autoscalers from removing a node that it bought.
@@ -24,7 +24,7 @@ package enum DisruptionMarks {
     }
 
     /// With `on-completion`, cluster-autoscaler waits for the pod to end.
-    private static func boolean(_ text: String) -> Bool? {
+    static func boolean(_ text: String) -> Bool? {
         text == "on-completion" ? false : Bool(text.lowercased().filter { !$0.isWhitespace })
     }
 

@@ -131,7 +131,10 @@ extension KeptMembers {
             "initContainerStatuses": .shared(15, Self.initContainerStatuses),
             "conditions": .picked(
                 by: "type",
-                [ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending", "PodScheduled"],
+                [
+                    ManifestObject.placedCondition, ManifestObject.workingCondition, "PodResizePending", "PodScheduled",
+                    "Ready",
+                ],
                 .whole("type", "status", "reason", "lastTransitionTime"), whole: [ManifestObject.gangHealthyCondition],
                 wholeBy: ("reason", ["SchedulerError", "Unschedulable", "EvictionByEvictionAPI"])),
             "resourceClaimStatuses": .everything, "extendedResourceClaimStatus": .everything, "startTime": .everything,

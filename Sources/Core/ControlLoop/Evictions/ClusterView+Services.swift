@@ -1,0 +1,81 @@
+import SchedulingModel
+
+/// The budget of a service that has no PodDisruptionBudget: a move may take a quarter of its replicas, at least one, and
+/// never the last ready one.
+struct ImpliedBudget {
+    var replicaCount: Int = 0
+    var readyCount: Int = 0
+
+    func allows(_ replica: Replica) -> Bool {
+        guard self.replicaCount > 1 else { return replica.isSafeToEvict }
+        guard replica.isReady else { return self.readyCount > 0 }
+        return self.replicaCount - self.readyCount < max(1, self.replicaCount / 4)
+    }
+}
+
+extension ClusterView {
+    /// The pods of one replica.
+    typealias ReplicaPods = (replica: Replica, pods: [PodState])
+
+    /// Separates the replicas of services from the pods of jobs.
+    func replicas(among pods: [PodState]) -> (replicas: [ReplicaPods], others: [PodState]) {
+        var (replicas, others, indexByGang) = ([ReplicaPods](), [PodState](), [PodGroupKey: Int]())
+        for pod in pods {
+            guard let replica = self.pods[pod.key]?.replica else {
+                others.append(pod)
+                continue
+            }
+            let gang = self.gangs.gang(of: pod)
+            guard let index = gang.flatMap({ indexByGang[$0] }) else {
+                if let gang { indexByGang[gang] = replicas.count }
+                replicas.append((replica, [pod]))
+                continue
+            }
+            replicas[index].pods.append(pod)
+            if !replica.isReady { replicas[index].replica.isReady = false }
+            if !replica.isSafeToEvict { replicas[index].replica.isSafeToEvict = false }
+        }
+        return (replicas, others)
+    }
+
+    /// - Parameters:
+    ///   - staying: Pods whose eviction is not counted.
+    ///   - going: Pods whose eviction the view does not show yet.
+    /// - Complexity: Linear in the service's pods.
+    func impliedBudget(of service: ServiceKey, staying: Set<PodKey> = [], going: Set<PodKey> = []) -> ImpliedBudget {
+        func serves(_ pod: PodState) -> Bool {
+            guard let node = pod.node, self.nodes[node]?.isDown == false, !going.contains(pod.key),
+                self.interrupted.notices[node]?.isForReplacement != false
+            else { return false }
+            return self.decisions.evictions[pod.key] == nil || self.turns.pods.contains(pod.key)
+                || staying.contains(pod.key)
+        }
+        func isWhole(_ pods: [PodState]) -> Bool {
+            guard let gang = self.gangs.gang(of: pods[0]) else { return true }
+            return GangStatus(self.gangs.groups(of: gang), members: pods).incompleteTopGroups.isEmpty
+        }
+        let all = self.replicas(among: self.cluster.pods(of: service).map(\.state).filter { !$0.isTerminating })
+            .replicas
+        return ImpliedBudget(
+            replicaCount: max(all.count, self.turns.replicaCount(of: service)),
+            readyCount: all.count { $0.replica.isReady && $0.pods.allSatisfy(serves) && isWhole($0.pods) })
+    }
+
+    /// Whether the budgets allow a move to begin. The pods of jobs go together; each replica only needs a turn of its own.
+    func budgetsAllowMove(of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>) -> Bool {
+        let (replicas, others) = self.replicas(among: pods)
+        lazy var own = Set(pods.map(\.key))
+        return ledger.budgetsAllow(others)
+            && replicas.allSatisfy { replica, pods in
+                let isNew = self.decisions.evictions[pods[0].key] == nil
+                guard !(isNew && self.turns.isWaiting(replica.service)), ledger.budgetsAllow(pods) else { return false }
+                return pods.contains(where: ledger.hasBudget)
+                    || self.impliedBudget(of: replica.service, staying: own, going: going).allows(replica)
+            }
+    }
+
+    /// Whether a replica on the node waits for its turn, or has had it and is not gone yet.
+    func movesReplicas(off node: NodeName) -> Bool {
+        self.cluster.pods(on: node).contains { $0.replica != nil && self.decisions.evictions[$0.state.key] != nil }
+    }
+}

@@ -1,0 +1,124 @@
+import ControlLoop
+import SchedulingModel
+import TestSupport
+import Testing
+
+@Suite("Moves keep services up")
+struct ServiceTurnTests {
+    private typealias Moves = ConsolidationTests
+
+    private static func replica(
+        _ name: String, on node: String, isReady: Bool = true, isSafe: Bool = false
+    ) -> ObservedPod {
+        var pod = Moves.pod(name, 1, on: node, version: isReady ? 2 : 1) {
+            ($0.labels, $0.controllerName, $0.stopCost) = (["app": "chat"], "chat", StopCost(.replica))
+            $0.runTime.isService = true
+        }
+        pod.replica = Replica(
+            service: ServiceKey(namespace: "ml", name: "chat"), isReady: isReady, isSafeToEvict: isSafe)
+        return pod
+    }
+
+    /// The replicas on `m1` would fit on `m2`.
+    private static func consolidation(_ replicas: [ObservedPod], budget: Int? = nil) -> CapacityWorld {
+        var world = CapacityWorld.bought(
+            2, pods: replicas + [Moves.pod("fixed", 0, on: "m2") { $0.refusesDisruption = true }])
+        if let budget { world.apply(Self.budget(budget)) }
+        Moves.settle(&world)
+        return world
+    }
+
+    private static func budget(_ allowed: Int) -> Event {
+        .budgetsChanged([
+            DisruptionBudget(
+                namespace: "ml", name: "chat", selector: LabelSelector([LabelRequirement(key: "app", .isIn(["chat"]))]),
+                disruptionsAllowed: allowed)
+        ])
+    }
+
+    /// Lets time pass, removes the pods that were evicted, and returns their names.
+    private static func evicted(in world: inout CapacityWorld, after minutes: Int) -> [String] {
+        var names: [String] = []
+        for _ in 0..<minutes * 2 {
+            for action in exchange(&world.actions, with: []) {
+                guard case .evict(let pod, _) = action.kind else { continue }
+                names.append(pod.key.name)
+                world.apply([.finished(action.id, .succeeded), .podRemoved(pod.key, uid: pod.uid)])
+            }
+            world.pass(30_000)
+        }
+        return names
+    }
+
+    private static func expectTurns(_ names: [String], to node: String, in world: inout CapacityWorld) {
+        for name in names {
+            #expect(Self.evicted(in: &world, after: 3) == [name])
+            world.apply(.podChanged(Self.replica("\(name)2", on: node, isReady: false)))
+            #expect(Self.evicted(in: &world, after: 12).isEmpty)
+            world.apply(.podChanged(Self.replica("\(name)2", on: node)))
+        }
+        #expect(world.briefs.contains { $0.contains("m1 leaving") })
+    }
+
+    @Test("a node is emptied in turns, each after the last successor is ready")
+    func turns() {
+        var world = Self.consolidation(["a", "b", "c"].map { Self.replica($0, on: "m1") })
+        Self.expectTurns(["a", "b", "c"], to: "m2", in: &world)
+    }
+
+    @Test("a service returns to spot in turns")
+    func backToSpot() {
+        let claim = LaunchClaim(
+            token: "t-old", pool: "gpus", offering: CapacityWorld.onDemand, count: 1, sinceMillis: 999_990_000,
+            phase: .launched, machines: [.init(id: MachineID("m1"), phase: .joined)], version: 5)
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("m1")], pods: ["a", "b", "c"].map { Self.replica($0, on: "m1") },
+            claims: [claim],
+            machines: [.init(id: MachineID("m1"), offering: claim.offering, token: claim.token)])
+        world.write()
+        world.launch(.launched([MachineID("s1")]))
+        world.write()
+        world.join("s1")
+        world.write()
+        for action in world.asked {
+            guard case .taint(_, let taint, true) = action.kind else { continue }
+            world.answer(action, .succeeded)
+            world.join("m1", taints: [taint])
+        }
+        Self.expectTurns(["a", "b", "c"], to: "s1", in: &world)
+    }
+
+    @Test("a quarter of the replicas go at once")
+    func quarter() {
+        var world = Self.consolidation((0..<8).map { Self.replica("r\($0)", on: "m1") })
+        #expect(Self.evicted(in: &world, after: 1) == ["r0", "r1"])
+    }
+
+    @Test("a service's own budget sets the pace, also if the node has more replicas than it allows")
+    func ownBudget() {
+        let world = Self.consolidation(["a", "b", "c"].map { Self.replica($0, on: "m1") }, budget: 2)
+        #expect(Moves.evicted(world) == ["a off m1", "b off m1"])
+    }
+
+    @Test("an only replica moves only if it is safe to evict", arguments: [false, true])
+    func only(isSafe: Bool) {
+        var world = Self.consolidation([Self.replica("a", on: "m1", isSafe: isSafe)])
+        #expect(Self.evicted(in: &world, after: 1) == (isSafe ? ["a"] : []))
+    }
+
+    @Test("the last ready replica stays")
+    func lastReady() {
+        var world = Self.consolidation([
+            Self.replica("a", on: "m1", isSafe: true), Self.replica("b", on: "m2", isReady: false),
+        ])
+        #expect(Self.evicted(in: &world, after: 1).isEmpty)
+    }
+
+    @Test("the move stops and says so if a successor never comes")
+    func stalls() {
+        var world = Self.consolidation(["a", "b", "c"].map { Self.replica($0, on: "m1") })
+        #expect(Self.evicted(in: &world, after: 40) == ["a"])
+        #expect(world.briefs.contains("untaint m1 berth.dev/giving-back"))
+        #expect(world.loop.step([], atMillis: world.now).stalledMoves.map(\.key.name) == ["b", "c"])
+    }
+}
