@@ -188,8 +188,8 @@ let package = Package(
         module(
             "TraceReplay", on: .app,
             imports: [
-                "CapacityPlanner", "ControlLoop", "PlacementSolver", "SchedulingCycle", "SchedulingModel",
-                "ServingAdvisor",
+                "CapacityPlanner", "ControlLoop", "KubernetesAPI", "PlacementSolver", "SchedulingCycle",
+                "SchedulingModel", "ServingAdvisor",
             ]),
         module(
             "TraceRuns", on: .app,

@@ -9,7 +9,7 @@ struct StopCostPlanTests {
     private static let spotNode = SmallPlan.node("s1", labels: "karpenter.sh/capacity-type: spot")
 
     private static func pools(_ more: String = "") -> String {
-        "{apiVersion: berth.dev/v1alpha1, kind: BerthConfiguration, pools: [{name: p, instanceTypes: [p4d.24xlarge], zones: [a], \(more)}]}"
+        "{apiVersion: berth.dev/v1alpha1, kind: BerthConfiguration, pools: [{name: p, instanceTypes: [p4d.24xlarge], zones: [a], provider: {nodeClaims: {nodeClass: {group: karpenter.k8s.aws, kind: EC2NodeClass, name: c}}}, \(more)}]}"
     }
 
     private static func job(
@@ -31,7 +31,7 @@ struct StopCostPlanTests {
     @Test(
         "it gets spot and a warning if it is short, selects spot, or has no choice",
         arguments: [
-            ("berth.dev/run-time: 20m", "", ""), ("", "nodeSelector: {eks.amazonaws.com/capacityType: SPOT},", ""),
+            ("berth.dev/run-time: 20m", "", ""), ("", "nodeSelector: {karpenter.sh/capacity-type: spot},", ""),
             ("", "", "capacityTypes: [spot]"),
         ])
     func spot(annotations: String, podSpec: String, pool: String) {
@@ -49,9 +49,34 @@ struct StopCostPlanTests {
         #expect(plan.placed.count == (isPlaced ? 1 : 0) && plan.purchaseCount == (isPlaced ? 0 : 1), "\(plan.table)")
     }
 
+    @Test("a Job gets on demand if one node holds more of its pods than it has retries", arguments: [6, 8])
+    func sweep(retries: Int) {
+        let job = Self.job("parallelism: 8, completions: 100, backoffLimit: \(retries),").replacing(
+            "gpu: 8", with: "gpu: 1")
+        #expect(SmallPlan([job], configuration: Self.pools()).table.contains(" on-demand ") == (retries < 8))
+    }
+
+    @Test("a job that has just begun is a cheaper victim than one that saves once a day")
+    func rareCheckpoints() {
+        let running = [("daily", "berth.dev/checkpoint-every: 24h", "00:00"), ("fresh", "", "19:58")].flatMap {
+            name, annotation, time in
+            [
+                SmallPlan.node("for-\(name)"),
+                SmallPlan.pod(name, on: "for-\(name)", gpus: 8, owner: "Job/\(name)")
+                    .replacing(
+                        "labels: {}", with: "annotations: {\(annotation)}, creationTimestamp: '2026-11-23T\(time):00Z'"),
+            ]
+        }
+        let objects = running + [SmallPlan.pod("urgent", on: nil, gpus: 8, spec: "priority: 9,")]
+        let text = PlanRun(request: .init(atSeconds: 1_795_464_000)).respond(to: [
+            Manifest.file(objects.joined(separator: "\n---\n"), name: "a.yaml")
+        ]).standardOutput
+        #expect(text.contains("default/fresh") && !text.contains("default/daily"))
+    }
+
     @Test("a gang gets spot if one member selects it")
     func mixedGang() {
-        let pods = [("a", ""), ("b", "nodeSelector: {eks.amazonaws.com/capacityType: SPOT},")].map {
+        let pods = [("a", ""), ("b", "nodeSelector: {karpenter.sh/capacity-type: spot},")].map {
             SmallPlan.pod($0, on: nil, gpus: 8, labels: "scheduling.x-k8s.io/pod-group: g", spec: $1)
         }
         let gang = SmallPlan.object("scheduling.x-k8s.io/v1alpha1/PodGroup", "g", "minMember: 2")

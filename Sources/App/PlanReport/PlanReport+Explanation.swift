@@ -16,8 +16,9 @@ extension PlanReport {
                 self.explainGroup(key, style) + self.impairment(of: key, style)
                     + self.idleLines(style) { $0.gang == key }
             }
-        let warnings = self.warnings.isEmpty ? [] : self.warningSection(style) + [""]
-        return warnings + lines
+        // That warning is about other work, or repeats the lines about the stop.
+        let warnings = self.warningSection(style, without: Self.spotWarning)
+        return (warnings.isEmpty ? [] : warnings + [""]) + lines
     }
 
     /// The first lines of an explanation. For work that waits for its turn they say when it starts.

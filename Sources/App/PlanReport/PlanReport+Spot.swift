@@ -18,6 +18,7 @@ extension PlanReport {
         var isBought: Bool = false
     }
 
+    static let spotWarning: String = "WorkEndsOnSpot"
     private static let shownSavings: Int = 5
 
     private var unpreparedWork: [Unprepared] {
@@ -60,7 +61,7 @@ extension PlanReport {
             "one spot interruption ends the work of \(AmountText.list(names))\(names.count > 1 ? ". For \(first.name)" : ""): "
             + cost.causeText + (cost.advice.map { "; \($0)" } ?? "")
         self.warnings.append(
-            PlanWarning(code: "WorkEndsOnSpot", message: message, objects: ending.map { "Pod \($0.pods[0].key)" }))
+            PlanWarning(code: Self.spotWarning, message: message, objects: ending.map { "Pod \($0.pods[0].key)" }))
     }
 
     var checkpointMembers: [ReportValue.Member] {

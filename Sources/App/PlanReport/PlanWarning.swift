@@ -26,10 +26,10 @@ public struct PlanWarning: Hashable, Sendable {
 }
 
 extension PlanReport {
-    func warningSection(_ style: TableStyle) -> [String] {
-        guard !self.warnings.isEmpty else { return [] }
+    func warningSection(_ style: TableStyle, without code: String? = nil) -> [String] {
+        guard case let warnings = self.warnings.filter({ $0.code != code }), !warnings.isEmpty else { return [] }
         return [style.heading("Warnings")]
-            + self.warnings.map { "  \(style.warning($0.code)): \($0.message.onOneLine)" }
+            + warnings.map { "  \(style.warning($0.code)): \($0.message.onOneLine)" }
     }
 }
 

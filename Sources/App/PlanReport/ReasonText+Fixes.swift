@@ -9,7 +9,7 @@ extension ReasonText {
             return known.message
         }
         return pending.fix.map { fix in
-            (self.shareAdvice(fix, pending) ?? self.correction(fix, pending)
+            (self.shareAdvice(fix, pending) ?? self.spotAdvice(fix, pending) ?? self.correction(fix, pending)
                 ?? self.topologyWaitAdvice(fix, pending) ?? self.computeDomainAdvice(fix, pending)
                 ?? self.message(for: self.written(fix, pending)))
                 + self.scope(of: fix, pending)

@@ -36,6 +36,15 @@ extension ReasonText {
             + (local.isEmpty ? "" : "; the emptyDir of \(names(local)) is lost")
     }
 
+    /// Replaces the advice to relax a node affinity that the pod does not have.
+    func spotAdvice(_ fix: Fix, _ pending: PendingPod) -> String? {
+        guard case .relaxConstraint(.nodeAffinityMismatch, _) = fix, let pod = self.pods([pending.pod]).first,
+            pod.constraints.avoidsSpot, pod.constraints.nodeSelector.isEmpty,
+            pod.constraints.requiredNodeAffinity == nil
+        else { return nil }
+        return "select spot nodes with a nodeSelector" + (pod.stopCost.advice.map { ", or \($0)" } ?? "")
+    }
+
     /// Why the pod takes no spot node; nil if it may, or if no node is refused for that.
     func spotAvoidance(_ pending: PendingPod) -> String? {
         guard pending.reason == .nodeAffinityMismatch || pending.evidence.nodesByReason[.nodeAffinityMismatch] != nil,

@@ -33,7 +33,7 @@ extension StopCost {
         case .checkpoints(let seconds): "berth.dev/checkpoint-every is \(WaitText.duration(Int64(seconds)))"
         case .safeToEvict: "\(pod) has \(Self.safeToEvictLine)"
         case .lostWorkHours: "capacity.lostWorkHours is set in berth.yaml"
-        case .noCheckpoints: "\(pod) gets a successor, but states no checkpoints"
+        case .noCheckpoints: "\(pod) gets a successor, but has no valid berth.dev/checkpoint-every"
         case .session: "\(pod) is a notebook or the head of a Ray cluster, and what runs in it is lost"
         case .unknownOwner(let kind): "Berth does not know whether its \(kind.prefix(80)) replaces \(pod)"
         case .noController: "\(pod) has no controller"
@@ -55,7 +55,7 @@ extension StopCost {
         case .noRetries where self.gangCause == nil:
             "raise the Job's backoffLimit, or a JobSet's failurePolicy.maxRestarts"
         case .noRetries:
-            "set backoffLimitPerIndex: 10 in place of backoffLimit, or raise a JobSet's failurePolicy.maxRestarts"
+            "raise backoffLimit, or replace it by backoffLimitPerIndex: 10 in an Indexed Job, or raise a JobSet's failurePolicy.maxRestarts"
         case .ownerFails(_, let remedy): "set \(remedy)"
         }
     }

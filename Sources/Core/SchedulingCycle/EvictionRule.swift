@@ -42,7 +42,7 @@ struct EvictionRule {
     /// Whether a fix may propose to evict the pod. A terminating pod needs no protection.
     func mayEvict(_ pod: PodState) -> Bool {
         self.outranks(pod.priority)
-            && (pod.isTerminating || pod.stopCost.kind <= self.dearestStop && Self.isPossibleVictim(pod, self.rules))
+            && (pod.isTerminating || pod.victimKind <= self.dearestStop && Self.isPossibleVictim(pod, self.rules))
     }
 
     /// Whether Berth can evict the pod at any time from now on or, if it is pending, after it has got a node.
@@ -55,7 +55,7 @@ struct EvictionRule {
 
     /// Whether a fix may propose to move the pod to another node. A gang moves no pod of a higher priority.
     func mayMove(_ pod: PodState, _ ledger: EvictionLedger) -> Bool {
-        !pod.isTerminating && pod.priority <= self.movablePriority && pod.stopCost.kind <= self.dearestStop
+        !pod.isTerminating && pod.priority <= self.movablePriority && pod.victimKind <= self.dearestStop
             && !self.rules.isPreemptedRepeatedly(pod) && ledger.obstacle(to: [pod], for: .advice) == nil
     }
 
@@ -67,7 +67,7 @@ struct EvictionRule {
             !$0.isTerminating
         }
         var stricter = self
-        switch stopped.map(\.stopCost.kind).max() {
+        switch stopped.map(\.victimKind).max() {
         case .ends?: stricter.dearestStop = .repeats
         case .repeats?: stricter.dearestStop = .resumes
         case .resumes?, .serves?, nil: return fix

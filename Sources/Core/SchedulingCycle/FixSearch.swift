@@ -259,9 +259,7 @@ struct FixSearch {
     /// The device seconds that these pods would repeat. The loss of local data counts as more than any.
     private func repeatedWork(of pods: [Int]) -> Int64 {
         pods.map { self.snapshot.pods[$0] }.reduce(0) { sum, pod in
-            guard !pod.stopCost.hasLocalData else { return .max }
-            let seconds = pod.stopCost.kind == .repeats ? pod.secondsRun(atSeconds: self.rules.now) ?? 0 : 0
-            return sum.addingSaturated(seconds.multipliedSaturated(by: Int64(max(1, pod.deviceCount))))
+            pod.stopCost.hasLocalData ? .max : sum.addingSaturated(pod.repeatedWork(atSeconds: self.rules.now))
         }
     }
 

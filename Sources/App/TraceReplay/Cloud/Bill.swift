@@ -15,8 +15,9 @@ package struct Bill: Sendable {
     package let machineCount: Int
 
     package init(_ outcomes: [JobOutcome], machines: [BoughtMachine], on cluster: JobCluster) {
-        let delay = outcomes.reduce(0) { $0 + Double($1.waitSeconds + $1.lostSeconds) * Double($1.job.gpus) }
-        self.meanDelayMinutes = delay / 60 / Double(max(1, outcomes.reduce(0) { $0 + $1.job.gpus }))
+        let finished = outcomes.filter { $0.failure == nil }
+        let delay = finished.reduce(0) { $0 + Double($1.waitSeconds + $1.lostSeconds) * Double($1.job.gpus) }
+        self.meanDelayMinutes = delay / 60 / Double(max(1, finished.reduce(0) { $0 + $1.job.gpus }))
         self.restartCount = outcomes.reduce(0) { $0 + max(0, $1.runs.count - 1) }
         self.machineCount = machines.count
         var (paid, spot, used, repeated) = (0.0, 0.0, 0.0, 0.0)

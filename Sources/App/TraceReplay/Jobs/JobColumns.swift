@@ -54,7 +54,8 @@ struct JobColumns {
         (self.name, self.hasIDs) = (find(["job"] + Self.ids), find(["job"]) == nil && find(Self.ids) != nil)
         (self.user, self.team) = (find(["user", "username"]), find(["team", "account", "vc", "group"]))
         (self.checkpoint, self.retries) = (
-            find(["checkpoints", "checkpointevery"]), find(["retries", "backofflimit"])
+            find(["checkpoints", "checkpointevery", "checkpointinterval"]),
+            find(["retries", "backofflimit", "maxretries"])
         )
         guard self.hasIDs || !self.hasResourceLists else {
             throw table.missing("JobID", expected: "a header with JobID, which tells jobs from their steps")

@@ -1,3 +1,4 @@
+import KubernetesAPI
 import ServingAdvisor
 
 /// Reads the rows of one table as jobs.
@@ -10,6 +11,7 @@ struct JobRows {
         case withoutEnd
     }
 
+    private static let noValues: Set = ["", "na", "n/a", "nan", "null"]
     private static let noTimes: Set = ["", "none", "unknown", "null", "nat", "-1"]
 
     let columns: JobColumns
@@ -51,10 +53,17 @@ struct JobRows {
         var job = Job(
             name: name, team: self.text(columns.team, row), user: self.text(columns.user, row), submitSeconds: submit,
             durationSeconds: duration, gpus: gpus)
-        if let column = columns.checkpoint, case let text = self.text(column, row).lowercased(), !text.isEmpty {
-            job.checkpointSeconds = text == "none" || text == "never" ? 0 : try self.table.seconds(column, row: row)
+        if let column = columns.checkpoint, case let text = self.text(column, row).lowercased(),
+            !Self.noValues.contains(text)
+        {
+            let written =
+                text.last?.isLetter == true ? DurationText.wholeSeconds(text).flatMap { $0 >= 0 ? $0 : nil } : nil
+            job.checkpointSeconds =
+                if text == "none" || text == "never" { 0 } else if let written { written } else {
+                    try self.table.seconds(column, row: row)
+                }
         }
-        if let column = columns.retries, !self.text(column, row).isEmpty {
+        if let column = columns.retries, !Self.noValues.contains(self.text(column, row).lowercased()) {
             job.retries = try self.table.number(column, row: row)
         }
         return .job(job)

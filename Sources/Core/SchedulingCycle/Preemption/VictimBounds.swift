@@ -90,7 +90,7 @@ struct VictimBounds: Sendable {
     private static func bounds(of nodes: [Int], in state: SolverState) -> [Bound] {
         let rules = QueueRules(PlannerConfiguration(), atSeconds: self.distantSeconds)
         let victims = VictimUnits(in: state.snapshot, leaving: [], rules)
-        victims.sparesOnlyReplicas = false
+        victims.isLowerBound = true
         return nodes.compactMap { node in
             let units = state.pods(on: node).compactMap { victims.cheapestPossibleUnit(of: $0, state) }
             return units.min(by: victims.precedes).map { unit in

@@ -20,8 +20,8 @@ final class VictimUnits {
     private let losses: JobLosses
     private let rules: QueueRules
 
-    /// `VictimBounds` turns this off, because a node's bound must not depend on other nodes.
-    var sparesOnlyReplicas = true
+    /// Leaves out the costs that `VictimBounds` cannot keep up to date: those of only replicas and of rare checkpoints.
+    var isLowerBound = false
     /// The running pods with devices of each controller that serves.
     private lazy var replicaCounts: [ControllerKey: Int] = self.snapshot.pods.reduce(into: [:]) { counts, pod in
         if pod.node != nil, pod.usesDevices, !pod.isTerminating, pod.stopCost.kind == .serves {
@@ -205,7 +205,7 @@ final class VictimUnits {
     }
 
     private func isOnlyReplica(_ pod: PodState) -> Bool {
-        self.sparesOnlyReplicas && pod.group == nil && pod.stopCost.kind == .serves
+        !self.isLowerBound && pod.group == nil && pod.stopCost.kind == .serves
             && self.replicaCounts[pod.controller] == 1
     }
 
@@ -224,6 +224,9 @@ final class VictimUnits {
                 if pod.stopCost.ownCause.kind == .ends, pod.jobRetries == nil { one.endedPods = 1 }
                 if pod.stopCost.ownCause.kind == .repeats { repeats = true }
                 if self.isOnlyReplica(pod) { one.repeatedDeviceSeconds = Self.nearlyEnding }
+                if pod.hasRareCheckpoints, !self.isLowerBound {
+                    one.repeatedDeviceSeconds = pod.repeatedWork(atSeconds: self.rules.now)
+                }
                 one.checkpointSeconds = pod.stopCost.checkpointSeconds ?? 0
             }
             one.accelerators = pod.deviceCount

@@ -119,7 +119,7 @@ extension IncrementalImporter {
         let conventions = self.conventions
         return gang.identity.source == .job
             && !gang.members.contains {
-                $0.state?.stopCost.ownCause == .noRetries || $0.wire.map(conventions.asksForGang) == true
+                $0.state?.stopCost.ownCause.hasNoSuccessor == true || $0.wire.map(conventions.asksForGang) == true
             }
     }
 
@@ -142,7 +142,7 @@ extension IncrementalImporter {
             let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
             var next = membership?.group
             while let key = next, used.insert(key).inserted { next = parents[key] ?? nil }
-            let gangCause = membership != nil && cause.kind > state.stopCost.ownCause.kind ? cause : nil
+            let gangCause = membership != nil && cause.kind > state.stopCost.ownCause.kind ? cause : pod.causeOfJob
             guard
                 state.group != membership?.group || state.rank != membership?.rank
                     || state.stopCost.gangCause != gangCause

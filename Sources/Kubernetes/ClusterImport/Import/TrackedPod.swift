@@ -14,6 +14,8 @@ final class TrackedPod {
     var refusal: Problem?
     /// Nil for a pod that has terminated, was deleted or is ignored.
     var state: PodState?
+    /// What a stop together with the other pods of its Job costs, if that is more than its own. A gang's cause replaces it.
+    var causeOfJob: StopCost.Cause?
     var gang: TrackedGang?
     /// See `ClusterChanges.Pod.isLateMember`.
     var isLateMember = false

@@ -17,6 +17,8 @@ struct JobEvictionRules: Equatable {
     private let shared: JobRetries
     /// The JobSet that created the Job.
     let jobSet: String?
+    /// The most pods that run at once.
+    let parallelism: Int
 
     /// Nil if `managedBy` names a controller other than the built-in Job controller, because its rules are unknown.
     ///
@@ -26,6 +28,7 @@ struct JobEvictionRules: Equatable {
         guard policy.managedBy == nil else { return nil }
         let outcome = Self.outcome(policy.rules)
         self.outcome = outcome
+        self.parallelism = min(job.spec.parallelism, job.spec.completions ?? .max)
         self.backoffLimitPerIndex = policy.backoffLimitPerIndex
         self.isRestartedWhole = set?.restarts(job, failedBy: outcome == .failsJob) ?? false
         self.jobSet = job.metadata.controller.flatMap { $0.kind == "JobSet" ? $0.name : nil }
@@ -41,6 +44,9 @@ struct JobEvictionRules: Equatable {
             job: job.metadata.name, evictionsLeft: self.isRestartedWhole ? nil : left,
             lossCount: job.status.succeededCount == 0 ? job.status.failedCount : 0)
     }
+
+    /// Whether a rule of `podFailurePolicy` makes the first eviction final.
+    var failsByRule: Bool { self.outcome >= .failsIndex && !self.isRestartedWhole }
 
     func retries(of pod: Pod) -> JobRetries {
         guard let limit = self.backoffLimitPerIndex, let index = pod.completionIndex else { return self.shared }
