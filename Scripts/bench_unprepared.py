@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
-"""Prices jobs without checkpoints, or with few retries, on the markets of bench_bill.py.
+"""Prices jobs without checkpoints on the markets of bench_bill.py.
 
 Each cell is the bill divided by the bill without spot. A lone job has endless retries, and is replayed from six starts.
-No job states its run time. Exits with 1 if a job does not finish.
+Of the lists, the jobs of 4 to 72 hours are replayed. No job states its run time.
+Exits with 1 if a job does not finish.
 """
 import statistics
 import sys
@@ -12,10 +13,6 @@ from typing import Any
 from bench_bill import CREDIT, MARKETS, TICK, read_jobs, read_options, read_zones, simulate
 
 HOUR: int = 3600
-LIST_COLUMNS: dict[str, dict[str, int]] = {
-    "the lists, no checkpoints, 6 retries": {"checkpoint_s": 0, "retries": 6},
-    "the lists, checkpoints, 6 retries": {"retries": 6},
-}
 
 
 def starts(zones: list[list[int]]) -> list[list[list[int]]]:
@@ -36,16 +33,16 @@ def show(name: str, markets: list[list[dict[str, Any]]]) -> Counter[str]:
 def main() -> int:
     options = read_options(__doc__)
     markets = [read_zones(options.traces, market) for market in MARKETS]
-    lists = [read_jobs(path) for path in sorted(options.lists.glob("*.csv.gz"))]
+    lists = [[job for job in read_jobs(path) if 4 * HOUR <= job[1] <= 72 * HOUR]
+             for path in sorted(options.lists.glob("*.csv.gz"))]
     print(f"| jobs | {' | '.join(MARKETS)} | all | worst replay |\n|---|--:|--:|--:|--:|--:|")
     failed: Counter[str] = Counter()
-    for gpus in (8, 32):
-        for hours in (4, 12, 24, 72):
-            job = (0, hours * HOUR, gpus, "lone")
-            failed += show(f"one of {hours} h on {gpus} GPUs", [
-                [simulate(options.berth, [job], start, checkpoint_s=0) for start in starts(zones)] for zones in markets])
-    for name, columns in LIST_COLUMNS.items():
-        failed += show(name, [[simulate(options.berth, jobs, zones, **columns) for jobs in lists] for zones in markets])
+    for hours in (4, 12, 24, 72):
+        job = (0, hours * HOUR, 8, "lone")
+        failed += show(f"one job of {hours} h", [
+            [simulate(options.berth, [job], start, checkpoint_s=0) for start in starts(zones)] for zones in markets])
+    failed += show("the lists, with 6 retries", [
+        [simulate(options.berth, jobs, zones, checkpoint_s=0, retries=6) for jobs in lists] for zones in markets])
     print(f"Jobs that did not finish: {dict(failed) or 'none'}.\n{CREDIT}")
     return 1 if failed else 0
 

@@ -53,7 +53,7 @@ class SpotReturn(NeighbourStory):
         # Without a run time, a move would pay only after half an hour.
         for member in self.members(job):
             self.plane.call("PATCH", f"{PODS.format('default')}/{member['metadata']['name']}",
-                            {"metadata": {"annotations": {"berth.dev/run-time": "8h"}}}, MERGE)
+                            {"metadata": {"annotations": {"berth.dev/run-time": "8h", "berth.dev/checkpoint-every": "30m"}}}, MERGE)
         self.keep("it stays there", lambda: self.runs_on(job, "on-demand"))
         return job
 
