@@ -80,10 +80,15 @@ extension Controller {
     private func finished(_ action: PoolAction, _ result: PoolResult, _ problem: String?, after time: Duration) {
         self.runningPoolActions[action.id] = nil
         if case .forget(let claim) = action.kind, result == .succeeded { self.auditedLaunches.remove(claim.token) }
-        self.metrics.add(.actions, [action.kind.title, result.title])
+        var title = result.title
+        if case .launch(let claim) = action.kind, case .launched(let machines) = result, machines.count < claim.minCount
+        {
+            title = PoolResult.refused(.noCapacity).title
+        }
+        self.metrics.add(.actions, [action.kind.title, title])
         self.metrics.observe(.actionTime, [action.kind.title], time.inSeconds)
         if result != .underWay {
-            let answer = [("result", result.title)] + (problem.map { [("problem", $0)] } ?? [])
+            let answer = [("result", title)] + (problem.map { [("problem", $0)] } ?? [])
             let isFailedDeletion = !action.deletions.isEmpty && problem != nil
             self.journal.log(isFailedDeletion ? .warning : .info, action.kind.title, action.kind.fields + answer)
         }
