@@ -51,9 +51,10 @@ class SpotReturn(NeighbourStory):
         job = self.gang("train")
         self.expect("spot is sold out, so the gang runs on demand", lambda: self.runs_on(job, "on-demand"))
         # Without a run time, a move would pay only after half an hour.
+        annotations = {"berth.dev/run-time": "8h", "berth.dev/checkpoint-every": "30m"}
         for member in self.members(job):
             self.plane.call("PATCH", f"{PODS.format('default')}/{member['metadata']['name']}",
-                            {"metadata": {"annotations": {"berth.dev/run-time": "8h", "berth.dev/checkpoint-every": "30m"}}}, MERGE)
+                            {"metadata": {"annotations": annotations}}, MERGE)
         self.keep("it stays there", lambda: self.runs_on(job, "on-demand"))
         return job
 

@@ -109,6 +109,10 @@ struct ControllerTests {
             try await eventually("it leads") { await controller.isLeader }
             cluster.transport.server.withServer { $0.defineGroups() }
             try await cluster.addGroup("g", minMember: 2)
+            // A pod that came before the next discovery would be placed alone.
+            try await eventually("it watches the kind") {
+                cluster.lines.withLock { $0.contains { $0.contains(#""resources":"podgroups"#) } }
+            }
             try await cluster.addPod("g-0", gpus: 1, group: "g", scheduler: "berth")
             try await eventually("the member waits for the other") {
                 try await cluster.condition("berth.dev/Placed", of: "g-0")?["reason"] == "TooFewMembers"

@@ -53,7 +53,9 @@ struct MoveTests {
             let other = try #require(try await world.runs(stays))
             let uid = try await world.pod(stays)?[path: ["metadata", "uid"]]
             try await world.endPod(ends)
-            try await eventually("c runs beside the other") { try await world.runs("c") == other }
+            try await eventually("c runs beside the other", within: Self.moveLimit) {
+                try await world.runs("c") == other
+            }
             try await eventually("its node is given back") {
                 try await world.cloud.machines(of: "gpus").map(\.id.rawValue) == [other]
             }

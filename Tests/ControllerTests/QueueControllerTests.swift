@@ -86,6 +86,7 @@ struct QueueControllerTests {
         try await cluster.addNode("n1")
         try await cluster.addNode("n2", gpus: 4)
         try await cluster.addPod("moved", gpus: 2, scheduler: "berth") { pod in
+            pod[path: ["metadata", "annotations"]] = ["cluster-autoscaler.kubernetes.io/safe-to-evict": "true"]
             pod[path: ["spec", "nodeName"]] = "n1"
             pod[path: ["metadata", "ownerReferences"]] = [
                 ["apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u", "controller": .boolean(true)]

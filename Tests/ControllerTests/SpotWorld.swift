@@ -139,6 +139,7 @@ final class SpotWorld: Sendable {
         let amounts: JSONTree = ["cpu": "8", "nvidia.com/gpu": .string("\(gpus)")]
         let labels: JSONTree = group.map { ["scheduling.x-k8s.io/pod-group": .string($0)] } ?? ["app": .string(name)]
         var annotations: JSONTree = mayMove ? [:] : ["karpenter.sh/do-not-disrupt": "true"]
+        annotations["berth.dev/checkpoint-every"] = "30m"
         annotations["berth.dev/run-time"] = runTime.map(JSONTree.string)
         let pod: JSONTree = [
             "metadata": [
