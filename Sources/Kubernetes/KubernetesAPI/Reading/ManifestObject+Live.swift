@@ -94,6 +94,8 @@ extension KeptMembers {
     private static let containers = Self.only([
         "name": .everything, "resources": .everything, "restartPolicy": .everything,
         "restartPolicyRules": .everything,
+        // The decoder refuses these two outside of `resources`.
+        "limits": .everything, "requests": .everything,
         "ports": .whole("containerPort", "hostPort", "hostIP", "protocol"),
         "env": .picked(by: "name", Container.rankVariables, .whole("name", "value")),
     ])
