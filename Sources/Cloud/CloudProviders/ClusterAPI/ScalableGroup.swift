@@ -75,7 +75,7 @@ struct ClusterMachine {
 
     static let deleteAnnotation = "cluster.x-k8s.io/delete-machine"
 
-    /// Whether pods may run on the machine, and nobody has asked for its deletion.
+    /// Whether pods may run on the machine, and its deletion has not been requested.
     var mayBeInService: Bool {
         !self.isMarkedForDeletion && !self.isTerminating
             && (self.hasNode || self.providerID != nil && self.failure == nil)

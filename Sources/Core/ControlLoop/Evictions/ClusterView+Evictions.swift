@@ -6,7 +6,7 @@ typealias Eviction = [PodKey: EvictionReason]
 
 extension PodLocations {
     /// A ledger that has counted the evictions in progress. Otherwise each cycle would spend the same allowance again, until
-    /// the watch shows the evictions.
+    /// the watch shows the evictions. Replicas that wait for their turn are not counted.
     ///
     /// - Complexity: Linear in the budgets, and in the pods that are leaving.
     func ledger(besides excluded: Eviction = [:]) -> EvictionLedger {

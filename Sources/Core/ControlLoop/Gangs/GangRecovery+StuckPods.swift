@@ -6,7 +6,7 @@ import SchedulingModel
 /// new pod. Otherwise the stuck pod stays pending and reports the reason and a fix. As long as its gang can still
 /// become complete, the other members keep their nodes.
 extension GangRecovery {
-    /// The time from which the gang can no longer become complete, because of a member that no controller replaces.
+    /// The time from which the gang can no longer become complete, because of a member that may not be evicted.
     /// That member is pinned to a node that is gone, or it has waited `leavingMillis` for a node on which it does not
     /// fit. `Instant.max` if there is no such member.
     func brokenMillis(_ group: PodGroupKey, _ snapshot: ClusterSnapshot, _ view: ClusterView) -> Instant {

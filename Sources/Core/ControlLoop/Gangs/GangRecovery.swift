@@ -47,7 +47,7 @@ struct GangRecovery: Sendable {
             besides: Set(GangStatus(outlook.future.snapshot, outlook.plan).incompleteTopGroups))
     }
 
-    /// Proposes evictions. A pod is evicted only if a controller will replace it, or if its gang can never be complete.
+    /// Proposes evictions. A pod is evicted only if nothing protects it, or if its gang can never be complete.
     ///
     /// - Parameter isNews: Whether the cluster may have changed since the last survey.
     mutating func survey(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ view: ClusterView) -> [Proposal] {
@@ -84,7 +84,7 @@ struct GangRecovery: Sendable {
     // MARK: Pins
 
     /// The pods to evict because they are pinned to a node that is gone or full. A pin (a required node affinity to one
-    /// node) cannot be changed, so only a new pod helps. Pods that no controller would replace are not returned: they
+    /// node) cannot be changed, so only a new pod helps. Protected pods are not returned: they
     /// stay pending and report the reason (`addingStuckPods`).
     private mutating func uselessPins(isNews: Bool, _ view: ClusterView) -> [(PodKey, EvictionReason)] {
         if isNews { self.pinned.lookAtStuck(view.now) }
