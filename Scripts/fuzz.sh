@@ -38,7 +38,7 @@ swift_flags=(-package-name berth -parse-as-library -swift-version 6 -wmo -Onone 
     -enable-upcoming-feature MemberImportVisibility -Xcc -DYAML_DECLARE_STATIC
     -Xcc -fmodule-map-file=Fuzz/modules/module.modulemap -Xcc -fmodule-map-file=Sources/C/CCurl/module.modulemap
     -Xcc -fmodule-map-file="$yams/Sources/CYaml/include/module.modulemap")
-for module in Primitives SchedulingModel PlacementSolver PlacementVerifier SchedulingCycle CapacityPlanner ControlLoop \
+for module in Primitives SchedulingModel \
     KueueAdmission KubernetesAPI CEL BerthSettings ClusterImport HTTPTransport KubernetesClient; do
     mapfile -t sources < <(find Sources/*/"$module" -name '*.swift' | sort)
     swiftc "${swift_flags[@]}" -module-name "$module" -emit-module -emit-module-path "$scratch/$module.swiftmodule" \
