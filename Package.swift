@@ -70,7 +70,7 @@ let package = Package(
         .target(name: "CJSONDocument", path: "Sources/C/CJSONDocument", linkerSettings: [.linkedLibrary("simdjson")]),
 
         module("Primitives", on: .core),
-        module("SchedulingModel", on: .core),
+        module("SchedulingModel", on: .core, imports: ["Primitives"]),
         module(
             "PlacementSolver", on: .core, imports: ["SchedulingModel"],
             // Square roots and rounding, for executables that link nothing else of the C library.
@@ -195,7 +195,7 @@ let package = Package(
             "TraceRuns", on: .app,
             imports: [
                 "BerthSettings", "CapacityPlanner", "ClusterImport", "CommandIO", "ControlLoop", "KubernetesAPI",
-                "LoopImport", "PlanReport", "SchedulingModel", "TraceReplay",
+                "LoopImport", "PlanReport", "Primitives", "SchedulingModel", "TraceReplay",
             ]),
         module(
             "Comparing", on: .app,
@@ -238,11 +238,11 @@ let package = Package(
         tests(
             "BerthTests",
             imports: [
-                "Advising", "AuditLog", "Berth", "ClusterHistory", "ClusterImport", "CommandIO", "Comparing",
-                "ControlLoop", "Controller", "ControllerServices", "FakeAPIServerCommand", "FakeKubernetesAPI",
-                "HTTPServing", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient", "LoopImport",
-                "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender", "SchedulingCycle",
-                "SchedulingModel", "ServingAdvisor", "TestSupport", "TraceReplay", "TraceRuns",
+                "Advising", "AuditLog", "Berth", "BerthSettings", "ClusterHistory", "ClusterImport", "CommandIO",
+                "Comparing", "ControlLoop", "Controller", "ControllerServices", "FakeAPIServerCommand",
+                "FakeKubernetesAPI", "HTTPServing", "HTTPTransport", "Inspection", "KubernetesAPI", "KubernetesClient",
+                "LoopImport", "PlacementVerifier", "PlanReport", "PrometheusClient", "SchedulerExtender",
+                "SchedulingCycle", "SchedulingModel", "ServingAdvisor", "TestSupport", "TraceReplay", "TraceRuns",
                 .product(name: "ArgumentParser", package: "swift-argument-parser"),
             ], exclude: ["KubeScheduler", "Openb", "SavedInputs"]),
         tests("CELTests", imports: ["CEL", "KubernetesAPI"]),

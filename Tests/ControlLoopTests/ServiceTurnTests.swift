@@ -14,7 +14,7 @@ struct ServiceTurnTests {
             ($0.labels, $0.controllerName, $0.stopCost) = (["app": "chat"], "chat", StopCost(.replica))
             $0.runTime.isService = true
         }
-        pod.replica = Replica(
+        pod.state.replica = Replica(
             service: ServiceKey(namespace: "ml", name: "chat"), isReady: isReady, isSafeToEvict: isSafe)
         return pod
     }

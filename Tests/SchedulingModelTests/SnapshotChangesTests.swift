@@ -22,6 +22,8 @@ struct SnapshotChangesTests {
         "mayPreempt": { $0.mayPreempt.toggle() },
         "isDaemonOrStaticPod": { $0.isDaemonOrStaticPod.toggle() },
         "controllerName": { $0.controllerName = "c" },
+        "image": { $0.image = ImageID("i") },
+        "boxedReplica": { $0.replica = Replica(service: ServiceKey(namespace: "ml", name: "s"), isReady: true) },
         "isControlledByPod": { $0.isControlledByPod.toggle() },
         "boxedStall": { $0.stall = Stall(.starting, sinceSeconds: 1) },
         "isProtected": { $0.isProtected.toggle() },
@@ -52,6 +54,7 @@ struct SnapshotChangesTests {
         "nvlinkDomain": { $0.nvlinkDomain = "d" },
         "providerID": { $0.providerID = "aws:///i-1" },
         "isSpot": { $0.isSpot = true },
+        "largeImages": { $0.largeImages = [ImageID("i")] },
         "endSeconds": { $0.endSeconds = 1 },
         "numa": {
             let devices = NUMALayout.Devices(.nvidiaGPU, capacity: [4], allocatable: [4], available: [4])

@@ -72,6 +72,7 @@ public struct Journal: Sendable {
         case .evict(_, .replaced(let node)):
             line["emptiedNode"] = .string(node.rawValue)
             line["replacedNode"] = .string(node.rawValue)
+        case .evict(_, .leavesSpot(let node)): line["spotNode"] = .string(node.rawValue)
         case .evict(_, .moved(let gang)): line["waitingGang"] = .string(gang.description)
         case .evict(_, .gangMoves(let gang, let node)):
             line["interruptedNode"] = .string(node.rawValue)

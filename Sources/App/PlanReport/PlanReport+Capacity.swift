@@ -74,7 +74,7 @@ extension KeptNode.Reason {
         case .noController: "\(subject) has no controller that would create it again"
         case .pinnedPod: "\(subject) may run on this node only"
         case .terminatingPod: "\(subject) is still terminating"
-        case .podDisruptionBudget where self.protection != nil:
+        case .podDisruptionBudget where self.protection == .impliedBudget:
             "the service of \(subject) has too few other ready replicas; an only replica moves if it has cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
         case .podDisruptionBudget: "the disruption budget of \(subject) allows no eviction"
         case .noRoomElsewhere: "\(subject) fits on no other node"

@@ -17,7 +17,8 @@ extension PlanReport {
                     + self.idleLines(style) { $0.gang == key }
             }
         // That warning is about other work, or repeats the lines about the stop.
-        let warnings = self.warningSection(style, without: Self.spotWarning)
+        let (node, market, onlyReplica) = Self.serviceWarnings
+        let warnings = self.warningSection(style, without: [Self.spotWarning, node, market, onlyReplica])
         return (warnings.isEmpty ? [] : warnings + [""]) + lines
     }
 

@@ -26,8 +26,10 @@ public struct PlanWarning: Hashable, Sendable {
 }
 
 extension PlanReport {
-    func warningSection(_ style: TableStyle, without code: String? = nil) -> [String] {
-        guard case let warnings = self.warnings.filter({ $0.code != code }), !warnings.isEmpty else { return [] }
+    func warningSection(_ style: TableStyle, without codes: [String] = []) -> [String] {
+        guard case let warnings = self.warnings.filter({ !codes.contains($0.code) }), !warnings.isEmpty else {
+            return []
+        }
         return [style.heading("Warnings")]
             + warnings.map { "  \(style.warning($0.code)): \($0.message.onOneLine)" }
     }

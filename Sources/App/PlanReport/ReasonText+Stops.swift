@@ -23,7 +23,7 @@ extension ReasonText {
         case .some: return "; that ends the work of \(names(ending))"
         case nil: break
         }
-        if let job = pods.first(where: { $0.stopCost.gangCause == .noRetries })?.jobRetries?.job {
+        if let job = pods.first(where: { $0.stopCost.sharedCause == .noRetries })?.jobRetries?.job {
             return "; Job \(job) will fail if its other pods stop too"
         }
         let (repeating, local) = (
@@ -50,6 +50,9 @@ extension ReasonText {
         guard pending.reason == .nodeAffinityMismatch || pending.evidence.nodesByReason[.nodeAffinityMismatch] != nil,
             let pod = self.pods([pending.pod]).first, pod.constraints.avoidsSpot
         else { return nil }
+        if pod.isAnchor {
+            return "one replica of its service stays off spot nodes, because the cloud has reclaimed some lately"
+        }
         let why =
             pod.stopCost.kind == .ends
             ? "one interruption would end its work" : "interruptions cost it more than spot saves"

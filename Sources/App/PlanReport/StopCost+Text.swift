@@ -26,7 +26,7 @@ extension StopCost {
     static let safeToEvictLine: String = "cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
 
     package var causeText: String {
-        let pod = self.gangCause == nil ? "the pod" : "a member of its gang"
+        let pod = self.sharedCause == nil ? "the pod" : "a member of its gang"
         return switch self.cause {
         case .unstated: "nothing is known about the owner of \(pod)"
         case .replica: "its controller keeps its replicas running"
@@ -37,7 +37,7 @@ extension StopCost {
         case .session: "\(pod) is a notebook or the head of a Ray cluster, and what runs in it is lost"
         case .unknownOwner(let kind): "Berth does not know whether its \(kind.prefix(80)) replaces \(pod)"
         case .noController: "\(pod) has no controller"
-        case .noRetries where self.gangCause == nil: "its Job has no retry left, and fails"
+        case .noRetries where self.sharedCause == nil: "its Job has no retry left, and fails"
         case .noRetries: "its Job has fewer retries left than pods, and fails"
         case .ownerFails(let kind, _): "its \(kind) fails if it loses \(pod)"
         }
@@ -45,14 +45,14 @@ extension StopCost {
 
     /// The line that would make the stop cheaper; nil if it is cheap.
     var advice: String? {
-        let annotate = "annotate \(self.gangCause == nil ? "the pod" : "all members") with"
+        let annotate = "annotate \(self.sharedCause == nil ? "the pod" : "all members") with"
         return switch self.cause {
         case .unstated, .replica, .checkpoints, .safeToEvict, .lostWorkHours: nil
         case .noCheckpoints: "if the program resumes from checkpoints, \(annotate) \(Self.checkpointLine)"
         case .session: "if that does no harm, \(annotate) \(Self.safeToEvictLine)"
         case .unknownOwner: "if it does and the program resumes, \(annotate) \(Self.checkpointLine)"
         case .noController: "run it as a Job with retries"
-        case .noRetries where self.gangCause == nil:
+        case .noRetries where self.sharedCause == nil:
             "raise the Job's backoffLimit, or a JobSet's failurePolicy.maxRestarts"
         case .noRetries:
             "raise backoffLimit, or replace it by backoffLimitPerIndex: 10 in an Indexed Job, or raise a JobSet's failurePolicy.maxRestarts"

@@ -46,17 +46,21 @@ struct BillReport {
 
     /// A table of every machine, and of every run of a job.
     static func ledger(of outcomes: [JobOutcome], _ machines: [BoughtMachine]) -> String {
-        let bought = machines.map { machine in
-            let key = machine.offering.key
-            return ["machine", String(machine.number), String(machine.launchSeconds), String(machine.endSeconds)]
-                + ["\(key.zone) \(key.capacityType.rawValue)"]
-        }
         let runs = outcomes.flatMap { outcome in
             outcome.runs.map { run in
                 ["run", outcome.job.name, String(run.startSeconds), String(run.endSeconds)]
                     + [run.nodes.map { String($0) }.joined(separator: " ")]
             }
         }
-        return ([["kind", "name", "start", "end", "where"]] + bought + runs).map(CSVText.line).joined()
+        return Self.ledger(of: machines, followedBy: runs)
+    }
+
+    static func ledger(of machines: [BoughtMachine], followedBy rows: [[String]]) -> String {
+        let bought = machines.map { machine in
+            let key = machine.offering.key
+            return ["machine", String(machine.number), String(machine.launchSeconds), String(machine.endSeconds)]
+                + ["\(key.zone) \(key.capacityType.rawValue)"]
+        }
+        return ([["kind", "name", "start", "end", "where"]] + bought + rows).map(CSVText.line).joined()
     }
 }

@@ -9,11 +9,9 @@ final class BillWithoutSpot: Sendable {
     private let bill = Mutex<Bill?>(nil)
 
     init(_ original: JobReplay.Setup) {
-        var (setup, pools) = (original, original.cluster.pools)
-        for index in pools.indices { pools[index].offerings.removeAll { $0.key.capacityType == .spot } }
-        guard pools != setup.cluster.pools, pools.contains(where: { !$0.offerings.isEmpty }) else { return }
-        setup.cluster = JobCluster(
-            nodeCount: setup.cluster.nodeCount, gpusPerNode: setup.cluster.gpusPerNode, pools: pools)
+        guard let cluster = original.cluster.withoutSpot else { return }
+        var setup = original
+        setup.cluster = cluster
         DispatchQueue.global().async(group: self.group) { [setup] in
             var replay = JobReplay(setup)
             let bill = (try? replay.run()).map { Bill($0, machines: replay.machines, on: setup.cluster) }

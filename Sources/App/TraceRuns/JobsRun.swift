@@ -49,8 +49,7 @@ package struct JobsRun {
             setup.assumesCheckpoints = settings.capacity.assumesCheckpoints
             setup.topologyWait = self.topologyWait
             if let spotFolder {
-                let zones = cluster.pools.flatMap(\.offerings).filter { $0.key.capacityType == .spot }.map(\.key.zone)
-                setup.spotCapacities = try SpotTraceFolder(path: spotFolder).capacities(of: Set(zones))
+                setup.spotCapacities = try SpotTraceFolder(path: spotFolder).capacities(of: cluster.spotZones)
             }
             return CommandResponse(standardOutput: try self.text(of: setup), standardError: warnings, status: .success)
         } catch {
@@ -67,9 +66,7 @@ package struct JobsRun {
         for finding in findings { warnings += "\(finding)\n" }
         let largest = JobCluster.largestMachine(of: pools)?.deviceCount
         if largest == nil, !pools.isEmpty, self.nodeCount == nil {
-            throw InputError(
-                path: self.configurationFile ?? "", found: "no pool that offers accelerators",
-                expected: "a pool with a known machine type, a zone and a price")
+            throw .noAccelerators(in: self.configurationFile ?? "")
         }
         return JobCluster(
             nodeCount: self.nodeCount ?? 0,

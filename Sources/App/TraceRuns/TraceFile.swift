@@ -56,3 +56,11 @@ enum TraceFile {
             : .failed(.internalError, ["internal error, please report it: \(error)"])
     }
 }
+
+extension InputError {
+    static func noAccelerators(in configurationFile: String) -> InputError {
+        InputError(
+            path: configurationFile, found: "no pool that offers accelerators",
+            expected: "a pool with a known machine type, a zone and a price")
+    }
+}

@@ -11,6 +11,8 @@ struct AvailableOfferings {
     private let blocked: Set<OfferingKey>
     /// If set, only pools of this priority may be bought from.
     private var onlyPriority: Int?
+    /// If set, only these offerings may be bought.
+    private var onlyOfferings: Set<Int>?
     private var terms = DeadlineTerms.cheapest
     var scope = PurchaseScope.all
     /// The nodes that are about to be bought, by offering.
@@ -45,6 +47,12 @@ struct AvailableOfferings {
         return available
     }
 
+    func only(offerings: [Int]) -> AvailableOfferings {
+        var available = self
+        available.onlyOfferings = Set(offerings)
+        return available
+    }
+
     func only(_ terms: DeadlineTerms) -> AvailableOfferings {
         var available = self
         available.terms = terms
@@ -69,6 +77,7 @@ struct AvailableOfferings {
     }
 
     func isOpen(_ offering: Int, count: Int) -> Bool {
+        if self.onlyOfferings?.contains(offering) == false { return false }
         guard self.allows(offering, self.scope), self.secondsToEnd(of: offering) ?? .max >= Self.leastLifeSeconds
         else { return false }
         guard self.terms.allows(self.offerings[offering].key.capacityType) else { return false }
@@ -170,6 +179,11 @@ struct AvailableOfferings {
         return Launch(
             offering: offering, count: count, template: self.offerings[offering].template, pool: pool.name,
             sharedLevel: pool.launchLevel, sharesNVLink: pool.launchSharesNVLink)
+    }
+
+    /// - Parameter counts: The number of nodes, by offering.
+    func launches(_ counts: [Int: Int]) -> [Launch] {
+        counts.sorted { $0.key < $1.key }.map { self.launch(of: $0.key, count: $0.value) }
     }
 
     /// The on-demand price of the same instance type and zone in the same pool.

@@ -90,12 +90,10 @@ struct CapacityDemand {
                 let node = pod.node.flatMap(snapshot.nodeIndex)
             else { continue }
             placed[top, default: PlacedMembers()].count += 1
-            if let zone = snapshot.nodes[node].labels[Self.zoneLabel] { placed[top]?.zones.insert(zone) }
+            if let zone = snapshot.nodes[node].zone { placed[top]?.zones.insert(zone) }
         }
         return placed
     }
-
-    private static let zoneLabel = "topology.kubernetes.io/zone"
 
     private static func requiredAxes(of key: PodGroupKey, in snapshot: ClusterSnapshot) -> [TopologyAxis] {
         guard let group = snapshot.group(key) else { return [] }

@@ -46,6 +46,7 @@ extension CapacityPlanner {
         let (before, first) = (available, singles.filter { trial.isPending($0) })
         guard !first.isEmpty else { return 0 }
         let whole = self.choice(for: first, in: trial.original, available, &refusals)
+        try self.buyByDomain(first, &available, &trial)
         for priority in available.priorities {
             // Pools of lower priority may still fit the pods, so with several priorities a failure in this round is not
             // reported.
@@ -55,11 +56,15 @@ extension CapacityPlanner {
                 var noted = isOnly ? refusals : UnservedReasons()
                 let open = available.only(priority: priority)
                 let choice =
-                    isOnly && round == 0 ? whole : self.choice(for: waiting, in: trial.original, open, &noted)
+                    isOnly && round == 0 && waiting == first
+                    ? whole : self.choice(for: waiting, in: trial.original, open, &noted)
                 if isOnly { refusals = noted }
                 guard !choice.launches.isEmpty else { break }
                 let nodeCount = trial.boughtNodeCount
-                trial.add(choice.launches, for: nil)
+                var markets = trial.markets(of: waiting)
+                trial.add(
+                    markets.divide(choice.launches, for: waiting, in: trial.original, open, self.interruptions),
+                    for: nil)
                 try trial.replan(self.configuration)
                 trial.dropUnusedNodes()
                 if trial.boughtNodeCount == nodeCount { break }
@@ -77,11 +82,47 @@ extension CapacityPlanner {
     /// The maximum number of searches for each pool priority. The planner may pack pods differently from `CoverSearch`.
     /// The search is repeated for the pods that are left over.
     private static let coverRounds = 3
+    /// Buys for the pods that say where they want to run. Preferences yield to the pools' limits.
+    private func buyByDomain(
+        _ pods: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
+    ) throws(RefusedPlan) {
+        let snapshot = trial.original
+        let choosy = pods.filter {
+            snapshot.pods[$0].statesPlacement && snapshot.pods[$0].constraints.requiredPodAffinity.isEmpty
+        }
+        guard !choosy.isEmpty, case let placed = trial.snapshot else { return }
+        var (domains, markets, counts) = (DomainChoice(), trial.markets(of: choosy), [Int: Int]())
+        for shape in DemandShape.shapes(of: choosy, in: snapshot) {
+            domains.add(shape, among: self.cheapestFirst(for: shape.pod, available), available, in: placed)
+        }
+        // The lots of one workload's hosts are equal, and need one search.
+        var known: [[Int]: [[PodDemand]: [Launch]]] = [:]
+        for (lot, pods) in domains.podsByLot.sorted(by: { $0.value[0] < $1.value[0] }) {
+            let (open, demands) = (available.only(offerings: lot.offerings), pods.map { PodDemand(snapshot.pods[$0]) })
+            var ignored = UnservedReasons()
+            let cheapest =
+                known[lot.offerings]?[demands] ?? self.choice(for: pods, in: snapshot, open, &ignored).launches
+            known[lot.offerings, default: [:]][demands] = cheapest
+            for launch in markets.divide(cheapest, for: pods, in: snapshot, open, self.interruptions) {
+                counts[launch.offering, default: 0] += launch.count
+            }
+        }
+        guard !available.trim(&counts) || domains.hasRequiredRules, !counts.isEmpty else { return }
+        let others = Set(pods).subtracting(domains.podsByLot.values.joined())
+        trial.add(available.launches(counts), for: nil)
+        trial.withheld.formUnion(others)
+        try trial.replan(self.configuration)
+        trial.dropUnusedNodes()
+        trial.withheld.subtract(others)
+        if !others.isEmpty { try trial.replan(self.configuration) }
+        available.take(used: trial.usedNodes)
+    }
+
     /// The maximum number of trials in `buyZoneByZone`.
     private static let zoneTrialLimit = 12
 
-    /// Tries the cheapest offering of each zone for pending pods with pod affinity, anti-affinity or topology spread.
-    /// Such a pod may not fit on the cheapest node, but may fit on a node in another zone.
+    /// Tries the cheapest offering of each zone for the pods that their rules still keep pending, such as a required pod
+    /// affinity.
     private func buyZoneByZone(
         _ pods: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {
@@ -110,6 +151,14 @@ extension CapacityPlanner {
 
     /// The cheapest open offering of each zone, cheapest first. Ties go to the order of the pools.
     private func cheapestByZone(for pod: PodState, _ available: AvailableOfferings) -> [Int] {
+        var zones: Set<String> = []
+        return self.cheapestFirst(for: pod, available).filter {
+            zones.insert(available.offerings[$0].key.zone).inserted
+        }
+    }
+
+    /// The open offerings that run the pod.
+    private func cheapestFirst(for pod: PodState, _ available: AvailableOfferings) -> [Int] {
         let fitting = available.openOfferings.filter {
             available.offerings[$0].template.slice == nil
                 && CoverProblem.runs(pod, on: available.offerings[$0].template)
@@ -120,8 +169,7 @@ extension CapacityPlanner {
                 offering: $0
             )
         }
-        var zones: Set<String> = []
         return costs.sorted { ($0.cost, $0.offering) < ($1.cost, $1.offering) }.map(\.offering)
-            .filter { zones.insert(available.offerings[$0].key.zone).inserted }
+
     }
 }

@@ -143,6 +143,7 @@ public struct CapacityPlanner: Sendable {
     ) throws(RefusedPlan) {
         var (reserved, counts, isAdded) = (available, trial.usedNodes, false)
         let fitting = try trial.membersThatFit(gangs, self.configuration)
+        var markets = trial.markets(of: gangs.flatMap(\.pods))
         for gang in gangs {
             // Unless the gang must share a topology domain, buy only for the members that do not fit on existing nodes.
             // If these new nodes turn out to be too few, the gang is tried again alone.
@@ -150,7 +151,9 @@ public struct CapacityPlanner: Sendable {
             rest.pods = gang.requiredAxes.isEmpty ? gang.pods.filter { !fitting.contains($0) } : gang.pods
             let launches = GangLaunches(
                 rest, available: reserved, interruptions: self.interruptions, snapshot: trial.original)
-            guard !rest.pods.isEmpty, let launch = launches.candidates.first else { continue }
+            guard !rest.pods.isEmpty,
+                let launch = markets.choose(among: launches, in: trial.original, reserved, self.interruptions)
+            else { continue }
             trial.add([launch], for: gang.key)
             counts[launch.offering, default: 0] += launch.count
             reserved.take(used: counts)
@@ -228,8 +231,7 @@ public struct CapacityPlanner: Sendable {
         var counts: [Int: Int] = [:]
         for node in cover.nodes { counts[open[node.pattern.offering], default: 0] += node.count }
         if available.trim(&counts) { refusals.note(shapes.flatMap(\.pods), .offeringsExhausted) }
-        let launches = counts.sorted { $0.key < $1.key }.map { available.launch(of: $0.key, count: $0.value) }
-        return (launches, cover.lowerBound)
+        return (available.launches(counts), cover.lowerBound)
     }
 
     /// The pod shapes that fit on at least one available offering. For the other shapes, records why no node is bought.

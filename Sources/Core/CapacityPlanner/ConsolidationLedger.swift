@@ -90,7 +90,8 @@ struct ConsolidationLedger {
             topology: self.snapshot.topology)
         let plan = try Planner(configuration: configuration).plan(trial)
         guard plan.pending.isEmpty, plan.assignments.count == pods.count,
-            !plan.assignments.contains(where: { self.limits.closedNodes.contains($0.node) })
+            !plan.assignments.contains(where: { self.limits.closedNodes.contains($0.node) }),
+            self.snapshot.keepsPreferences(after: plan.assignments, in: trial)
         else { return nil }
         return plan.assignments
     }

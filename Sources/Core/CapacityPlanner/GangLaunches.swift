@@ -6,9 +6,10 @@ struct GangLaunches {
     /// The launches to try, best first. They are compared by these rules, in order:
     /// 1. The zone already has members of the gang.
     /// 2. All members of an elastic gang fit.
-    /// 3. The pool has a higher priority.
-    /// 4. The expected cost is lower.
-    /// 5. The offering comes first in the order of the pools.
+    /// 3. The members' preferred node affinity weighs more.
+    /// 4. The pool has a higher priority.
+    /// 5. The expected cost is lower.
+    /// 6. The offering comes first in the order of the pools.
     ///
     /// If the gang's deadline calls for spot or for on-demand nodes, the other capacity type is left out or comes last.
     private(set) var candidates: [Launch] = []
@@ -62,10 +63,13 @@ struct GangLaunches {
         func isAllowed(_ launch: Launch) -> Bool {
             gang.terms.allows(available.offerings[launch.offering].key.capacityType)
         }
-        func order(_ candidate: (launch: Launch, cost: Double, isPart: Bool)) -> (Int, Int, Int, Double, Int) {
+        let choosy = shapes.filter(\.pod.statesPlacement).map(\.pod.constraints)
+        func order(_ candidate: (launch: Launch, cost: Double, isPart: Bool)) -> (Int, Int, Int, Int, Double, Int) {
             let offering = candidate.launch.offering
+            let weight = choosy.reduce(0) { $0 + $1.affinityWeight(of: candidate.launch.template) }
             return (
-                isFar(candidate.launch), candidate.isPart ? 1 : 0, -available.priority(of: offering), candidate.cost,
+                isFar(candidate.launch), candidate.isPart ? 1 : 0, -weight, -available.priority(of: offering),
+                candidate.cost,
                 offering
             )
         }

@@ -43,7 +43,7 @@ struct PurchaseScopes {
     /// - Parameter pods: Pods that share a purchase, as positions in the snapshot.
     func scope(of pods: [Int]) -> PurchaseScope {
         let states = pods.map { self.snapshot.pods[$0] }
-        var scope = PurchaseScope(avoidsSpot: self.spotRule.avoidsSpot(states))
+        var scope = PurchaseScope(avoidsSpot: states.contains(where: \.isAnchor) || self.spotRule.avoidsSpot(states))
         scope.needsNoAccelerator = self.sparesAccelerators && !states.contains(where: \.justifiesAccelerators)
         scope.isSeenByAutoscaler = states.allSatisfy { self.seenByAutoscaler.contains($0.key) }
         guard !self.lifetimes.isEmpty, let longest = states.compactMap(\.knownRunSeconds).max(),

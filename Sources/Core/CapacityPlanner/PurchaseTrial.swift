@@ -83,16 +83,22 @@ struct PurchaseTrial {
             sharesNVLink: launch.sharesNVLink)
     }
 
-    /// Places pending pods and binds them in the trial.
-    mutating func replan(_ configuration: PlannerConfiguration) throws(RefusedPlan) {
+    /// The cluster with the bought nodes, and without the withheld pods.
+    var snapshot: ClusterSnapshot {
         let pods =
             self.withheld.isEmpty
             ? self.pods
             : self.pods.indices.filter { !self.withheld.contains($0) || !self.isPending($0) }.map { self.pods[$0] }
-        let snapshot = ClusterSnapshot(
+        return ClusterSnapshot(
             nodes: self.original.nodes + self.bought.map(\.state), pods: pods, groups: self.original.groups,
             topology: self.original.topology)
-        self.bind(try Planner(configuration: configuration).plan(snapshot).assignments)
+    }
+
+    func markets(of pods: [Int]) -> ServiceMarkets { ServiceMarkets(of: pods.map { self.pods[$0] }, in: self.snapshot) }
+
+    /// Places pending pods and binds them in the trial.
+    mutating func replan(_ configuration: PlannerConfiguration) throws(RefusedPlan) {
+        self.bind(try Planner(configuration: configuration).plan(self.snapshot).assignments)
     }
 
     /// Removes bought nodes that are still empty.

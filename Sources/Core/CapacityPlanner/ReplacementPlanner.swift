@@ -30,6 +30,8 @@ public struct ReplacementPlanner: Sendable {
         package var staying: [NodeName: String?]
         /// The pods on the bought nodes, and the other members of their gangs.
         package var pods: [PodState]
+        /// Further nodes to which the anchors among the pods may move.
+        package var anchorNodes: Set<NodeName> = []
 
         package init(
             bought: [(node: ConsolidationPlanner.OwnedNode, offering: NodeOffering)],
@@ -218,6 +220,7 @@ public struct ReplacementPlanner: Sendable {
     package func firstThatFits(
         _ offers: [Offer], _ workload: Workload, in snapshot: ClusterSnapshot, pools: [NodePool]
     ) throws(RefusedPlan) -> Offer? {
+        let offers = self.preferringOtherMarkets(offers, workload, in: snapshot)
         // The zones of one type have almost the same price, and would use up the trials.
         var types: Set<String> = []
         let firsts = offers.filter { types.insert($0.offering.key.instanceType).inserted }
@@ -234,6 +237,24 @@ public struct ReplacementPlanner: Sendable {
         return nil
     }
 
+    /// Puts first an offer that is as good as the cheapest, in the market in which the services have the fewest machines.
+    private func preferringOtherMarkets(
+        _ offers: [Offer], _ workload: Workload, in snapshot: ClusterSnapshot
+    ) -> [Offer] {
+        guard let best = offers.first, case let services = ServiceMarkets.services(of: workload.pods), !services.isEmpty
+        else { return offers }
+        let options =
+            [best]
+            + offers.filter {
+                ($0.count, $0.minCount) == (best.count, best.minCount)
+                    && ServiceMarkets.isAlternative(
+                        $0.offering, to: best.offering, for: workload.pods, self.interruptions)
+            }
+        var markets = ServiceMarkets(of: workload.pods, in: snapshot)
+        let chosen = options[markets.add(toOneOf: options.map(\.offering.key), for: services)]
+        return [chosen] + offers.filter { $0 != chosen }
+    }
+
     /// The places of all the workload's pods on the new nodes and those that stay; nil if a pod does not fit.
     ///
     /// - Parameter new: They may be in the snapshot already.
@@ -245,7 +266,9 @@ public struct ReplacementPlanner: Sendable {
         // The other nodes stay in the trial, because their pods may attract or repel.
         let others = snapshot.nodes.filter { !old.contains($0.name) && !added.contains($0.name) }.map { state in
             var node = state
-            if workload.staying[node.name] == nil { node.allocatable[.pods] = 0 }
+            if workload.staying[node.name] == nil, !workload.anchorNodes.contains(node.name) {
+                node.allocatable[.pods] = 0
+            }
             return node
         }
         let pods = snapshot.pods.compactMap { state -> PodState? in
@@ -253,11 +276,16 @@ public struct ReplacementPlanner: Sendable {
             var pod = state
             pod.schedulingPhase = .pending
             pod.dropDevices()
+            if !workload.anchorNodes.isEmpty, !pod.isAnchor { pod.nominatedNode = new.first?.name }
             return pod
         }
         let trial = ClusterSnapshot(
             nodes: others + new, pods: pods, groups: snapshot.groups, topology: snapshot.topology)
         let plan = try Planner(configuration: self.configuration).plan(trial)
-        return plan.pending.isEmpty && plan.assignments.count == moving.count ? plan.assignments : nil
+        guard plan.pending.isEmpty, plan.assignments.count == moving.count,
+            workload.anchorNodes.isEmpty || plan.assignments.contains(where: { added.contains($0.node) }),
+            snapshot.keepsPreferences(after: plan.assignments, in: trial)
+        else { return nil }
+        return plan.assignments
     }
 }

@@ -7,6 +7,7 @@ package import SchedulingModel
 /// | ends | unless it states a short run time |
 /// | repeats | once its lost runs have cost more than such a run saves, or if its stated run time would cost more there |
 /// | resumes | if the time between its checkpoints would cost more there |
+/// | serves | with one replica, while the market reclaims machines |
 ///
 /// No work does if no pool could ever buy it on demand, for example because it selects spot. Capacity reservations do
 /// not count, because they may be in use for months.
@@ -56,12 +57,22 @@ package final class SpotRule {
         return self.avoidsSpot(
             pods.map { state in
                 var pod = state
-                if isLastTry { pod.stopCost.gangCause = .noRetries }
+                if isLastTry { pod.stopCost.sharedCause = .noRetries }
                 if pod.stopCost.kind == .repeats {
                     pod.stopCost.lostRuns.add(seconds: pod.secondsRun(atSeconds: now) ?? 0)
                 }
                 return pod
             })
+    }
+
+    /// Whether one replica of a service stays off spot: a market that could run it reclaims machines, and a pool could buy
+    /// it on demand.
+    ///
+    /// - Parameter pods: The pods of one replica.
+    package func needsAnchor(_ pods: [PodState], whileReclaiming markets: [NodeOffering]) -> Bool {
+        guard self.hasChoice, let pod = pods.first(where: \.usesDevices) else { return false }
+        return markets.contains { CoverProblem.runs(pod, on: $0.template) }
+            && self.offers(for: pods).contains { !$0.isSpot }
     }
 
     /// What the work would save per hour if it resumed from checkpoints on spot, in millionths of a dollar.

@@ -90,6 +90,8 @@ public enum EvictionReason: Hashable, Sendable {
     case overran(for: PodKey)
     /// The pod, or another member of its gang, runs on this node, whose cheaper replacement has joined.
     case replaced(NodeName)
+    /// The market reclaims machines, and all replicas of the pod's service run on spot. The successor gets another node.
+    case leavesSpot(NodeName)
 }
 
 extension EvictionReason {
@@ -98,7 +100,7 @@ extension EvictionReason {
         switch self {
         case .interrupted, .gangMoves, .replaced: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated, .moved,
-            .notStarted, .overran:
+            .notStarted, .overran, .leavesSpot:
             false
         }
     }

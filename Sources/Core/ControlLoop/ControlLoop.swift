@@ -34,6 +34,7 @@ public struct ControlLoop: Sendable {
     var directReleases = DirectReleases()
     var gathering: GatheringGroups
     var topologyWaits = TopologyWaits()
+    var spreadWaits = SpreadWaits()
     var preemptions = Preemptions()
     var evictions = Evictions()
     var predecessors = Predecessors()
@@ -64,6 +65,7 @@ public struct ControlLoop: Sendable {
     var replacements = Replacements()
     var cleanups = Cleanups()
     var moves = MovesForGangs()
+    var anchorMoves = AnchorMoves()
     var startTimeouts = StartTimeouts()
     private var cycleDueMillis: Instant?
     /// When the last cycle ran.
@@ -260,7 +262,7 @@ public struct ControlLoop: Sendable {
     /// Times at which a new cycle may decide differently, even if no event arrives.
     func cycleDeadlines(after time: Instant) -> [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
-        deadlines += self.queueDeadlines + self.holds.deadlines
+        deadlines += self.queueDeadlines + self.holds.deadlines + self.spreadWaits.deadlines
         deadlines += self.startTimeouts.deadlines + [self.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {
             deadlines += self.preemptionDeadlines(after: time) + self.capacityCycleDeadlines(after: time)

@@ -30,6 +30,8 @@ public struct PublishedPlan: Sendable {
     package var impairedGangs: [ImpairedGang] = []
     /// The pods and gangs that hold devices and do no work, the most devices first.
     package var idleHolders: [IdleHolder] = []
+    /// The replicas that stay off spot, because the market reclaims machines.
+    package var anchors: Set<PodKey> = []
     /// Pods with a node in the snapshot that are not bound yet.
     public var unbound: Set<PodKey> = []
     /// Why the verifier rejected a trial plan of the capacity planner. A violation is a bug in Berth; nothing is then

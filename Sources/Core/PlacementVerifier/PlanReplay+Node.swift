@@ -47,10 +47,13 @@ extension PlanReplay {
         return kinds + self.volumeUseViolations(of: pod, on: node)
     }
 
-    /// Whether the node matches nodeSelector and required node affinity.
     static func allows(_ constraints: SchedulingConstraints, _ node: NodeState) -> Bool {
+        !(constraints.avoidsSpot && node.isSpot) && Self.specAllows(constraints, node)
+    }
+
+    /// Whether the node matches nodeSelector and required node affinity.
+    static func specAllows(_ constraints: SchedulingConstraints, _ node: NodeState) -> Bool {
         for (key, value) in constraints.nodeSelector where node.labels[key] != value { return false }
-        if constraints.avoidsSpot, node.isSpot { return false }
         guard let affinity = constraints.requiredNodeAffinity else { return true }
         return affinity.matches(name: node.name, labels: node.labels)
     }

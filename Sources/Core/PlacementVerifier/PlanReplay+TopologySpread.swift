@@ -72,7 +72,7 @@ extension PlanReplay {
     private func isIncluded(
         _ node: Int, by constraint: TopologySpreadConstraint, for pod: SchedulingConstraints
     ) -> Bool {
-        if constraint.honorsNodeAffinity, !pod.selectsEveryNode, !Self.allows(pod, self.snapshot.nodes[node]) {
+        if constraint.honorsNodeAffinity, !pod.selectsEveryNode, !Self.specAllows(pod, self.snapshot.nodes[node]) {
             return false
         }
         guard constraint.honorsNodeTaints else { return true }

@@ -5,6 +5,19 @@ extension NodeState {
         set { if newValue != self.isSpot { self.ownStorage().fields.isSpot = newValue } }
     }
 
+    /// Whether a pool has bought the machine at the full price.
+    package var isBoughtOnDemand: Bool {
+        !self.isSpot && self.labels[NodePool.label] != nil && self.labels["karpenter.sh/capacity-type"] != "reserved"
+    }
+
+    package var zone: String? { self.labels["topology.kubernetes.io/zone"] }
+
+    /// The node's machine type and zone, as a spot offering. A cloud reclaims the machines of one such market together.
+    package var spotMarket: OfferingKey? {
+        guard let zone, let type = self.labels["node.kubernetes.io/instance-type"] else { return nil }
+        return OfferingKey(instanceType: type, zone: zone, capacityType: .spot)
+    }
+
     private static let spotLabels: [String: String] = [
         "karpenter.sh/capacity-type": "spot", "eks.amazonaws.com/capacityType": "SPOT",
         "cloud.google.com/gke-spot": "true", "cloud.google.com/gke-preemptible": "true",

@@ -23,6 +23,7 @@ extension NodeState {
         var unreportedDevices: ResourceName?
         var healthFacts = HealthFacts()
         var numa: NUMALayout?
+        var largeImages: [ImageID] = []
     }
 
     @usableFromInline typealias Storage = SharedStorage<Fields>

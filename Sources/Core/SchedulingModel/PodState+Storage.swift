@@ -24,11 +24,13 @@ extension PodState {
         var jobRetries: JobRetries?
         var stopCost = StopCost(.unstated)
         var controllerName: String?
+        var boxedReplica: SharedStorage<Replica>?
         var boxedStall: SharedStorage<Stall>?
         var runTime = RunTime()
         var queueStanding = QueueStanding.waiting
         var mayBorrow = true
         var preemptionCount: UInt8 = 0
+        var image: ImageID?
         var boxedStandIn: SharedStorage<StandIn>?
         var succession = Succession.placedByBerth
         var boxedRollout: RolloutBox?

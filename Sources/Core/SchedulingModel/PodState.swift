@@ -15,7 +15,7 @@ public struct PodState: Hashable, Sendable {
         /// The pod's request is invalid, for the given reason. It stays pending.
         case invalid(String)
 
-        /// The pod's gang is delayed briefly, because more of its members are still being created. Not placed.
+        /// The pod is delayed briefly, for example because members of its gang are still being created. Not placed.
         package static let awaitingMembers = Self.gatedElsewhere(gate: "")
     }
 
@@ -325,8 +325,20 @@ public struct SchedulingConstraints: Hashable, Sendable {
 
     /// Whether the node's labels and name match nodeSelector and required node affinity.
     public func selects(_ node: NodeState) -> Bool {
-        !(self.avoidsSpot && node.isSpot) && self.nodeSelector.allSatisfy { node.labels[$0.key] == $0.value }
+        !(self.avoidsSpot && node.isSpot) && self.selectsBySpec(node)
+    }
+
+    /// Leaves out `avoidsSpot`. A topology spread must count the nodes that kube-scheduler counts.
+    package func selectsBySpec(_ node: NodeState) -> Bool {
+        self.nodeSelector.allSatisfy { node.labels[$0.key] == $0.value }
             && (self.requiredNodeAffinity?.matches(name: node.name, labels: node.labels) ?? true)
+    }
+
+    /// The sum of the weights of the preferred node affinities that the node matches.
+    package func affinityWeight(of node: NodeState) -> Int {
+        self.preferredNodeAffinity.reduce(0) { sum, preference in
+            preference.term.matches(name: node.name, labels: node.labels) ? sum + preference.weight : sum
+        }
     }
 
     /// The first hard taint of `node` that the pod does not tolerate.

@@ -21,11 +21,7 @@ package struct ObservedPodReader {
             isRecreated: Self.hasController(object.value))
         pod.isPinnedByUs = pin != nil && annotations?[PlacementMarks.pinnedNode]?.string == pin?.rawValue
         pod.asksExtender = self.asksExtender(object.value)
-        if state.stopCost.kind == .serves, !state.isDaemonOrStaticPod, let serving = ServingPod(object.value) {
-            pod.replica = Replica(
-                service: ServiceKey(namespace: state.key.namespace, name: serving.service), isReady: serving.isReady,
-                isSafeToEvict: serving.isSafeToEvict)
-        }
+        if state.node != nil, state.usesDevices, state.replica != nil { pod.deletionCost = DeletionCost(of: object) }
         pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
         pod.wasEvicted = state.isTerminating && Self.hasEvictionCondition(object.value)
         let answer = annotations?[Self.interruptionAnnotation] ?? annotations?[Self.formerInterruptionAnnotation]

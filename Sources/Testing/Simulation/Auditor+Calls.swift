@@ -38,7 +38,9 @@ extension Auditor {
                     replica.placedCount(of: top, isGone: replica.isLeaving) >= group.minMember
                 else { continue }
                 self.report("\(target.key) is evicted with its gang, which is whole, at \(now)")
-            case .preempted, .interrupted, .consolidated, .gangMoves, .moved, .notStarted, .overran, .replaced: break
+            case .preempted, .interrupted, .consolidated, .gangMoves, .moved, .notStarted, .overran, .replaced,
+                .leavesSpot:
+                break
             }
         }
     }

@@ -42,7 +42,8 @@ extension Auditor {
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
             if case .gangMoves = reason { self.checkGang(of: pod, world) }
-        case .consolidated, .replaced, .moved, .overran:
+        case .consolidated, .replaced, .moved, .overran, .leavesSpot:
+            self.checkService(of: pod, reason, world)
             self.checkMark(of: pod, reason, world)
             self.checkWork(of: pod, reason, world)
             self.checkGang(of: pod, world)
@@ -59,6 +60,23 @@ extension Auditor {
     private mutating func checkMark(of pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
         guard pod.state.refusesDisruption else { return }
         self.report("\(pod.state.key) has do-not-disrupt, and is evicted as \(reason) at \(world.now)")
+    }
+
+    /// Reports the move of a service's last ready replica, unless its own budget allows that.
+    private mutating func checkService(of pod: ObservedPod, _ reason: EvictionReason, _ world: ChaosWorld) {
+        guard let replica = pod.state.replica, replica.isReady, world.store.minAvailable[replica.service.name] == nil,
+            let workload = world.workloads.first(where: { $0.owns(pod.state.key) }), !workload.isDeleted
+        else { return }
+        let isServed = world.store.podsByKey.contains {
+            $0.key != pod.state.key && $0.state.replica == replica && !$0.state.isTerminating
+        }
+        let hasJustLostOne = self.departures.keys.contains { uid, key in
+            workload.owns(key) && !self.departures.evicted.contains(uid)
+                && self.departures.millis[uid] ?? 0 >= world.now - Self.reactionMillis
+        }
+        guard !isServed, !hasJustLostOne else { return }
+        self.report(
+            "service \(workload.name) is dark, because \(pod.state.key) is evicted as \(reason) at \(world.now)")
     }
 
     /// Reports the eviction that makes an owner give up.

@@ -199,7 +199,9 @@ extension Auditor {
                     || pod.group != nil && $0.group == pod.group
                         && $0.node.map { isMoving || taken.contains($0) } == true
             }
-            if spot.successorsAvoidSpot(stopping, atSeconds: published.wallSeconds) {
+            if published.anchors.contains(pod.key)
+                || spot.successorsAvoidSpot(stopping, atSeconds: published.wallSeconds)
+            {
                 pod.constraints.avoidsSpot = true
             }
             pod.schedulingPhase = .pending

@@ -51,6 +51,8 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
     case trustsFailingWatch
     /// Berth takes every pod for one that resumes from a checkpoint.
     case ignoresStopCosts
+    /// Berth does not know that replicas belong together.
+    case ignoresServices
     /// Berth evicts the members of a gang without dry runs.
     case skipsDryRuns
 
@@ -87,6 +89,7 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
 
     private func distorted(pod: ObservedPod) -> ObservedPod {
         var pod = pod
+        if self == .ignoresServices { pod.state.replica = nil }
         if self == .ignoresStopCosts { (pod.state.stopCost, pod.state.jobRetries) = (StopCost(.unstated), nil) }
         return pod
     }
@@ -96,7 +99,9 @@ public enum BrokenRule: String, Hashable, Sendable, CaseIterable {
         case .ignoresSpendLimits, .ignoresPoolLimits, .ignoresExpiry, .ignoresNeighbour: break
         case .takesThrottlingForFailure, .writesFormerTaints: break
         case .forgetsRefusals: (configuration.firstBackoffSeconds, configuration.longestBackoffSeconds) = (0, 0)
-        case .takesRetirementForInterruption, .undoesOpenLaunch, .trustsFailingWatch, .ignoresStopCosts: break
+        case .takesRetirementForInterruption, .undoesOpenLaunch, .trustsFailingWatch, .ignoresStopCosts,
+            .ignoresServices:
+            break
         case .skipsDryRuns: configuration.triesEvictions = false
         case .reservesNothing: configuration.planner.queue.reserveAfterSeconds = nil
         case .keepsIdleNodes: configuration.idleMillis = Self.neverMillis

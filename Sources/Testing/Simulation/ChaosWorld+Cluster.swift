@@ -82,6 +82,10 @@ extension ChaosWorld {
             self.workloads[index].createdSeconds = max(1, self.now / 1000)
             var pod = self.workloads[index].pod(ordinal)
             pod.controllerName = workload.name
+            if workload.isService {
+                pod.replica = Replica(
+                    service: ServiceKey(namespace: pod.key.namespace, name: workload.name), isReady: false)
+            }
             if self.store.guards[pod.key] == .twoBudgets { pod.labels[SimulatedStore.guardLabel] = "yes" }
             self.store.create(pod, mechanism: workload.mechanism, asksExtender: workload.asksExtender)
             self.kueue?.annotate(self.store.pods[workload.podKey(ordinal)]?.observed, of: index)

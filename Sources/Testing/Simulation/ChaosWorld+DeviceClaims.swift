@@ -85,6 +85,9 @@ extension ChaosWorld {
         if self.replicas[index].loop.needs(cleanup), !self.fate().isLost {
             switch cleanup.kind {
             case .freeClaims: self.releaseDevices(of: cleanup.target.key, uid: cleanup.target.uid)
+            case .setDeletionCost(let cost):
+                guard self.store.pod(cleanup.target.key, uid: cleanup.target.uid) != nil else { break }
+                self.store.update(cleanup.target.key) { $0.observed.deletionCost = .written(cost) }
             case .ungate: self.auditor.report("\(cleanup.target.key) was ungated, although Berth knows its selectors")
             }
         }

@@ -28,6 +28,7 @@ extension ChaosWorld {
     enum KubeletStep {
         case repairPlugin(NodeName)
         case pushImage(workload: String)
+        case passReadinessProbe(PodKey, uid: String)
     }
 
     static var kubeletDisturbances: [(inout ChaosWorld) -> Void] {
@@ -43,7 +44,11 @@ extension ChaosWorld {
             self.kubelets.missingImages.remove(workload)
             for pod in self.store.podsByKey where pod.state.controllerName == workload && pod.state.stall != nil {
                 self.store.update(pod.key) { $0.observed.state.stall = nil }
+                self.loadModel(of: pod.key)
             }
+        case .passReadinessProbe(let key, let uid):
+            guard self.store.pod(key, uid: uid) != nil else { return }
+            self.store.update(key) { $0.observed.state.replica?.isReady = true }
         }
     }
 
@@ -54,7 +59,7 @@ extension ChaosWorld {
         guard let node = self.anyNode(), self.kubelets.brokenPlugins.insert(node.name).inserted else { return }
         self.count("device plugin that fails")
         if let pod = self.store.workPods(on: node.name).first { _ = self.store.delete(pod.key, uid: nil) }
-        self.after(20_000...150_000, .kubeletFault(.repairPlugin(node.name)))
+        self.after(20_000...150_000, .kubeletStep(.repairPlugin(node.name)))
     }
 
     /// Also deletes the workload's first pod, so that its successor needs the image.
@@ -65,7 +70,7 @@ extension ChaosWorld {
         else { return }
         self.count("image that cannot be pulled")
         _ = self.store.delete(workload.podKey(0), uid: nil)
-        self.after(30_000...400_000, .kubeletFault(.pushImage(workload: workload.name)))
+        self.after(30_000...400_000, .kubeletStep(.pushImage(workload: workload.name)))
     }
 
     // MARK: Admission
@@ -96,6 +101,12 @@ extension ChaosWorld {
                 $0.observed.state.stall = Stall(.cannotStart(reason: "ImagePullBackOff"), sinceSeconds: seconds)
             }
         }
+        if !isStuck { self.loadModel(of: key) }
+    }
+
+    private mutating func loadModel(of key: PodKey) {
+        guard let pod = self.store.pods[key]?.observed, pod.state.replica != nil else { return }
+        self.after(2000...20_000, .kubeletStep(.passReadinessProbe(key, uid: pod.uid)))
     }
 
     // MARK: Berth

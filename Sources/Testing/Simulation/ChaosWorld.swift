@@ -62,7 +62,7 @@ struct ChaosWorld {
         case watch(Int, epoch: Int, WatchStep)
         case kueue(KueueStep)
         case health(HealthStep)
-        case kubeletFault(KubeletStep)
+        case kubeletStep(KubeletStep)
         case disturb
         case elect
         case restart(Int)
@@ -224,7 +224,7 @@ struct ChaosWorld {
         case .watch(let replica, let epoch, let step): self.perform(step, of: replica, epoch)
         case .kueue(let step): self.perform(step)
         case .health(let step): self.perform(step)
-        case .kubeletFault(let step): self.perform(step)
+        case .kubeletStep(let step): self.perform(step)
         case .disturb: self.disturb()
         case .elect: self.elect()
         case .restart(let replica): self.restart(replica)

@@ -51,12 +51,14 @@ struct SimulatedWorkload {
 
     var group: PodGroupKey? { self.minMember.map { _ in PodGroupKey(namespace: "ml", name: self.name) } }
 
+    var isService: Bool { self.stopCost.kind == .serves && self.minMember == nil && self.runSeconds == nil }
+
     /// The value that the import would give the pods.
     var stopCost: StopCost {
         if self.job?.isKnown == false { return StopCost(.unknownOwner(kind: "Workflow")) }
         let left = self.job?.retries(of: self.name)?.evictionsLeft ?? .max
         var cost = StopCost(left == 0 ? .noRetries : self.work)
-        if self.minMember != nil, (1..<self.podCount).contains(left) { cost.gangCause = .noRetries }
+        if self.minMember != nil, (1..<self.podCount).contains(left) { cost.sharedCause = .noRetries }
         return cost
     }
 

@@ -2,6 +2,7 @@ import ClusterImport
 import ControlLoop
 import KubernetesAPI
 import KubernetesClient
+import LoopImport
 import SchedulingModel
 
 /// Performs the loop's cleanups, one after the other, so that they never crowd out placements.
@@ -30,6 +31,7 @@ extension Controller {
         switch cleanup.kind {
         case .freeClaims: await self.freeClaims(of: pod, key)
         case .ungate: await self.ungate(pod, key)
+        case .setDeletionCost(let cost): await self.setDeletionCost(of: pod, key, to: cost)
         }
     }
 
@@ -52,6 +54,16 @@ extension Controller {
             self.journal.auditUngating(of: key, uid: pod.uid)
         } catch {
             self.journal.log(.warning, "scheduling gate not removed", [("pod", "\(key)"), ("error", "\(error)")])
+        }
+    }
+
+    private func setDeletionCost(of pod: ManifestObject, _ key: PodKey, to cost: Int32) async {
+        guard let patch = DeletionCost.patch(of: pod, to: cost) else { return }
+        do throws(KubernetesError) {
+            try await self.client.fenced(by: self.election.fence).patch(.pod(key.namespace, key.name), .merge, patch)
+        } catch {
+            if error.status?.code == 404 || error.status?.code == 409 { return }
+            self.journal.log(.warning, "deletion cost not written", [("pod", "\(key)"), ("error", "\(error)")])
         }
     }
 

@@ -45,5 +45,7 @@ extension PlanReport {
         self.unbound = published.unbound
         self.reviewSpot(
             saving: SpotRule(pools: settings.pools, interruptions: settings.interruptions).savingWithCheckpoints)
+        var saving = OnlyReplicaSaving(in: published.snapshot, pools: settings.pools, anchors: published.anchors)
+        self.reviewServices { saving.perHour(leaving: $0) }
     }
 }

@@ -58,6 +58,8 @@ extension EvictionReason {
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
         case .replaced(let node): "node \(node) is replaced by a cheaper one, which is ready for the pod's successor"
+        case .leavesSpot(let node):
+            "the cloud reclaims spot machines like node \(node), so one replica of the service moves off spot"
         case .moved(let gang): "moved so that gang \(gang) can start; the pod's replacement fits on another node"
         case .gangMoves(let gang, let node):
             "\(cause(node)); gang \(gang) has pods there and starts again as a whole"

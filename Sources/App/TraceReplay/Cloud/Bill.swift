@@ -45,5 +45,5 @@ package struct Bill: Sendable {
 }
 
 extension BoughtMachine {
-    fileprivate var usdPerSecond: Double { Double(self.offering.pricePerHourMicroUSD) / 1e6 / 3600 }
+    var usdPerSecond: Double { Double(self.offering.pricePerHourMicroUSD) / 1e6 / 3600 }
 }

@@ -11,7 +11,7 @@ package struct JobCluster: Sendable {
     package let gpusPerNode: Int
     /// Built for `zoneTopology`.
     package let pools: [NodePool]
-    private let resource: ResourceName
+    let resource: ResourceName
 
     package init(nodeCount: Int, gpusPerNode: Int = 8, pools: [NodePool] = []) {
         self.nodeCount = nodeCount
@@ -23,6 +23,18 @@ package struct JobCluster: Sendable {
     /// The accelerators of the offering that has the most. Jobs request that kind.
     package static func largestMachine(of pools: [NodePool]) -> DevicePool? {
         pools.flatMap(\.offerings).compactMap(\.template.devicePools.first).max { $0.deviceCount < $1.deviceCount }
+    }
+
+    /// The cluster without the pools' spot offerings. Nil if they have none, or no others.
+    package var withoutSpot: JobCluster? {
+        var pools = self.pools
+        for index in pools.indices { pools[index].offerings.removeAll { $0.key.capacityType == .spot } }
+        guard pools != self.pools, pools.contains(where: { !$0.offerings.isEmpty }) else { return nil }
+        return JobCluster(nodeCount: self.nodeCount, gpusPerNode: self.gpusPerNode, pools: pools)
+    }
+
+    package var spotZones: Set<String> {
+        Set(self.pools.flatMap(\.offerings).filter { $0.key.capacityType == .spot }.map(\.key.zone))
     }
 
     package var gpuCount: Int { self.nodeCount * self.gpusPerNode }
@@ -99,10 +111,17 @@ package struct JobCluster: Sendable {
     func prepareForPools(_ group: inout PodGroup?, _ pods: inout [PodState], named name: String) {
         group?.key = PodGroupKey(namespace: pods[0].key.namespace, name: name)
         group?.topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
-        let keys = Set(self.pools.flatMap { $0.offerings.first?.template.taints ?? [] }.map(\.key))
+        let tolerations = self.tolerations
         for rank in pods.indices {
             (pods[rank].group, pods[rank].controllerName, pods[rank].labels["job"]) = (group?.key, name, name)
-            if !keys.isEmpty { pods[rank].constraints.tolerations = keys.sorted().map { Toleration(key: $0) } }
+            if !tolerations.isEmpty { pods[rank].constraints.tolerations = tolerations }
+        }
+    }
+
+    /// For the taints of the pools.
+    var tolerations: [Toleration] {
+        Set(self.pools.flatMap { $0.offerings.first?.template.taints ?? [] }.map(\.key)).sorted().map {
+            Toleration(key: $0)
         }
     }
 

@@ -14,7 +14,7 @@ extension JobOutcome {
         if let seconds = self.job.checkpointSeconds, seconds > 0 {
             cost.ownCause = .checkpoints(seconds: Int32(clamping: seconds))
         }
-        if left == 0 { cost.ownCause = .noRetries } else if left ?? .max < pods.count { cost.gangCause = .noRetries }
+        if left == 0 { cost.ownCause = .noRetries } else if left ?? .max < pods.count { cost.sharedCause = .noRetries }
         let retries = left.map { JobRetries(job: name, evictionsLeft: $0, lossCount: self.lostPodCount) }
         for rank in pods.indices { (pods[rank].stopCost, pods[rank].jobRetries) = (cost, retries) }
     }

@@ -5,15 +5,13 @@ import SchedulingModel
 
 /// Replays jobs through the controller's loop. This type plays the API server, the kubelets and the jobs' controllers.
 ///
-/// Time passes in whole seconds. Calls succeed at once, and pods start when they are bound. A job that loses a pod
+/// Pods start when they are bound. A job that loses a pod
 /// goes on from its last checkpoint once the pod has been replaced. If the loop evicts a pod, all are replaced.
 /// `ReplayCloud` plays the provider of the pools.
-package struct JobReplay {
+package struct JobReplay: LoopReplay {
     /// The controller analyses the cluster within seconds of each change, which would take a replay hours. The loop
     /// allows analyses to be late, and places pods without them.
     package static let secondsBetweenAnalyses: Int64 = 900
-    /// The time since 1970 at which the replay's second 0 lies. The loop takes a time of 0 as unknown.
-    static let epochSeconds: Int64 = 86_400
     /// If nothing runs or arrives for this long, the jobs that wait will never start.
     private static let patienceSeconds: Int64 = 30 * 86_400
     /// How long after the last job machines may go by themselves. The pools keep the others for good.
@@ -40,8 +38,8 @@ package struct JobReplay {
     /// Until when analyses follow each other at the usual pace.
     private var hurriesUntilSeconds = Int64.min
     private let checkpoints: Checkpoints
-    private var loop: ControlLoop
-    private var spending: MonthlySpending?
+    var loop: ControlLoop
+    var spending: MonthlySpending?
     private var cloud: ReplayCloud?
     private var script: ReplayScript?
     private var outcomes: [JobOutcome]
@@ -56,23 +54,13 @@ package struct JobReplay {
     private var healthChanges: ArraySlice<(seconds: Int64, node: Int, isFaulty: Bool)>
     private var lastPublishedCycle: UInt64 = 0
     private var arrivedCount = 0
-    private var now: Int64
-    private var nextAnalysisSeconds = Int64.min
-    /// Events that the loop has not seen yet.
-    private var events: [Event] = []
+    private(set) var now: Int64
+    var nextAnalysisSeconds = Int64.min
+    var events: [Event] = []
     private var version: UInt64 = 0
 
     package init(_ setup: Setup) {
         let (jobs, cluster) = (setup.jobs, setup.cluster)
-        var configuration = setup.configuration
-        configuration.worksInBackground = true
-        configuration.triesEvictions = true
-        // The trace's faults are all true, however many there are at once.
-        configuration.health.faultLimitPercent = 100
-        configuration.epochMillis = Self.epochSeconds * 1000
-        configuration.spendingIntervalMillis = 30_000
-        // Fixes and bounds are only shown, and change no decision.
-        (configuration.planner.searchesFixes, configuration.planner.provesBound) = (false, false)
         self.cluster = cluster
         self.declaresRunTimes = setup.declaresRunTimes
         self.assumesCheckpoints = setup.assumesCheckpoints
@@ -80,7 +68,7 @@ package struct JobReplay {
         self.topologyWait = setup.topologyWait
         self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
         self.checkpoints = setup.checkpoints
-        self.loop = ControlLoop(configuration: configuration)
+        self.loop = Self.loop(setup.configuration)
         self.outcomes = jobs.map(JobOutcome.init)
         if !cluster.pools.isEmpty {
             self.cloud = ReplayCloud(
@@ -145,51 +133,27 @@ package struct JobReplay {
             .compactMap(\.self).min()
     }
 
-    private var nextLoopSeconds: Int64? {
-        let deadline = self.loop.nextDeadlineMillis.map { ($0 - 1) / 1000 + 1 }
-        let next = [deadline, self.needsAnalysis ? self.nextAnalysisSeconds : nil].compactMap(\.self).min()
-        return next.map { max($0, self.now + 1) }
-    }
-
     /// If no job waits, an analysis can only choose spares, or change the bought nodes.
-    private var needsAnalysis: Bool {
+    var needsAnalysis: Bool {
         self.loop.wantsAnalysis && (self.asksForSpares || self.cloud != nil || self.attempts.count > self.endings.count)
     }
 
     // MARK: The loop
 
-    /// Runs the loop until it has nothing more to do at this time.
-    private mutating func settle() throws(JobReplayFault) {
-        let millis = self.now * 1000
-        repeat {
-            if let request = self.loop.takeFillRequest() { self.loop.receive(request.run()) }
-            let output = self.loop.step(exchange(&self.events, with: []), atMillis: millis)
-            for action in output.actions { try self.perform(action) }
-            self.events += output.evictionTrials.map { .finished($0.id, .succeeded) }
-            for action in output.poolActions {
-                if case .mark(let pod, _) = action.kind, let job = self.jobByPod[pod.key] {
-                    self.attempts[job]?.hasNotice = true
-                }
-                self.show(self.cloud?.perform(action, atSeconds: self.now) ?? [])
-            }
-            if let call = output.spendingStoreCall { self.store(call) }
-            self.noteEstimates()
-            guard self.events.isEmpty, self.needsAnalysis, self.nextAnalysisSeconds <= self.now else { continue }
-            let isCalm = self.hurriesUntilSeconds <= self.now
-            let pause = isCalm ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses
-            // Only analyses buy nodes.
-            self.nextAnalysisSeconds = self.now + (self.cloud == nil ? pause : 1)
-            if let request = self.loop.takeAnalysisRequest(atMillis: millis) { self.loop.receive(request.run()) }
-            self.events.append(.tick)
-        } while !self.events.isEmpty || self.loop.nextDeadlineMillis ?? .max <= millis
+    var analysisPauseSeconds: Int64 {
+        // Only analyses buy nodes.
+        guard self.cloud == nil else { return 1 }
+        return self.hurriesUntilSeconds <= self.now ? self.calmSecondsBetweenAnalyses : Self.secondsBetweenAnalyses
     }
 
-    private mutating func store(_ call: StoreCall<MonthlySpending?>) {
-        var result = StoreResult.read(
-            Optional(self.spending ?? MonthlySpending(atSeconds: Self.epochSeconds + self.now)))
-        if case .write(let record) = call { (self.spending, result) = (record, .written) }
-        self.loop.receive(spending: result, atMillis: self.now * 1000)
-        self.events.append(.tick)
+    mutating func finishStep(_ output: Output) {
+        for action in output.poolActions {
+            if case .mark(let pod, _) = action.kind, let job = self.jobByPod[pod.key] {
+                self.attempts[job]?.hasNotice = true
+            }
+            self.show(self.cloud?.perform(action, atSeconds: self.now) ?? [])
+        }
+        self.noteEstimates()
     }
 
     /// Passes on the cloud's events. A job that still has a pod on a removed node starts again.
@@ -230,7 +194,7 @@ package struct JobReplay {
         }
     }
 
-    private mutating func perform(_ action: Action) throws(JobReplayFault) {
+    mutating func perform(_ action: Action) throws(JobReplayFault) {
         guard let job = self.jobByPod[action.target.key], let attempt = self.attempts[job],
             let rank = attempt.pods.firstIndex(where: { $0.state.key == action.target.key })
         else { return self.events.append(.finished(action.id, .notFound)) }

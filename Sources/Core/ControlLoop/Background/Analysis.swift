@@ -17,6 +17,7 @@ package struct Analysis: Sendable {
     /// Pods with a node in the snapshot that are not bound yet.
     let unbound: Set<PodKey>
     var impairedGangs: [ImpairedGang] = []
+    var anchors: Set<PodKey> = []
     var spares = Spares()
     var probation = Probation()
     var idleHolders = IdleHolders()
@@ -66,6 +67,7 @@ extension ControlLoop {
         var analysis = Analysis(
             time: now, snapshot: snapshot, outcome: outcome, survey: survey, unbound: self.unboundPods)
         analysis.impairedGangs = self.impairedGangs.find(on: self.health.unhealthyNodes, outcome.plan, self.view)
+        analysis.anchors = self.view.anchors
         (analysis.spares, analysis.probation, analysis.idleHolders) = (
             self.holds.spares, self.probation, self.idleHolders
         )
@@ -76,6 +78,7 @@ extension ControlLoop {
     mutating func publish(_ analysis: Analysis, _ now: Instant) {
         let capacity = analysis.survey.map { self.act(on: $0, now) } ?? CapacityDecision()
         self.noteNewNodes(capacity, now)
+        self.spreadWaits.note(capacity.tokens, self.view)
         for pod in self.spotAvoidance.excuse(capacity.purchases?.unserved ?? []) {
             self.kept.noteChange(of: pod)
             self.outbox.requestCycle()
@@ -89,6 +92,7 @@ extension ControlLoop {
             decisions: [])
         self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
+        self.published?.anchors = analysis.anchors
         let idle = analysis.idleHolders.remaining(after: analysis.outcome.plan, self.view)
         self.published?.idleHolders = idle
         if exchange(&self.idleHolders, with: analysis.idleHolders).pods != analysis.idleHolders.pods {

@@ -1,4 +1,4 @@
-/// An API call for a pod that stays pending. Repeating it is safe.
+/// An API call about a pod that neither places nor evicts it. Repeating it is safe.
 ///
 /// 1. Wait until no other call about the pod is in progress.
 /// 2. Perform it if `ControlLoop.needs(_:)` is still true.
@@ -12,6 +12,8 @@ package struct Cleanup: Hashable, Sendable {
         /// Removes Berth's gate without pinning the pod, so that kube-scheduler places it. For a pod with a device
         /// selector that Berth cannot evaluate, for the other members of its gang, and for a pod of another scheduler.
         case ungate
+        /// See `DeletionCosts`.
+        case setDeletionCost(Int32)
     }
 
     package let id: ActionID

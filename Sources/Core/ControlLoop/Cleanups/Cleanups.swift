@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Decides which pending pods need a `Cleanup`, and repeats it with growing pauses until the watch shows its effect.
+/// Decides which pods need a `Cleanup`, and repeats it with growing pauses until the watch shows its effect.
 struct Cleanups: Sendable {
     /// A cleanup, and the pod as the survey saw it. Any change of the pod ends the need until the next survey.
     struct Need: Equatable, Sendable {
@@ -9,6 +9,13 @@ struct Cleanups: Sendable {
     }
 
     private var needs: [PodKey: (need: Need, call: RetryState)] = [:]
+
+    /// Until when the deletion cost of each pod is not written again.
+    private var costPauses: [PodKey: Instant] = [:]
+
+    private static let costPauseMillis: Int64 = 300_000
+    /// The most deletion costs that one survey writes.
+    private static let costLimit: Int = 100
 
     var isEmpty: Bool { self.needs.isEmpty }
 
@@ -32,7 +39,16 @@ struct Cleanups: Sendable {
         if plan.summary.foreignScheduler > 0 {
             needs += view.pods.values.filter(\.hasStrayGate).map { Need(kind: .ungate, pod: $0) }
         }
+        needs += self.deletionCosts(view)
         return needs.isEmpty && self.isEmpty ? [] : [.cleanUp(needs)]
+    }
+
+    private func deletionCosts(_ view: ClusterView) -> [Need] {
+        var costs = DeletionCosts(view)
+        let due = view.cluster.services.sorted().flatMap { costs.changes(of: $0) }.filter { pod, _ in
+            pod.deletionCost == .unwritten || self.costPauses[pod.state.key] ?? .min <= view.now
+        }
+        return due.prefix(Self.costLimit).map { Need(kind: .setDeletionCost($1), pod: $0) }
     }
 
     /// Replaces the needs. A cleanup that is already under way keeps its call and its pause.
@@ -62,9 +78,15 @@ struct Cleanups: Sendable {
 
     /// Waits even after a success, so that the watch can show the change before the call is repeated.
     mutating func finish(_ cleanup: Cleanup, _ outbox: inout Outbox, _ now: Instant) {
+        // The first value is written while a node fills, so it may be corrected at once.
+        if case .setDeletionCost = cleanup.kind, self.needs[cleanup.target.key]?.need.pod.deletionCost != .unwritten {
+            self.costPauses[cleanup.target.key] = now + Self.costPauseMillis
+        }
         guard let call = self.needs[cleanup.target.key]?.call, call.busy == cleanup.id else { return }
         self.needs[cleanup.target.key]?.call.fail(retryAtMillis: now + outbox.waitMillis(after: call.failures))
     }
+
+    mutating func forget(_ pod: PodKey) { self.costPauses[pod] = nil }
 
     private static func holds(_ need: Need, _ view: ClusterView) -> Bool {
         let key = need.pod.state.key

@@ -73,7 +73,7 @@ extension ControlLoop {
         let isCopy = earlier == nil && self.cycleCount > 0
         self.recovery.podChanged(pod, known: earlier, isCopy: isCopy, hasCapacity: hasCapacity, now)
         let isNews = known.map { !$0.saysTheSame(as: pod) } ?? true
-        if isNews { self.kept.noteChange(of: key) }
+        if isNews || pod.replica != known?.replica { self.kept.noteChange(of: key) }
         if pod.state.nominatedNode != known?.state.nominatedNode {
             self.decisions.noteNomination(of: pod.state, isWatched: true, now)
         }
@@ -107,6 +107,7 @@ extension ControlLoop {
         self.preemptions.forget(key)
         self.predecessors.forget(key)
         self.spotAvoidance.forget(key)
+        self.cleanups.forget(key)
         self.holds.nominations.forget(key)
         self.checkpointMarks.podRemoved(key)
         return true

@@ -132,6 +132,8 @@ extension ControlLoop {
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
         let view = self.view(at: now)
+        facts.delayedPods = self.spreadWaits.review(view)
+        facts.pods.formUnion(facts.delayedPods)
         self.holds.review(view)
         (facts.standIns, facts.restartedGangs) = (self.holds.standIns(view), self.holds.restartedGangs)
         facts.pods.formUnion(facts.restartedGangs.keys.flatMap(view.stayingMembers).map(\.state.key))
@@ -175,6 +177,9 @@ extension ControlLoop {
         }
         if state.schedulingPhase == .pending, let group = state.group, decided.pausedGroups.contains(group) {
             state.schedulingPhase = .invalid("its gang waits after a start timeout")
+        }
+        if state.schedulingPhase == .pending, decided.delayedPods.contains(state.key) {
+            state.schedulingPhase = .awaitingMembers
         }
         if state.node != nil, decided.idlePods.contains(state.key) { state.markIdle() }
         if state.node == nil, !decided.restartedGangs.isEmpty,

@@ -76,6 +76,8 @@ struct DecidedFacts {
     var pausedControllers: Set<ControllerKey> = []
     /// See `IdleHolders.pods`.
     var idlePods: Set<PodKey> = []
+    /// See `SpreadWaits`.
+    var delayedPods: Set<PodKey> = []
     /// The groups of the gangs that wait after a start timeout.
     var pausedGroups: Set<PodGroupKey> = []
 }

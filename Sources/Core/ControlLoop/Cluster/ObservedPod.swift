@@ -45,7 +45,7 @@ public struct ObservedPod: Hashable, Sendable {
         var terminatesBySeconds: Int64?
         var lostMember: ImpairedGang.Member?
         var boxedVerdict: SharedStorage<SchedulerVerdict>?
-        var boxedReplica: SharedStorage<Replica>?
+        var deletionCost = DeletionCost.notOurs
     }
 
     private var storage: SharedStorage<Fields>
@@ -123,10 +123,9 @@ public struct ObservedPod: Hashable, Sendable {
         set { self.ownStorage().fields.boxedVerdict = newValue.map(SharedStorage.init) }
     }
 
-    /// Nil unless the pod serves.
-    package var replica: Replica? {
-        get { self.storage.fields.boxedReplica?.fields }
-        set { self.ownStorage().fields.boxedReplica = newValue.map(SharedStorage.init) }
+    package var deletionCost: DeletionCost {
+        get { self.storage.fields.deletionCost }
+        set { self.ownStorage().fields.deletionCost = newValue }
     }
 
     public init(
@@ -143,6 +142,8 @@ public struct ObservedPod: Hashable, Sendable {
 extension ObservedPod {
     var target: PodTarget { PodTarget(key: self.state.key, uid: self.uid, version: self.version) }
 
+    var replica: Replica? { self.state.replica }
+
     /// Whether Berth placed the pod. Berth does not undo placements by other schedulers.
     var wasPlacedByUs: Bool { self.mechanism == .binding || self.isPinnedByUs || self.asksExtender }
 
@@ -152,7 +153,9 @@ extension ObservedPod {
         other.version = self.version
         other.lostMember = self.lostMember
         // The start of an ordinary web server should not cost a cycle.
-        if !self.state.usesDevices, let isReady = self.replica?.isReady { other.replica?.isReady = isReady }
+        if !self.state.usesDevices, let isReady = self.replica?.isReady, other.replica?.isReady != isReady {
+            other.state.replica?.isReady = isReady
+        }
         return self == other
     }
 }

@@ -37,6 +37,9 @@ struct ObservedState: Sendable {
     /// The groups that pods name, in no particular order.
     var namedGroups: [PodGroupKey] { Array(self.podsByGroup.keys) }
 
+    /// In no particular order.
+    var services: [ServiceKey] { Array(self.podsByService.keys) }
+
     /// The pods that are bound or pinned to the node, in no particular order.
     func pods(on node: NodeName) -> [ObservedPod] { self.podsByNode[node]?.compactMap { self.pods[$0] } ?? [] }
 

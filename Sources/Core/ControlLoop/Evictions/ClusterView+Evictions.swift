@@ -34,7 +34,7 @@ extension ClusterView {
             self.interrupted.notices[node].map { self.cause(of: $0, on: node) } ?? .reclaimedNode
         case .preempted: .preemption
         case .overran: .lateBorrower
-        case .consolidated, .replaced, .moved: .move
+        case .consolidated, .replaced, .moved, .leavesSpot: .move
         case .gangIncomplete, .notStarted, .pinnedWithoutRoom: .restart
         case .pinnedToLostNode: .lostPin
         case .gangBroken: .brokenGang
@@ -53,13 +53,12 @@ extension ClusterView {
     func mayEvict(
         _ pods: [PodState], for cause: EvictionCause, _ ledger: EvictionLedger, going: Set<PodKey> = []
     ) -> Bool {
-        let obstacle = ledger.obstacle(to: pods, for: cause)
-        guard cause != .move else {
-            return obstacle ?? .budget == .budget && pods.allSatisfy { self.canMove($0.key) }
+        guard !cause.respects.contains(.impliedBudget) else {
+            return ledger.allowsLater(pods, for: cause) && pods.allSatisfy { self.canMove($0.key) }
                 && self.budgetsAllowMove(of: pods, ledger, going: going)
         }
         // A pod that a fault has made unready may go although its budget is used up. Only the API server can tell.
-        return (obstacle == nil || cause == .repair && pods.count == 1)
+        return (ledger.obstacle(to: pods, for: cause) == nil || cause == .repair && pods.count == 1)
             && !pods.contains { self.decisions.isLeftAlone($0.key, self.now) }
     }
 
@@ -81,7 +80,7 @@ extension ClusterView {
 
     /// Whether the pods' work goes on if all of them are evicted, whatever the budgets allow now.
     func survivesRestart(_ pods: [PodState]) -> Bool {
-        self.ledger().obstacle(to: pods, for: .restart) ?? .budget == .budget
+        self.ledger().allowsLater(pods, for: .restart)
     }
 
     /// When the owners create the successors of these pods, if the pods are evicted at `time`.

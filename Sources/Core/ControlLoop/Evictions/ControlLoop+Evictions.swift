@@ -84,7 +84,8 @@ extension ControlLoop {
         case .gangIncomplete, .gangMoves, .replaced:
             guard let gang = self.gangs.gang(of: pod) else { return }
             self.holds.noteRestart(of: gang, evicting: pod, self.configuration.wallTime(at: self.now))
-        case .pinnedToLostNode, .pinnedWithoutRoom, .gangBroken, .preempted, .interrupted, .consolidated, .overran:
+        case .pinnedToLostNode, .pinnedWithoutRoom, .gangBroken, .preempted, .interrupted, .consolidated, .overran,
+            .leavesSpot:
             break
         }
     }
@@ -115,6 +116,7 @@ extension ControlLoop {
                 || self.pods[holder].map {
                     $0.mechanism == .scheduler && $0.state.group == nil && self.place(of: $0) == nil
                 } == true
+        case .leavesSpot: return !self.launches.market.reclaiming.isEmpty
         case .moved:
             return self.moves.awaiting.contains {
                 self.pods[$0]?.state.schedulingPhase == .pending && self.moves.isAwaitingMoves($0, self.now)

@@ -298,7 +298,7 @@ extension EvictionReason {
     /// Whether `Evictions` gives the checkpoint notice. For the other moves, the node has had one.
     fileprivate var needsNotice: Bool {
         switch self {
-        case .consolidated, .moved, .overran: true
+        case .consolidated, .moved, .overran, .leavesSpot: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .interrupted, .gangMoves,
             .notStarted, .replaced:
             false

@@ -44,6 +44,13 @@ package struct MarketMemory: Hashable, Sendable {
         return share
     }
 
+    /// The offerings that have lost a machine within a day. After a restart, the faded evidence stands for the time.
+    var reclaiming: [NodeOffering.ID] {
+        self.evidence.compactMap { id, evidence in
+            evidence.shortages >= 0.5 && self.lastShortageSeconds[id] ?? .max > self.seconds - 86_400 ? id : nil
+        }
+    }
+
     mutating func noteLoss(of offering: NodeOffering.ID) {
         guard self.lastShortageSeconds[offering] ?? .min <= self.seconds - Self.shortageSeconds else { return }
         self.lastShortageSeconds[offering] = self.seconds

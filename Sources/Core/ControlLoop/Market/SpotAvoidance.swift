@@ -6,6 +6,9 @@ struct SpotAvoidance: Sendable {
     private(set) var pods: Set<PodKey> = []
     /// Pods for which the pools can buy nothing else after all. They take free spot capacity instead of waiting.
     private(set) var excused: Set<PodKey>
+    /// The replicas with devices that have no node, and those of them that are anchors.
+    private var replicas: Set<PodKey> = []
+    private var anchors: Set<PodKey> = []
     /// The pools for which `pods` was decided.
     private var pools: [NodePool] = []
 
@@ -20,7 +23,8 @@ struct SpotAvoidance: Sendable {
         let hasSamePools = exchange(&self.pools, with: view.templates.declared) == view.templates.declared
         var (gangs, flipped) = (Set<PodGroupKey>(), [PodKey]())
         lazy var rule = view.spotRule
-        for pod in hasSamePools ? changed.compactMap({ view.pods[$0] }) : Array(view.pods.values) {
+        let pods = hasSamePools ? changed.compactMap { view.pods[$0] } : Array(view.pods.values)
+        for pod in pods + self.reviewAnchors(after: pods, view) {
             let gang = view.gangs.gang(of: pod.state)
             guard pod.state.node == nil, gang.map({ gangs.insert($0).inserted }) ?? true else { continue }
             let members = gang.map(view.stayingMembers) ?? [pod]
@@ -32,20 +36,34 @@ struct SpotAvoidance: Sendable {
                 let isForeign =
                     view.configuration.foreignPods?.contains(key)
                     ?? (member.mechanism == .scheduler && !member.asksExtender)
-                let avoids = avoidsSpot && !isForeign && !self.excused.contains(key)
+                let avoids = (avoidsSpot || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
             }
         }
         return flipped
     }
 
-    /// Excuses the pods that no purchase serves. A pod waits if its machines are only sold out for now.
+    /// - Returns: The waiting pods that have become anchors, or no longer are.
+    private mutating func reviewAnchors(after changed: [ObservedPod], _ view: ClusterView) -> [ObservedPod] {
+        for pod in changed.map(\.state) where pod.usesDevices && pod.replica != nil {
+            if pod.node == nil { self.replicas.insert(pod.key) } else { self.replicas.remove(pod.key) }
+        }
+        let before = exchange(&self.anchors, with: [])
+        if !self.replicas.isEmpty, let anchors = Anchors(view) {
+            let services = Set(self.replicas.compactMap { view.pods[$0]?.replica?.service })
+            let waiting = services.flatMap(anchors.candidates).compactMap(\.first).filter { $0.standing == .waiting }
+            self.anchors = Set(waiting.flatMap(\.pods).map(\.key))
+        }
+        return self.anchors.symmetricDifference(before).compactMap { view.pods[$0] }
+    }
+
+    /// Excuses the pods that no purchase serves. A job waits if its machines are only sold out for now, and an anchor does not.
     ///
     /// - Returns: These pods.
     mutating func excuse(_ unserved: [UnservedPod]) -> [PodKey] {
         let keys = unserved.filter {
             self.pods.contains($0.pod) && $0.reason != .notForLackOfNodes
-                && ($0.reason != .offeringsExhausted || !$0.fullPools.isEmpty)
+                && ($0.reason != .offeringsExhausted || !$0.fullPools.isEmpty || self.anchors.contains($0.pod))
         }.map(\.pod)
         self.excused.formUnion(keys)
         return keys
@@ -54,6 +72,7 @@ struct SpotAvoidance: Sendable {
     mutating func forget(_ pod: PodKey) {
         self.pods.remove(pod)
         self.excused.remove(pod)
+        self.replicas.remove(pod)
     }
 }
 
@@ -66,5 +85,6 @@ extension ClusterView {
         let jobs = pods.filter { $0.node != nil && $0.usesDevices && $0.stopCost.kind != .serves }
         let workloads = Dictionary(grouping: jobs, by: self.gangs.gang).flatMap { $0 == nil ? $1.map { [$0] } : [$1] }
         return Set(workloads.filter { rule.successorsAvoidSpot($0, atSeconds: self.wallSeconds) }.joined().map(\.key))
+            .union(self.anchors)
     }
 }

@@ -49,7 +49,7 @@ extension ClusterView {
                 return nil
             }
             guard let claim, claim.offering.capacityType == dearest?.offering.capacityType else {
-                workload.staying[node.name] = node.labels["topology.kubernetes.io/zone"]
+                workload.staying[node.name] = node.zone
                 continue
             }
             guard let offering = self.offering(of: claim), !node.refusesDisruption,

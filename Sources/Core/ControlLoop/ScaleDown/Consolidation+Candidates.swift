@@ -12,7 +12,7 @@ extension Consolidation {
                 || view.pods[$0.key]?.replica.map { !$0.isReady || $0.isSafeToEvict } == true
         }
         return ConsolidationQuestion(
-            snapshot: SnapshotDigest.text(of: snapshot), fixed: Set(fixed.map(\.key)),
+            snapshot: SnapshotDigest.text(of: snapshot), fixed: Set(fixed.map(\.key)).union(view.anchors),
             budgets: view.scaleDownLimits.nodeBudgets,
             staying: reserved.union(candidates.filter(\.mustStay).map(\.name)),
             pools: view.poolsWithoutLeaving.map { pool in

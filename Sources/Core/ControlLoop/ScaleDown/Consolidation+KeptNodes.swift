@@ -63,7 +63,7 @@ extension Consolidation {
             !view.budgetsAllowMove(of: $0.pods, ledger, going: [])
         }) {
             var reason = KeptNode.Reason(.podDisruptionBudget, pod: needed.pods[0].key)
-            reason.protection = .budget
+            reason.protection = .impliedBudget
             return [reason]
         }
         let pool = view.claim(of: node).flatMap { claim in view.templates.pool(named: claim.pool) }
@@ -84,7 +84,7 @@ extension KeptNode.Reason {
             case .notPreemptible?: .systemPod
             case .noSuccessor?, .endsWork?, .retries?: .noController
             case .minimumRun?, .localData?, .deadline?: .pinnedPod
-            case .budget?: .podDisruptionBudget
+            case .budget?, .impliedBudget?: .podDisruptionBudget
             case nil: pod.state.isTerminating ? .terminatingPod : pod.isPinnedByOwner ? .pinnedPod : nil
             }
         guard let rule else { return nil }

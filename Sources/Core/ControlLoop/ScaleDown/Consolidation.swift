@@ -92,9 +92,12 @@ struct Consolidation: Sendable {
             .map { AwaitedReturn(kind: $0.key, count: $0.value.count) }
         self.scaleDowns.empty(move.node, emptying)
         let until = view.now + view.configuration.restMillis
-        for awaited in emptying.returns { self.history.rest(awaited.kind, untilMillis: until) }
+        // A replica that others stand in for loses nothing, and needs no rest.
+        let resting = moved.filter { $0.replica.map { view.impliedBudget(of: $0.service).replicaCount < 2 } ?? true }
+        for pod in resting { self.history.rest(AwaitedReturn.Kind(pod.state), untilMillis: until) }
         // The claims of the target nodes record the rest, because a restarted process does not know the moved pods.
-        let tokens = Set(move.assignments.compactMap { view.nodes[$0.node].flatMap(view.claim)?.token })
+        let tokens =
+            resting.isEmpty ? [] : Set(move.assignments.compactMap { view.nodes[$0.node].flatMap(view.claim)?.token })
         // The other autoscaler buys for its pods only once they are pending, so the node does not wait for them.
         if !move.leftToAutoscaler.isEmpty {
             emptying.returns = []

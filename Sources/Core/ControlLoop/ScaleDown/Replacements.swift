@@ -24,6 +24,8 @@ struct Replacements: Sendable {
     private static let pauseMillis: Int64 = 600_000
     /// When a move that interruptions make too expensive is looked at again. Their evidence then counts half.
     private static let fadeMillis: Int64 = 86_400_000
+    /// How often a node with anchors is looked at, because the market may have become calm.
+    private static let anchorMillis: Int64 = 3_600_000
     /// So many workloads may move at once, or one for every ten bought nodes.
     private static let concurrentCount = 8
 
@@ -57,15 +59,17 @@ struct Replacements: Sendable {
     private mutating func move(to claim: LaunchClaim, _ trials: inout Trials) throws(RefusedPlan) -> Proposal? {
         let view = trials.view
         guard let new = view.readyNodes(of: claim),
-            let workload = view.workload(replacedBy: claim),
+            var workload = view.workload(replacedBy: claim),
             view.mayEvict(workload.pods, for: .move, view.ledger()), workload.isWithin(view.nodeBudgets)
         else { return nil }
+        workload.anchorNodes = trials.anchorNodes(for: workload) ?? []
         guard
             let places = try trials.planner.places(
                 of: workload, onto: new.compactMap(trials.node), in: trials.settled())
         else {
-            // The nodes are not as expected, and the next ones would not be either.
-            self.pauseEnds[workload.bought[0].node.name] = view.now + view.configuration.restMillis
+            // The nodes are not as expected, and the next ones would not be either. Only capacity for anchors may return soon.
+            self.pauseEnds[workload.bought[0].node.name] =
+                view.now + (workload.anchorNodes.isEmpty ? view.configuration.restMillis : Self.pauseMillis)
             return nil
         }
         return .replace(workload.bought.map(\.node.name), places: places)
@@ -110,6 +114,12 @@ struct Replacements: Sendable {
                 view.mayEvict(workload.pods, for: .move, going.ledger, going: going.pods)
             else {
                 continue
+            }
+            if let others = trials.anchorNodes(for: workload) {
+                self.look(at: view.now + Self.anchorMillis)
+                // Two moves could count on each other's nodes.
+                guard going.pods.isDisjoint(with: trials.anchors) else { continue }
+                workload.anchorNodes = others.subtracting(closed)
             }
             guard trialCount < Self.trialsPerSurvey, proposals.count < limit else {
                 if proposals.count < limit { self.look(at: view.now + view.configuration.settleMillis) }
@@ -168,6 +178,14 @@ struct Replacements: Sendable {
         let snapshot: ClusterSnapshot
         let view: ClusterView
         var kept: ClusterSnapshot?
+        lazy var anchors: Set<PodKey> = self.view.anchors
+
+        /// The other nodes with anchors, on which those of the workload may gather. Nil if it has none.
+        mutating func anchorNodes(for workload: ReplacementPlanner.Workload) -> Set<NodeName>? {
+            guard !self.anchors.isDisjoint(with: workload.pods.map(\.key)) else { return nil }
+            return Set(self.view.stayingPods(self.anchors).compactMap(\.node)).subtracting(
+                workload.pods.compactMap(\.node))
+        }
 
         var planner: ReplacementPlanner {
             ReplacementPlanner(

@@ -50,6 +50,8 @@ struct CapacityDecision: Sendable {
     var purchases: PurchasePlan?
     /// For each pending pod that waits for a new node, the offering that is being bought or launched.
     var newNodes: [PodKey: OfferingKey] = [:]
+    /// For those of these pods whose launch has begun, its token.
+    var tokens: [PodKey: String] = [:]
     var keptNodes: [KeptNode] = []
     /// For each pod that waits for a node that has joined but is still starting, that node.
     var startingNodes: [PodKey: NodeName] = [:]

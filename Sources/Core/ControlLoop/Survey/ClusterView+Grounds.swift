@@ -52,6 +52,10 @@ extension ClusterView {
             grounds.rules = [
                 self.decisions.isEvicting, self.mayEvict(self.stayingPods(keys), for: .move, self.ledger()),
             ]
+        case .moveOffSpot(let places):
+            for node in Set(places.map(\.node)) { self.addWithPods(node, to: &grounds) }
+            for pod in places.compactMap({ self.pods[$0.pod] }) { grounds.pods[pod.state.key] = self.facts(of: pod) }
+            grounds.rules = [self.mayEvict(self.stayingPods(places.map(\.pod)), for: .move, self.ledger())]
         case .answer: grounds.answers = self.interrupted.answers
         case .moveGang(let gang):
             grounds.answers[gang] = self.interrupted.answers[gang]
@@ -144,7 +148,7 @@ extension Proposal {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
         case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
-            .cancelEmptying, .move, .replace, .postponeNotices, .answer, .moveGang, .cleanUp:
+            .cancelEmptying, .move, .replace, .postponeNotices, .answer, .moveGang, .moveOffSpot, .cleanUp:
             []
         }
     }

@@ -38,7 +38,7 @@ extension ControlLoop {
             case .move(let move): if !mayGiveUp(move.node) { proposal = nil }
             case .replace(let nodes, _): if !nodes.allSatisfy(mayGiveUp) { proposal = nil }
             case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
-                .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
+                .postponeNotices, .answer, .moveGang, .moveOffSpot, .evict, .cleanUp:
                 break
             }
             if let proposal { self.accept(proposal) } else { isStale = true }
@@ -84,6 +84,9 @@ extension ControlLoop {
         case .postponeNotices: self.perform(self.interruptions.postpone(self.view))
         case .answer(let answers): self.perform(self.interruptions.answer(answers, self.view))
         case .moveGang(let gang): self.perform(self.interruptions.move(gang, self.view))
+        case .moveOffSpot(let places):
+            self.holdPlaces(places, forPodsEvictedAt: self.now)
+            self.evict([self.anchorMoves.begin(places, self.view)])
         case .cleanUp(let needs): self.cleanups.replace(by: needs)
         case .evict(let reasons, _, _):
             if case .moved(let gang)? = reasons.values.first, !self.isBlind {

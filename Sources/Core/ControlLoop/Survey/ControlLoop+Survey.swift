@@ -95,7 +95,9 @@ private struct Draft {
         self.add([self.loop.interruptions.survey(snapshot, self.view)])
         self.loop.templates.learn(from: self.view.seenNodes(snapshot))
         self.loop.templates.learn(from: self.loop.launches.market)
-        let outlook = try Outlook(plan, snapshot, self.view)
+        let anchors = self.loop.anchorMoves.replicas(self.view)
+        let anchorPods = Set(anchors.joined().map(\.key))
+        let outlook = try Outlook(plan, snapshot, movingOffSpot: anchorPods, self.view)
         self.loop.recovery.noteGangsOnTheirWay(outlook)
 
         // 3. Keep the launches and nodes that are needed, and give up the idle ones.
@@ -121,13 +123,16 @@ private struct Draft {
         self.add(kept)
         // Spares must not use up a limit that keeps pods waiting.
         let isLimited =
-            purchases?.unserved.contains { $0.reason == .spendLimitReached || !$0.fullPools.isEmpty } ?? false
+            purchases?.unserved.contains {
+                ($0.reason == .spendLimitReached || !$0.fullPools.isEmpty) && !anchorPods.contains($0.pod)
+            } ?? false
         let spared = isDecided && !isLimited ? self.loop.purchasing.buy(spares, self.view) : []
         self.add(spared)
         for case .buy(let purchase, _) in kept + spared { purchases = (purchases ?? PurchasePlan()).adding([purchase]) }
 
-        // 5. Move pods off under-used nodes, and to cheaper ones.
-        let reserved = outlook.nodesForInterruptedPods(self.view).union(promised)
+        // 5. Move anchors off spot, and other pods off under-used nodes and to cheaper ones.
+        self.add(AnchorMoves.survey(anchors, outlook, self.view))
+        let reserved = outlook.nodesForRunningPods(self.view).union(promised)
         let isBuying = purchases?.purchases.isEmpty == false
         self.add(try self.loop.consolidation.survey(plan, snapshot, besides: reserved, isBuying: isBuying, self.view))
         self.add(

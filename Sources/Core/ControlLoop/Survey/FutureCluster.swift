@@ -13,9 +13,10 @@ struct FutureCluster {
     /// - Parameters:
     ///   - opensEmptying: Whether nodes that are being emptied may be used.
     ///   - gang: A gang that is assumed to move as a whole.
+    ///   - anchors: See `AnchorMoves`.
     init(
         _ view: ClusterView, _ plan: Plan, _ snapshot: ClusterSnapshot, opensEmptying: Bool = false,
-        moving gang: PodGroupKey? = nil
+        moving gang: PodGroupKey? = nil, movingOffSpot anchors: Set<PodKey> = []
     ) {
         var nodes = Dictionary(snapshot.nodes.map { ($0.name, $0) }) { $1 }
         let taken = Set(view.interrupted.notices.keys)
@@ -54,13 +55,16 @@ struct FutureCluster {
         // The nodes of a replacement are kept for the pods that it was bought for.
         let kept = Set(view.launches.all.filter(view.awaitsMove).map(\.claim.token))
         for (name, token) in self.tokens where kept.contains(token) { nodes[name]?.allocatable[.pods] = 0 }
+        var pods = Self.later(plan, snapshot, taken: taken, staying: staying, moving: moving, view).filter {
+            !moved.contains($0.key) && !($0.node == nil && view.pods[$0.key].map(view.isLeftToAutoscaler) ?? false)
+        }
+        for index in pods.indices where anchors.contains(pods[index].key) && pods[index].node != nil {
+            let (present, successor) = pods[index].movingOffSpot
+            pods[index] = successor.avoiding(plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes))
+            pods.append(present)
+        }
         self.snapshot = ClusterSnapshot(
-            nodes: Array(nodes.values),
-            pods: Self.later(plan, snapshot, taken: taken, staying: staying, moving: moving, view).filter {
-                !moved.contains($0.key) && !($0.node == nil && view.pods[$0.key].map(view.isLeftToAutoscaler) ?? false)
-            },
-            groups: snapshot.groups,
-            topology: snapshot.topology)
+            nodes: Array(nodes.values), pods: pods, groups: snapshot.groups, topology: snapshot.topology)
     }
 
     /// A placeholder node name for each machine that has no node yet.
@@ -190,6 +194,18 @@ extension PodState {
         }
         pod.constraints.requiredNodeAffinity = NodeSelector(terms ?? [NodeSelectorTerm(fields: [others])])
         return pod
+    }
+
+    /// A pod that keeps the present capacity until the move, and the successor, which yields to all pods that really wait.
+    fileprivate var movingOffSpot: (present: PodState, successor: PodState) {
+        var (present, successor) = (PodDemand(self).podAlone, self)
+        present.key = PodKey(namespace: self.key.namespace, name: "\(self.key.name)(present)")
+        (present.schedulingPhase, present.knownDevices, present.claimedDevices) = (
+            self.schedulingPhase, self.knownDevices, self.claimedDevices
+        )
+        successor.startAgain()
+        (successor.constraints.avoidsSpot, successor.priority) = (true, .min)
+        return (present, successor)
     }
 
     /// Makes the pod pending, like the pod that its controller would create to replace it.

@@ -11,12 +11,14 @@ struct Outlook {
     /// Nodes that are being emptied get no pods, unless using them leaves fewer pods pending.
     ///
     /// - Throws: `RefusedPlan` if the verifier rejects a trial, which is a bug in Berth.
-    init(_ present: Plan, _ snapshot: ClusterSnapshot, _ view: ClusterView) throws(RefusedPlan) {
+    init(
+        _ present: Plan, _ snapshot: ClusterSnapshot, movingOffSpot anchors: Set<PodKey> = [], _ view: ClusterView
+    ) throws(RefusedPlan) {
         let planner = Planner(configuration: view.lookingAhead)
-        var future = FutureCluster(view, present, snapshot)
+        var future = FutureCluster(view, present, snapshot, movingOffSpot: anchors)
         var plan = try planner.plan(future.snapshot)
         if !plan.pending.isEmpty, !view.scaleDowns.emptying.isEmpty {
-            let open = FutureCluster(view, present, snapshot, opensEmptying: true)
+            let open = FutureCluster(view, present, snapshot, opensEmptying: true, movingOffSpot: anchors)
             let better = try planner.plan(open.snapshot)
             if better.pending.count < plan.pending.count { (future, plan) = (open, better) }
         }
@@ -25,10 +27,9 @@ struct Outlook {
         self.usedNodes = Set(plan.assignments.map(\.node))
     }
 
-    /// The existing nodes that pods will move to when the cloud reclaims their own node.
-    func nodesForInterruptedPods(_ view: ClusterView) -> Set<NodeName> {
-        guard !view.interrupted.notices.isEmpty else { return [] }
-        return Set(self.plan.assignments.filter { view.pods[$0.pod].flatMap(view.place) != nil }.map(\.node))
+    /// The existing nodes that pods will move to because the cloud reclaims their own node, or may do so.
+    func nodesForRunningPods(_ view: ClusterView) -> Set<NodeName> {
+        Set(self.plan.assignments.filter { view.pods[$0.pod].flatMap(view.place) != nil }.map(\.node))
     }
 
     /// Which pods wait for which new nodes, with these purchases.
@@ -37,6 +38,7 @@ struct Outlook {
         for assignment in self.plan.assignments {
             if self.future.starting[assignment.node] != nil { decision.startingNodes[assignment.pod] = assignment.node }
             guard let token = self.future.tokens[assignment.node] else { continue }
+            decision.tokens[assignment.pod] = token
             decision.newNodes[assignment.pod] = view.launches[token]?.claim.offering
         }
         for purchase in purchases?.purchases ?? [] {

@@ -44,6 +44,8 @@ enum Proposal: Sendable {
     case answer([PodGroupKey: InterruptionAnswer])
     /// Moves a gang as a whole, because its lost members cannot be replaced.
     case moveGang(PodGroupKey)
+    /// Evicts a replica, whose successor takes these places as its service's anchor.
+    case moveOffSpot([Assignment])
 
     // MARK: Capacity that is held without use
 
@@ -53,7 +55,7 @@ enum Proposal: Sendable {
     ///   - groups: The leaf groups of the gang that is restarted; empty if none is.
     ///   - waiting: Pending pods that would get the freed capacity; empty if the eviction helps without any.
     case evict(Eviction, groups: [PodGroupKey], waiting: [PodKey])
-    /// Replaces the pending pods that need a cleanup.
+    /// Replaces the pods that need a cleanup.
     case cleanUp([Cleanups.Need])
 
     struct Move: Sendable {
@@ -76,7 +78,7 @@ extension Proposal {
         switch self {
         case .drain, .beginEmptying, .move, .replace: true
         case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
-            .cancelEmptying, .postponeNotices, .answer, .moveGang, .evict, .cleanUp:
+            .cancelEmptying, .postponeNotices, .answer, .moveGang, .moveOffSpot, .evict, .cleanUp:
             false
         }
     }

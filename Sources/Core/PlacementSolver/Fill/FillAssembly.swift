@@ -6,7 +6,7 @@ struct FillAssembly {
     private let builder: FillProblemBuilder
     private let state: SolverState
     private let configuration: FillConfiguration
-    private let isEstimate: Bool
+    private let pendingCount: Int
     private var problem: FillProblem
     private let nodesWithoutRoom: [Int32]
     private var places: [[FillPlan.Place]]
@@ -23,7 +23,7 @@ struct FillAssembly {
         self.builder = builder
         self.state = state
         self.configuration = configuration
-        self.isEstimate = pending.devicePodCount == 0
+        self.pendingCount = pending.devicePodCount
         (self.problem, self.nodesWithoutRoom) = builder.problem()
         self.places = Array(repeating: [], count: self.problem.shapes.count)
         self.slack = []
@@ -53,7 +53,8 @@ struct FillAssembly {
         for shape in self.places.indices { self.sortPlaces(of: shape) }
         return FillPlan(
             number: number, problem: self.problem, podCount: self.state.occupancy.places.nodeByPod.count,
-            expectedPods: expectedPods, isEstimate: self.isEstimate, solverShapeCount: self.state.classes.shapes.count,
+            expectedPods: expectedPods, pendingCount: self.pendingCount,
+            solverShapeCount: self.state.classes.shapes.count,
             solverRowCount: self.state.cluster.rowCount, prices: planner.prices, places: self.places, slack: self.slack,
             unitSlack: self.unitSlack)
     }

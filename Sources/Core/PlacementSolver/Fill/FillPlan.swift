@@ -36,8 +36,11 @@ struct FillPlan: Sendable {
     let plannedValue: Double
     /// The number of pods expected to arrive until no free devices are left.
     let expectedPods: Double
-    /// Whether all pods with devices are expected ones, and none is known to be pending.
-    let isEstimate: Bool
+    /// How many pods with devices are known to be pending. The others are only expected.
+    private let pendingCount: Int
+    var isEstimate: Bool { self.pendingCount == 0 && !self.isNone }
+    /// Whether the pending pods leave so much capacity that they need not be packed as planned.
+    var hasSpareCapacity: Bool { self.expectedPods >= 2 * Double(self.pendingCount) }
 
     /// The places of each shape in `problem.shapes`, best place first.
     private(set) var places: [[Place]]
@@ -59,7 +62,7 @@ struct FillPlan: Sendable {
     ///   - places: By shape, in order of preference.
     ///   - slack, unitSlack: The free capacity that is not in `places`.
     init(
-        number: Int32, problem: FillProblem, podCount: Int, expectedPods: Double, isEstimate: Bool,
+        number: Int32, problem: FillProblem, podCount: Int, expectedPods: Double, pendingCount: Int,
         solverShapeCount: Int, solverRowCount: Int, prices: [Double], places: [[Place]], slack: [Int64],
         unitSlack: [Int32]
     ) {
@@ -70,7 +73,7 @@ struct FillPlan: Sendable {
         self.problem = problem
         self.placeByPod = Array(repeating: nil, count: podCount)
         self.expectedPods = expectedPods
-        self.isEstimate = isEstimate
+        self.pendingCount = pendingCount
         self.positionByShape = positions
         self.prices = prices
         self.places = places
@@ -105,7 +108,7 @@ struct FillPlan: Sendable {
         self.prices = []
         self.plannedValue = 0
         self.expectedPods = 0
-        self.isEstimate = false
+        self.pendingCount = 0
         self.places = []
         self.takenPrefix = []
         self.slack = []

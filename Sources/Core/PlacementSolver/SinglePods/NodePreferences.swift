@@ -10,7 +10,7 @@ struct NodePreferences {
     /// kube-scheduler, with its default weights (soft taints 3, node affinity 2, spread 2, pod affinity 2).
     func scores(of nodes: [Int], for pod: Int, _ state: inout SolverState) -> [Int] {
         let taints = nodes.map { self.softTaintCount(of: state.snapshot.nodes[$0]) }
-        let affinity = nodes.map { self.affinityWeight(of: state.snapshot.nodes[$0]) }
+        let affinity = nodes.map { self.constraints.affinityWeight(of: state.snapshot.nodes[$0]) }
         let spread = self.spreadCounts(around: nodes, for: pod, &state)
         let pods = self.podAffinityWeights(around: nodes, &state)
         let scaled = [
@@ -21,17 +21,13 @@ struct NodePreferences {
     }
 
     /// The score of a node regardless of other pods: the weights of preferred node affinity, minus 100 per soft taint.
-    func score(of node: NodeState) -> Int { self.affinityWeight(of: node) - 100 * self.softTaintCount(of: node) }
+    func score(of node: NodeState) -> Int {
+        self.constraints.affinityWeight(of: node) - 100 * self.softTaintCount(of: node)
+    }
 
     /// The number of the node's PreferNoSchedule taints that are not tolerated.
     private func softTaintCount(of node: NodeState) -> Int {
         node.taints.count { taint in !taint.isHard && !self.constraints.tolerations.contains { $0.tolerates(taint) } }
-    }
-
-    private func affinityWeight(of node: NodeState) -> Int {
-        self.constraints.preferredNodeAffinity.reduce(0) { sum, preference in
-            preference.term.matches(name: node.name, labels: node.labels) ? sum + preference.weight : sum
-        }
     }
 
     /// Maps the smallest value to 0 and the largest to 100. If all values are equal, maps them to 0.

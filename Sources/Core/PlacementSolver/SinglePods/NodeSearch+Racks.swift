@@ -42,7 +42,7 @@ extension NodeSearch {
     }
 
     /// Whether the pod would take a larger share of some free resource than of the node's idle devices.
-    private func strandsDevices(at candidate: Candidate, _ state: SolverState) -> Bool {
+    func strandsDevices(at candidate: Candidate, _ state: SolverState) -> Bool {
         let (taken, idle) = (Double(candidate.deviceCount), Double(state.deviceCounts(on: candidate.node).idle))
         return state.classes.rules[self.shape].requests.contains { position in
             let row = Int(state.classes.requestRows[Int(position)])
@@ -55,7 +55,7 @@ extension NodeSearch {
 extension SolverState {
     /// Whether the nodes have the same devices, allow the same planned pods, and differ by at most a tenth in each
     /// requested resource. Equal machines report slightly different memory.
-    fileprivate func areAlike(_ node: Int, _ other: Int) -> Bool {
+    func areAlike(_ node: Int, _ other: Int) -> Bool {
         if self.hasFillPlan {
             let (own, others) = (self.fillPlan.problem.classByNode[node], self.fillPlan.problem.classByNode[other])
             if own >= 0, others >= 0, own != others { return false }

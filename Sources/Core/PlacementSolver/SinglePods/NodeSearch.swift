@@ -67,9 +67,12 @@ struct NodeSearch {
         return self.refined(packed, in: candidates, &state)
     }
 
-    /// The packed node, or one that leaves more to gangs or to pods of other sizes.
+    /// The packed node, or one that leaves more to gangs or to pods of other sizes, or that suits the pod better.
     fileprivate func refined(_ packed: Candidate, in candidates: NodeBitset, _ state: inout SolverState) -> Candidate {
-        let found = self.nodeThatSparesRacks(insteadOf: packed, in: candidates, &state) ?? packed
+        let spared = self.nodeThatSparesRacks(insteadOf: packed, in: candidates, &state) ?? packed
+        let found =
+            self.nodeApartFromReplicas(insteadOf: spared, in: candidates, &state)
+            ?? self.nodeWithImage(insteadOf: spared, in: candidates, &state) ?? spared
         return self.nodeWithSimilarSizes(insteadOf: found, in: candidates, state) ?? found
     }
 

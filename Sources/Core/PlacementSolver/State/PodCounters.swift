@@ -43,6 +43,13 @@ struct PodCounters: Sendable {
     /// Whether a counter's term selects pods by this label.
     func selects(by key: String) -> Bool { self.selectionCounts[key, default: 0] > 0 }
 
+    /// - Complexity: Linear in the pods at the first call for a key.
+    mutating func pods(labelled key: String, _ value: String, in snapshot: ClusterSnapshot) -> Set<Int> {
+        let term = PodAffinityTerm(
+            selector: LabelSelector([LabelRequirement(key: key, .isIn([value]))]), namespaces: nil, topologyKey: "")
+        return self.podsByLabel.candidates(for: term) { Array(zip(0..., snapshot.pods)) } ?? []
+    }
+
     // MARK: Counting
 
     /// Adds a pod to the counters when it gets a node (`delta` 1), or removes it when it loses the node (`delta` -1).
@@ -173,7 +180,7 @@ struct PodCounters: Sendable {
         let nodes = snapshot.nodes
         let selects = constraint.honorsNodeAffinity && !key.constraints.selectsEveryNode
         let eligible = NodeBitset(capacity: nodes.count) { node in
-            domains.allSatisfy { $0[node] >= 0 } && (!selects || key.constraints.selects(nodes[node]))
+            domains.allSatisfy { $0[node] >= 0 } && (!selects || key.constraints.selectsBySpec(nodes[node]))
                 && (!constraint.honorsNodeTaints || key.constraints.untoleratedTaint(of: nodes[node]) == nil)
         }
         let term = PodAffinityTerm(

@@ -124,7 +124,7 @@ extension SchedulingConstraints {
     /// Whether this spread constraint counts the node. The solver's own rule is not used, because the verifier checks it.
     fileprivate func counts(_ node: NodeState, for spread: TopologySpreadConstraint) -> Bool {
         self.topologySpread.allSatisfy { !$0.isRequired || node.labels[$0.topologyKey] != nil }
-            && (!spread.honorsNodeAffinity || self.selects(node))
+            && (!spread.honorsNodeAffinity || self.selectsBySpec(node))
             && (!spread.honorsNodeTaints || self.untoleratedTaint(of: node) == nil)
     }
 }

@@ -20,14 +20,19 @@ final class VictimUnits {
     private let losses: JobLosses
     private let rules: QueueRules
 
-    /// Leaves out the costs that `VictimBounds` cannot keep up to date: those of only replicas and of rare checkpoints.
+    /// Leaves out the costs that `VictimBounds` cannot keep up to date: those of last replicas and of rare checkpoints.
     var isLowerBound = false
-    /// The running pods with devices of each controller that serves.
-    private lazy var replicaCounts: [ControllerKey: Int] = self.snapshot.pods.reduce(into: [:]) { counts, pod in
-        if pod.node != nil, pod.usesDevices, !pod.isTerminating, pod.stopCost.kind == .serves {
-            counts[pod.controller, default: 0] += 1
+    /// The pods with devices on which each service depends: the ready ones, or all running ones if none is ready.
+    private lazy var servingPods: [ServiceKey?: [Int]] = {
+        let pods = self.snapshot.pods
+        let running = pods.indices.filter {
+            pods[$0].usesDevices && pods[$0].replica != nil && pods[$0].node != nil && !pods[$0].isTerminating
         }
-    }
+        return Dictionary(grouping: running) { pods[$0].replica?.service }.mapValues { all in
+            let ready = all.filter { pods[$0].replica?.isReady == true }
+            return ready.isEmpty ? all : ready
+        }
+    }()
 
     /// A cost in repeated device seconds that is above that of any work that surely goes on.
     private static let nearlyEnding: Int64 = 1 << 40
@@ -181,7 +186,7 @@ final class VictimUnits {
         let priority = self.highestPriority(of: pods)
         return VictimUnit(
             kind: kind, group: group, pods: pods, priority: priority, protectingPriority: priority,
-            cost: self.addingJobs(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods))
+            cost: self.addingOwners(self.cost(of: pods, isShrink: kind == .shrink), evicting: pods))
     }
 
     // MARK: Costs
@@ -194,19 +199,26 @@ final class VictimUnits {
             let goesWithGang = unit.kind == .shrink && gangs.contains(unit.group)
             sum.add(goesWithGang ? self.cost(of: unit.pods, isShrink: false) : unit.cost)
         }
-        return self.addingJobs(sum, evicting: units.flatMap(\.pods))
+        return self.addingOwners(sum, evicting: units.flatMap(\.pods))
     }
 
-    /// Adds the effect of all these evictions together on the victims' Jobs.
-    private func addingJobs(_ cost: DisruptionCost, evicting pods: [Int]) -> DisruptionCost {
+    /// Adds the effect of all these evictions together on the victims' Jobs and services.
+    private func addingOwners(_ cost: DisruptionCost, evicting pods: [Int]) -> DisruptionCost {
         var cost = cost
         (cost.endedJobs, cost.jobWaitSeconds) = self.losses.effect(ofEvicting: pods, in: self.snapshot.pods)
+        if self.leavesServiceDark(evicting: pods) {
+            cost.repeatedDeviceSeconds = max(cost.repeatedDeviceSeconds, Self.nearlyEnding)
+        }
         return cost
     }
 
-    private func isOnlyReplica(_ pod: PodState) -> Bool {
-        !self.isLowerBound && pod.group == nil && pod.stopCost.kind == .serves
-            && self.replicaCounts[pod.controller] == 1
+    private func leavesServiceDark(evicting pods: [Int]) -> Bool {
+        !self.isLowerBound
+            && pods.contains { pod in
+                guard let service = self.snapshot.pods[pod].replica?.service, let serving = self.servingPods[service]
+                else { return false }
+                return serving.allSatisfy { self.gonePods.contains($0) || pods.contains($0) }
+            }
     }
 
     private func cost(of pods: [Int], isShrink: Bool) -> DisruptionCost {
@@ -220,10 +232,9 @@ final class VictimUnits {
                 one.evictedPods = 1
                 if self.rules.isPreemptedRepeatedly(pod) { one.extraWeight = 1 << min(pod.preemptionCount, 10) - 1 }
                 one.highestPriority = Int(pod.priority)
-                // `addingJobs` counts the ends of Jobs.
+                // `addingOwners` counts the ends of Jobs.
                 if pod.stopCost.ownCause.kind == .ends, pod.jobRetries == nil { one.endedPods = 1 }
                 if pod.stopCost.ownCause.kind == .repeats { repeats = true }
-                if self.isOnlyReplica(pod) { one.repeatedDeviceSeconds = Self.nearlyEnding }
                 if pod.hasRareCheckpoints, !self.isLowerBound {
                     one.repeatedDeviceSeconds = pod.repeatedWork(atSeconds: self.rules.now)
                 }

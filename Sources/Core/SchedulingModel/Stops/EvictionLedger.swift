@@ -32,6 +32,11 @@ package struct EvictionLedger: Sendable {
         return cause.respects.contains(.budget) && !self.budgetsAllow(pods) ? .budget : nil
     }
 
+    /// Whether nothing but a budget keeps these pods from being evicted together.
+    package func allowsLater(_ pods: [PodState], for cause: EvictionCause) -> Bool {
+        self.obstacle(to: pods, for: cause) ?? .budget == .budget
+    }
+
     /// Counts the eviction of these pods.
     package mutating func spend(_ pods: some Sequence<PodState>) {
         for pod in pods where !pod.isTerminating {

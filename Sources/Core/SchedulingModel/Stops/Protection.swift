@@ -17,6 +17,8 @@ package enum Protection: CaseIterable, Sendable {
     /// The evictions together would fail a Job.
     case retries
     case budget
+    /// The budget of a service without a PodDisruptionBudget. Only the control loop counts it.
+    case impliedBudget
 }
 
 /// Why pods are evicted, as far as that decides what protects them.
@@ -71,7 +73,7 @@ package enum EvictionCause: CaseIterable, Sendable {
                 pod.stopCost.ownCause.kind == .ends && (pod.node != nil || pod.stopCost.ownCause != .session)
             case .localData: pod.stopCost.hasLocalData
             case .deadline: pod.stopCost.kind == .repeats && pod.runTime.stopSeconds != nil
-            case .retries, .budget: false
+            case .retries, .budget, .impliedBudget: false
             }
         }
     }

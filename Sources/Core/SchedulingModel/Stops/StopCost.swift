@@ -68,8 +68,8 @@ package struct StopCost: Hashable, Sendable {
 
     /// The cause for this pod alone.
     package var ownCause: Cause
-    /// Set if the stop of the pod's gang costs more than that of the pod.
-    package var gangCause: Cause?
+    /// Set if the stop of the pod's gang, or of its Job's pods on one node, costs more than that of the pod.
+    package var sharedCause: Cause?
     /// Only the control loop sets this, for work that repeats.
     package var lostRuns: LostRuns = LostRuns()
     /// Whether the pod of a job has an `emptyDir` on disk, and does not say that it is safe to evict.
@@ -77,7 +77,7 @@ package struct StopCost: Hashable, Sendable {
 
     package init(_ cause: Cause) { self.ownCause = cause }
 
-    package var cause: Cause { self.gangCause ?? self.ownCause }
+    package var cause: Cause { self.sharedCause ?? self.ownCause }
     package var kind: Kind { self.cause.kind }
 
     package var checkpointSeconds: Int64? {

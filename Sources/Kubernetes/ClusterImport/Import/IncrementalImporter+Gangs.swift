@@ -142,12 +142,12 @@ extension IncrementalImporter {
             let membership = state.schedulingPhase.countsForGangs ? resolution.memberships[pod.key] : nil
             var next = membership?.group
             while let key = next, used.insert(key).inserted { next = parents[key] ?? nil }
-            let gangCause = membership != nil && cause.kind > state.stopCost.ownCause.kind ? cause : pod.causeOfJob
+            let sharedCause = membership != nil && cause.kind > state.stopCost.ownCause.kind ? cause : pod.causeOfJob
             guard
                 state.group != membership?.group || state.rank != membership?.rank
-                    || state.stopCost.gangCause != gangCause
+                    || state.stopCost.sharedCause != sharedCause
             else { continue }
-            pod.state?.stopCost.gangCause = gangCause
+            pod.state?.stopCost.sharedCause = sharedCause
             pod.state?.group = membership?.group
             pod.state?.rank = membership?.rank
             self.markChanged(pod)

@@ -360,7 +360,7 @@ public final class IncrementalImporter {
                     found += imported.problems.map { $0.finding(at: place) }
                 }
                 pod.state = imported.state
-                pod.causeOfJob = imported.state.stopCost.gangCause
+                pod.causeOfJob = imported.state.stopCost.sharedCause
                 let claim = conventions.claim(of: wire)
                 pod.isLateMember =
                     pod.object == nil && pod.request == nil && claim != nil && conventions.isCreatedAfterLeader(wire)

@@ -68,6 +68,9 @@ struct NodeImport {
         state.healthFacts.bootID = node.bootID
         state.refusesDisruption = DisruptionMarks.protectNode(node.metadata.annotations)
         state.isSpot = NodeState.isSpot(node.metadata.labels)
+        if !state.devicePools.isEmpty || state.claimableDevices != nil {
+            state.largeImages = node.largeImages.map(ImageID.init)
+        }
         state.creationSeconds = node.metadata.creationSeconds ?? 0
         state.endSeconds = node.metadata.annotations[Self.endAnnotation].flatMap(RFC3339.seconds)
         state.notReadySinceSeconds = Self.notReadySeconds(of: node) ?? 0

@@ -1,6 +1,7 @@
 /// A container or init container, with the fields that matter for scheduling.
 public struct Container: Hashable, Sendable, ObjectReadable {
     public var name: String
+    package var image: String?
     public var resources: ResourceRequirements
     public var ports: [ContainerPort]
     /// The container's environment variables that are listed in `rankVariables` and have a literal `value`. Variables
@@ -26,6 +27,7 @@ public struct Container: Hashable, Sendable, ObjectReadable {
 
     public init?(reading fields: ObjectReader) {
         self.name = fields.string("name") ?? ""
+        self.image = fields.value["image"]?.string
         self.resources = fields.object("resources", as: ResourceRequirements.self) ?? ResourceRequirements()
         // The API server refuses a pod with `limits` or `requests` outside of `resources`. Reporting them keeps the pod
         // from being planned as one without requests.

@@ -41,6 +41,9 @@ public struct Node: Hashable, Sendable, ObjectReadable {
     package var reducedResources: [String: Reduction] = [:]
     public var conditions: [Condition]
     package var bootID: String?
+    /// All names of the images with at least `largeImageBytes`.
+    package var largeImages: [String] = []
+    static let largeImageBytes: Int64 = 1_000_000_000
     /// Features that the kubelet supports and that some pods require.
     public var declaredFeatures: [String]
     /// Whether a field could not be read; a `Finding` names the field. The node may have less capacity or more taints
@@ -67,6 +70,8 @@ public struct Node: Hashable, Sendable, ObjectReadable {
         }
         self.conditions = status?.objects("conditions", as: Condition.self) ?? []
         self.bootID = status?.object("nodeInfo")?.string("bootID")
+        let images = status?.value["images"]?.elements.filter { $0["sizeBytes"]?.integer ?? 0 >= Self.largeImageBytes }
+        self.largeImages = (images ?? []).flatMap { $0["names"]?.elements.compactMap(\.string) ?? [] }
         self.declaredFeatures = status?.strings("declaredFeatures") ?? []
         self.hasErrors = fields.errorCount > errorsBefore
     }

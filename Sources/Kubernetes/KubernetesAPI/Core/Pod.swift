@@ -22,6 +22,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         /// exported from a cluster.
         var hasStatus = false
         var hasDeferredResize = false
+        var isReady = false
         var hasErrors: Bool
         var refusal: Refusal?
     }
@@ -86,6 +87,8 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
     /// Whether the pod has asked for more resources, and its kubelet waits until they are free.
     package var hasDeferredResize: Bool { self.storage.fields.hasDeferredResize }
 
+    package var isReady: Bool { self.storage.fields.isReady }
+
     /// The resources that the pod's running containers hold.
     public var allocations: [ContainerAllocation] { self.storage.fields.allocations }
 
@@ -127,6 +130,8 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
             let scheduled = status?.value["conditions"]?.elements.first { $0["type"]?.string == "PodScheduled" }
             pod.boundSeconds = scheduled?["lastTransitionTime"]?.string.flatMap(RFC3339.seconds)
         }
+        let ready = status?.value["conditions"]?.elements.first { $0["type"]?.string == "Ready" }
+        pod.isReady = ready?["status"]?.string == "True"
         pod.allocations = status?.objects("containerStatuses", as: ContainerAllocation.self) ?? []
         let resize = status?.value["conditions"]?.elements.first { $0["type"]?.string == "PodResizePending" }?["reason"]
         pod.hasDeferredResize = resize?.string == "Deferred"

@@ -35,6 +35,18 @@ struct TapeSource {
 
     func next(_ position: Int) -> Int { cjson_next(self.tape, position) }
 
+    /// The member of the object at `position`; nil unless it is a whole number.
+    func integer(_ key: UnsafeBufferPointer<UInt8>, of position: Int) -> Int64? {
+        var member = position + 1
+        while self.type(at: member) != UInt8(ascii: "}") {
+            if self.type(at: member + 1) == UInt8(ascii: "l"), self.bytes(at: member).elementsEqualBytes(key) {
+                return Int64(bitPattern: self.tape[member + 2])
+            }
+            member = self.next(member + 1)
+        }
+        return nil
+    }
+
     /// The bytes of a string; only call it for a string.
     func bytes(at position: Int) -> UnsafeBufferPointer<UInt8> {
         UnsafeBufferPointer(
@@ -63,6 +75,7 @@ extension TapeSource {
 extension KeptMembers.Picked {
     /// The rule for this element of the array; nil if it is not kept.
     fileprivate func rule(forElementAt position: Int, of source: TapeSource) -> KeptMembers? {
+        if let least { return source.integer(self.member.elements, of: position) ?? 0 >= least ? self.rule : nil }
         guard let text = source.text(self.member.elements, of: position), !text.isEmpty else { return self.rule }
         if !self.otherTexts.elements.isEmpty, let other = source.text(self.otherMember.elements, of: position),
             self.otherTexts.elements.contains(where: { other.elementsEqualBytes($0.elements) })

@@ -33,6 +33,8 @@ enum KeptMembers: Sendable {
         /// So are elements whose field `otherMember` equals one of `otherTexts`.
         let otherMember: Lasting<UInt8>
         let otherTexts: Lasting<Lasting<UInt8>>
+        /// If set, `member` must instead be a whole number of at least this.
+        var least: Int64?
     }
 
     /// Values that are never freed. `@unchecked Sendable` is safe, because the memory is only written in `init`.
@@ -58,13 +60,14 @@ extension KeptMembers {
     }
 
     static func picked(
-        by member: String, _ texts: [String], _ rule: KeptMembers, whole: [String] = [],
+        by member: String, _ texts: [String] = [], _ rule: KeptMembers = .everything, atLeast least: Int64? = nil,
+        whole: [String] = [],
         wholeBy other: (member: String, texts: [String]) = ("", [])
     ) -> KeptMembers {
         let picked = Picked(
             member: Lasting(member.utf8), texts: Lasting(texts.map { Lasting($0.utf8) }), rule: rule,
             wholeTexts: Lasting(whole.map { Lasting($0.utf8) }), otherMember: Lasting(other.member.utf8),
-            otherTexts: Lasting(other.texts.map { Lasting($0.utf8) }))
+            otherTexts: Lasting(other.texts.map { Lasting($0.utf8) }), least: least)
         return .picked(Lasting(CollectionOfOne(picked)))
     }
 

@@ -88,12 +88,13 @@ extension KeptMembers {
             "allocatable": .shared(5, .everything), "capacity": .shared(14, .everything),
             "conditions": .shared(4, .whole("type", "status", "reason", "message")),
             "declaredFeatures": .everything, "nodeInfo": .whole("bootID"),
+            "images": .picked(by: "sizeBytes", atLeast: Node.largeImageBytes),
         ]),
     ])
 
     private static let containers = Self.only([
         "name": .everything, "resources": .everything, "restartPolicy": .everything,
-        "restartPolicyRules": .everything,
+        "restartPolicyRules": .everything, "image": .everything,
         // The decoder refuses these two outside of `resources`.
         "limits": .everything, "requests": .everything,
         "ports": .whole("containerPort", "hostPort", "hostIP", "protocol"),

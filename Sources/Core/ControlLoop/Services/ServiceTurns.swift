@@ -64,7 +64,7 @@ struct ServiceTurns: Sendable {
                 view.interrupted.notices[$0]?.isForReplacement == false
             }
             if !wanted.contains(turn.pods) || isInterrupted
-                || ledger.obstacle(to: pods, for: .move) ?? .budget != .budget
+                || !ledger.allowsLater(pods, for: .move)
             {
                 ended.append((turn.pods, .stays))
             } else if self.progress[turn.service]?.end ?? .min <= view.now {

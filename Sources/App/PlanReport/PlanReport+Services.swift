@@ -1,0 +1,85 @@
+package import SchedulingModel
+
+/// Services that one failure takes down, and only replicas that keep a node from being given up.
+extension PlanReport {
+    /// A service with devices whose replicas all have or get nodes.
+    private struct Service {
+        let key: ServiceKey
+        let pods: [PodState]
+        /// For each pod; nil for a node that is still to be bought.
+        let nodes: [NodeState?]
+        /// Nil stands for all machines that are not spot.
+        let markets: Set<OfferingKey?>
+        let replicaCount: Int
+
+        /// For example `Deployment ml/chat`.
+        var title: String {
+            let parts = self.key.name.split(separator: "/", maxSplits: 1)
+            return (parts.dropLast() + ["\(self.key.namespace)/\(parts.last ?? "")"]).joined(separator: " ")
+        }
+    }
+
+    static let serviceWarnings: (node: String, market: String, onlyReplica: String) = (
+        "ServiceOnOneNode", "ServiceInOneSpotMarket", "OnlyReplicaStays"
+    )
+
+    /// Sorted.
+    private var services: [Service] {
+        let placed = Dictionary(self.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
+        let serving = self.snapshot.pods.filter { $0.usesDevices && $0.replica != nil && !$0.isTerminating }
+        return Dictionary(grouping: serving, by: \.replica?.service).compactMap { key, pods -> Service? in
+            let nodes = pods.map { ($0.node ?? placed[$0.key]).flatMap(self.node) }
+            guard let key, zip(pods, nodes).allSatisfy({ $1 != nil || self.newNodes[$0.key] != nil }) else {
+                return nil
+            }
+            let markets = zip(pods, nodes).map { pod, node -> OfferingKey? in
+                guard let node else { return self.newNodes[pod.key].flatMap { $0.capacityType == .spot ? $0 : nil } }
+                return node.isSpot ? node.spotMarket : nil
+            }
+            let replicas = Set(pods.map { self.topLevelGroup(of: $0.key)?.name ?? $0.key.name })
+            return Service(key: key, pods: pods, nodes: nodes, markets: Set(markets), replicaCount: replicas.count)
+        }.sorted { $0.key < $1.key }
+    }
+
+    /// Adds the warnings about services. Needs `newNodes`.
+    ///
+    /// - Parameter saving: See `OnlyReplicaSaving.perHour`.
+    package mutating func reviewServices(saving: (NodeState) -> Int64) {
+        let (services, codes) = (self.services, Self.serviceWarnings)
+        let node = self.warning(codes.node, of: services) { service in
+            guard service.replicaCount > 1, let node = service.nodes[0],
+                service.nodes.allSatisfy({ $0?.name == node.name })
+            else { return nil }
+            return "\(service.replicaCount) replicas on \(node.name)"
+        } message: {
+            "one node's failure stops all replicas of \($0); a topologySpreadConstraint over kubernetes.io/hostname keeps them apart"
+        }
+        let market = self.warning(codes.market, of: services) { service in
+            guard service.markets.count == 1, case let market?? = service.markets.first else { return nil }
+            return "\(market.instanceType) in \(market.zone)"
+        } message: {
+            "one spot market's shortage stops all replicas of \($0); run at least two, with a topologySpreadConstraint over zones or capacity types"
+        }
+        let only = self.warning(codes.onlyReplica, of: services) { service in
+            guard service.replicaCount == 1, service.pods.contains(where: { $0.replica?.isSafeToEvict == false }),
+                case let nodes = Set(service.pods.compactMap(\.node)).compactMap(self.node),
+                case let saved = nodes.reduce(Int64(0), { $0.addingSaturated(saving($1)) }), saved >= 5000
+            else { return nil }
+            return "a move would save up to \(PurchaseReport.text(saved)) USD per hour"
+        } message: {
+            "Berth does not move the only replica of \($0); if it may be down while it restarts, annotate the pod with "
+                + "cluster-autoscaler.kubernetes.io/safe-to-evict: \"true\""
+        }
+        self.warnings += [node, market, only].compactMap(\.self)
+    }
+
+    /// - Parameter detail: Nil for a service that the warning does not concern.
+    private func warning(
+        _ code: String, of services: [Service], detail: (Service) -> String?, message: (String) -> String
+    ) -> PlanWarning? {
+        let found = services.compactMap { service in detail(service).map { (title: service.title, detail: $0) } }
+        guard !found.isEmpty else { return nil }
+        return PlanWarning(
+            code: code, message: message(AmountText.list(found.map { "\($0) (\($1))" })), objects: found.map(\.title))
+    }
+}

@@ -1,0 +1,54 @@
+package import SchedulingModel
+
+/// Estimates what Berth would save if it could move the only replica of a service. It counts devices, and makes no trial.
+package struct OnlyReplicaSaving {
+    private let snapshot: ClusterSnapshot
+    private let pools: [NodePool]
+    private let anchors: Set<PodKey>
+    private lazy var podsByNode: [NodeName?: [PodState]] = Dictionary(
+        grouping: self.snapshot.pods.filter { $0.usesDevices && !$0.isDaemonOrStaticPod }, by: \.node)
+    /// The nodes in use with the most free devices.
+    private lazy var roomiest: [NodeState] = {
+        let pods = self.podsByNode
+        let shares = self.snapshot.nodes.compactMap { node in
+            pods[node.name].map { (node: node, share: ConsolidationPlanner.share(of: $0, on: node)) }
+        }
+        return shares.sorted { $0.share < $1.share }.prefix(16).map(\.node)
+    }()
+
+    /// - Parameter anchors: The replicas that stay off spot anyway.
+    package init(in snapshot: ClusterSnapshot, pools: [NodePool], anchors: Set<PodKey>) {
+        (self.snapshot, self.pools, self.anchors) = (snapshot, pools, anchors)
+    }
+
+    /// In millionths of a dollar per hour: the node's price if its pods fit on another, or else what spot saves. 0 if no
+    /// pool has bought the node, or if it must stay for another reason.
+    package mutating func perHour(leaving node: NodeState) -> Int64 {
+        let pods = self.podsByNode[node.name] ?? []
+        guard let pool = self.pools.first(where: { $0.name == node.labels[NodePool.label] }), pool.movesPods,
+            node.isSpot || node.isBoughtOnDemand, !node.refusesDisruption, let market = node.spotMarket,
+            pods.allSatisfy({ EvictionCause.move.protection(of: $0, isYoung: false) == nil })
+        else { return 0 }
+        let alike = pool.offerings.filter { $0.key.instanceType == market.instanceType }
+        guard
+            let own = alike.first(where: {
+                $0.key.zone == market.zone && $0.key.capacityType == (node.isSpot ? .spot : .onDemand)
+            })
+        else { return 0 }
+        let (mayUseSpot, others) = (!pods.contains { self.anchors.contains($0.key) }, self.podsByNode)
+        func suits(_ other: NodeState) -> Bool {
+            (mayUseSpot || !other.isSpot)
+                && pods.allSatisfy {
+                    CoverProblem.runs($0, on: other)
+                        && $0.constraints.affinityWeight(of: other) >= $0.constraints.affinityWeight(of: node)
+                }
+        }
+        let fitsElsewhere = self.roomiest.contains {
+            $0.name != node.name && suits($0)
+                && ConsolidationPlanner.share(of: pods + (others[$0.name] ?? []), on: $0) <= 1
+        }
+        if fitsElsewhere { return own.pricePerHourMicroUSD }
+        let spot = alike.filter { !node.isSpot && $0.key.capacityType == .spot && suits($0.template) }
+        return spot.map { max(0, own.pricePerHourMicroUSD - $0.pricePerHourMicroUSD) }.max() ?? 0
+    }
+}

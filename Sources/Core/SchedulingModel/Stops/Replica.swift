@@ -1,0 +1,25 @@
+/// A Deployment across its revisions, a StatefulSet, or a LeaderWorkerSet. The name begins with the kind: `Deployment/chat`.
+package typealias ServiceKey = NamespacedName<Replica>
+
+/// A pod's part in a service. The members of a gang are one replica together.
+package struct Replica: Hashable, Sendable {
+    package var service: ServiceKey
+    package var isReady: Bool
+    /// Whether the pod may be moved although it is the only replica.
+    package var isSafeToEvict: Bool
+
+    package init(service: ServiceKey, isReady: Bool, isSafeToEvict: Bool = false) {
+        (self.service, self.isReady, self.isSafeToEvict) = (service, isReady, isSafeToEvict)
+    }
+}
+
+extension PodState {
+    /// Whether this is the replica that the control loop keeps off spot while the market reclaims machines.
+    package var isAnchor: Bool { self.boxedConstraints?.value.avoidsSpot == true && self.replica != nil }
+
+    /// Nil unless the pod serves.
+    package var replica: Replica? {
+        get { self.storage.fields.boxedReplica?.fields }
+        set { self.ownStorage().fields.boxedReplica = newValue.map(SharedStorage.init) }
+    }
+}
