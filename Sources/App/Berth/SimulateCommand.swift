@@ -6,6 +6,7 @@ struct SimulateCommand: ParsableCommand {
         commandName: "simulate",
         abstract: "Replays recorded workloads on a simulated cluster.",
         subcommands: [
-            SimulateJobsCommand.self, SimulateOpenbCommand.self, SimulateSpotCommand.self, SimulateChaosCommand.self,
+            SimulateJobsCommand.self, SimulateServicesCommand.self, SimulateOpenbCommand.self, SimulateSpotCommand.self,
+            SimulateChaosCommand.self,
         ])
 }
