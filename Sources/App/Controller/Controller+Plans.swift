@@ -21,12 +21,13 @@ extension Controller {
             metrics.showQueue(of: published.plan, atSeconds: published.wallSeconds)
             var report = PlanReport(published, settings: settings)
             (report.queued, report.savings) = (queued, savings)
-            report.warnOfUngatedClaims(configuration) { cache.object(.pods, $0) }
+            report.warnOfMissingGates(configuration) { cache.object(.pods, $0) }
             return report
         }
         if self.options.isDryRun { report.packing = await self.packing(of: report) }
         guard cache === self.cache, published.cycle > self.accepted?.plan.cycle ?? 0 else { return }
-        if let warning = report.ungatedClaims, self.report?.ungatedClaims == nil {
+        for warning in report.missingGates
+        where self.report?.missingGates.map(\.message).contains(warning.message) != true {
             self.journal.log(.warning, warning.message, [("objects", warning.objects.joined(separator: ", "))])
         }
         if self.buysNodes { self.reportKeptNodes(published.keptNodes) }

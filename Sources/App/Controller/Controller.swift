@@ -98,6 +98,7 @@ public actor Controller {
         CapacityOptions.apply(options.capacity, to: &loop)
         loop.worksInBackground = onPlan == nil
         loop.storesHolds = true
+        loop.servesExtender = options.servesExtender
         loop.triesEvictions = true
         loop.isDryRun = options.isDryRun
         loop.bookingTimes = options.bookingTimes
@@ -131,6 +132,10 @@ public actor Controller {
     package nonisolated func placements() async -> (plan: PublishedPlan, uids: [PodKey: String])? {
         let loop = await self.loop
         return loop.placements.map { ($0, loop.podUIDs) }
+    }
+
+    package func take(_ bookings: [ExtenderBooking]) {
+        if !self.isStopping, self.loop.receive(bookings, atMillis: self.nowMillis) { self.apply(.tick) }
     }
 
     // MARK: Running

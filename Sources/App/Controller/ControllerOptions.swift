@@ -18,6 +18,7 @@ public struct ControllerOptions: Sendable {
     public var parallelActions = 32
     /// Nil if no nodes are bought or scaled down.
     public var capacity: CapacityOptions?
+    package var servesExtender = false
     package var bookingTimes = BookingTimes()
     /// How often the month's spending is recorded.
     package var spendingInterval = Duration.seconds(30)

@@ -68,6 +68,7 @@ package struct ControllerRun {
         let extender = self.request.extenderListen == nil ? nil : SchedulerExtender(configuration: settings)
         let comparison = try await self.comparison(settings, journal)
         var options = self.options(access, buying)
+        options.servesExtender = extender != nil
         options.onChanges = comparison?.keeper.take
         let controller = Controller(client, configuration: settings, options: options, journal: journal)
         let feed = extender.map {

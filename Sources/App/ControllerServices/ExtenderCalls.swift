@@ -1,4 +1,5 @@
 import Controller
+import FoundationEssentials
 import HTTPServing
 import SchedulerExtender
 
@@ -36,7 +37,8 @@ struct ExtenderCalls: Sendable {
         do throws(SchedulerExtender.Refusal) {
             if verb == "bind", let binder { return .json(try await self.extender.bind(body, by: binder)) }
             switch verb {
-            case "filter": return .json(try self.extender.filter(body))
+            case "filter":
+                return .json(try await self.extender.filter(body, atSeconds: Int64(Date.now.timeIntervalSince1970)))
             case "prioritize": return .json(try self.extender.prioritize(body))
             default: return .json(try self.extender.preempt(body))
             }

@@ -6,8 +6,8 @@ import SchedulerExtender
 import SchedulingModel
 import Services
 
-/// Passes the newest placements to the extender without blocking the controller. Makes kube-scheduler retry the pods that the
-/// extender refused and that now have a planned node.
+/// Passes the newest placements to the extender without blocking the controller, and its bookings back. Makes
+/// kube-scheduler retry the pods that the extender refused and that now have a planned node.
 struct ExtenderFeed: Service {
     private let extender: SchedulerExtender
     private let controller: Controller
@@ -24,6 +24,9 @@ struct ExtenderFeed: Service {
 
     func run() async throws {
         await withDiscardingTaskGroup { group in
+            let changes = self.extender.keepBookings()
+            group.addTask { for await _ in changes { await self.controller.take(self.extender.unconfirmedBookings) } }
+            defer { group.cancelAll() }
             let thread = Background("extender")
             var pace = WorkPace.extender
             for await _ in self.controller.placementChanges {

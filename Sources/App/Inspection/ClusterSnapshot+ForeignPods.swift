@@ -10,15 +10,13 @@ extension ClusterSnapshot {
     ///
     /// A pod that is not created yet may still get Berth's gate at its admission, so it is not among them.
     func foreignPods(among objects: [ManifestObject], _ settings: BerthConfiguration) -> Set<PodKey> {
-        let (reader, preempts) = (
-            ObservedPodReader(configuration: settings), ControlLoopConfiguration(settings).planner.preempts
-        )
+        let reader = ObservedPodReader(configuration: settings)
         let pods = objects.lazy.filter { $0.kind == "Pod" }.compactMap { object -> PodKey? in
             let key = PodKey(namespace: object.key.namespace, name: object.key.name)
             guard let state = self.podIndex(of: key).map({ self.pods[$0] }), state.node == nil,
                 state.waitingSinceSeconds != nil
             else { return nil }
-            return reader.observed(object, state).isForeign(ifBerthPreempts: preempts) ? key : nil
+            return reader.observed(object, state).isForeign ? key : nil
         }
         return Set(pods)
     }

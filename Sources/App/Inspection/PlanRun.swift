@@ -241,7 +241,7 @@ package struct PlanRun: Sendable {
             ].compactMap(\.self)
             let doubts = (cluster.doubts + notices + ofSettings).filter { $0.concerns(published.plan) }
             report.warnings += doubts.map(PlanWarning.init)
-            report.warnOfUngatedClaims(settings, in: objects)
+            report.warnOfMissingGates(settings, in: objects)
             report.warnOfCopiedDevices()
             self.progress("writing the plan")
             var response = self.response(with: report)

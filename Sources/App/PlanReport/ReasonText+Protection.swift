@@ -1,4 +1,4 @@
-import SchedulingModel
+package import SchedulingModel
 
 /// Why a pod does not preempt although pods of a lower priority hold the devices.
 extension ReasonText {
@@ -39,7 +39,7 @@ extension ReasonText {
 
 extension PodState {
     /// Whether the pod may run on the node, and the node has enough devices for it, free or in use.
-    func couldUseDevices(of node: NodeState) -> Bool {
+    package func couldUseDevices(of node: NodeState) -> Bool {
         let constraints = self.constraints
         return constraints.selects(node) && constraints.untoleratedTaint(of: node) == nil && !self.avoids(node)
             && (self.claimsDevices

@@ -7,10 +7,9 @@ import Synchronization
 
 /// Answers the calls of kube-scheduler (extender protocol v1) from the newest published plan.
 ///
-/// The answers to filter, prioritize and preempt depend only on the plan and the request, and reserve nothing. So the
-/// same request gets the same answer until a new plan is published, or until the extender binds a pod to a different
-/// node than planned. Refused pods are remembered, so that kube-scheduler can be made to retry them once a plan has a
-/// node for them. A pod that fits nowhere gets a normal answer, never an error.
+/// A pod that passes a filter call is booked on one node, and later answers count it there. The same request gets the same
+/// answer while nothing else changes. Refused pods are remembered, so that kube-scheduler can be made to retry them once a
+/// plan has a node for them. A pod that fits nowhere gets a normal answer, never an error.
 public final class SchedulerExtender: Sendable {
     /// Why a request gets HTTP status 400 or 503 instead of an extender response.
     public enum Refusal: Error, Sendable, Equatable {
@@ -46,6 +45,8 @@ public final class SchedulerExtender: Sendable {
     /// The UIDs of pods that the published plan does not contain.
     private let unknownPods = Mutex<Set<String>>([])
     private let counted = Mutex(Counts())
+    /// Nil unless a control loop takes the bookings. They then end with the next plan.
+    private let bookingSignal = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
     public init(configuration: BerthConfiguration = BerthConfiguration()) {
         self.importer = ClusterImporter(configuration: configuration)
@@ -66,23 +67,53 @@ public final class SchedulerExtender: Sendable {
     @discardableResult
     public func publish(_ plan: PublishedPlan, uids: [PodKey: String]) -> [PodRecall] {
         guard plan.isAccepted else { return [] }
-        let view = ExtenderView(plan, uids: uids)
+        let keepsBookings = self.bookingSignal.withLock { $0 != nil }
+        let before = (keepsBookings ? self.view.withLock { $0?.unconfirmed } : nil) ?? UnconfirmedBookings()
+        var view = ExtenderView(plan, uids: uids, keeping: before)
         let offers = self.poolOffers.adding(plan.snapshot.nodes)
         self.offers.withLock { $0 = offers }
         self.unknownPods.withLock { $0 = [] }
         return self.view.withLock { published in
+            // Calls wait for this second build, but only if one has just booked a place that the plan does not have.
+            if keepsBookings, let latest = published?.unconfirmed, !view.adopt(latest) {
+                view = ExtenderView(plan, uids: uids, keeping: latest)
+            }
             let refused = published?.refusals ?? [:]
             published = view
             return published?.recalls(refused: refused) ?? []
         }
     }
 
+    /// Keeps each booking until a plan has confirmed it. At each signal, pass `unconfirmedBookings` to the control loop.
+    package func keepBookings() -> AsyncStream<Void> {
+        let (stream, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+        self.bookingSignal.withLock { $0 = signal }
+        return stream
+    }
+
+    package var unconfirmedBookings: [ExtenderBooking] { self.view.withLock { $0?.unconfirmed.all ?? [] } }
+
     // MARK: Calls
+
+    /// Like `filter(_:)`, but waits up to 200 ms for a plan with a pod that has just been created. Only a plan knows the
+    /// pod's owner and its turn in the queue.
+    ///
+    /// - Parameter now: Seconds since 1970.
+    package func filter(_ body: [UInt8], atSeconds now: Int64) async throws(Refusal) -> [UInt8] {
+        let request = try ExtenderRequest(body)
+        var isUnknown: Bool { self.withView { $0.pod(ofUID: request.uid) == nil } ?? false }
+        if isUnknown, request.mayAskForDevices, let pod = self.importedPod(request), pod.creationSeconds >= now - 10 {
+            let end = ContinuousClock.now + .milliseconds(200)
+            while isUnknown, .now < end, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(2)) }
+        }
+        return try self.filter(request)
+    }
 
     /// - Parameter body: `ExtenderArgs`.
     /// - Returns: `ExtenderFilterResult`.
-    public func filter(_ body: [UInt8]) throws(Refusal) -> [UInt8] {
-        let request = try ExtenderRequest(body)
+    public func filter(_ body: [UInt8]) throws(Refusal) -> [UInt8] { try self.filter(ExtenderRequest(body)) }
+
+    private func filter(_ request: ExtenderRequest) throws(Refusal) -> [UInt8] {
         let answer = try self.ask(request) { view, subject -> (verdicts: [ExtenderView.Verdict], isSample: Bool)? in
             guard case .pod(let pod) = subject else {
                 view.note(request.key, uid: request.uid, isRefused: true)
@@ -90,7 +121,7 @@ public final class SchedulerExtender: Sendable {
             }
             let nodes = request.positions(in: view)
             let isSample = view.plannedPosition(of: pod).map { nodes.count > 1 && !nodes.contains($0) } ?? false
-            let verdicts = view.verdicts(of: pod, on: nodes)
+            let verdicts = view.decide(pod, uid: request.uid, on: nodes)
             view.note(request.key, uid: request.uid, isRefused: !verdicts.contains(.fits))
             return (verdicts, isSample)
         }
@@ -128,7 +159,7 @@ public final class SchedulerExtender: Sendable {
 
     /// Chooses among the victims that kube-scheduler proposes. If the plan has chosen victims for the pod on one of the
     /// candidate nodes, the response contains only that node and those victims. Otherwise it contains the nodes on
-    /// which evicting the proposed victims makes the pod fit and breaks no gang.
+    /// which evicting the proposed victims makes the pod fit, and breaks no gang and no protection.
     ///
     /// - Parameter body: `ExtenderPreemptionArgs`.
     /// - Returns: `ExtenderPreemptionResult`.
@@ -212,7 +243,11 @@ public final class SchedulerExtender: Sendable {
         self.view.withLock { published in
             // The view is taken out and put back, so that it is never copied.
             guard var view = published.take() else { return nil }
-            defer { published = view }
+            let booked = view.unconfirmed.lastNumber
+            defer {
+                if view.unconfirmed.lastNumber != booked { _ = self.bookingSignal.withLock { $0?.yield() } }
+                published = view
+            }
             return body(&view)
         }
     }

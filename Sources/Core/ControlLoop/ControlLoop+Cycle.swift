@@ -87,10 +87,15 @@ extension ControlLoop {
     ///
     /// - Complexity: A pass over all pods.
     package var placements: PublishedPlan? {
-        guard let (cycle, time, outcome) = self.lastPlacement else { return self.published }
-        return PublishedPlan(
-            cycle: cycle, atMillis: time.millis, snapshot: self.kept.snapshot.whole, plan: outcome.plan,
-            verdict: outcome.verdict, fillPlan: self.placer.fillPlan, decisions: [])
+        var plan = self.published
+        if let (cycle, time, outcome) = self.lastPlacement {
+            plan = PublishedPlan(
+                cycle: cycle, atMillis: time.millis, snapshot: self.kept.snapshot.whole, plan: outcome.plan,
+                verdict: outcome.verdict, fillPlan: self.placer.fillPlan, decisions: [])
+        }
+        plan?.bookings = self.kept.decided.bookings
+        plan?.evictionLedger = self.ledger()
+        return plan
     }
 }
 

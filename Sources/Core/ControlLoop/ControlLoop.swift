@@ -44,6 +44,7 @@ public struct ControlLoop: Sendable {
     /// Until when a new leader plans nothing, because it does not know the stored holds yet.
     private(set) var recallEnd = Instant.min
     var lateMembers = LateMembers()
+    var extenderBookings = ExtenderBookings()
     var bookings: Bookings
     /// Pending pods that could reserve nodes, but for which nodes are being bought, and when an analysis last said so.
     var awaitingNewNodes: [PodKey: Instant] = [:]
@@ -262,7 +263,8 @@ public struct ControlLoop: Sendable {
     /// Times at which a new cycle may decide differently, even if no event arrives.
     func cycleDeadlines(after time: Instant) -> [Instant] {
         var deadlines = self.decisions.refusals.values.map(\.untilMillis) + self.gathering.deadlines(among: self.groups)
-        deadlines += self.queueDeadlines + self.holds.deadlines + self.spreadWaits.deadlines
+        deadlines +=
+            self.queueDeadlines + self.holds.deadlines + self.spreadWaits.deadlines + self.extenderBookings.deadlines
         deadlines += self.startTimeouts.deadlines + [self.idleHolders.nextChange].compactMap(\.self)
         if self.isLeader {
             deadlines += self.preemptionDeadlines(after: time) + self.capacityCycleDeadlines(after: time)
@@ -313,5 +315,8 @@ public struct ControlLoop: Sendable {
         self.preemptions = Preemptions()
         self.holds.nominations = Nominations()
         self.stepDownCapacity()
+        guard self.followsLeader else { return }
+        self.holdStore.readAgain(now)
+        self.marketStore.readAgain(now)
     }
 }

@@ -93,6 +93,8 @@ public struct ControlLoopConfiguration: Hashable, Sendable {
     package var worksInBackground = false
     /// Whether the caller answers `Output.holdStoreCall`.
     package var storesHolds = false
+    /// Whether the process answers extender calls. It then follows the leader's stored records while it does not lead.
+    package var servesExtender = false
     /// Whether the caller answers `Output.evictionTrials`.
     package var triesEvictions = false
     /// Whether this process never leads, and only shows its plans.

@@ -30,6 +30,11 @@ struct RecordStore<Memory: Hashable & Sendable>: Sendable {
 
     mutating func takeOver() { (self.isRead, self.isOutdated, self.pauseEnd) = (false, self.isBusy, .min) }
 
+    /// Makes the next call a read, after a pause.
+    mutating func readAgain(_ now: Instant) {
+        (self.isRead, self.pauseEnd) = (false, max(self.pauseEnd, now + Self.pauseMillis))
+    }
+
     /// When the next call is due; nil if none is needed, or one is in progress.
     func deadline(isLeader: Bool) -> Instant? {
         !self.isBusy && (!self.isRead || isLeader && self.hasChanges) ? self.pauseEnd : nil

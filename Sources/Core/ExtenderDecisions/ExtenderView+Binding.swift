@@ -10,8 +10,7 @@ extension ExtenderView {
         case refused(String)
     }
 
-    /// Decides whether the pod may be bound to the node. Unlike a filter call, this changes the view: if the node is
-    /// not the planned one, the view counts the pod on that node until the next plan.
+    /// Decides whether the pod may be bound to the node. If that is not its planned node, the pod is booked there.
     package mutating func bind(_ pod: Int, to name: NodeName) -> BindingVerdict {
         let state = self.state.snapshot.pods[pod]
         let isFact = self.isFactByPod[pod]
@@ -22,18 +21,20 @@ extension ExtenderView {
         if self.isGangMember(pod) {
             return .refused(planned == nil ? Cause.gangWaits.text : Cause.gangElsewhere.text)
         }
-        return self.move(pod, state, to: name)
+        guard let devices = self.move(pod, toOneOf: self.only(name)) else { return .refused(Self.noCapacity) }
+        self.book(pod)
+        return .allowed(devices)
     }
 
     /// Decides on the binding of a pod that the snapshot does not contain. The view does not record the binding; the
     /// next plan will include the pod.
     package mutating func bindUnknownPod(_ subject: Subject, to name: NodeName) -> BindingVerdict {
         switch subject {
-        case .pod(let pod) where pod != Self.guest: return self.bind(pod, to: name)
+        case .pod(let pod) where pod != self.guest: return self.bind(pod, to: name)
         case .pod(let guest):
             let start = self.state.checkpoint
             defer { self.state.rollback(to: start) }
-            guard let node = self.nodeTable.position(of: name), let candidate = self.placeOfGuest(on: node) else {
+            guard let candidate = self.state.bestNode(for: guest, in: self.only(name)) else {
                 return .refused(Self.noCapacity)
             }
             self.state.assume(guest, candidate)
@@ -46,33 +47,15 @@ extension ExtenderView {
 
     private static let noCapacity = "the pod does not fit in the capacity that is not reserved for other pods"
 
-    private mutating func move(_ pod: Int, _ state: PodState, to name: NodeName) -> BindingVerdict {
-        // Choose the devices with a pending copy of the pod, because for a placed pod the solver may only have guessed
-        // which devices it uses.
-        var guest = state
-        guest.schedulingPhase = .pending
-        guest.dropDevices()
-        guard self.state.replacePod(at: Self.guest, with: guest), let node = self.nodeTable.position(of: name) else {
-            return .refused(Self.noCapacity)
-        }
-        let start = self.free(pod)
-        let beside = self.state.checkpoint
-        guard let candidate = self.placeOfGuest(on: node) else {
-            self.takeBack(pod, to: start)
-            return .refused(Self.noCapacity)
-        }
-        self.forgetReservation(of: pod)
-        self.state.assume(Self.guest, candidate)
-        let devices = self.ownDevices(of: Self.guest)
-        self.state.rollback(to: beside)
-        self.state.assume(pod, candidate)
-        self.state.forgetHistory()
-        self.cache = AnswerCache()
-        return .allowed(devices)
+    /// A set with just this node; empty if the snapshot does not contain it.
+    private func only(_ name: NodeName) -> NodeBitset {
+        var nodes = NodeBitset(capacity: self.nodeCount)
+        if let node = self.nodeTable.position(of: name) { nodes.insert(node) }
+        return nodes
     }
 
     /// The pod's devices; empty if a device plugin chooses any of them.
-    private func ownDevices(of pod: Int) -> [DeviceAssignment] {
+    func ownDevices(of pod: Int) -> [DeviceAssignment] {
         let devices = self.state.devices(of: pod)
         let wanted = self.state.snapshot.pods[pod].deviceRequests.reduce(0) { $0 + $1.count }
         return devices.count != wanted || devices.contains(where: \.isAssumed) ? [] : devices

@@ -5,16 +5,25 @@ package import SchedulingModel
 /// A published plan, prepared for extender calls: the cluster with every planned pod on its node, with its planned
 /// devices.
 ///
-/// Only `bind` affects later answers; all other calls roll back their trials. The methods are mutating so that trials
-/// need no copy.
+/// Only `decide` and `bind` affect later answers; all other calls roll back their trials. The methods are mutating so
+/// that trials need no copy.
 package struct ExtenderView: Sendable {
     package let cycle: UInt64
     var state: SolverState
-    private let podByUID: [String: Int]
+    var podByUID: [String: Int] = [:]
+    var uids: [PodKey: String]
     private let keys: Set<PodKey>
+    private let evictionLedger: EvictionLedger
     let nodeTable: NodeNameTable
-    /// For each pod, whether it already had a node in the snapshot, before the plan's assignments were applied.
-    let isFactByPod: [Bool]
+    /// For each pod, whether it has a node by more than a plan or a booking.
+    private(set) var isFactByPod: [Bool]
+    var booked: Set<Int> = []
+    package internal(set) var unconfirmed: UnconfirmedBookings
+    /// Nodes on which a pod passes only with a booking, because kube-scheduler cannot count what is free there: they have
+    /// shared devices, or capacity that is promised.
+    var guardedNodes: NodeBitset
+    /// Pods that wait for the capacity that is reserved for them.
+    private var reserved: Set<Int> = []
     /// Preemptors that wait for their victims to terminate, each with its preemption.
     private var preemptionByPod: [Int: Preemption] = [:]
     /// By UID: the pods that the extender rejected on all nodes, and that kube-scheduler may have to retry
@@ -24,53 +33,61 @@ package struct ExtenderView: Sendable {
     var cache = AnswerCache()
     /// The position in the snapshot that is reserved for the pod of an extender call if the plan does not contain that
     /// pod.
-    static let guest = 0
+    var guest = 0
+    /// The most such pods that one view books. Further ones wait for the next plan.
+    static let guestLimit = 256
 
-    /// - Parameter uids: The UIDs of the snapshot's pods.
+    /// - Parameters:
+    ///   - uids: The UIDs of the snapshot's pods.
+    ///   - bookings: Those of the previous view.
     /// - Complexity: The same as creating a `SolverState` for the snapshot.
-    package init(_ published: PublishedPlan, uids: [PodKey: String]) {
-        self.cycle = published.cycle
+    package init(
+        _ published: PublishedPlan, uids: [PodKey: String],
+        keeping bookings: UnconfirmedBookings = UnconfirmedBookings()
+    ) {
         let snapshot = published.snapshot
-        self.keys = Set(snapshot.pods.map(\.key))
-        var pods = snapshot.pods
-        var fillPlan = published.fillPlan
-        for assignment in published.plan.assignments {
-            guard let pod = snapshot.podIndex(of: assignment.pod) else { continue }
-            pods[pod].schedulingPhase = .bound(assignment.node)
-            pods[pod].holdDevices(of: assignment)
-            pods[pod].knownDevices.removeAll(where: \.isAssumed)
-            fillPlan?.note(pods[pod], isBound: true, in: snapshot)
-        }
-        // Put preemptors on their nodes while the victims are still there, so that no other pod gets the capacity, now
-        // or later.
-        for reservation in published.plan.preemptions.flatMap(\.reservations) {
-            guard let pod = snapshot.podIndex(of: reservation.pod) else { continue }
-            pods[pod].schedulingPhase = .bound(reservation.node)
-            pods[pod].holdDevices(of: reservation)
-        }
-        pods.bindStandIns(of: published.plan.reservations, in: snapshot)
-        self.isFactByPod = [false] + snapshot.pods.map { $0.node != nil }
-        pods.append(Self.placeForGuests(on: snapshot.nodes))
-        self.state = SolverState(
-            ClusterSnapshot(nodes: snapshot.nodes, pods: pods, groups: snapshot.groups, topology: snapshot.topology))
-        if let fillPlan { self.state.follow(fillPlan) }
-        var podByUID: [String: Int] = [:]
-        for (index, pod) in self.state.snapshot.pods.enumerated() {
-            if let uid = uids[pod.key] { podByUID[uid] = index }
-        }
-        self.podByUID = podByUID
-        for preemption in published.plan.preemptions {
-            for key in preemption.reservations.map(\.pod) {
-                if let pod = self.state.snapshot.podIndex(of: key) { self.preemptionByPod[pod] = preemption }
-            }
-        }
-        self.state.expectLater(self.preemptionByPod.keys.sorted(), true)
+        self.unconfirmed = bookings.after(published.bookings.lastNumber)
+        let planned = PlannedPods(published, uids: uids, unconfirmed: self.unconfirmed.byPod)
+        let cluster = ClusterSnapshot(
+            nodes: snapshot.nodes, pods: Self.placesForGuests(on: snapshot.nodes) + planned.all,
+            groups: snapshot.groups, topology: snapshot.topology)
+        (self.cycle, self.uids, self.keys) = (published.cycle, planned.uids, Set(snapshot.pods.map(\.key)))
+        self.evictionLedger = published.evictionLedger ?? EvictionLedger(budgets: snapshot.budgets)
         self.nodeTable = NodeNameTable(snapshot.nodes.lazy.map(\.name))
+        self.isFactByPod = cluster.pods.map { $0.node != nil }
+        self.guardedNodes = NodeBitset(capacity: snapshot.nodes.count) { node in
+            snapshot.nodes[node].devicePools.contains { $0.slotsPerDevice > 1 }
+        }
+        self.state = SolverState(cluster)
+        if let fillPlan = planned.fillPlan { self.state.follow(fillPlan) }
+        for (index, pod) in cluster.pods.enumerated() {
+            if let uid = self.uids[pod.key] { self.podByUID[uid] = index }
+            if pod.standIn != nil, let node = self.state.node(of: index) { self.guardedNodes.insert(node) }
+        }
+        self.note(planned, published.plan.preemptions)
     }
 
-    /// A placeholder for pods that no plan has seen. It requests every resource that nodes have, because such a pod may
-    /// be the first to request one of them. Its name is empty and therefore sorts before all others.
-    private static func placeForGuests(on nodes: [NodeState]) -> PodState {
+    private mutating func note(_ planned: PlannedPods, _ preemptions: [Preemption]) {
+        let cluster = self.state.snapshot
+        self.booked = Set(planned.booked.compactMap(cluster.podIndex))
+        self.reserved = Set(planned.reserved.compactMap(cluster.podIndex))
+        for pod in self.booked.union(self.reserved).union(planned.assigned.compactMap(cluster.podIndex)) {
+            self.isFactByPod[pod] = false
+            let isPromise = self.reserved.contains(pod) || self.isGangMember(pod) || cluster.pods[pod].takesPartOfDevice
+            if isPromise, let node = self.state.node(of: pod) { self.guardedNodes.insert(node) }
+        }
+        for preemption in preemptions {
+            for pod in preemption.reservations.map(\.pod).compactMap(cluster.podIndex) where self.reserved.contains(pod)
+            {
+                self.preemptionByPod[pod] = preemption
+            }
+        }
+        self.state.expectLater(self.reserved.sorted(), true)
+    }
+
+    /// Placeholders for pods that no plan has seen. They request every resource that nodes have, because such a pod may be
+    /// the first to request one of them. Their namespace is empty and therefore sorts before all others.
+    private static func placesForGuests(on nodes: [NodeState]) -> [PodState] {
         var place = PodState(key: PodKey(namespace: "", name: ""))
         var last = ResourceAmounts()
         // Nodes of one type have equal allocatable amounts and are mostly adjacent, so repeats are skipped.
@@ -78,7 +95,10 @@ package struct ExtenderView: Sendable {
             last = node.allocatable
             place.requests.formMaximum(last)
         }
-        return place
+        return (0...Self.guestLimit).map { number in
+            place.key = PodKey(namespace: "", name: String(1000 + number))
+            return place
+        }
     }
 
     package func pod(ofUID uid: String) -> Int? { self.podByUID[uid] }
@@ -104,7 +124,7 @@ package struct ExtenderView: Sendable {
         if let pod = self.podByUID[uid] { return .pod(pod) }
         if self.keys.contains(state.key) { return .otherUnderItsName }
         if state.group != nil { return .newGangMember }
-        return self.state.replacePod(at: Self.guest, with: state) ? .pod(Self.guest) : .unservable
+        return self.state.replacePod(at: self.guest, with: state) ? .pod(self.guest) : .unservable
     }
 
     // MARK: Filter
@@ -123,6 +143,8 @@ package struct ExtenderView: Sendable {
         case gangWaits
         case gangElsewhere
         case keptForPlanned
+        case bookedElsewhere
+        case podNotSeen
         case nodeNotSeen
         case nameTaken
         case resourceUnknown
@@ -133,6 +155,8 @@ package struct ExtenderView: Sendable {
             case .gangWaits: "the gang cannot be placed as a whole yet"
             case .gangElsewhere: "the gang member is planned for another node"
             case .keptForPlanned: "the free capacity is reserved for other pods in Berth's plan"
+            case .bookedElsewhere: "the pod is planned for another node"
+            case .podNotSeen: "the pod is not in Berth's plan yet"
             case .nodeNotSeen: "the node is not in Berth's plan yet"
             case .nameTaken: "the plan still has another pod with this name"
             case .resourceUnknown: "no node has a resource that the pod asks for"
@@ -149,7 +173,7 @@ package struct ExtenderView: Sendable {
     }
 
     package func plannedPosition(of pod: Int) -> Int? {
-        self.preemptionByPod[pod] == nil ? self.state.node(of: pod) : nil
+        self.reserved.contains(pod) ? nil : self.state.node(of: pod)
     }
 
     package func isGangMember(_ pod: Int) -> Bool { self.state.groups.topGroupByPod[pod] >= 0 }
@@ -166,6 +190,9 @@ package struct ExtenderView: Sendable {
             guard let planned = self.plannedPosition(of: pod) else { return nodes.map { _ in .busy(.gangWaits) } }
             return nodes.map { $0 == planned ? .fits : .busy(.gangElsewhere) }
         }
+        if self.state.snapshot.pods[pod].schedulingPhase == .awaitingMembers {
+            return nodes.map { _ in .busy(.bookedElsewhere) }
+        }
         var verdicts: [Verdict]
         if let shape = self.state.independentShape(of: pod) {
             let all = self.verdicts(ofAllLike: pod, shape)
@@ -173,8 +200,8 @@ package struct ExtenderView: Sendable {
         } else {
             verdicts = self.ownVerdicts(of: pod, on: nodes)
         }
-        // The pod always fits on its planned node, even if capacity there is reserved for other pods. A preemptor's
-        // reserved node does not count as planned: a later plan places the preemptor once its victims are gone.
+        // The pod always fits on its planned node, even if capacity there is reserved for other pods. A reserved
+        // node does not count as planned: a later plan places the pod once the capacity is free.
         if let planned = self.plannedPosition(of: pod), let position = nodes.firstIndex(of: planned) {
             verdicts[position] = .fits
         }
@@ -183,7 +210,11 @@ package struct ExtenderView: Sendable {
 
     /// The verdicts on every node of the view, for a pod without a node.
     private mutating func verdicts(ofAllLike pod: Int, _ shape: Int) -> [Verdict] {
-        if let known = self.cache.verdictsByShape[shape] { return known }
+        if case (var known, let changed)? = self.cache.takeVerdicts(of: shape) {
+            for node in changed { known[node] = self.verdict(of: pod, on: node) }
+            self.cache.keep(known, of: shape)
+            return known
+        }
         var verdicts: [Verdict] = []
         verdicts.reserveCapacity(self.nodeCount)
         for node in 0..<self.nodeCount { verdicts.append(self.verdict(of: pod, on: node)) }
@@ -210,7 +241,7 @@ package struct ExtenderView: Sendable {
 
     /// Frees the capacity that the pod holds or that is reserved for it. `takeBack` undoes this.
     mutating func free(_ pod: Int) -> SolverState.Checkpoint {
-        if self.preemptionByPod[pod] != nil { self.state.expectLater([pod], false) }
+        if self.reserved.contains(pod) { self.state.expectLater([pod], false) }
         let start = self.state.checkpoint
         self.state.release(pod)
         return start
@@ -218,11 +249,14 @@ package struct ExtenderView: Sendable {
 
     mutating func takeBack(_ pod: Int, to start: SolverState.Checkpoint) {
         self.state.rollback(to: start)
-        if self.preemptionByPod[pod] != nil { self.state.expectLater([pod], true) }
+        if self.reserved.contains(pod) { self.state.expectLater([pod], true) }
     }
 
     /// Notes that the pod now has a node, so no capacity is reserved for it any longer.
-    mutating func forgetReservation(of pod: Int) { self.preemptionByPod[pod] = nil }
+    mutating func forgetReservation(of pod: Int) {
+        self.preemptionByPod[pod] = nil
+        self.reserved.remove(pod)
+    }
 
     // MARK: Prioritize
 
@@ -247,17 +281,10 @@ package struct ExtenderView: Sendable {
     }
 
     private mutating func bestPosition(of pod: Int, among nodes: [Int?]) -> Int? {
-        guard pod == Self.guest else { return nil }
+        guard pod == self.guest else { return nil }
         var offered = NodeBitset(capacity: self.nodeCount)
         for case let node? in nodes { offered.insert(node) }
         return self.state.bestNode(for: pod, in: offered)?.node
-    }
-
-    /// The guest's place on a node, with the device that the fill plan has for it.
-    mutating func placeOfGuest(on node: Int) -> Candidate? {
-        var only = NodeBitset(capacity: self.nodeCount)
-        only.insert(node)
-        return self.state.bestNode(for: Self.guest, in: only)
     }
 
     private mutating func idleDevicesByNode() -> [Int] {
@@ -277,20 +304,20 @@ package struct ExtenderView: Sendable {
         guard let preemption = self.preemptionByPod[pod], preemption.group == nil,
             let node = preemption.reservations.first?.node
         else { return nil }
-        let victims = preemption.victims.compactMap { self.state.snapshot.podIndex(of: $0) }
-        guard !victims.isEmpty, victims.allSatisfy({ self.state.snapshot.pods[$0].node == node }) else { return nil }
-        let wanted = Set(victims)
-        let uids = self.podByUID.filter { wanted.contains($0.value) }.map(\.key).sorted()
-        return uids.count == victims.count ? (node, uids) : nil
+        let uids = preemption.victims.compactMap { self.uids[$0] }.sorted()
+        let areThere = uids.allSatisfy { self.podByUID[$0].map { self.state.snapshot.pods[$0].node } == node }
+        return areThere && !uids.isEmpty && uids.count == preemption.victims.count ? (node, uids) : nil
     }
 
-    /// Whether the pod fits on the node without these victims. False if the pod or a victim belongs to a gang: evicting
-    /// a member would break its gang, and capacity for one member does not help a gang.
+    /// Whether the pod fits on the node without these victims. False if a victim is protected, or if the pod or a victim
+    /// belongs to a gang: evicting a member would break its gang, and capacity for one member does not help a gang.
     package mutating func fits(_ pod: Int, on name: NodeName, without victims: [String]) -> Bool {
         guard let node = self.nodeTable.position(of: name), !victims.isEmpty, !self.isGangMember(pod)
         else { return false }
         let pods = victims.compactMap { self.podByUID[$0] }
         guard pods.count == victims.count, !pods.contains(where: { self.isGangMember($0) }) else { return false }
+        let running = pods.map { self.state.snapshot.pods[$0] }.filter { !$0.isTerminating }
+        guard self.evictionLedger.obstacle(to: running, for: .preemption) == nil else { return false }
         let start = self.free(pod)
         defer { self.takeBack(pod, to: start) }
         for victim in pods { self.state.release(victim) }

@@ -22,6 +22,9 @@ package struct ObservedPodReader {
         pod.isPinnedByUs = pin != nil && annotations?[PlacementMarks.pinnedNode]?.string == pin?.rawValue
         pod.asksExtender = self.asksExtender(object.value)
         if state.node != nil, state.usesDevices, state.replica != nil { pod.deletionCost = DeletionCost(of: object) }
+        if state.node == nil, let name = object.value["spec"]?["schedulingGroup"]?["podGroupName"]?.string {
+            pod.schedulingGroup = PodGroupKey(namespace: state.key.namespace, name: name)
+        }
         pod.followsMove = annotations?[PlacementMarks.followsMove] != nil
         pod.wasEvicted = state.isTerminating && Self.hasEvictionCondition(object.value)
         let answer = annotations?[Self.interruptionAnnotation] ?? annotations?[Self.formerInterruptionAnnotation]

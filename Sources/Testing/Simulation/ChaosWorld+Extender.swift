@@ -10,6 +10,7 @@ struct SimulatedExtender {
     private var view: ExtenderView?
 
     private(set) var cycle: UInt64?
+    private(set) var bookings = UnconfirmedBookings()
 
     /// - Returns: The pods that the extender has refused and that have a node in the new plan.
     mutating func publish(_ plan: PublishedPlan, uids: [PodKey: String]) -> [PodRecall] {
@@ -20,7 +21,7 @@ struct SimulatedExtender {
         self.uids = uids
         self.view = nil
         guard !refused.isEmpty else { return [] }
-        var view = ExtenderView(plan, uids: uids)
+        var view = ExtenderView(plan, uids: uids, keeping: self.bookings)
         defer { self.view = view }
         return view.recalls(refused: refused)
     }
@@ -28,9 +29,10 @@ struct SimulatedExtender {
     /// Calls `question` with the view of the newest plan. Does nothing before the first plan.
     mutating func ask(_ question: (inout ExtenderView, PublishedPlan) -> Void) {
         guard let plan = self.plan else { return }
-        var view = self.view ?? ExtenderView(plan, uids: self.uids)
+        var view = self.view ?? ExtenderView(plan, uids: self.uids, keeping: self.bookings)
         question(&view, plan)
         self.view = view
+        self.bookings = view.unconfirmed
     }
 }
 
@@ -92,6 +94,8 @@ extension ChaosWorld {
         }
         guard let answer else { return nil }
         self.auditor.questionCount += 1
+        let (bookings, time) = (self.replicas[index].extender.bookings.all, self.now + self.replicas[index].clockOffset)
+        if self.replicas[index].loop.receive(bookings, atMillis: time) { self.apply(.tick, to: index) }
         if let finding = answer.finding { self.auditor.report("\(finding) at \(self.now)") }
         return answer.passing
     }
@@ -109,9 +113,9 @@ extension ChaosWorld {
     ) -> (passing: [NodeName], finding: String?) {
         guard case .pod(let subject) = view.subject(uid: pod.uid, pod.state) else { return ([], nil) }
         let nodes = offered.map { view.position(of: $0) }
-        let verdicts = view.verdicts(of: subject, on: nodes)
+        let verdicts = view.decide(subject, uid: pod.uid, on: nodes)
         interrupt(&view, nodes)
-        guard view.verdicts(of: subject, on: nodes) == verdicts else {
+        guard view.decide(subject, uid: pod.uid, on: nodes) == verdicts else {
             return ([], "a question about a pod changed the answer for \(pod.state.key)")
         }
         let scores = view.scores(of: subject, on: nodes)

@@ -73,13 +73,13 @@ extension ChaosWorld {
 
     mutating func apply(_ events: [Event], to index: Int) {
         let time = self.now + self.replicas[index].clockOffset
-        let placed = self.replicas[index].loop.placements?.cycle
+        let placed = self.replicas[index].loop.placementCycle
         let events = self.options.brokenRule.map { events.map($0.distorted) } ?? events
         self.showConsumers(among: events, to: index)
         let all = self.addingLateMembers(to: events, for: index)
         let output = self.replicas[index].loop.step(all, atMillis: time)
         let (actions, poolActions) = (output.actions, output.poolActions)
-        if self.replicas[index].loop.placements?.cycle != placed {
+        if self.replicas[index].loop.placementCycle != placed {
             self.auditor.checkFacts(self.replicas[index], self.store, atMillis: self.now)
         }
         for cleanup in output.cleanups {

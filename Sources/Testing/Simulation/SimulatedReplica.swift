@@ -65,7 +65,7 @@ struct SimulatedReplica {
     mutating func noteAsked(_ action: Action) {
         switch action.kind {
         case .release(let target, _), .bind(let target, _): self.committed[target.key] = target.uid
-        case .evict(let target, _): self.evicted[action.id] = (target.uid, self.loop.placements?.cycle ?? 0)
+        case .evict(let target, _): self.evicted[action.id] = (target.uid, self.loop.placementCycle ?? 0)
         case .nominate, .read: return
         }
         self.calls[action.id] = action

@@ -82,6 +82,9 @@ package struct CheckRun {
             CheckResult(name: "topology", outcome: nodes.topologyOutcome),
             CheckResult(name: "pools", outcome: pools.outcome),
             CheckResult(name: "prometheus", outcome: await prometheus.outcome(atSeconds: self.atSeconds)),
+            await result("schedulers") { () throws(KubernetesError) in
+                try await SchedulerCheck(configuration: installation.configuration).outcome(client)
+            },
         ]
     }
 }

@@ -10,7 +10,8 @@ package struct Cleanup: Hashable, Sendable {
         /// ended before the binding.
         case freeClaims
         /// Removes Berth's gate without pinning the pod, so that kube-scheduler places it. For a pod with a device
-        /// selector that Berth cannot evaluate, for the other members of its gang, and for a pod of another scheduler.
+        /// selector that Berth cannot evaluate, for the other members of its gang, for a pod of another scheduler,
+        /// and for one that holds up the released members of its PodGroup.
         case ungate
         /// See `DeletionCosts`.
         case setDeletionCost(Int32)

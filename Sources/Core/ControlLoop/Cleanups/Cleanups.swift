@@ -23,6 +23,9 @@ struct Cleanups: Sendable {
 
     func survey(_ plan: Plan, _ view: ClusterView) -> [Proposal] {
         let gangs = Set(plan.pending.lazy.filter { $0.reason == .deviceSelectorUndecided }.compactMap(\.group))
+        // From Kubernetes 1.37, kube-scheduler binds no pod of a PodGroup while one of them has a gate.
+        lazy var released = Set(
+            view.pods.values.filter { $0.isPinnedByUs && !view.isLeaving($0) }.compactMap(\.schedulingGroup))
         var needs = plan.pending.compactMap { pending -> Need? in
             guard let pod = view.pods[pending.pod] else { return nil }
             switch pod.mechanism {
@@ -32,7 +35,8 @@ struct Cleanups: Sendable {
             case .gate:
                 let isUndecided =
                     pending.reason == .deviceSelectorUndecided || pending.group.map(gangs.contains) == true
-                return isUndecided ? Need(kind: .ungate, pod: pod) : nil
+                let holdsUpOthers = pod.schedulingGroup.map { released.contains($0) } ?? false
+                return isUndecided || holdsUpOthers ? Need(kind: .ungate, pod: pod) : nil
             case .scheduler: return nil
             }
         }

@@ -115,6 +115,7 @@ extension ControlLoop {
 
     private mutating func noteStop(of pod: ObservedPod) {
         self.evictions.podLeft(pod.state.key)
+        self.extenderBookings.cancel([pod.state], self.gangs)
         self.predecessors.noteStop(of: pod, self.view)
     }
 

@@ -132,6 +132,9 @@ extension ControlLoop {
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
         let view = self.view(at: now)
+        self.extenderBookings.review(closed: facts.closedNodes, view)
+        facts.bookings = self.extenderBookings.confirmed
+        facts.pods.formUnion(facts.bookings.byPod.keys)
         facts.delayedPods = self.spreadWaits.review(view)
         facts.pods.formUnion(facts.delayedPods)
         self.holds.review(view)
@@ -172,6 +175,9 @@ extension ControlLoop {
     /// The pod's state with its decisions applied; nil for a pod that neither holds capacity nor needs it any longer.
     private func fact(_ pod: ObservedPod, _ decided: DecidedFacts, _ now: Instant) -> PodState? {
         guard var state = self.plannedState(pod, now) else { return nil }
+        if state.node == nil, let booking = decided.bookings.byPod[state.key], booking.uid == pod.uid {
+            booking.place(&state)
+        }
         if state.schedulingPhase == .pending, let group = state.group, decided.gatheringGroups.contains(group) {
             state.schedulingPhase = .awaitingMembers
         }

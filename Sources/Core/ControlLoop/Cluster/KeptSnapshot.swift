@@ -76,6 +76,7 @@ struct DecidedFacts {
     var pausedControllers: Set<ControllerKey> = []
     /// See `IdleHolders.pods`.
     var idlePods: Set<PodKey> = []
+    var bookings = ConfirmedBookings()
     /// See `SpreadWaits`.
     var delayedPods: Set<PodKey> = []
     /// The groups of the gangs that wait after a start timeout.

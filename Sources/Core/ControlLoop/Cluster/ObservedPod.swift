@@ -40,6 +40,7 @@ public struct ObservedPod: Hashable, Sendable {
         var asksExtender = false
         var isRecreated: Bool
         var followsMove = false
+        var boxedSchedulingGroup: SharedStorage<PodGroupKey>?
         var wasEvicted = false
         var restartsWithGang = false
         var terminatesBySeconds: Int64?
@@ -121,6 +122,12 @@ public struct ObservedPod: Hashable, Sendable {
     package var schedulerVerdict: SchedulerVerdict? {
         get { self.storage.fields.boxedVerdict?.fields }
         set { self.ownStorage().fields.boxedVerdict = newValue.map(SharedStorage.init) }
+    }
+
+    /// The Kubernetes PodGroup of a pod without a node, whether or not that is a gang.
+    package var schedulingGroup: PodGroupKey? {
+        get { self.storage.fields.boxedSchedulingGroup?.fields }
+        set { self.ownStorage().fields.boxedSchedulingGroup = newValue.map(SharedStorage.init) }
     }
 
     package var deletionCost: DeletionCost {

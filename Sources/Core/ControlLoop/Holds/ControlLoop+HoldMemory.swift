@@ -7,6 +7,7 @@ extension ControlLoop {
     package mutating func receive(holds result: StoreResult<HoldMemory>, atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         self.holdStore.finish(result, self.now)
+        if self.followsLeader { self.holdStore.readAgain(self.now) }
         guard result != .written else { return }
         if case .read(let memory) = result, memory != HoldMemory() {
             self.holds.recall(memory, self.configuration, self.now)
@@ -15,6 +16,8 @@ extension ControlLoop {
         if self.now < self.recallEnd { self.delayPlanning(until: self.now) }
     }
 
+    var followsLeader: Bool { self.configuration.servesExtender && !self.isLeader }
+
     mutating func takeOverHolds(_ now: Instant) {
         guard self.configuration.storesHolds else { return }
         self.holdStore.takeOver()
@@ -22,7 +25,8 @@ extension ControlLoop {
     }
 
     var holdStoreDeadline: Instant? {
-        self.configuration.storesHolds && self.isLeader ? self.holdStore.deadline(isLeader: true) : nil
+        self.configuration.storesHolds && (self.isLeader || self.followsLeader)
+            ? self.holdStore.deadline(isLeader: self.isLeader) : nil
     }
 
     mutating func storeHolds(_ now: Instant) {

@@ -8,9 +8,15 @@ struct Nominations: Sendable {
     private(set) var nodes: [PodKey: NodeName] = [:]
     private var writes: [PodKey: RetryState] = [:]
 
+    /// The nominations that the watch has shown.
+    private var shown: [PodKey: NodeName] = [:]
+
     subscript(pod: PodKey) -> NodeName? { self.nodes[pod] }
 
-    mutating func forget(_ pod: PodKey) { (self.nodes[pod], self.writes[pod]) = (nil, nil) }
+    mutating func forget(_ pod: PodKey) { (self.nodes[pod], self.writes[pod], self.shown[pod]) = (nil, nil, nil) }
+
+    /// Whether the pod has had its present nomination before.
+    func wasShown(_ pod: PodKey) -> Bool { self.nodes[pod] != nil && self.shown[pod] == self.nodes[pod] }
 
     mutating func nominate(_ reservations: [Assignment]) {
         self.nodes = Dictionary(reservations.map { ($0.pod, $0.node) }) { $1 }
@@ -39,7 +45,9 @@ struct Nominations: Sendable {
 
     /// Cancels the retry of a write if the watch now shows the intended nomination.
     mutating func noteShown(_ node: NodeName?, of pod: PodKey) {
-        if node == self.nodes[pod] { self.writes[pod]?.retryMillis = .min }
+        guard node == self.nodes[pod] else { return }
+        self.writes[pod]?.retryMillis = .min
+        self.shown[pod] = node
     }
 
     /// - Returns: Whether any writes are due; the next cycle repeats them.

@@ -4,11 +4,14 @@ import SchedulingModel
 extension ControlLoop {
     /// Without a shortage the stored memory may be this old. A restart loses the hours since.
     private static let marketStoreSeconds: Int64 = 600
+    /// The further pause between two reads by a process that `followsLeader`.
+    private static let followMillis: Int64 = 25_000
 
     /// Takes the result of `Output.marketStoreCall`, or a memory that was read in another way.
     package mutating func receive(market result: StoreResult<MarketMemory>, atMillis time: Int64) {
         self.advanceClock(toMillis: time)
         self.marketStore.finish(result, self.now)
+        if self.followsLeader { self.marketStore.readAgain(self.now + Self.followMillis) }
         guard case .read(let stored) = result, !stored.evidence.isEmpty else { return }
         // Another process may have written it with a clock that is ahead.
         let now = self.configuration.wallTime(at: self.now).seconds

@@ -35,7 +35,7 @@ struct SpotAvoidance: Sendable {
                 let key = member.state.key
                 let isForeign =
                     view.configuration.foreignPods?.contains(key)
-                    ?? (member.mechanism == .scheduler && !member.asksExtender)
+                    ?? member.isForeign
                 let avoids = (avoidsSpot || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
             }

@@ -20,7 +20,9 @@ extension ControlLoop {
         let own = plan.preemptions.filter(self.isCarriedOutByBerth)
         let reserved = self.admitBorrowers(
             on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places), now)
-        self.nominate(own.flatMap(\.reservations) + reserved + self.plannedForOthers(plan), now)
+        // kube-scheduler clears the nomination whenever it tries such a pod. The extender keeps the reservation without it.
+        let once = Set(reserved.lazy.map(\.pod).filter { [pods = self.pods] in pods[$0]?.mechanism == .scheduler })
+        self.nominate(own.flatMap(\.reservations) + reserved + self.plannedForOthers(plan), writingOnce: once, now)
         let evicting = own.filter { !$0.disruptions.isEmpty && !$0.reservations.isEmpty }
         let evictions = evicting.map { preemption in
             Eviction(preemption.victims.map { ($0, .preempted(for: preemption.reservations[0].pod)) }) { $1 }
@@ -59,7 +61,7 @@ extension ControlLoop {
         }
     }
 
-    private mutating func nominate(_ reservations: [Assignment], _ now: Instant) {
+    private mutating func nominate(_ reservations: [Assignment], writingOnce once: Set<PodKey>, _ now: Instant) {
         let before = self.holds.nominations
         self.holds.nominations.nominate(reservations)
         for key in self.cluster.nominees.union(self.holds.nominations.nodes.keys).sorted() {
@@ -68,6 +70,7 @@ extension ControlLoop {
             else { continue }
             let wanted = self.holds.nominations[key]
             guard pod.state.nominatedNode != wanted, self.holds.nominations.mayWrite(key, now) else { continue }
+            if once.contains(key), self.holds.nominations.wasShown(key) { continue }
             self.holds.nominations.beginWrite(of: key, self.outbox.ask(.nominate(pod.target, wanted), now))
         }
     }

@@ -6,13 +6,12 @@ import SchedulingModel
 /// A reservation is a nomination of each waiting pod to its node. kube-scheduler counts a nominated pod as if it ran
 /// there, and a restarted process finds the nodes in the pods' status.
 extension ControlLoop {
-    /// The waiting pods whose nominations belong to kube-scheduler.
+    /// The waiting pods that cannot reserve nodes.
     var foreignPods: Set<PodKey> {
         guard self.configuration.planner.queue.reserveAfterSeconds != nil else { return [] }
         if let pods = self.configuration.foreignPods { return pods }
-        let (rivals, preempts) = (self.cluster.rivals, self.configuration.planner.preempts)
-        guard preempts, rivals.count <= Self.rivalLimit else { return rivals }
-        return rivals.filter { [pods = self.pods] in pods[$0]?.isForeign(ifBerthPreempts: preempts) ?? true }
+        return self.cluster.foreigners
+
     }
 
     /// The planner's configuration for the present cluster.
@@ -66,10 +65,6 @@ extension ControlLoop {
 }
 
 extension ObservedPod {
-    /// Whether the nomination of this waiting pod belongs to kube-scheduler, so that the pod cannot reserve nodes. That
-    /// holds for all pods that it places, except the gangs for which it asks an extender that preempts.
-    package func isForeign(ifBerthPreempts preempts: Bool) -> Bool {
-        self.mechanism == .scheduler && !self.isPinnedByUs
-            && !(preempts && self.state.group != nil && self.asksExtender)
-    }
+    /// Whether a kube-scheduler places this waiting pod without Berth, so that the pod cannot reserve nodes.
+    package var isForeign: Bool { self.mechanism == .scheduler && !self.isPinnedByUs && !self.asksExtender }
 }

@@ -27,6 +27,7 @@ extension ControlLoop: PodLocations {
     /// Pods that a decision has given a node, and that are not bound yet.
     var unboundPods: Set<PodKey> {
         Set(self.pinned.holds.keys).union(self.decisions.byPod.keys.filter { self.decisions.assignment(of: $0) != nil })
+            .union(self.kept.decided.bookings.byPod.keys.filter { self.pods[$0] != nil })
     }
 
     /// Adds the stuck pods to the plan's pending pods.

@@ -38,6 +38,8 @@ struct FillPlan: Sendable {
     let expectedPods: Double
     /// How many pods with devices are known to be pending. The others are only expected.
     private let pendingCount: Int
+    /// Whether a pod that is easy to pack takes a node in use before the empty node of its planned place.
+    var yieldsToUsedNodes = false
     var isEstimate: Bool { self.pendingCount == 0 && !self.isNone }
     /// Whether the pending pods leave so much capacity that they need not be packed as planned.
     var hasSpareCapacity: Bool { self.expectedPods >= 2 * Double(self.pendingCount) }

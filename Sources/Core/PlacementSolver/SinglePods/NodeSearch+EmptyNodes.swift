@@ -10,10 +10,17 @@ extension NodeSearch {
     /// A node with fewer devices is not worth keeping empty.
     private static let fewestDevices = 4
 
-    /// Another node for a pod that would take a part of one of the last empty nodes. Nil if `planned` should stand.
+    /// Another node for a pod that would open an empty one without need, or take a part of one of the last. Nil if
+    /// `planned` should stand.
     func nodeThatSparesEmptyNodes(
         insteadOf planned: Candidate, in candidates: NodeBitset, _ state: inout SolverState
     ) -> Candidate? {
+        if state.fillPlan.yieldsToUsedNodes, state.groups.topGroupByPod[self.pod] < 0, planned.deviceCount > 0,
+            !state.classes.rules[self.shape].isFraction, state.isEmpty(planned.node),
+            let used = self.usedNode(like: planned.node, in: candidates, state)
+        {
+            return used
+        }
         // A gang's candidates are one domain, which says nothing about the empty nodes of the cluster.
         guard state.fillPlan.isEstimate, state.groups.topGroupByPod[self.pod] < 0,
             let empty = self.lastEmptyNodes(like: planned, in: candidates, state)

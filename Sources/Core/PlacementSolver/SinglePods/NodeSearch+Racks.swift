@@ -29,7 +29,7 @@ extension NodeSearch {
     }
 
     /// The fullest node in use on which the pod strands no device.
-    private func usedNode(like planned: Int, in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
+    func usedNode(like planned: Int, in candidates: NodeBitset, _ state: SolverState) -> Candidate? {
         var used: Candidate?
         var examinedCount = 0
         self.offerNodes(in: candidates, state) { candidate in

@@ -1,0 +1,91 @@
+package import SchedulingModel
+
+/// A place that the extender has promised to a pod, or to a member of its gang.
+package struct ExtenderBooking: Hashable, Sendable {
+    /// Counts the bookings of one process, from 1.
+    package let number: UInt64
+    package let uid: String
+    /// The pod on its node, with its devices.
+    package let pod: PodState
+
+    package init(number: UInt64, uid: String, pod: PodState) { (self.number, self.uid, self.pod) = (number, uid, pod) }
+
+    package func place(_ state: inout PodState) {
+        (state.schedulingPhase, state.knownDevices, state.claimedDevices) = (
+            self.pod.schedulingPhase, self.pod.knownDevices, self.pod.claimedDevices
+        )
+    }
+}
+
+/// The bookings that a snapshot has.
+package struct ConfirmedBookings: Sendable {
+    /// Also those of pods that the watch has not shown yet.
+    package fileprivate(set) var byPod: [PodKey: ExtenderBooking] = [:]
+    /// A booking up to this number that is not listed has ended.
+    package fileprivate(set) var lastNumber: UInt64 = 0
+}
+
+/// Makes plans count the pods that this process's extender has let pass as placed, whether or not it leads.
+///
+/// A booking ends when its pod is bound, its place is lost, or kube-scheduler stops asking. If one of a gang's ends without
+/// a binding, all do, and the gang is planned again.
+struct ExtenderBookings: Sendable {
+    private(set) var confirmed: ConfirmedBookings = ConfirmedBookings()
+    private var ends: [PodKey: Instant] = [:]
+
+    /// Three of kube-scheduler's longest back-offs.
+    private static let lapseMillis: Int64 = 30_000
+
+    var deadlines: [Instant] { self.ends.values.min().map { [$0] } ?? [] }
+
+    /// - Returns: The bookings that do more than renew one.
+    mutating func take(_ bookings: [ExtenderBooking], _ gangs: GangDirectory, _ now: Instant) -> [ExtenderBooking] {
+        let unseen = bookings.filter { $0.number > self.confirmed.lastNumber }.sorted { $0.number < $1.number }
+        let new = unseen.filter { booking in
+            let known = self.confirmed.byPod.updateValue(booking, forKey: booking.pod.key)
+            return known?.uid != booking.uid || known?.pod.node != booking.pod.node
+        }
+        self.confirmed.lastNumber = unseen.last?.number ?? self.confirmed.lastNumber
+        for key in self.withMembers(unseen.map(\.pod), gangs) { self.ends[key] = now + Self.lapseMillis }
+        return new
+    }
+
+    /// Ends the bookings of these pods and their gangs.
+    mutating func cancel(_ pods: [PodState], _ gangs: GangDirectory) {
+        guard !self.ends.isEmpty else { return }
+        for key in self.withMembers(pods, gangs) { (self.confirmed.byPod[key], self.ends[key]) = (nil, nil) }
+    }
+
+    /// - Parameter closed: Nodes that get no new pods.
+    /// - Complexity: Linear in the pods on the booked nodes.
+    mutating func review(closed: Set<NodeName>, _ view: ClusterView) {
+        var lost: [PodState] = []
+        var waiting: [NodeName: [ObservedPod]] = [:]
+        for (key, booking) in self.confirmed.byPod {
+            let pod = view.pods[key].flatMap { $0.uid == booking.uid ? $0 : nil }
+            if let pod, view.place(of: pod) != nil || pod.mechanism != .scheduler {
+                (self.confirmed.byPod[key], self.ends[key]) = (nil, nil)
+            } else if self.ends[key] ?? .min <= view.now || pod.map(view.isLeaving) ?? (booking.pod.group != nil) {
+                lost.append(booking.pod)
+            } else if let pod, let node = booking.pod.node {
+                waiting[node, default: []].append(pod)
+            }
+        }
+        for (name, pods) in waiting {
+            let node = closed.contains(name) ? nil : view.nodes[name]
+            let free = node.map { FreeCapacity(on: $0, beside: pods + view.pods(on: name)) }
+            lost += pods.map(\.state).filter { pod in
+                guard let node, free?.covers(pod) == true else { return true }
+                return pod.avoids(node) || !pod.constraints.selects(node)
+                    || pod.constraints.untoleratedTaint(of: node) != nil
+            }
+        }
+        self.cancel(lost, view.gangs)
+    }
+
+    private func withMembers(_ pods: [PodState], _ gangs: GangDirectory) -> [PodKey] {
+        let own = Set(pods.compactMap(gangs.gang))
+        guard !own.isEmpty else { return pods.map(\.key) }
+        return pods.map(\.key) + self.confirmed.byPod.filter { gangs.gang(of: $1.pod).map(own.contains) ?? false }.keys
+    }
+}
