@@ -6,6 +6,24 @@ import TraceRuns
 
 @Suite("berth simulate jobs with pools", .longCalculation)
 struct BillRunTests {
+    /// - Parameter pool: One more line for the pool.
+    static func settings(pool: String) -> String {
+        """
+        apiVersion: berth.dev/v1alpha1
+        kind: BerthConfiguration
+        pools:
+          - name: gpus
+            instanceTypes: [box]
+            zones: [z0]
+            bootSeconds: 300
+            machineTypes: [{name: box, cpu: 96, memoryMiB: 1048576, deviceCount: 8}]
+            prices:
+              - {instanceType: box, capacityType: spot, usdPerHour: 8}
+              - {instanceType: box, capacityType: on-demand, usdPerHour: 22}
+            \(pool)
+        """
+    }
+
     /// - Parameter capacity: The spot machines of the only zone in each hour. Nil: no traces.
     private func replay(
         _ jobs: String, capacity: [Int]?, trace: String = "Z0.json", pool: String = "", mark: String = "",
@@ -14,22 +32,8 @@ struct BillRunTests {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent("bill-\(UUID())").path
         try FileManager.default.createDirectory(atPath: "\(folder)/spot", withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        let settings = """
-            apiVersion: berth.dev/v1alpha1
-            kind: BerthConfiguration
-            pools:
-              - name: gpus
-                instanceTypes: [box]
-                zones: [z0]
-                bootSeconds: 300
-                machineTypes: [{name: box, cpu: 96, memoryMiB: 1048576, deviceCount: 8}]
-                prices:
-                  - {instanceType: box, capacityType: spot, usdPerHour: 8}
-                  - {instanceType: box, capacityType: on-demand, usdPerHour: 22}
-                \(pool)
-            """
         let files = [
-            "berth.yaml": settings, "jobs.csv": "submit_s,duration_s,gpus\(columns)\n" + jobs,
+            "berth.yaml": Self.settings(pool: pool), "jobs.csv": "submit_s,duration_s,gpus\(columns)\n" + jobs,
             "spot/\(trace)": mark + #"{"metadata": {"gap_seconds": 3600}, "data": \#(capacity ?? [])}"#,
         ]
         for (name, text) in files { try text.write(toFile: "\(folder)/\(name)", atomically: true, encoding: .utf8) }

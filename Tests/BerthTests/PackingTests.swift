@@ -151,4 +151,18 @@ struct PackingTests {
         let plan = Self.plan([Self.node(0), Self.claiming("single", spec: single, hour: hour)] + devices + gang)
         #expect(plan.contains("UngatedClaims") == warns)
     }
+
+    @Test(
+        "with the extender in the default scheduler, a gang with a member without GPUs needs the gate",
+        arguments: [(0, "", true), (1, "", false), (0, Self.gate, false)])
+    func ungatedGang(gpus: Int, spec: String, warns: Bool) {
+        let members = [("worker", 1), ("launcher", gpus)].map {
+            SmallPlan.consumer(
+                $0, $1 > 0 ? "nvidia.com/gpu: 1" : "", metadata: "namespace: ml, annotations: {berth.dev/pod-group: g}",
+                spec: spec)
+        }
+        let plan = SmallPlan(
+            [SmallPlan.node("a")] + members, configuration: "extendedSchedulerNames: [default-scheduler]")
+        #expect(plan.warnings.contains("UngatedGang") == warns)
+    }
 }

@@ -3,7 +3,7 @@ import SchedulingModel
 import TestSupport
 import Testing
 
-@Suite("Cleanups for pods that stay pending")
+@Suite("Cleanups")
 struct CleanupTests {
     private var loop = ControlLoop(configuration: CapacityWorld.configuration())
 
@@ -20,6 +20,38 @@ struct CleanupTests {
 
     private mutating func start(_ cluster: ObservedCluster) -> [Cleanup] {
         self.cleanups(after: [.leadershipGained, .observed(cluster)], atMillis: 0)
+    }
+
+    @Test("a gated pod is ungated once it holds up a released member of its PodGroup", arguments: ["train", "other"])
+    mutating func podGroup(name: String) {
+        var released = ObservedPod(
+            state: .gpu("a", count: 8), uid: "a", version: 1, mechanism: .scheduler, pinnedNode: NodeName("n"))
+        var left = ObservedPod(state: .gpu("b", count: 8), uid: "b", version: 1, mechanism: .gate)
+        (released.isPinnedByUs, released.schedulingGroup) = (true, PodGroupKey(namespace: "ml", name: "train"))
+        left.schedulingGroup = PodGroupKey(namespace: "ml", name: name)
+        #expect(self.start(ObservedCluster(nodes: [.gpu("n", count: 8)], pods: [released, left])).isEmpty)
+        let cleanups = self.cleanups(after: [.tick], atMillis: 5000)
+        #expect(cleanups.map(\.kind) == (name == "train" ? [.ungate] : []))
+    }
+
+    @Test(
+        "replicas on the emptier node get the lower deletion cost, unless their order is right or another party's",
+        arguments: [
+            ([DeletionCost.unwritten, .unwritten, .unwritten], 3), ([.written(9), .written(9), .written(1)], 0),
+            ([.written(1), .written(1), .written(9)], 3), ([.notOurs, .unwritten, .unwritten], 0),
+        ])
+    mutating func deletionCosts(known: [DeletionCost], writeCount: Int) {
+        let pods = zip(["m1", "m1", "m2"], known).enumerated().map { number, place in
+            var pod = ObservedPod(
+                state: .replica("r\(number)", on: place.0), uid: "\(number)", version: 1, mechanism: .binding)
+            pod.deletionCost = place.1
+            return pod
+        }
+        let costs = self.start(ObservedCluster(nodes: ["m1", "m2"].map { CapacityWorld.node($0) }, pods: pods))
+            .compactMap {
+                if case .setDeletionCost(let cost) = $0.kind { cost } else { nil }
+            }
+        #expect(costs.count == writeCount && (costs.isEmpty || costs[0] == costs[1] && costs[2] < costs[0]))
     }
 
     @Test("a pod's claims are freed once at a time, with growing pauses, until the watch shows them free")

@@ -88,6 +88,55 @@ struct ServiceTurnTests {
         Self.expectTurns(["a", "b", "c"], to: "s1", in: &world)
     }
 
+    @Test("replicas for which two machines were bought wait a minute for the second", arguments: [true, false])
+    func spreadWait(secondJoins: Bool) {
+        let pods = ["a", "b"].map { name in
+            var pod = ObservedPod(state: .replica(name), uid: name, version: 1, mechanism: .binding)
+            let own = LabelSelector([LabelRequirement(key: "app", .isIn(["chat"]))])
+            pod.state.constraints.topologySpread = [
+                .init(maxSkew: 1, topologyKey: "kubernetes.io/hostname", isRequired: false, selector: own)
+            ]
+            return pod
+        }
+        var world = CapacityWorld(pods: pods)
+        var bound: [String] {
+            world.actions.compactMap { if case .bind(_, let place) = $0.kind { place.node.rawValue } else { nil } }
+                .sorted()
+        }
+        world.write()
+        world.launch(.launched([MachineID("s1"), MachineID("s2")]))
+        world.write()
+        world.join("s1")
+        #expect(bound.isEmpty)
+        if secondJoins { world.join("s2") } else { world.pass(61_000) }
+        #expect(bound == ["s1", secondJoins ? "s2" : "s1"])
+    }
+
+    @Test("a replica is not the only one while the other is terminating")
+    func terminating() {
+        var other = Self.replica("b", on: "m2")
+        other.state.isTerminating = true
+        var world = Self.consolidation([Self.replica("a", on: "m1", isSafe: true), other])
+        #expect(Self.evicted(in: &world, after: 1).isEmpty)
+    }
+
+    @Test("a move goes on after its service has scaled in")
+    func scaleIn() {
+        let extra = Self.replica("x", on: "m2")
+        var world = Self.consolidation(["a", "b"].map { Self.replica($0, on: "m1") } + [extra])
+        world.apply(.podRemoved(extra.state.key, uid: extra.uid))
+        Self.expectTurns(["a", "b"], to: "m2", in: &world)
+    }
+
+    @Test("the last successor is named if it never gets ready")
+    func lastTurnStalls() {
+        var world = Self.consolidation([Self.replica("a", on: "m1"), Self.replica("b", on: "m2")])
+        #expect(Self.evicted(in: &world, after: 1) == ["a"])
+        world.apply(.podChanged(Self.replica("a2", on: "m2", isReady: false)))
+        #expect(Self.evicted(in: &world, after: 35).isEmpty)
+        #expect(world.loop.step([], atMillis: world.now).stalledMoves.map(\.key.name) == ["a2"])
+    }
+
     @Test("a quarter of the replicas go at once")
     func quarter() {
         var world = Self.consolidation((0..<8).map { Self.replica("r\($0)", on: "m1") })

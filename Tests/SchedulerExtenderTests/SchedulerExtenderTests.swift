@@ -57,6 +57,24 @@ struct SchedulerExtenderTests {
 
     private let nodes: [NodeState] = [.gpu("a", count: 8), .gpu("b", count: 8), .gpu("c", count: 2)]
 
+    @Test("a pod that has passed keeps its place in a plan that is older, and a malformed request books nothing")
+    func booking() throws {
+        let (extender, nodes) = (SchedulerExtender(), [NodeState.gpu("a", count: 8)])
+        _ = extender.keepBookings()
+        func passing(_ name: String) throws -> [String] {
+            Self.names(try Self.tree(extender.filter(Self.args(Self.pod(name, gpus: 8), ["a"]))))
+        }
+        extender.publish(try Self.published(nodes, []), uids: [:])
+        #expect(throws: SchedulerExtender.Refusal.self) {
+            try extender.filter(Self.args(Self.pod("cut", gpus: 8), ["a"]).dropLast())
+        }
+        #expect(extender.unconfirmedBookings.isEmpty)
+        #expect(try [passing("first"), passing("second"), passing("first")] == [["a"], [], ["a"]])
+        let second = PodState.gpu("second", count: 8)
+        extender.publish(try Self.published(nodes, [second]), uids: [second.key: "uid-second"])
+        #expect(try [passing("second"), passing("first")] == [[], ["a"]])
+    }
+
     @Test("a single pod fits next to planned ones; nodes that are full and nodes that never fit are distinguished")
     func filter() throws {
         let pods: [PodState] = [.gpu("held", count: 6, on: "a"), .gpu("p", count: 4)]

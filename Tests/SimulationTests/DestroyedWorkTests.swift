@@ -88,6 +88,17 @@ struct DestroyedWorkTests {
         }
     }
 
+    @Test("a service keeps a ready replica while it is moved to save money")
+    func darkService() {
+        Self.expect(.ignoresServices, isFoundAs: "service chat is dark") { world in
+            world.add("chat") { ($0.devicesPerPod, $0.podCount, $0.work) = (1, 3, .replica) }
+            world.pass(seconds: 90)
+            world.store.put(NodeState.simulated("n0", Hardware(devices: 8), rack: "a"))
+            world.pass(seconds: 300)
+            if world.auditor.finding == nil { #expect(world.store.workPods(on: NodeName("n0")).count == 3) }
+        }
+    }
+
     @Test("a gang stays whole if a policy refuses the eviction of one member")
     func refusedMember() {
         Self.expect(.skipsDryRuns, isFoundAs: "gang ml/gang is torn") { world in

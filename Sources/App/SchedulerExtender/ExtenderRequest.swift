@@ -52,6 +52,10 @@ struct ExtenderRequest {
         } ?? []
     }
 
+    var object: ManifestObject {
+        ManifestObject(apiVersion: "v1", kind: "Pod", value: self.pod, origin: ManifestOrigin(file: "extender"))
+    }
+
     var uid: String { self.pod["metadata"]?["uid"]?.string ?? "" }
 
     var key: PodKey {

@@ -7,9 +7,10 @@ import Synchronization
 
 /// Answers the calls of kube-scheduler (extender protocol v1) from the newest published plan.
 ///
-/// A pod that passes a filter call is booked on one node, and later answers count it there. The same request gets the same
-/// answer while nothing else changes. Refused pods are remembered, so that kube-scheduler can be made to retry them once a
-/// plan has a node for them. A pod that fits nowhere gets a normal answer, never an error.
+/// In the controller, a pod that passes a filter call is booked on one node, and later answers count it there. On its own,
+/// this type books nothing: the same request gets the same answer until a new plan or a binding. Refused pods are
+/// remembered, so that kube-scheduler can be made to retry them once a plan has a node for them.
+/// A pod that fits nowhere gets a normal answer, never an error.
 public final class SchedulerExtender: Sendable {
     /// Why a request gets HTTP status 400 or 503 instead of an extender response.
     public enum Refusal: Error, Sendable, Equatable {
@@ -45,7 +46,9 @@ public final class SchedulerExtender: Sendable {
     /// The UIDs of pods that the published plan does not contain.
     private let unknownPods = Mutex<Set<String>>([])
     private let counted = Mutex(Counts())
-    /// Nil unless a control loop takes the bookings. They then end with the next plan.
+    /// The plan during which a call has waited in vain. Further calls do not wait for its successor.
+    private let slowCycle = Mutex<UInt64?>(nil)
+    /// Nil if no control loop takes the bookings.
     private let bookingSignal = Mutex<AsyncStream<Void>.Continuation?>(nil)
 
     public init(configuration: BerthConfiguration = BerthConfiguration()) {
@@ -67,7 +70,7 @@ public final class SchedulerExtender: Sendable {
     @discardableResult
     public func publish(_ plan: PublishedPlan, uids: [PodKey: String]) -> [PodRecall] {
         guard plan.isAccepted else { return [] }
-        let keepsBookings = self.bookingSignal.withLock { $0 != nil }
+        let keepsBookings = self.keepsBookings
         let before = (keepsBookings ? self.view.withLock { $0?.unconfirmed } : nil) ?? UnconfirmedBookings()
         var view = ExtenderView(plan, uids: uids, keeping: before)
         let offers = self.poolOffers.adding(plan.snapshot.nodes)
@@ -84,12 +87,14 @@ public final class SchedulerExtender: Sendable {
         }
     }
 
-    /// Keeps each booking until a plan has confirmed it. At each signal, pass `unconfirmedBookings` to the control loop.
+    /// Books what passes from now on. At each signal, pass `unconfirmedBookings` to the control loop.
     package func keepBookings() -> AsyncStream<Void> {
         let (stream, signal) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         self.bookingSignal.withLock { $0 = signal }
         return stream
     }
+
+    private var keepsBookings: Bool { self.bookingSignal.withLock { $0 != nil } }
 
     package var unconfirmedBookings: [ExtenderBooking] { self.view.withLock { $0?.unconfirmed.all ?? [] } }
 
@@ -102,9 +107,13 @@ public final class SchedulerExtender: Sendable {
     package func filter(_ body: [UInt8], atSeconds now: Int64) async throws(Refusal) -> [UInt8] {
         let request = try ExtenderRequest(body)
         var isUnknown: Bool { self.withView { $0.pod(ofUID: request.uid) == nil } ?? false }
-        if isUnknown, request.mayAskForDevices, let pod = self.importedPod(request), pod.creationSeconds >= now - 10 {
+        let cycle = self.withView { $0.cycle }
+        if isUnknown, self.slowCycle.withLock({ $0 != cycle }), let pod = self.importedPod(request.object),
+            pod.usesDevices || pod.group != nil, pod.creationSeconds >= now - 10
+        {
             let end = ContinuousClock.now + .milliseconds(200)
             while isUnknown, .now < end, !Task.isCancelled { try? await Task.sleep(for: .milliseconds(2)) }
+            if isUnknown { self.slowCycle.withLock { $0 = cycle } }
         }
         return try self.filter(request)
     }
@@ -121,7 +130,8 @@ public final class SchedulerExtender: Sendable {
             }
             let nodes = request.positions(in: view)
             let isSample = view.plannedPosition(of: pod).map { nodes.count > 1 && !nodes.contains($0) } ?? false
-            let verdicts = view.decide(pod, uid: request.uid, on: nodes)
+            let verdicts =
+                self.keepsBookings ? view.decide(pod, uid: request.uid, on: nodes) : view.verdicts(of: pod, on: nodes)
             view.note(request.key, uid: request.uid, isRefused: !verdicts.contains(.fits))
             return (verdicts, isSample)
         }
@@ -194,7 +204,7 @@ public final class SchedulerExtender: Sendable {
     // MARK: Asking the view
 
     private enum Asked<Answer: Sendable>: Sendable {
-        /// The pod requests no accelerator.
+        /// The pod requests no accelerator, and is in no known gang.
         case passes
         case answered(ExtenderView.Subject, Answer)
     }
@@ -204,14 +214,14 @@ public final class SchedulerExtender: Sendable {
     private func ask<Answer: Sendable>(
         _ request: ExtenderRequest, _ question: (inout ExtenderView, ExtenderView.Subject) -> Answer
     ) throws(Refusal) -> Asked<Answer> {
-        guard request.mayAskForDevices else { return .passes }
         let uid = request.uid
         let known = self.withView { view -> Asked<Answer>? in
             guard let pod = view.pod(ofUID: uid) else { return nil }
-            return view.asksForDevices(pod) ? .answered(.pod(pod), question(&view, .pod(pod))) : .passes
+            let isOurs = view.isGangMember(pod) || view.asksForDevices(pod) && request.mayAskForDevices
+            return isOurs ? .answered(.pod(pod), question(&view, .pod(pod))) : .passes
         }
         if let answer = known ?? nil { return answer }
-        guard let state = self.importedPod(request) else { return .passes }
+        guard request.mayAskForDevices, let state = self.importedPod(request) else { return .passes }
         let answered = self.withView { view in
             let subject = view.subject(uid: uid, state)
             return Asked.answered(subject, question(&view, subject))
@@ -223,9 +233,7 @@ public final class SchedulerExtender: Sendable {
 
     /// Imports the pod as a pending one. Nil if it requests no accelerator.
     private func importedPod(_ request: ExtenderRequest) -> PodState? {
-        let object = ManifestObject(
-            apiVersion: "v1", kind: "Pod", value: request.pod, origin: ManifestOrigin(file: "extender"))
-        guard var state = self.importedPod(object), !state.deviceRequests.isEmpty else { return nil }
+        guard var state = self.importedPod(request.object), !state.deviceRequests.isEmpty else { return nil }
         state.schedulingPhase = .pending
         return state
     }

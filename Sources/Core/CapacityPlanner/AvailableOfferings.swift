@@ -143,6 +143,16 @@ struct AvailableOfferings {
         return counts != wanted
     }
 
+    /// - Parameter machines: The offering of each wanted machine, the most wanted first.
+    func counts(ofFirstWithinLimits machines: [Int]) -> [Int: Int] {
+        var (left, counts) = (self, [Int: Int]())
+        for offering in machines where left.headroom(of: offering) > 0 {
+            left.add(1, of: offering)
+            counts[offering, default: 0] += 1
+        }
+        return counts
+    }
+
     func isFull(_ offering: Int) -> Bool { self.countWithinLimits(of: offering) <= 0 }
 
     /// The offering's pool, with the limit that prevents `count` more of its machines. A limit on spending is named

@@ -38,15 +38,35 @@ extension CapacityPlanner {
             .map { self.interruptions.expectedCostPerHour($0, count: 1, together: false) }.min() ?? .infinity
     }
 
+    /// Follows the pods' preferences, unless the pools' limits then keep more pods pending.
+    ///
     /// - Returns: A lower bound for the cost of nodes for these pods.
     private func buySingles(
         _ singles: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial,
         _ refusals: inout UnservedReasons
     ) throws(RefusedPlan) -> Double {
+        var plain = (available: available, trial: trial, refusals: refusals)
+        let bound = try self.buySingles(singles, followingPreferences: true, &available, &trial, &refusals)
+        guard trial.placedCount(of: singles) < singles.count,
+            available.offerings.indices.contains(where: available.isFull),
+            singles.contains(where: { trial.original.pods[$0].statesPlacement })
+        else { return bound }
+        let plainBound = try self.buySingles(
+            singles, followingPreferences: false, &plain.available, &plain.trial, &plain.refusals)
+        guard plain.trial.placedCount(of: singles) > trial.placedCount(of: singles) else { return bound }
+        (available, trial, refusals) = plain
+        return plainBound
+    }
+
+    private func buySingles(
+        _ singles: [Int], followingPreferences: Bool, _ available: inout AvailableOfferings,
+        _ trial: inout PurchaseTrial,
+        _ refusals: inout UnservedReasons
+    ) throws(RefusedPlan) -> Double {
         let (before, first) = (available, singles.filter { trial.isPending($0) })
         guard !first.isEmpty else { return 0 }
         let whole = self.choice(for: first, in: trial.original, available, &refusals)
-        try self.buyByDomain(first, &available, &trial)
+        try self.buyByDomain(first, followingPreferences: followingPreferences, &available, &trial)
         for priority in available.priorities {
             // Pools of lower priority may still fit the pods, so with several priorities a failure in this round is not
             // reported.
@@ -82,32 +102,36 @@ extension CapacityPlanner {
     /// The maximum number of searches for each pool priority. The planner may pack pods differently from `CoverSearch`.
     /// The search is repeated for the pods that are left over.
     private static let coverRounds = 3
-    /// Buys for the pods that say where they want to run. Preferences yield to the pools' limits.
+    /// Buys for the pods that say where they want to run.
     private func buyByDomain(
-        _ pods: [Int], _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
+        _ pods: [Int], followingPreferences: Bool, _ available: inout AvailableOfferings, _ trial: inout PurchaseTrial
     ) throws(RefusedPlan) {
         let snapshot = trial.original
         let choosy = pods.filter {
             snapshot.pods[$0].statesPlacement && snapshot.pods[$0].constraints.requiredPodAffinity.isEmpty
         }
         guard !choosy.isEmpty, case let placed = trial.snapshot else { return }
-        var (domains, markets, counts) = (DomainChoice(), trial.markets(of: choosy), [Int: Int]())
+        var (domains, markets) = (DomainChoice(followsPreferences: followingPreferences), trial.markets(of: choosy))
         for shape in DemandShape.shapes(of: choosy, in: snapshot) {
             domains.add(shape, among: self.cheapestFirst(for: shape.pod, available), available, in: placed)
         }
         // The lots of one workload's hosts are equal, and need one search.
         var known: [[Int]: [[PodDemand]: [Launch]]] = [:]
+        // Within a limit, each lot gets its first machine before any gets its second.
+        var machines: [(turn: (Int, Int), offering: Int)] = []
         for (lot, pods) in domains.podsByLot.sorted(by: { $0.value[0] < $1.value[0] }) {
             let (open, demands) = (available.only(offerings: lot.offerings), pods.map { PodDemand(snapshot.pods[$0]) })
             var ignored = UnservedReasons()
             let cheapest =
                 known[lot.offerings]?[demands] ?? self.choice(for: pods, in: snapshot, open, &ignored).launches
             known[lot.offerings, default: [:]][demands] = cheapest
-            for launch in markets.divide(cheapest, for: pods, in: snapshot, open, self.interruptions) {
-                counts[launch.offering, default: 0] += launch.count
+            let launches = markets.divide(cheapest, for: pods, in: snapshot, open, self.interruptions)
+            for (number, offering) in launches.flatMap({ repeatElement($0.offering, count: $0.count) }).enumerated() {
+                machines.append(((domains.requiredLots.contains(lot) ? 0 : 1, lot.host + number), offering))
             }
         }
-        guard !available.trim(&counts) || domains.hasRequiredRules, !counts.isEmpty else { return }
+        let counts = available.counts(ofFirstWithinLimits: machines.sorted { $0.turn < $1.turn }.map(\.offering))
+        guard !counts.isEmpty else { return }
         let others = Set(pods).subtracting(domains.podsByLot.values.joined())
         trial.add(available.launches(counts), for: nil)
         trial.withheld.formUnion(others)

@@ -22,13 +22,20 @@ struct DomainChoice {
         var offerings: [Int] = []
     }
 
-    /// A mere preference for separate hosts buys no more machines than this in one domain. Many charts state one by
+    /// A spread over hosts, or a preference for separate ones, buys no more machines than this. Many charts state one by
     /// default, and each replica would otherwise get a machine with eight GPUs.
-    private static let preferredHostLimit: Int = 4
+    private static let hostLimit: Int = 4
+    /// A preferred spread uses no domain whose cheapest machine costs more than so many of the cheapest of all.
+    private static let priceLimit: Int64 = 5
+
+    /// False: only required rules count.
+    private let followsPreferences: Bool
 
     private(set) var podsByLot: [Lot: [Int]] = [:]
-    private(set) var hasRequiredRules: Bool = false
+    private(set) var requiredLots: Set<Lot> = []
     private var counts: [PodAffinityTerm: [String: Int]] = [:]
+
+    init(followsPreferences: Bool) { self.followsPreferences = followsPreferences }
 
     /// - Parameters:
     ///   - offerings: Those that run the shape, cheapest first.
@@ -36,12 +43,12 @@ struct DomainChoice {
     mutating func add(
         _ shape: DemandShape, among offerings: [Int], _ available: AvailableOfferings, in snapshot: ClusterSnapshot
     ) {
-        let all = NeighbourRule.all(of: shape.pod)
+        let all = NeighbourRule.all(of: shape.pod).filter { self.followsPreferences || $0.weight == nil }
         let rules = all.filter { !$0.isAboutHosts }
         let hostRules = all.filter { $0.isAboutHosts && $0.kind != .near && $0.counts(shape.pod) }
-        let domains = Self.domains(of: offerings, for: shape.pod, rules, available)
-        guard domains.count > 1 || !hostRules.isEmpty else { return }
-        if all.contains(where: { $0.weight == nil }) { self.hasRequiredRules = true }
+        let domains = self.domains(of: offerings, for: shape.pod, rules, available)
+        let placeCount = Set(domains.map(\.values)).count
+        guard placeCount > 1 || Set(domains.map(\.affinityWeight)).count > 1 || !hostRules.isEmpty else { return }
         for rule in rules where self.counts[rule.term] == nil {
             self.counts[rule.term] = rule.countsByDomain(in: snapshot)
         }
@@ -52,9 +59,11 @@ struct DomainChoice {
         for pod in shape.pods {
             guard let best = self.best(of: domains, rules) else { return }
             let lot = Lot(
-                offerings: domains[best].offerings.sorted(), host: Self.host(ofPod: podCounts[best], hostRules))
+                offerings: domains[best].offerings.sorted(),
+                host: Self.host(ofPod: podCounts[best], hostRules, atMost: max(1, Self.hostLimit / placeCount)))
             self.podsByLot[lot, default: []].append(pod)
             podCounts[best] += 1
+            if all.contains(where: { $0.weight == nil }) { self.requiredLots.insert(lot) }
             for (term, rule) in counting {
                 if let value = domains[best].values[rule] { self.counts[term]?[value, default: 0] += 1 }
             }
@@ -62,14 +71,15 @@ struct DomainChoice {
     }
 
     /// Cheapest first.
-    private static func domains(
+    private func domains(
         of offerings: [Int], for pod: PodState, _ rules: [NeighbourRule], _ available: AvailableOfferings
     ) -> [Domain] {
         var domains: [Domain] = []
         for offering in offerings {
             let node = available.offerings[offering].template
             let own = Domain(
-                values: rules.map { $0.domain(of: node) }, affinityWeight: pod.constraints.affinityWeight(of: node),
+                values: rules.map { $0.domain(of: node) },
+                affinityWeight: self.followsPreferences ? pod.constraints.affinityWeight(of: node) : 0,
                 priority: available.priority(of: offering))
             let known = domains.firstIndex {
                 ($0.values, $0.affinityWeight, $0.priority) == (own.values, own.affinityWeight, own.priority)
@@ -77,7 +87,15 @@ struct DomainChoice {
             if known == nil { domains.append(own) }
             domains[known ?? domains.count - 1].offerings.append(offering)
         }
-        return domains
+        func price(_ domain: Domain) -> Int64 { available.offerings[domain.offerings[0]].pricePerHourMicroUSD }
+        // A capacity reservation may cost nothing.
+        guard rules.allSatisfy({ $0.weight != nil }),
+            let first = domains.first(where: { available.offerings[$0.offerings[0]].key.capacityType != .reserved })
+        else { return domains }
+        return domains.filter {
+            $0.affinityWeight > first.affinityWeight || $0.priority > first.priority
+                || price($0) / Self.priceLimit <= price(first)
+        }
     }
 
     private func best(of domains: [Domain], _ rules: [NeighbourRule]) -> Int? {
@@ -98,12 +116,9 @@ struct DomainChoice {
         return domains.indices.min { ranks[$0] < ranks[$1] }
     }
 
-    private static func host(ofPod number: Int, _ rules: [NeighbourRule]) -> Int {
-        let required = rules.filter { $0.weight == nil }
-        let sizes = (required.isEmpty ? rules : required).map {
-            if case .spread(let maxSkew) = $0.kind { maxSkew } else { 1 }
-        }
-        let host = number / (sizes.min() ?? .max)
-        return required.isEmpty ? host % Self.preferredHostLimit : host
+    private static func host(ofPod number: Int, _ rules: [NeighbourRule], atMost limit: Int) -> Int {
+        guard !rules.contains(where: { $0.kind == .apart && $0.weight == nil }) else { return number }
+        let sizes = rules.map { if case .spread(let maxSkew) = $0.kind { maxSkew } else { 1 } }
+        return number / (sizes.min() ?? .max) % limit
     }
 }

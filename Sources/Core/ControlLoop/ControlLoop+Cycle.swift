@@ -95,6 +95,7 @@ extension ControlLoop {
         }
         plan?.bookings = self.kept.decided.bookings
         plan?.evictionLedger = self.ledger()
+        plan?.isBlind = self.isBlind
         return plan
     }
 }

@@ -39,9 +39,10 @@ public struct PublishedPlan: Sendable {
     public var purchaseViolations: [Violation] = []
     /// The fill plan that guided the placements, if it was computed beforehand.
     package var fillPlan: KeptFillPlan?
-    /// These two are for the extender, and set only in `ControlLoop.placements`.
+    /// These three are for the extender, and set only in `ControlLoop.placements`.
     package var bookings = ConfirmedBookings()
     package var evictionLedger: EvictionLedger?
+    package var isBlind = false
     /// `atMillis` in seconds since 1970.
     package var wallSeconds: Int64 = 0
     /// One record for each action that this cycle requested. In `Controller.published`: all since the previous plan.

@@ -19,7 +19,7 @@ struct RecordStore<Memory: Hashable & Sendable>: Sendable {
     /// Whether the call in progress began before this process became the leader.
     private var isOutdated = false
     /// What the object holds, or will hold after the write in progress. Nil if unknown.
-    private var stored: Memory?
+    private(set) var stored: Memory?
     private var hasChanges = false
     private var pauseEnd = Instant.min
 

@@ -51,7 +51,7 @@ extension ExtenderView {
             for case (let node?, .fits) in zip(nodes, verdicts) { fitting.insert(node) }
             guard pod == self.guest ? self.seatGuest(uid: uid, in: fitting) : self.move(pod, toOneOf: fitting) != nil
             else {
-                return verdicts.map { $0 == .fits ? .busy(.podNotSeen) : $0 }
+                return verdicts.map { $0 == .fits ? .busy(.podWaits) : $0 }
             }
         }
         self.book(pod)
@@ -82,7 +82,7 @@ extension ExtenderView {
     mutating func book(_ pod: Int) {
         var state = self.state.snapshot.pods[pod]
         guard let node = self.plannedPosition(of: pod), let uid = self.uids[state.key] else { return }
-        if case let name = self.state.snapshot.nodes[node].name, name != state.node {
+        if case let name = self.state.snapshot.nodes[node].name, name != state.node || self.moved.contains(pod) {
             state.dropDevices()
             (state.schedulingPhase, state.knownDevices) = (
                 .bound(name), self.state.devices(of: pod).filter { !$0.isAssumed }
@@ -125,6 +125,7 @@ extension ExtenderView {
             return nil
         }
         self.forgetReservation(of: pod)
+        self.moved.insert(pod)
         self.state.assume(self.guest, place)
         let devices = self.ownDevices(of: self.guest)
         self.state.rollback(to: beside)

@@ -13,11 +13,14 @@ package struct ExtenderView: Sendable {
     var podByUID: [String: Int] = [:]
     var uids: [PodKey: String]
     private let keys: Set<PodKey>
-    private let evictionLedger: EvictionLedger
+    /// Nil if no pod may be evicted.
+    private let evictionLedger: EvictionLedger?
     let nodeTable: NodeNameTable
     /// For each pod, whether it has a node by more than a plan or a booking.
     private(set) var isFactByPod: [Bool]
     var booked: Set<Int> = []
+    /// Pods whose devices are no longer those in the snapshot.
+    var moved: Set<Int> = []
     package internal(set) var unconfirmed: UnconfirmedBookings
     /// Nodes on which a pod passes only with a booking, because kube-scheduler cannot count what is free there: they have
     /// shared devices, or capacity that is promised.
@@ -52,7 +55,8 @@ package struct ExtenderView: Sendable {
             nodes: snapshot.nodes, pods: Self.placesForGuests(on: snapshot.nodes) + planned.all,
             groups: snapshot.groups, topology: snapshot.topology)
         (self.cycle, self.uids, self.keys) = (published.cycle, planned.uids, Set(snapshot.pods.map(\.key)))
-        self.evictionLedger = published.evictionLedger ?? EvictionLedger(budgets: snapshot.budgets)
+        self.evictionLedger =
+            published.isBlind ? nil : published.evictionLedger ?? EvictionLedger(budgets: snapshot.budgets)
         self.nodeTable = NodeNameTable(snapshot.nodes.lazy.map(\.name))
         self.isFactByPod = cluster.pods.map { $0.node != nil }
         self.guardedNodes = NodeBitset(capacity: snapshot.nodes.count) { node in
@@ -144,7 +148,7 @@ package struct ExtenderView: Sendable {
         case gangElsewhere
         case keptForPlanned
         case bookedElsewhere
-        case podNotSeen
+        case podWaits
         case nodeNotSeen
         case nameTaken
         case resourceUnknown
@@ -156,7 +160,7 @@ package struct ExtenderView: Sendable {
             case .gangElsewhere: "the gang member is planned for another node"
             case .keptForPlanned: "the free capacity is reserved for other pods in Berth's plan"
             case .bookedElsewhere: "the pod is planned for another node"
-            case .podNotSeen: "the pod is not in Berth's plan yet"
+            case .podWaits: "the pod waits for a later plan"
             case .nodeNotSeen: "the node is not in Berth's plan yet"
             case .nameTaken: "the plan still has another pod with this name"
             case .resourceUnknown: "no node has a resource that the pod asks for"
@@ -191,7 +195,7 @@ package struct ExtenderView: Sendable {
             return nodes.map { $0 == planned ? .fits : .busy(.gangElsewhere) }
         }
         if self.state.snapshot.pods[pod].schedulingPhase == .awaitingMembers {
-            return nodes.map { _ in .busy(.bookedElsewhere) }
+            return nodes.map { _ in .busy(.podWaits) }
         }
         var verdicts: [Verdict]
         if let shape = self.state.independentShape(of: pod) {
@@ -260,7 +264,8 @@ package struct ExtenderView: Sendable {
 
     // MARK: Prioritize
 
-    /// Scores from 0 to 10. The planned node gets 10; the others get up to 9, more for nodes with fewer free devices.
+    /// Scores from 0 to 10. The planned node gets 10; the others get up to 4, more for nodes with fewer free devices. The
+    /// gap outweighs kube-scheduler's own scores.
     ///
     /// kube-scheduler often asks about a new pod before a plan has it. The 10 then goes to the node that a plan would
     /// choose among these nodes.
@@ -276,7 +281,7 @@ package struct ExtenderView: Sendable {
         if free.contains(nil) { levels += 1 }
         return zip(nodes, free).map { node, free in
             if node != nil, node == planned { return 10 }
-            return max(0, 9 - (free.map { rank[$0] } ?? levels - 1) * 10 / levels)
+            return max(0, 4 - (free.map { rank[$0] } ?? levels - 1) * 5 / levels)
         }
     }
 
@@ -301,7 +306,7 @@ package struct ExtenderView: Sendable {
     /// The planned victims for a single pod. Nil if there are none, or if any victim runs on a node other than the
     /// pod's reserved node. kube-scheduler cannot evict such a victim, so Berth's controller does.
     package func plannedVictims(of pod: Int) -> (node: NodeName, uids: [String])? {
-        guard let preemption = self.preemptionByPod[pod], preemption.group == nil,
+        guard self.evictionLedger != nil, let preemption = self.preemptionByPod[pod], preemption.group == nil,
             let node = preemption.reservations.first?.node
         else { return nil }
         let uids = preemption.victims.compactMap { self.uids[$0] }.sorted()
@@ -317,7 +322,7 @@ package struct ExtenderView: Sendable {
         let pods = victims.compactMap { self.podByUID[$0] }
         guard pods.count == victims.count, !pods.contains(where: { self.isGangMember($0) }) else { return false }
         let running = pods.map { self.state.snapshot.pods[$0] }.filter { !$0.isTerminating }
-        guard self.evictionLedger.obstacle(to: running, for: .preemption) == nil else { return false }
+        guard let evictionLedger, evictionLedger.obstacle(to: running, for: .preemption) == nil else { return false }
         let start = self.free(pod)
         defer { self.takeBack(pod, to: start) }
         for victim in pods { self.state.release(victim) }

@@ -4,7 +4,7 @@ import SchedulingModel
 
 /// The pods of a published plan, each on the node that a booking, an assignment or a reservation gives it.
 ///
-/// The plan may be older than some bookings. These hold, and an assignment that may contradict one waits for the next plan.
+/// The plan may be older than some bookings. These hold, and an assignment that may contradict one becomes a reservation.
 struct PlannedPods {
     /// The snapshot's pods in its order, and then the booked pods that it lacks.
     private(set) var all: [PodState]
@@ -30,14 +30,16 @@ struct PlannedPods {
     /// - Returns: The booked pods that are not where the plan has them.
     private mutating func book(_ unconfirmed: [PodKey: ExtenderBooking], in published: PublishedPlan) -> [PodState] {
         let confirmed = published.bookings.byPod
-        let planned = Dictionary(published.plan.assignments.map { ($0.pod, $0.node) }) { $1 }
+        let planned = Dictionary(published.plan.assignments.map { ($0.pod, $0) }) { $1 }
         var surprises: [PodState] = []
         for (key, booking) in confirmed.merging(unconfirmed, uniquingKeysWith: { $1 }) {
             if let pod = published.snapshot.podIndex(of: key) {
                 guard self.uids[key] == booking.uid, self.all[pod].node == nil || confirmed[key] != nil else {
                     continue
                 }
-                if self.all[pod].node ?? planned[key] != booking.pod.node { surprises.append(booking.pod) }
+                let node = planned[key]?.node ?? self.all[pod].node
+                let devices = planned[key]?.devices.filter { !$0.isAssumed } ?? self.all[pod].knownDevices
+                if node != booking.pod.node || devices != booking.pod.knownDevices { surprises.append(booking.pod) }
                 booking.place(&self.all[pod])
             } else {
                 guard booking.pod.group == nil else { continue }
@@ -59,10 +61,13 @@ struct PlannedPods {
         }
         let gangs = Set(
             (surprises.map(\.key) + assignments.filter { nodes.contains($0.node) }.map(\.pod)).compactMap(gang))
-        for assignment in assignments where !nodes.contains(assignment.node) {
-            guard gangs.isEmpty || gang(of: assignment.pod).map(gangs.contains) != true,
-                let pod = self.place(assignment, in: snapshot)
-            else { continue }
+        for assignment in assignments {
+            guard let pod = self.place(assignment, in: snapshot) else { continue }
+            if nodes.contains(assignment.node) || !gangs.isEmpty && gang(of: assignment.pod).map(gangs.contains) == true
+            {
+                self.reserved.insert(assignment.pod)
+                continue
+            }
             self.all[pod].knownDevices.removeAll(where: \.isAssumed)
             self.fillPlan?.note(self.all[pod], isBound: true, in: snapshot)
             self.assigned.insert(assignment.pod)

@@ -20,7 +20,7 @@ package struct ObservedPodReader {
             state: state, uid: object.uid, version: object.revision, mechanism: mechanism, pinnedNode: pin,
             isRecreated: Self.hasController(object.value))
         pod.isPinnedByUs = pin != nil && annotations?[PlacementMarks.pinnedNode]?.string == pin?.rawValue
-        pod.asksExtender = self.asksExtender(object.value)
+        pod.asksExtender = self.asksExtender(object.value, about: state)
         if state.node != nil, state.usesDevices, state.replica != nil { pod.deletionCost = DeletionCost(of: object) }
         if state.node == nil, let name = object.value["spec"]?["schedulingGroup"]?["podGroupName"]?.string {
             pod.schedulingGroup = PodGroupKey(namespace: state.key.namespace, name: name)
@@ -106,8 +106,11 @@ package struct ObservedPodReader {
         pod["spec"]?["schedulerName"]?.string == BerthConfiguration.bindingSchedulerName
     }
 
-    private func asksExtender(_ pod: JSONValue) -> Bool {
-        pod["spec"]?["schedulerName"]?.string.map(self.configuration.extendedSchedulerNames.contains) ?? false
+    /// The default scheduler has `managedResources`, so it asks only about pods that request an accelerator by name.
+    private func asksExtender(_ pod: JSONValue, about state: PodState) -> Bool {
+        guard let name = pod["spec"]?["schedulerName"]?.string, self.configuration.extendedSchedulerNames.contains(name)
+        else { return false }
+        return name != "default-scheduler" || state.requests.entries.contains(where: \.name.isAccelerator)
     }
 
     /// The node that the pod is pinned to: the single node that every required node affinity term names by

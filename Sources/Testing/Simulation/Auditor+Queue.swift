@@ -64,12 +64,10 @@ extension Auditor {
         let overdue = published.atMillis / 1000 - world.reserveAfterSeconds
         for entry in published.plan.queue where entry.position == 1 && entry.waitingSinceSeconds ?? .max <= overdue {
             if case .unknown = entry.start { continue }
-            // The estimate counts on the capacity of moved pods, which is kept for their successors.
-            if decided.plan.reservations.contains(where: { $0.standIn?.cause == .moved }) { continue }
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
             guard !hasStarted, held.isDisjoint(with: entry.pods),
                 entry.pods.allSatisfy({
-                    leader.pod($0).map { $0.state.node == nil && $0.mechanism != .scheduler } ?? false
+                    leader.pod($0).map { $0.state.node == nil && !$0.isForeign && !$0.isPinnedByUs } ?? false
                 })
             else { continue }
             doubts.append("\(entry.name) is first and waits past its bound without a reservation")

@@ -30,7 +30,6 @@ struct RefusalRecord {
         switch result {
         case .launched(let machines) where machines.count >= claim.count: self.refused[process]?[claim.offering] = nil
         case .refused(.noCapacity) where isForGang: break
-        case .launched(let machines) where isForGang && machines.count < claim.minCount: break
         case .launched, .refused:
             var entry = self.refused[process]?[claim.offering] ?? Refused()
             entry.divisibleCount = claim.minCount < claim.count ? claim.count : 0

@@ -15,6 +15,18 @@ extension PodState {
         return pod
     }
 
+    /// A replica of a service in namespace `ml`. It is ready if it has a node.
+    package static func replica(
+        _ name: String, of service: String = "chat", gpus: Int = 1, on node: String? = nil
+    ) -> PodState {
+        var pod = Self.gpu(name, count: gpus, on: node)
+        (pod.labels, pod.controllerName, pod.stopCost, pod.runTime.isService) = (
+            ["app": service], service, StopCost(.replica), true
+        )
+        pod.replica = Replica(service: ServiceKey(namespace: "ml", name: service), isReady: node != nil)
+        return pod
+    }
+
     /// A pod in namespace `ml` that requests one slot of a shared device.
     public static func slot(
         _ name: String, memoryMiB: Int64? = nil, on node: String? = nil, priority: Int32 = 0, created: Int64 = 0

@@ -6,7 +6,8 @@ extension ClusterEvent {
         self.init(
             apiVersion: "v1", kind: "Pod", namespace: pod.key.namespace, name: pod.key.name, uid: pod.uid,
             reason: "MoveStopped",
-            note: "Berth no longer moves this pod, because other replicas of its service have not become ready in time",
+            note:
+                "Berth no longer moves this pod, because its service has not become ready within 30 minutes of a move",
             isWarning: true)
     }
 }

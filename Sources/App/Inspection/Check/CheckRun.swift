@@ -83,7 +83,9 @@ package struct CheckRun {
             CheckResult(name: "pools", outcome: pools.outcome),
             CheckResult(name: "prometheus", outcome: await prometheus.outcome(atSeconds: self.atSeconds)),
             await result("schedulers") { () throws(KubernetesError) in
-                try await SchedulerCheck(configuration: installation.configuration).outcome(client)
+                try await SchedulerCheck(
+                    configuration: installation.configuration, servesExtender: installation.servesExtender
+                ).outcome(client)
             },
         ]
     }

@@ -17,6 +17,7 @@ struct Installation {
 
     var isDryRun: Bool { self.arguments.contains("--dry-run") }
     var servesWebhook: Bool { self.arguments.contains { $0.hasPrefix("--webhook-listen") } }
+    var servesExtender: Bool { self.arguments.contains { $0.hasPrefix("--extender-listen") } }
 
     /// Nil if the namespace has no such Deployment.
     ///

@@ -9,13 +9,20 @@ import SchedulingModel
 /// can give out the same GPU.
 struct SchedulerCheck {
     let configuration: BerthConfiguration
+    let servesExtender: Bool
 
     func outcome(_ client: KubernetesClient) async throws(KubernetesError) -> CheckResult.Outcome {
         let extended = self.configuration.extendedSchedulerNames.sorted()
         var isInUse = false
         for name in extended where !isInUse {
-            isInUse = try await !client.list(.pods, ListSelection(fieldSelector: "spec.schedulerName=\(name)")).objects
-                .isEmpty
+            do {
+                isInUse = try await !client.list(.pods, ListSelection(fieldSelector: "spec.schedulerName=\(name)"))
+                    .objects
+                    .isEmpty
+            } catch {
+                guard error.status?.code == 403, !self.servesExtender else { throw error }
+                return .passed("the extender is off")
+            }
         }
         guard isInUse else { return .passed("no pod uses the extender") }
         let (nodes, pods) = try await (client.list(.nodes).objects, client.list(.pods).objects)

@@ -6,6 +6,8 @@ struct Cleanups: Sendable {
     struct Need: Equatable, Sendable {
         var kind: Cleanup.Kind
         var pod: ObservedPod
+        /// The released pod that waits for this one's gate.
+        var heldUp: PodKey?
     }
 
     private var needs: [PodKey: (need: Need, call: RetryState)] = [:]
@@ -13,6 +15,8 @@ struct Cleanups: Sendable {
     /// Until when the deletion cost of each pod is not written again.
     private var costPauses: [PodKey: Instant] = [:]
 
+    /// A released pod that is not bound within this time waits for the gates of others.
+    private static let bindingMillis: Int64 = 5000
     private static let costPauseMillis: Int64 = 300_000
     /// The most deletion costs that one survey writes.
     private static let costLimit: Int = 100
@@ -24,8 +28,10 @@ struct Cleanups: Sendable {
     func survey(_ plan: Plan, _ view: ClusterView) -> [Proposal] {
         let gangs = Set(plan.pending.lazy.filter { $0.reason == .deviceSelectorUndecided }.compactMap(\.group))
         // From Kubernetes 1.37, kube-scheduler binds no pod of a PodGroup while one of them has a gate.
-        lazy var released = Set(
-            view.pods.values.filter { $0.isPinnedByUs && !view.isLeaving($0) }.compactMap(\.schedulingGroup))
+        lazy var released = Dictionary(
+            view.pods.values.filter { $0.schedulingGroup != nil && $0.isPinnedByUs && !view.isLeaving($0) }.map {
+                ($0.schedulingGroup, $0.state.key)
+            }, uniquingKeysWith: min)
         var needs = plan.pending.compactMap { pending -> Need? in
             guard let pod = view.pods[pending.pod] else { return nil }
             switch pod.mechanism {
@@ -35,8 +41,8 @@ struct Cleanups: Sendable {
             case .gate:
                 let isUndecided =
                     pending.reason == .deviceSelectorUndecided || pending.group.map(gangs.contains) == true
-                let holdsUpOthers = pod.schedulingGroup.map { released.contains($0) } ?? false
-                return isUndecided || holdsUpOthers ? Need(kind: .ungate, pod: pod) : nil
+                if isUndecided { return Need(kind: .ungate, pod: pod) }
+                return pod.schedulingGroup.flatMap { released[$0] }.map { Need(kind: .ungate, pod: pod, heldUp: $0) }
             case .scheduler: return nil
             }
         }
@@ -56,11 +62,17 @@ struct Cleanups: Sendable {
     }
 
     /// Replaces the needs. A cleanup that is already under way keeps its call and its pause.
-    mutating func replace(by needs: [Need]) {
+    mutating func replace(by needs: [Need], _ now: Instant) {
         self.needs = needs.reduce(into: [:]) { all, need in
             let known = self.needs[need.pod.state.key]
-            let isSame = known?.need.kind == need.kind && known?.need.pod.uid == need.pod.uid
-            all[need.pod.state.key] = (need, (isSame ? known?.call : nil) ?? RetryState())
+            let isSame =
+                known?.need.kind == need.kind && known?.need.pod.uid == need.pod.uid
+                && known?.need.heldUp == need.heldUp
+            all[need.pod.state.key] = (
+                need,
+                (isSame ? known?.call : nil)
+                    ?? RetryState(retryMillis: need.heldUp == nil ? .min : now + Self.bindingMillis)
+            )
         }
     }
 
@@ -95,6 +107,7 @@ struct Cleanups: Sendable {
     private static func holds(_ need: Need, _ view: ClusterView) -> Bool {
         let key = need.pod.state.key
         return view.decisions[key] == nil && view.pods[key]?.saysTheSame(as: need.pod) == true
+            && need.heldUp.map { view.pods[$0]?.schedulingGroup != nil } != false
     }
 }
 

@@ -47,6 +47,12 @@ extension ControlLoop {
         {
             self.decisions.noteForeignBinding(of: pod.state, now)
         }
+        // The leader ends a hold for the pods that it places itself when it decides that.
+        if let node = pod.state.node, known?.uid == pod.uid, known?.state.node == nil,
+            self.isLeader ? pod.asksExtender && !pod.isPinnedByUs : self.followsLeader
+        {
+            self.holds.notePlacement(of: pod.state, in: self.gangs.gang(of: pod.state), on: node)
+        }
         if known?.uid != pod.uid, !pod.isLateMember { self.predecessors.noteNew(pod.state, now) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.noteIfRival(pod, known: known?.uid == pod.uid ? known : nil, now)
@@ -114,8 +120,9 @@ extension ControlLoop {
     }
 
     private mutating func noteStop(of pod: ObservedPod) {
+        if self.turns.nextLook != nil { self.evictions.noteStop(of: pod, self.view) }
         self.evictions.podLeft(pod.state.key)
-        self.extenderBookings.cancel([pod.state], self.gangs)
+        self.extenderBookings.noteStop(of: pod.state, self.gangs)
         self.predecessors.noteStop(of: pod, self.view)
     }
 

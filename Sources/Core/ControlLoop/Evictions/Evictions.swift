@@ -98,8 +98,8 @@ struct Evictions: Sendable {
             switch outcome {
             case .goes: self.prepare(pods, view)
             case .stays: Self.drops(pods)
-            case .timesOut:
-                Self.drops(pods) + Self.steps(pods, view) { pod, _ in .reportStall(pod) }
+            case .timesOut, .neverReady:
+                Self.drops(outcome == .timesOut ? pods : [:]) + Self.steps(pods, view) { pod, _ in .reportStall(pod) }
                     + pods.keys.sorted().map { .leaveAlone($0, message: "its service has not recovered from a move") }
             }
         }
@@ -225,6 +225,15 @@ struct Evictions: Sendable {
         guard !self.numberByPod.isEmpty, let number = self.numberByPod[key] else { return }
         self.called[number]?.hasLostMember = true
         self.forget(key)
+    }
+
+    /// Call it before `podLeft`.
+    mutating func noteStop(of pod: ObservedPod, _ view: ClusterView) {
+        guard let service = pod.replica?.service, self.turns.replicaCount(of: service) > 0, !pod.wasEvicted,
+            view.decisions.evictions[pod.state.key] == nil || self.turns.pods.contains(pod.state.key),
+            pod.state.node.map({ view.nodes[$0]?.isDown == false }) ?? true
+        else { return }
+        self.turns.noteDeletion(in: service)
     }
 
     private mutating func forget(_ key: PodKey) {

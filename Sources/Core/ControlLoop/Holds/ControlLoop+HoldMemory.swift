@@ -6,8 +6,14 @@ extension ControlLoop {
     /// Takes the result of `Output.holdStoreCall`. The next `apply` uses it.
     package mutating func receive(holds result: StoreResult<HoldMemory>, atMillis time: Int64) {
         self.advanceClock(toMillis: time)
+        let before = self.holdStore.stored ?? HoldMemory()
         self.holdStore.finish(result, self.now)
-        if self.followsLeader { self.holdStore.readAgain(self.now) }
+        if self.followsLeader {
+            self.holdStore.readAgain(self.now)
+            guard case .read(let memory) = result, memory != before else { return }
+            self.holds.forgetMoves()
+            self.outbox.requestCycle()
+        }
         guard result != .written else { return }
         if case .read(let memory) = result, memory != HoldMemory() {
             self.holds.recall(memory, self.configuration, self.now)

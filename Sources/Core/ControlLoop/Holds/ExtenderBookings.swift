@@ -31,28 +31,39 @@ package struct ConfirmedBookings: Sendable {
 /// a binding, all do, and the gang is planned again.
 struct ExtenderBookings: Sendable {
     private(set) var confirmed: ConfirmedBookings = ConfirmedBookings()
-    private var ends: [PodKey: Instant] = [:]
+    /// When each booking lapses, and the latest time to which a renewal can move that.
+    private var ends: [PodKey: (next: Instant, last: Instant)] = [:]
 
     /// Three of kube-scheduler's longest back-offs.
     private static let lapseMillis: Int64 = 30_000
+    /// How long kube-scheduler waits for a pod's new volumes, without asking again.
+    private static let longestMillis: Int64 = 600_000
 
-    var deadlines: [Instant] { self.ends.values.min().map { [$0] } ?? [] }
+    var deadlines: [Instant] { self.ends.values.lazy.map(\.next).min().map { [$0] } ?? [] }
 
-    /// - Returns: The bookings that do more than renew one.
-    mutating func take(_ bookings: [ExtenderBooking], _ gangs: GangDirectory, _ now: Instant) -> [ExtenderBooking] {
+    /// - Returns: Whether a booking does more than renew one.
+    mutating func take(_ bookings: [ExtenderBooking], _ gangs: GangDirectory, _ now: Instant) -> Bool {
         let unseen = bookings.filter { $0.number > self.confirmed.lastNumber }.sorted { $0.number < $1.number }
         let new = unseen.filter { booking in
             let known = self.confirmed.byPod.updateValue(booking, forKey: booking.pod.key)
             return known?.uid != booking.uid || known?.pod.node != booking.pod.node
+                || known?.pod.knownDevices != booking.pod.knownDevices
         }
         self.confirmed.lastNumber = unseen.last?.number ?? self.confirmed.lastNumber
-        for key in self.withMembers(unseen.map(\.pod), gangs) { self.ends[key] = now + Self.lapseMillis }
-        return new
+        for key in self.withMembers(unseen.map(\.pod), gangs) {
+            let last = self.ends[key]?.last ?? now + Self.longestMillis
+            let awaitsVolumes = self.confirmed.byPod[key]?.pod.origins.unboundClaims.isEmpty == false
+            self.ends[key] = (awaitsVolumes ? last : min(last, now + Self.lapseMillis), last)
+        }
+        return !new.isEmpty
+    }
+
+    mutating func noteStop(of pod: PodState, _ gangs: GangDirectory) {
+        if !self.ends.isEmpty, pod.node != nil || self.ends[pod.key] != nil { self.cancel([pod], gangs) }
     }
 
     /// Ends the bookings of these pods and their gangs.
-    mutating func cancel(_ pods: [PodState], _ gangs: GangDirectory) {
-        guard !self.ends.isEmpty else { return }
+    private mutating func cancel(_ pods: [PodState], _ gangs: GangDirectory) {
         for key in self.withMembers(pods, gangs) { (self.confirmed.byPod[key], self.ends[key]) = (nil, nil) }
     }
 
@@ -65,7 +76,8 @@ struct ExtenderBookings: Sendable {
             let pod = view.pods[key].flatMap { $0.uid == booking.uid ? $0 : nil }
             if let pod, view.place(of: pod) != nil || pod.mechanism != .scheduler {
                 (self.confirmed.byPod[key], self.ends[key]) = (nil, nil)
-            } else if self.ends[key] ?? .min <= view.now || pod.map(view.isLeaving) ?? (booking.pod.group != nil) {
+            } else if self.ends[key]?.next ?? .min <= view.now || pod.map(view.isLeaving) ?? (booking.pod.group != nil)
+            {
                 lost.append(booking.pod)
             } else if let pod, let node = booking.pod.node {
                 waiting[node, default: []].append(pod)

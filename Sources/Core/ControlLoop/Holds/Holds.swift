@@ -100,6 +100,8 @@ struct Holds: Sendable {
         return memory
     }
 
+    mutating func forgetMoves() { self.successors = self.successors.filter { $0.key.cause != .moved } }
+
     /// Adds the stored holds of the workloads for which this process has none.
     mutating func recall(_ memory: HoldMemory, _ configuration: ControlLoopConfiguration, _ now: Instant) {
         self.restarts.merge(memory.restarts) { own, _ in own }
@@ -141,8 +143,10 @@ struct Holds: Sendable {
     /// - Complexity: Linear in the busy launches, and in the members of the gangs with a hold.
     mutating func review(_ view: ClusterView) {
         self.dropArrived(view)
-        for pod in view.turns.pods.compactMap({ view.pods[$0]?.state }) {
-            let standIn = Self.moved(pod, view.gangs.gang(of: pod))
+        // A replica may wait for its turn, and that of a StatefulSet gets its successor only when it is gone.
+        let leaving =
+            view.turns.nextLook == nil ? [] : view.decisions.evictions.keys.compactMap { view.pods[$0]?.state }
+        for standIn in Set(leaving.filter { $0.replica != nil }.map { Self.moved($0, view.gangs.gang(of: $0)) }) {
             // Renewed in large steps, because each change is stored.
             self.successors[standIn] = self.successors[standIn]?.map {
                 $0.end > view.now + Self.successorMillis

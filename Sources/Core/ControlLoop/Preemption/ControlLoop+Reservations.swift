@@ -4,7 +4,8 @@ import SchedulingModel
 /// Makes the plan's reservations hold against kube-scheduler, and keeps pods for which nodes are bought from reserving.
 ///
 /// A reservation is a nomination of each waiting pod to its node. kube-scheduler counts a nominated pod as if it ran
-/// there, and a restarted process finds the nodes in the pods' status.
+/// there, and a restarted process finds the nodes in the pods' status. For a pod of the extender, the nomination lasts only in
+/// memory.
 extension ControlLoop {
     /// The waiting pods that cannot reserve nodes.
     var foreignPods: Set<PodKey> {

@@ -58,8 +58,8 @@ struct Anchors {
 
     /// The pods of the anchors that are off spot, or will be once they have their next node.
     ///
-    /// Anchors gather on few nodes, so that the others can return to spot. Nodes that cost nothing come first, then those
-    /// that some service needs anyway, then those with the most devices of candidates.
+    /// A ready replica is preferred. Anchors gather on few nodes, so that the others can return to spot: first on those that cost
+    /// nothing, then on those that some service needs anyway, then on those with the most devices of candidates.
     var pods: Set<PodKey> {
         let all = self.view.cluster.services.flatMap(self.candidates).filter { $0[0].standing != .onSpot }
         var weights: [NodeName?: (needed: Int, possible: Int)] = [:]
@@ -70,11 +70,14 @@ struct Anchors {
                 if nodes.count == 1 { weights[node]?.needed += devices }
             }
         }
-        func rank(_ anchor: Anchor) -> (Int, Int, Int, String) {
+        func rank(_ anchor: Anchor) -> (Int, Int, Int, Int, String) {
             let node = anchor.pods[0].node
             let (needed, possible) = weights[node] ?? (0, 0)
             let isPaid = node.flatMap { self.view.nodes[$0] }?.isBoughtOnDemand ?? true
-            return (isPaid ? 1 : 0, -needed, -possible, node?.rawValue ?? "")
+            return (
+                anchor.pods[0].replica?.isReady == true ? 0 : 1, isPaid ? 1 : 0, -needed, -possible,
+                node?.rawValue ?? ""
+            )
         }
         return Set(all.compactMap { $0.min { rank($0) < rank($1) } }.flatMap(\.pods).map(\.key))
     }

@@ -6,6 +6,8 @@ struct ImpliedBudget {
     var replicaCount: Int = 0
     var readyCount: Int = 0
 
+    func isLastOfSeveral(_ replica: Replica) -> Bool { self.replicaCount > 1 && replica.isReady && self.readyCount < 2 }
+
     func allows(_ replica: Replica) -> Bool {
         guard self.replicaCount > 1 else { return replica.isSafeToEvict }
         guard replica.isReady else { return self.readyCount > 0 }
@@ -44,7 +46,7 @@ extension ClusterView {
     /// - Complexity: Linear in the service's pods.
     func impliedBudget(of service: ServiceKey, staying: Set<PodKey> = [], going: Set<PodKey> = []) -> ImpliedBudget {
         func serves(_ pod: PodState) -> Bool {
-            guard let node = pod.node, self.nodes[node]?.isDown == false, !going.contains(pod.key),
+            guard let node = pod.node, !pod.isTerminating, self.nodes[node]?.isDown == false, !going.contains(pod.key),
                 self.interrupted.notices[node]?.isForReplacement != false
             else { return false }
             return self.decisions.evictions[pod.key] == nil || self.turns.pods.contains(pod.key)
@@ -54,8 +56,11 @@ extension ClusterView {
             guard let gang = self.gangs.gang(of: pods[0]) else { return true }
             return GangStatus(self.gangs.groups(of: gang), members: pods).incompleteTopGroups.isEmpty
         }
-        let all = self.replicas(among: self.cluster.pods(of: service).map(\.state).filter { !$0.isTerminating })
-            .replicas
+        // Only a ReplicaSet creates a successor while the old pod is still terminating.
+        let overlaps = service.name.hasPrefix("Deployment/") || service.name.hasPrefix("ReplicaSet/")
+        let all = self.replicas(
+            among: self.cluster.pods(of: service).map(\.state).filter { !($0.isTerminating && overlaps) }
+        ).replicas
         return ImpliedBudget(
             replicaCount: max(all.count, self.turns.replicaCount(of: service)),
             readyCount: all.count { $0.replica.isReady && $0.pods.allSatisfy(serves) && isWhole($0.pods) })
@@ -65,12 +70,17 @@ extension ClusterView {
     func budgetsAllowMove(of pods: [PodState], _ ledger: EvictionLedger, going: Set<PodKey>) -> Bool {
         let (replicas, others) = self.replicas(among: pods)
         lazy var own = Set(pods.map(\.key))
+        var budgets: [ServiceKey: ImpliedBudget] = [:]
         return ledger.budgetsAllow(others)
             && replicas.allSatisfy { replica, pods in
                 let isNew = self.decisions.evictions[pods[0].key] == nil
                 guard !(isNew && self.turns.isWaiting(replica.service)), ledger.budgetsAllow(pods) else { return false }
+                let budget =
+                    budgets[replica.service] ?? self.impliedBudget(of: replica.service, staying: own, going: going)
+                budgets[replica.service] = budget
+                // A PodDisruptionBudget does not know that the cloud is about to reclaim the other replicas.
                 return pods.contains(where: ledger.hasBudget)
-                    || self.impliedBudget(of: replica.service, staying: own, going: going).allows(replica)
+                    ? !budget.isLastOfSeveral(replica) : budget.allows(replica)
             }
     }
 

@@ -25,12 +25,12 @@ struct DeletionCosts {
 
     /// The values to write, sorted by pod. There are none while the written ones give the right order.
     ///
-    /// A service is left alone if another party ranks it, if it states a spread that the ranks would undo, or if none of its
+    /// A service is left alone if another party ranks it, if it states a preference that the ranks would undo, or if none of its
     /// nodes is a cloud's machine.
     mutating func changes(of service: ServiceKey) -> [(pod: ObservedPod, cost: Int32)] {
         let view = self.view
         let pods = view.cluster.pods(of: service).filter { $0.state.node != nil && !view.isLeaving($0) }
-        guard pods.allSatisfy({ $0.deletionCost != .notOurs && $0.wasPlacedByUs && !$0.state.looksAtOtherPods }),
+        guard pods.allSatisfy({ $0.deletionCost != .notOurs && $0.wasPlacedByUs && !$0.state.statesPlacement }),
             case let nodes = Set(pods.compactMap(\.state.node)), nodes.count > 1,
             nodes.contains(where: { view.nodes[$0]?.machine != nil })
         else { return [] }

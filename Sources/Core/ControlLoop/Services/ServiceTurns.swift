@@ -8,6 +8,8 @@ struct ServiceTurns: Sendable {
         case stays
         /// The service has not recovered from the turns before.
         case timesOut
+        /// The last turn has come, and these replicas are still not ready.
+        case neverReady
     }
 
     private struct Turn {
@@ -18,8 +20,9 @@ struct ServiceTurns: Sendable {
     /// A service from the start of a move until all its replicas are ready again.
     private struct Progress {
         /// Before the move. A successor that does not exist yet must count as missing.
-        let replicaCount: Int
+        var replicaCount: Int
         var end: Instant
+        let reason: EvictionReason?
     }
 
     /// How long a successor may take to get ready. A large model loads for ten minutes.
@@ -47,7 +50,8 @@ struct ServiceTurns: Sendable {
             self.waiting.append(Turn(service: replica.service, pods: eviction.filter { keys.contains($0.key) }))
             self.pods.formUnion(keys)
             self.progress[replica.service] = Progress(
-                replicaCount: view.impliedBudget(of: replica.service).replicaCount, end: view.now + Self.patienceMillis)
+                replicaCount: view.impliedBudget(of: replica.service).replicaCount, end: view.now + Self.patienceMillis,
+                reason: eviction[members[0].key])
             self.nextLook = view.now
         }
         return eviction.filter { self.pods.contains($0.key) }
@@ -58,8 +62,18 @@ struct ServiceTurns: Sendable {
     /// - Parameter wanted: Those of `evictions` whose reasons still hold.
     mutating func advance(wanted: Set<Eviction>, _ view: ClusterView) -> [(Eviction, Outcome)] {
         var (ledger, going, ended) = (view.ledger(), Set<PodKey>(), [(Eviction, Outcome)]())
+        for (service, progress) in self.progress.sorted(by: { $0.key < $1.key })
+        where progress.end <= view.now && !self.isWaiting(service) {
+            let unready = view.cluster.pods(of: service).filter {
+                $0.replica?.isReady == false && $0.state.node != nil && !view.isLeaving($0)
+            }
+            ended.append((unready.reduce(into: [:]) { $0[$1.state.key] = progress.reason }, .neverReady))
+        }
+        // If a budget refuses one ready replica, it refuses the others.
+        var exhausted: Set<ServiceKey> = []
         for turn in exchange(&self.waiting, with: []) {
             let pods = turn.pods.keys.sorted().compactMap { view.pods[$0]?.state }
+            let isReady = pods.allSatisfy { $0.replica?.isReady == true }
             let isInterrupted = pods.compactMap(\.node).contains {
                 view.interrupted.notices[$0]?.isForReplacement == false
             }
@@ -69,13 +83,16 @@ struct ServiceTurns: Sendable {
                 ended.append((turn.pods, .stays))
             } else if self.progress[turn.service]?.end ?? .min <= view.now {
                 ended.append((turn.pods, .timesOut))
-            } else if !view.isBlind, view.mayEvict(pods, for: .move, ledger, going: going) {
+            } else if !view.isBlind, !(isReady && exhausted.contains(turn.service)),
+                view.mayEvict(pods, for: .move, ledger, going: going)
+            {
                 ledger.spend(pods)
                 going.formUnion(turn.pods.keys)
                 self.progress[turn.service]?.end = view.now + Self.patienceMillis
                 ended.append((turn.pods, .goes))
             } else {
                 self.waiting.append(turn)
+                if isReady { exhausted.insert(turn.service) }
             }
         }
         self.pods.subtract(ended.flatMap(\.0.keys))
@@ -87,6 +104,9 @@ struct ServiceTurns: Sendable {
         self.nextLook = self.progress.isEmpty ? nil : view.now + max(1000, view.configuration.settleMillis)
         return ended
     }
+
+    /// Notes a replica that Berth has not evicted, and that has left a working node. Its service may have scaled in.
+    mutating func noteDeletion(in service: ServiceKey) { self.progress[service]?.replicaCount -= 1 }
 
     mutating func forget(_ pod: PodKey) {
         guard !self.pods.isEmpty, self.pods.remove(pod) != nil else { return }

@@ -87,7 +87,7 @@ extension ControlLoop {
         case .moveOffSpot(let places):
             self.holdPlaces(places, forPodsEvictedAt: self.now)
             self.evict([self.anchorMoves.begin(places, self.view)])
-        case .cleanUp(let needs): self.cleanups.replace(by: needs)
+        case .cleanUp(let needs): self.cleanups.replace(by: needs, self.now)
         case .evict(let reasons, _, _):
             if case .moved(let gang)? = reasons.values.first, !self.isBlind {
                 self.moves.begin(for: gang, self.view)

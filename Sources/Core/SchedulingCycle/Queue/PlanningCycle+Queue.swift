@@ -66,14 +66,23 @@ extension PlanningCycle {
         let begun = Set(open.map { waiting[$0].unit.subject })
         let pods = self.snapshot.pods
         var trialsLeft = Self.emptiedTrialLimit
-        for obstacle in [ExpectedStart.Obstacle.heldForGood, .doesNotFit] where !open.isEmpty {
+        // Nothing is known about the successors of moved pods until these are gone.
+        let successors = self.holds.all.filter { $0.standIn?.cause == .moved }.flatMap { zip($0.pods, $0.nodes) }
+        let obstacles: [ExpectedStart.Obstacle] =
+            (successors.isEmpty ? [] : [.awaitsTermination]) + [.heldForGood, .doesNotFit]
+        for obstacle in obstacles where !open.isEmpty {
             // The running members of a waiting gang stay, because they count towards its minimum.
             for pod in pods.indices where !begun.contains(.group(state.groups.topGroupByPod[pod])) {
-                if obstacle == .heldForGood ? !pods[pod].runsForGood : !pods[pod].isDaemonOrStaticPod {
+                if obstacle != .doesNotFit ? !pods[pod].runsForGood : !pods[pod].isDaemonOrStaticPod {
                     state.release(pod)
                 }
             }
             state.reclaimExclusiveDomains()
+            let emptied = state.checkpoint
+            defer { state.rollback(to: emptied) }
+            for (pod, node) in successors where obstacle == .awaitsTermination {
+                if let place = state.fit(pod, on: node) { state.assume(pod, place) }
+            }
             var known: [WorkloadKey: Bool] = [:]
             var idle = IdlePlaces()
             open = open.filter { position in
