@@ -6,6 +6,10 @@ metadata:
   labels:
     app.kubernetes.io/name: berth
 spec:
+  {{- if .Values.extender.enabled }}
+  # Each replica knows only its own answers to kube-scheduler.
+  sessionAffinity: ClientIP
+  {{- end }}
   selector:
     app.kubernetes.io/name: berth
   ports:

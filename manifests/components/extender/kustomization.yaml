@@ -29,3 +29,7 @@ patches:
       - op: add
         path: /spec/ports/-
         value: {name: extender, port: 8443, targetPort: extender}
+      # Each replica knows only its own answers to kube-scheduler.
+      - op: add
+        path: /spec/sessionAffinity
+        value: ClientIP
