@@ -2,6 +2,7 @@
 
 GATE = "berth.dev/placement"
 RACK = "topology.kubernetes.io/rack"
+SERVICE_NAME = "kubernetes.io/service-name"
 
 # Annotations of pods.
 POD_GROUP = "berth.dev/pod-group"
@@ -27,3 +28,5 @@ IDLE_GPUS_METRIC = "berth_idle_held_gpus"
 IDLE_AFTER_SECONDS = 120
 # The Helm value for `health.startTimeoutSeconds` of berth.yaml.
 START_TIMEOUT = "configuration.health.startTimeoutSeconds"
+# The Helm value for `queue.moves`.
+MOVES = "configuration.queue.moves"

@@ -14,6 +14,7 @@ import idle_plays
 import memory_plays
 import numa_plays
 import refusal_plays
+import service_play
 import switch_play
 import training_play
 from cluster import Cluster, Failure
@@ -35,6 +36,7 @@ PLAYS: dict[str, Callable[[Scene], None]] = {
     "binding-policy": binding_plays.policy,
     "binding-copied-pin": binding_plays.copied_pin,
     "training": training_play.interruption,
+    "service": service_play.move_for_gang,
     "check": check_play.broken_set_ups,
     "switch": switch_play.observe_then_place,
 }
