@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format api bench bench-latency bench-changes bench-jobs bench-bill bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format api bench bench-latency bench-changes bench-jobs bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -75,6 +75,9 @@ bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (A
 bench-bill: build ## price the job lists in LISTS=folder on the spot traces in TRACES=folder
 	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)
 	@Scripts/bench_unprepared.py .build/release/berth $(LISTS) $(TRACES)
+
+bench-services: build ## serve the load in REQUESTS=folder on the spot traces in TRACES=folder, and print outages and cost
+	@Scripts/bench_services.py .build/release/berth $(REQUESTS) $(TRACES)
 
 bench-spot: build ## run jobs with deadlines on the spot traces in TRACES=folder, beside models of other autoscalers
 	@Scripts/bench_spot.py .build/release/berth $(TRACES)
