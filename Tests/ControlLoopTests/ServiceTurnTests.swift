@@ -137,6 +137,16 @@ struct ServiceTurnTests {
         #expect(world.loop.step([], atMillis: world.now).stalledMoves.map(\.key.name) == ["a2"])
     }
 
+    @Test("the other replicas stay if the node for their successors is lost")
+    func lostDestination() {
+        var world = Self.consolidation((0..<8).map { Self.replica("r\($0)", on: "m1") })
+        #expect(Self.evicted(in: &world, after: 1).count == 2)
+        world.apply(
+            [.nodeRemoved(NodeName("m2")), .nodeChanged(.gpu("small", count: 2))]
+                + ["x", "y"].map { .podChanged(Self.replica($0, on: "small")) })
+        #expect(Self.evicted(in: &world, after: 2).isEmpty)
+    }
+
     @Test("a quarter of the replicas go at once")
     func quarter() {
         var world = Self.consolidation((0..<8).map { Self.replica("r\($0)", on: "m1") })

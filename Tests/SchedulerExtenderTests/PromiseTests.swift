@@ -48,11 +48,11 @@ struct PromiseTests {
         #expect(world.nodes(of: "a").count == 2 && world.nodes(of: "b").isEmpty)
     }
 
-    @Test("no newcomer takes the reservation of an overdue pod or gang", arguments: Mechanism.allCases, [1, 2])
+    @Test("no newcomer takes the reservation of an overdue gang", arguments: Mechanism.allCases, [2, 3])
     func reservation(mechanism: Mechanism, size: Int) {
         var world = PromiseWorld(mechanism, nodes: Self.nodes(size))
         world.add([.gpu("running", count: 4)])
-        if size == 1 { world.add([.gpu("g", count: 8)]) } else { Self.add(gang: "g", of: size, to: &world) }
+        Self.add(gang: "g", of: size, to: &world)
         world.pass(seconds: 20)
         world.add([.gpu("new", count: 4)])
         #expect(world.nodes(of: "new").isEmpty && world.nominationCount <= size)

@@ -33,6 +33,8 @@ struct ChaosTests {
                 seed: UInt64(2_000_919),
                 why: "beside room kept on time-sliced cards other cards were named than the plugin would give"
             ),
+            (65, "one preemptor shrank a gang and another took the rest, although the first eviction was refused"),
+            (558, "a pod was moved although its new node had gone during the notice"),
             (2_809, "two workloads whose replacement did not fit woke each other for ever"),
             (5_074, "an elastic gang with reserved nodes was assigned twice when it gave up a member"),
             (2_002_110, "room that kube-scheduler had made for a pod of its own was filled with less important work"),

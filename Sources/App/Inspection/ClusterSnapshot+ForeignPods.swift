@@ -16,7 +16,7 @@ extension ClusterSnapshot {
             guard let state = self.podIndex(of: key).map({ self.pods[$0] }), state.node == nil,
                 state.waitingSinceSeconds != nil
             else { return nil }
-            return reader.observed(object, state).isForeign ? key : nil
+            return reader.observed(object, state).mayReserve ? nil : key
         }
         return Set(pods)
     }

@@ -16,6 +16,13 @@ extension Auditor {
                 let node = snapshot.nodeIndex(of: name).map({ snapshot.nodes[$0] }),
                 let pod = snapshot.podIndex(of: target.key).map({ snapshot.pods[$0] }), pod.node == nil
             else { continue }
+            let own = pod.group.map(StandIn.Workload.gang) ?? .controller(pod.controller)
+            // Two holds may want the same capacity.
+            if snapshot.pods.contains(where: {
+                $0.standIn?.workload == own && $0.nominatedNode == name && $0.requests == pod.requests
+            }) {
+                continue
+            }
             let others = snapshot.pods.filter { $0.node == node.name }
             // What is kept at a higher priority may be borrowed, and is not kept for a lower one.
             let higher = snapshot.pods.filter {
@@ -24,7 +31,6 @@ extension Auditor {
             for standIn in snapshot.pods where standIn.nominatedNode == node.name {
                 guard let held = standIn.standIn else { continue }
                 if held.cause == .spare { self.healthCounts.placementsOnSpares += 1 }
-                let own = pod.group.map(StandIn.Workload.gang) ?? .controller(pod.controller)
                 guard held.workload != own, pod.priority == standIn.priority, standIn.constraints.selects(node),
                     standIn.excludingPause(of: node) == nil,
                     node.takes(standIn, beside: others + higher), !node.takes(standIn, beside: others + [pod])
@@ -67,7 +73,7 @@ extension Auditor {
             let hasStarted = published.plan.groups.contains { $0.group == entry.group && $0.placedCount > 0 }
             guard !hasStarted, held.isDisjoint(with: entry.pods),
                 entry.pods.allSatisfy({
-                    leader.pod($0).map { $0.state.node == nil && !$0.isForeign && !$0.isPinnedByUs } ?? false
+                    leader.pod($0).map { $0.state.node == nil && $0.mayReserve && !$0.isPinnedByUs } ?? false
                 })
             else { continue }
             doubts.append("\(entry.name) is first and waits past its bound without a reservation")

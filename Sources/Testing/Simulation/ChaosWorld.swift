@@ -156,7 +156,7 @@ struct ChaosWorld {
         var stepCount = 0
         // Berth limits its repairs per hour, and remembers repeated faults and announced expiries for an hour.
         let remembers = self.hasBrokenHardware || self.neighbour != nil
-        let extraMillis = self.kubelets.memoryMillis + (remembers ? 4 * 3_600_000 : 0)
+        var extraMillis = self.kubelets.memoryMillis + (remembers ? 4 * 3_600_000 : 0)
         while self.queue.nextMillis ?? end <= end, let next = self.queue.popNext() {
             if case .wake(let replica, _) = next.step, self.deadline(of: replica) == nil {
                 // The loop has no deadline any more. A new deadline schedules its own `wake` step.
@@ -166,6 +166,12 @@ struct ChaosWorld {
             self.now = next.atMillis
             stepCount += 1
             if stepCount > self.options.stepLimit { return "no end: \(stepCount) steps, now \(next.step)" }
+            // Berth looks for a day for the successor of a lost machine, also if it has deleted that before it knew of the loss.
+            if self.now > self.options.chaosMillis + self.options.quietMillis,
+                self.store.claims.values.contains(where: { !$0.lost.isEmpty })
+            {
+                extraMillis = max(extraMillis, 86_400_000)
+            }
             if self.now > self.options.chaosMillis + self.options.quietMillis + extraMillis {
                 return
                     "no fixed point: \(self.options.quietMillis / 1000) s after the last fault there is still \(next.step)"

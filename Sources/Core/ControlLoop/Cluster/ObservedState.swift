@@ -29,7 +29,7 @@ struct ObservedState: Sendable {
     private(set) var nominees: Set<PodKey> = []
     /// Pods that another scheduler may bind to any node at any moment.
     private(set) var rivals: Set<PodKey> = []
-    /// Those of them whose scheduler does not ask the extender.
+    /// Those of them that cannot reserve nodes.
     private(set) var foreigners: Set<PodKey> = []
     /// Pods that are stalled, or that their controlling pod may be waiting for.
     private(set) var stalledOrAwaited: Set<PodKey> = []
@@ -98,7 +98,7 @@ struct ObservedState: Sendable {
         let waiting = new?.state.node == nil ? new : nil
         if waiting?.state.nominatedNode != nil { self.nominees.insert(key) } else { self.nominees.remove(key) }
         if waiting?.isRival == true { self.rivals.insert(key) } else { self.rivals.remove(key) }
-        if let waiting, waiting.isRival, waiting.isForeign {
+        if let waiting, waiting.isRival, !waiting.mayReserve {
             self.foreigners.insert(key)
         } else {
             self.foreigners.remove(key)

@@ -96,8 +96,19 @@ extension ControlLoop {
         if case .moved = reason { self.moves.cancel(self.now) }
     }
 
+    /// Whether a pod is moved to a node that has gone, or is about to.
+    private func hasLostDestination(_ eviction: Eviction) -> Bool {
+        eviction.keys.compactMap { self.pods[$0]?.state }.contains { pod in
+            guard let node = self.holds.destination(of: pod, in: self.gangs.gang(of: pod)) else { return false }
+            return self.nodes[node]?.isDown != false || self.interrupted.notices[node] != nil
+        }
+    }
+
     private func stillWants(_ eviction: Eviction) -> Bool {
-        Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
+        if eviction.values.allSatisfy({ self.view.cause(of: $0) == .move }), self.hasLostDestination(eviction) {
+            return false
+        }
+        return Dictionary(grouping: eviction, by: \.value).allSatisfy { self.stillWants($0, for: $1.map(\.key)) }
     }
 
     private func stillWants(_ reason: EvictionReason, for keys: [PodKey]) -> Bool {

@@ -61,6 +61,11 @@ struct Holds: Sendable {
         self.successors[standIn] = left.isEmpty ? nil : left
     }
 
+    /// The node that is kept for the successor of a pod that is being moved.
+    func destination(of pod: PodState, in gang: PodGroupKey?) -> NodeName? {
+        self.successors[Self.moved(pod, gang)]?.last { $0.pod.key == pod.key }?.node
+    }
+
     /// Ends the wait for one moved pod of the same workload, if possible the one that was expected on this node.
     mutating func notePlacement(of pod: PodState, in gang: PodGroupKey?, on node: NodeName) {
         guard !self.successors.isEmpty, case let standIn = Self.moved(pod, gang), var moved = self.successors[standIn]

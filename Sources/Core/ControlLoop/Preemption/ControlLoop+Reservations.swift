@@ -4,7 +4,7 @@ import SchedulingModel
 /// Makes the plan's reservations hold against kube-scheduler, and keeps pods for which nodes are bought from reserving.
 ///
 /// A reservation is a nomination of each waiting pod to its node. kube-scheduler counts a nominated pod as if it ran
-/// there, and a restarted process finds the nodes in the pods' status. For a pod of the extender, the nomination lasts only in
+/// there, and a restarted process finds the nodes in the pods' status. For a gang of the extender, the nomination lasts only in
 /// memory.
 extension ControlLoop {
     /// The waiting pods that cannot reserve nodes.
@@ -66,6 +66,12 @@ extension ControlLoop {
 }
 
 extension ObservedPod {
-    /// Whether a kube-scheduler places this waiting pod without Berth, so that the pod cannot reserve nodes.
+    /// Whether a kube-scheduler places this waiting pod without Berth.
     package var isForeign: Bool { self.mechanism == .scheduler && !self.isPinnedByUs && !self.asksExtender }
+
+    /// False if the nomination of this waiting pod belongs to kube-scheduler. That holds for all pods that it places, except
+    /// the gangs for which it asks the extender: it preempts for single pods itself.
+    package var mayReserve: Bool {
+        self.mechanism != .scheduler || self.isPinnedByUs || self.asksExtender && self.state.group != nil
+    }
 }
