@@ -92,6 +92,7 @@ struct ServicesRunTests {
             ("a,1,0,0,9\na,2,0,0,9", "0,a,1", "services.csv, line 3, service"),
             ("a,1,0,0,9", "0,b,1", "demand.csv, line 2, service"),
             ("a,1,0,0,9", "0,a,1\n0,a,2", "demand.csv, line 3, from_s"),
+            ("a,1,0,0,9", "0,a,1\n5,a,abc", "demand.csv, line 3, wanted"),
             ("a,1,0,0,9", "0,a,99999", "demand.csv, line 2, wanted"),
             ("a,1,0,0,1800000000", "0,a,1", "services.csv, line 2, end_s"),
         ])

@@ -33,14 +33,19 @@ extension ReplayedService {
         var (all, indexByName) = ([ReplayedService](), [String: Int]())
         for (table, row) in try Self.rows(of: services) {
             let service = try ReplayedService(
-                name: table.text("service", row: row), gpus: table.number("gpus", row: row, in: 1...max(1, mostGPUs)),
+                name: table.text("service", row: row), gpus: table.number("gpus", row: row, in: 1...Int(Int16.max)),
                 pullSeconds: Self.seconds("pull_s", table, row), loadSeconds: Self.seconds("load_s", table, row),
                 endSeconds: Self.seconds("end_s", table, row))
+            guard service.gpus <= mostGPUs else {
+                throw table.error(
+                    in: "gpus", row: row, found: "'\(service.gpus)'",
+                    expected: "at most \(mostGPUs), as on the pools' largest machine")
+            }
             let known = indexByName[service.name.lowercased()].map { all[$0] }
             guard !service.name.isEmpty, known ?? service == service else {
                 throw table.error(
                     in: "service", row: row, found: "'\(service.name.prefix(80))'",
-                    expected: "a name that no other row has")
+                    expected: "a name that no other row has, in any letter case")
             }
             guard known == nil else { continue }
             indexByName[service.name.lowercased()] = all.count
@@ -87,9 +92,14 @@ extension ReplayedService {
     }
 
     private static func rows(of file: File) throws(TraceError) -> [(table: TraceTable, row: Int)] {
-        let tables = try TraceTable.all(file: file.path, text: file.text) { cells in
+        func isHeader(_ cells: [String]) -> Bool {
             Set(cells.map { $0.lowercased() }).intersection(["service", "gpus", "wanted"]).count > 1
-        }.tables
+        }
+        // A row of demand has only two numbers, and one may be mistyped.
+        func isData(_ row: TableRows.Row) -> Bool {
+            row.cells.count > 1 && row.cells.contains { Double($0) != nil } || row.hasNumbers
+        }
+        let tables = try TraceTable.all(file: file.path, text: file.text, isData: isData, isHeader: isHeader).tables
         let rows = tables.flatMap { table in (0..<table.rowCount).map { (table: table, row: $0) } }
         guard !rows.isEmpty else {
             throw TraceError(file: file.path, line: 1, field: nil, found: "no rows", expected: "a header and rows")

@@ -32,10 +32,12 @@ struct TraceTable {
 
     /// The tables of joined files, each with its own header and separator. Titles above a header are left out.
     ///
-    /// - Returns: The tables, and the number of lines without numbers that were left out at their ends. If no header
+    /// - Parameter isData: Tells the last row of a table from a prompt or a remark below it.
+    /// - Returns: The tables, and the number of other lines that were left out at their ends. If no header
     ///   with rows is recognised, the first row is the header.
     static func all(
-        file: String, text: String, isHeader: @escaping ([String]) -> Bool
+        file: String, text: String, isData: (TableRows.Row) -> Bool = \.hasNumbers,
+        isHeader: @escaping ([String]) -> Bool
     ) throws(TraceError) -> (tables: [TraceTable], textLineCount: Int) {
         let rows = Array(TableRows(text, isHeader: isHeader))
         let starts = rows.indices.filter { rows[$0].isHeader }
@@ -46,7 +48,7 @@ struct TraceTable {
             throw TraceError(file: file, line: stray.line, field: nil, found: "a row", expected: "a header above it")
         }
         for (start, end) in zip(starts, starts.dropFirst() + [rows.count]) {
-            guard let last = rows[start + 1..<end].lastIndex(where: \.hasNumbers) else { continue }
+            guard let last = rows[start + 1..<end].lastIndex(where: isData) else { continue }
             tables.append(try TraceTable(file: file, header: rows[start], rows: rows[start + 1...last]))
             textLineCount += end - last - 1
         }
