@@ -100,4 +100,11 @@ struct ServicesRunTests {
         let response = try Replay(Self.header + services, demand: demand).response
         #expect(response.status == .badInput && response.standardError.contains(place), "\(response.standardError)")
     }
+
+    @Test("the comparison says if a limit keeps the bill without spot low", arguments: ["", "maxUSDPerHour: 30"])
+    func limit(pool: String) throws {
+        let output = try Replay(Self.header + "chat,8,0,60,3600", demand: "0,chat,3", pool: pool).response
+            .standardOutput
+        #expect(output.contains("pays for fewer replicas") != pool.isEmpty, "\(output)")
+    }
 }

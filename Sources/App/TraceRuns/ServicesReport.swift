@@ -17,6 +17,9 @@ struct ServicesReport {
         if let usd = self.withoutSpot?.usd, usd > 0 {
             cost += ", \(NumberText.percent(self.figures.usd / usd)) of the bill without spot"
         }
+        if let ready = self.withoutSpot?.total.readyShare, ready < self.figures.total.readyShare - 0.05 {
+            cost += ". That bill pays for fewer replicas, because a limit such as maxUSDPerHour allows fewer machines"
+        }
         let replays = [("as configured", self.figures)] + (self.withoutSpot.map { [("without spot", $0)] } ?? [])
         let bills = replays.map { name, figures in
             [
