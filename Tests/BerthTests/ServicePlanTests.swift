@@ -80,4 +80,22 @@ struct ServicePlanTests {
             plan.warnings.contains("OnlyReplicaStays") && plan.table.contains("10.00")
                 && plan.table.contains("safe-to-evict"), "\(plan.table)")
     }
+
+    @Test(
+        "a new Deployment is told what its purchase lacks",
+        arguments: [
+            ("", "Deployment default/chat (3 replicas on one new node)"),
+            ("{topologyKey: typo, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}", "values of typo"),
+        ])
+    func newDeployment(spread: String, message: String) {
+        let pod =
+            "metadata: {labels: {a: b}}, spec: {topologySpreadConstraints: [\(spread)], \(Plan.containers(gpus: 1))}"
+        let plan = Plan(
+            [
+                Plan.object(
+                    "apps/v1/Deployment", "chat", "replicas: 3, selector: {matchLabels: {a: b}}, template: {\(pod)}")
+            ],
+            configuration: "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a]}]")
+        #expect(plan.table.contains(message), "\(plan.table)")
+    }
 }

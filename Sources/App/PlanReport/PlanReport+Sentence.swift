@@ -57,10 +57,21 @@ extension PlanReport {
             case (.noOfferingFits, _): "no machine of any pool can run it"
             case (.waitsForSpot, _): "there is no spot capacity now, and its deadline leaves time to wait"
             case (.launchCannotPromiseDomain, _): "no pool launches machines into one domain of the required level"
-            case (.stillUnplaced, _): "it would not fit with the new nodes either"
+            case (.stillUnplaced, _): "it would not fit with the new nodes either" + self.separations(of: pending.pod)
             default: nil
             }
         return why.map { "No node is bought for it: \($0)" }
+    }
+
+    /// A suffix with the label keys over which the pod must spread, or keep away from others.
+    private func separations(of pod: PodKey) -> String {
+        guard let rules = self.snapshot.podIndex(of: pod).map({ self.snapshot.pods[$0].constraints }) else { return "" }
+        let keys =
+            rules.topologySpread.filter(\.isRequired).map(\.topologyKey)
+            + rules.requiredPodAntiAffinity.map(\.topologyKey)
+        guard !keys.isEmpty else { return "" }
+        return
+            "; check that the pools offer enough values of \(AmountText.list(Set(keys).sorted())) for its spread or anti-affinity"
     }
 
     /// Why no node is bought for the pod although its pool should offer a suitable one.

@@ -12,6 +12,17 @@ extension PlanReport {
         let markets: Set<OfferingKey?>
         let replicaCount: Int
 
+        /// The node of all pods, as text. Nil if they have several.
+        ///
+        /// - Parameter loneMachines: The position of each pod's purchase, if that has one machine.
+        func onlyNode(_ loneMachines: [PodKey: Int]) -> String? {
+            if let node = self.nodes[0] {
+                return self.nodes.allSatisfy { $0?.name == node.name } ? "\(node.name)" : nil
+            }
+            let machines = Set(self.pods.map { loneMachines[$0.key] })
+            return machines.count == 1 && !machines.contains(nil) ? "one new node" : nil
+        }
+
         /// For example `Deployment ml/chat`.
         var title: String {
             let parts = self.key.name.split(separator: "/", maxSplits: 1)
@@ -46,11 +57,13 @@ extension PlanReport {
     /// - Parameter saving: See `OnlyReplicaSaving.perHour`.
     package mutating func reviewServices(saving: (NodeState) -> Int64) {
         let (services, codes) = (self.services, Self.serviceWarnings)
+        var loneMachines: [PodKey: Int] = [:]
+        for (index, purchase) in (self.purchases?.plan.purchases ?? []).enumerated() where purchase.nodeCount == 1 {
+            for pod in purchase.pods { loneMachines[pod] = index }
+        }
         let node = self.warning(codes.node, of: services) { service in
-            guard service.replicaCount > 1, let node = service.nodes[0],
-                service.nodes.allSatisfy({ $0?.name == node.name })
-            else { return nil }
-            return "\(service.replicaCount) replicas on \(node.name)"
+            guard service.replicaCount > 1, let node = service.onlyNode(loneMachines) else { return nil }
+            return "\(service.replicaCount) replicas on \(node)"
         } message: {
             "one node's failure stops all replicas of \($0); a topologySpreadConstraint over kubernetes.io/hostname keeps them apart"
         }
@@ -58,7 +71,7 @@ extension PlanReport {
             guard service.markets.count == 1, case let market?? = service.markets.first else { return nil }
             return "\(market.instanceType) in \(market.zone)"
         } message: {
-            "one spot market's shortage stops all replicas of \($0); run at least two, with a topologySpreadConstraint over zones or capacity types"
+            "one spot market's shortage stops all replicas of \($0); allow several zones or capacity types, and spread two or more replicas over them"
         }
         let only = self.warning(codes.onlyReplica, of: services) { service in
             guard service.replicaCount == 1, service.pods.contains(where: { $0.replica?.isSafeToEvict == false }),
