@@ -161,7 +161,7 @@ struct SchedulerExtenderTests {
         #expect(throws: SchedulerExtender.Refusal.notReady) {
             try SchedulerExtender().filter(Self.args(Self.pod("p", gpus: 1), ["a"]))
         }
-        for body in ["", "[]", "{}", #"{"Pod":{}}"#] {
+        for body in ["", "[]", "{}", #"{"Pod":{}}"#, #"{"Pod":{"metadata":{"name":"p"}},"NodeNames":[1]}"#] {
             #expect(throws: SchedulerExtender.Refusal.self) { try SchedulerExtender().filter(Array(body.utf8)) }
         }
     }

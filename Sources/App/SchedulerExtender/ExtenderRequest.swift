@@ -39,6 +39,10 @@ struct ExtenderRequest {
             self.names = JSONStrings(nodes.map(\.name), of: document)
             self.nodes = root["Nodes"]?["items"]?.kind == .array ? nodes.map(\.node) : nil
         }
+        let lists = [root["NodeNames"], root["Nodes"]?["items"]].compactMap(\.self)
+        guard self.names.count > 0 || !lists.contains(where: { $0.elements.contains { _ in true } }) else {
+            throw .unreadable("NodeNames or Nodes: expected nodes with names")
+        }
         let meta = Self.candidates(root["NodeNameToMetaVictims"]) { $0["UID"]?.string }
         let full = Self.candidates(root["NodeNameToVictims"]) { $0["metadata"]?["uid"]?.string }
         self.victims = (meta.isEmpty ? full : meta).sorted { $0.node < $1.node }
