@@ -12,7 +12,7 @@ is-gang-member: >-
   'ray.io/cluster', 'pod-group.scheduling.sigs.k8s.io', 'batch.kubernetes.io/job-completion-index',
   'pod-group.scheduling.sigs.k8s.io/name', 'grove.io/podgang', 'isvc.generation',
   'scheduling.volcano.sh/group-name'].exists(key, key in object.metadata.labels)) ||
-  (has(object.metadata.annotations) && ['berth.dev/pod-group', 'scheduling.k8s.io/group-name',
+  (has(object.metadata.annotations) && ['berth.dev/pod-group', 'scheduling.k8s.io/group-name', 'kueue.x-k8s.io/pod-group-name',
   'gang.scheduling.koordinator.sh/name', 'pod-group-name', 'batch.kubernetes.io/job-completion-index',
   'scheduling.volcano.sh/group-name', 'yunikorn.apache.org/task-group-name'].exists(key, key in object.metadata.annotations))
   || (has(object.metadata.annotations) && object.metadata.annotations.exists(key,

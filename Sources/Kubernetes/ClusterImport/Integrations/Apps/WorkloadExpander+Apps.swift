@@ -86,7 +86,7 @@ extension WorkloadExpander {
             TopologyWish(set.template.metadata.annotations).isForEachPodSet
         else { return nil }
         let made = self.existing.pods(madeBy: workload.id)
-        return made.lazy.compactMap { $0.metadata.labels[KueueKeys.podGroup]?.nonEmpty }.min() ?? workload.name
+        return made.lazy.compactMap { $0.metadata.kueuePodGroup }.min() ?? workload.name
     }
 }
 

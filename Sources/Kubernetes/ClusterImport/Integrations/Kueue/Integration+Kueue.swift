@@ -10,8 +10,8 @@ extension Integration {
         ],
         gangs: [
             GangRule(
-                .kueue, markers: [.label(KueueKeys.podGroup)],
-                claim: { _, pod in pod.claim(.kueue, inLabel: KueueKeys.podGroup) },
+                .kueue, markers: [.label(KueueKeys.podGroup), .annotation(KueueKeys.podGroup)],
+                claim: { _, pod in pod.metadata.kueuePodGroup.map { GangClaim(identity: pod.identity(.kueue, $0)) } },
                 declaration: { GangConventions.kueue($1) })
         ],
         members: MemberRule(.ordinal, indexLabel: KueueKeys.podIndex),
@@ -55,4 +55,11 @@ enum KueueKeys {
     static let podSetGroup = "kueue.x-k8s.io/podset-group-name"
     static let podSet = "kueue.x-k8s.io/podset"
     static let role = "kueue.x-k8s.io/role-hash"
+}
+
+extension ObjectMeta {
+    /// Since 0.18, Kueue reads the annotation before the label.
+    var kueuePodGroup: String? {
+        self.annotations[KueueKeys.podGroup]?.nonEmpty ?? self.labels[KueueKeys.podGroup]?.nonEmpty
+    }
 }

@@ -178,7 +178,7 @@ struct QueuedJobs {
         case "Deployment": (name.kind, name.name) = ("Pod", pod.metadata.name)
         case "LeaderWorkerSet": name.name += "-" + (pod.metadata.labels[LeaderWorkerSetKeys.groupIndex] ?? "0")
         case "Pod":
-            if let group = pod.metadata.labels[KueueKeys.podGroup]?.nonEmpty {
+            if let group = pod.metadata.kueuePodGroup {
                 (name.kind, name.name) = ("Workload", group)
             }
         default: break

@@ -16,7 +16,7 @@ struct WorkloadPods {
         self.kueue = kueue
         for pod in importer.pods.values.flatMap(\.values) {
             guard let metadata = pod.wire?.metadata else { continue }
-            let workload = metadata.annotations[KueueKeys.workload] ?? metadata.labels[KueueKeys.podGroup]
+            let workload = metadata.annotations[KueueKeys.workload] ?? metadata.kueuePodGroup
             // A job may have several Workloads, so its name counts only for pods that name none.
             var makers = workload.map { [("Workload", $0)] } ?? []
             if makers.isEmpty {
