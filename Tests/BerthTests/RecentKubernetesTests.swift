@@ -11,4 +11,18 @@ struct RecentKubernetesTests {
         let plan = Plan([Plan.node("a", gpus: gpus)] + pods)
         #expect(plan.placed.count == placed && plan.pending.count == 3 - placed)
     }
+
+    @Test(
+        "a pod that is resized as a whole counts with what it may hold",
+        arguments: [(20, 50, "", false), (20, 20, "", true), (50, 20, "Deferred", false), (50, 20, "Infeasible", true)])
+    func resize(requested: Int, held: Int, reason: String, fits: Bool) {
+        let running = """
+            {apiVersion: v1, kind: Pod, metadata: {name: old, uid: old},
+             spec: {nodeName: a, resources: {requests: {memory: \(requested)Gi}}, \(Plan.containers(gpus: 1))},
+             status: {resources: {requests: {memory: \(held)Gi}},
+              conditions: [{type: PodResizePending, status: 'True', reason: '\(reason)'}]}}
+            """
+        let plan = Plan([Plan.machine("nvidia.com/gpu: 8"), running, Plan.consumer("new", "memory: 32Gi")])
+        #expect(plan.pending == (fits ? [] : ["new"]))
+    }
 }

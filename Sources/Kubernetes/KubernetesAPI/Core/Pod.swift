@@ -15,6 +15,7 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         var phase = Phase.pending
         var nominatedNodeName: String?
         var allocations: [ContainerAllocation] = []
+        var podLevelAllocation: ContainerAllocation?
         var startSeconds: Int64?
         var boundSeconds: Int64?
         var claimStatus: PodClaimStatus?
@@ -92,6 +93,9 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
     /// The resources that the pod's running containers hold.
     public var allocations: [ContainerAllocation] { self.storage.fields.allocations }
 
+    /// What the pod holds as a whole. Nil without requests in `spec.resources`.
+    package var podLevelAllocation: ContainerAllocation? { self.storage.fields.podLevelAllocation }
+
     /// Nil until a claim is created for the pod.
     public var claimStatus: PodClaimStatus? {
         get { self.storage.fields.claimStatus }
@@ -133,10 +137,14 @@ public struct Pod: Hashable, Sendable, ObjectReadable {
         let ready = status?.value["conditions"]?.elements.first { $0["type"]?.string == "Ready" }
         pod.isReady = ready?["status"]?.string == "True"
         pod.allocations = status?.objects("containerStatuses", as: ContainerAllocation.self) ?? []
+        if !pod.spec.resources.requests.isEmpty {
+            pod.podLevelAllocation = status.flatMap(ContainerAllocation.init(reading:))
+        }
         let resize = status?.value["conditions"]?.elements.first { $0["type"]?.string == "PodResizePending" }?["reason"]
         pod.hasDeferredResize = resize?.string == "Deferred"
         if resize?.string == "Infeasible" {
             for index in pod.allocations.indices { pod.allocations[index].isFinal = true }
+            pod.podLevelAllocation?.isFinal = true
         }
         pod.claimStatus = status.flatMap(PodClaimStatus.init(reading:))
         pod.hasStatus = metadata.uid == nil && status?.value.members.contains { _ in true } ?? false

@@ -130,6 +130,7 @@ extension KeptMembers {
         ]),
         "status": .only([
             "phase": .everything, "reason": .everything, "message": .everything, "nominatedNodeName": .everything,
+            "allocatedResources": .everything, "resources": .whole("requests"),
             "containerStatuses": .shared(13, Self.containerStatuses),
             "initContainerStatuses": .shared(15, Self.initContainerStatuses),
             "conditions": .picked(
