@@ -25,4 +25,17 @@ struct RecentKubernetesTests {
         let plan = Plan([Plan.machine("nvidia.com/gpu: 8"), running, Plan.consumer("new", "memory: 32Gi")])
         #expect(plan.pending == (fits ? [] : ["new"]))
     }
+
+    @Test(
+        "a planned node declares the features of the cluster's nodes",
+        arguments: [("RestartAllContainersOnContainerExits", 1), ("", 0)])
+    func declaredFeatures(feature: String, purchases: Int) {
+        let rules = "restartPolicyRules: [{action: RestartAllContainers, exitCodes: {operator: In, values: [1]}}]"
+        let pod = Plan.consumer("new", "nvidia.com/gpu: 1").replacing(
+            "image: x", with: "image: x, restartPolicy: Never, \(rules)")
+        let plan = Plan(
+            [Plan.machine("", status: "declaredFeatures: [\(feature)]"), pod],
+            configuration: "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a]}]")
+        #expect(plan.purchaseCount == purchases, "\(plan.table)")
+    }
 }

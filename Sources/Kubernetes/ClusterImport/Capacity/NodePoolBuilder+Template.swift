@@ -23,6 +23,7 @@ extension NodePoolBuilder {
             allocatable: allocatable,
             devicePools: devices.pools, topologyPath: self.topology.path(of: labels),
             nvlinkDomain: self.topology.nvlinkDomain(of: labels))
+        node.declaredFeatures = self.surroundings.declaredFeatures
         if let inventory = self.surroundings.claimableDevices[settings.name]?[machine.name],
             let resource = machine.deviceResource
         {

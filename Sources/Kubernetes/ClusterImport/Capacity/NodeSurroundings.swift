@@ -7,6 +7,8 @@ public struct NodeSurroundings: Hashable, Sendable {
     /// Whether GPU feature discovery labels new nodes. Assumed to be true if the input says nothing about DaemonSets
     /// and has no node with NVIDIA GPUs.
     public var labelsGPUs = true
+    /// The features that any kubelet of the cluster declares.
+    var declaredFeatures: Set<String> = []
 
     /// By pool and machine type: the devices that DRA drivers will publish.
     public var claimableDevices: [String: [String: DeviceInventory]] = [:]

@@ -27,6 +27,7 @@ extension IncrementalImporter {
             surroundings.labelsGPUs =
                 self.gpuFeatureNodeCount > 0 || names.contains { $0.contains(Self.gpuFeatureAgent) }
         }
+        surroundings.declaredFeatures = Set(self.nodeCountByFeature.keys)
         surroundings.daemons.sort { $0.key < $1.key }
         surroundings.claimableDevices = self.claimableDevicesByMachine(beside: names)
         return surroundings

@@ -53,6 +53,8 @@ public final class IncrementalImporter {
 
     /// The number of nodes that GPU feature discovery has labelled.
     private(set) var gpuFeatureNodeCount = 0
+    /// The number of nodes that declare each feature, without zeros.
+    private(set) var nodeCountByFeature: [String: Int] = [:]
     /// Nil if it has to be computed again.
     private(set) var surroundings: NodeSurroundings?
     private var reportedSurroundings: NodeSurroundings?
@@ -139,7 +141,12 @@ public final class IncrementalImporter {
         changes.surroundings = surroundings
     }
 
-    private func countGPUFeatures(_ labels: [String: String], by delta: Int) {
+    private func countFeatures(_ declared: Set<String>, labels: [String: String], by delta: Int) {
+        for feature in declared {
+            let before = self.nodeCountByFeature[feature] ?? 0
+            self.nodeCountByFeature[feature] = before + delta > 0 ? before + delta : nil
+            if before == 0 || before + delta == 0 { self.surroundings = nil }
+        }
         guard labels[Self.gpuFeatureLabel] != nil else { return }
         let hadSome = self.gpuFeatureNodeCount > 0
         self.gpuFeatureNodeCount += delta
@@ -232,11 +239,11 @@ public final class IncrementalImporter {
         for name in names {
             if let known = self.objects.node(name) {
                 if !mustCountAllNodes { self.resolver.count(known.state.labels, by: -1) }
-                self.countGPUFeatures(known.state.labels, by: -1)
+                self.countFeatures(known.state.declaredFeatures, labels: known.state.labels, by: -1)
             }
             if let node: Node = self.objects.read(.node, "", name) {
                 self.resolver.count(self.declaredTopology.labels(of: node), by: 1)
-                self.countGPUFeatures(node.metadata.labels, by: 1)
+                self.countFeatures(Set(node.declaredFeatures), labels: node.metadata.labels, by: 1)
             }
         }
         let topology = self.resolver.topology
