@@ -14,7 +14,7 @@ extension ReasonText {
         switch pending.reason {
         case .insufficientGPUs:
             self.containers(of: pending, \.isAccelerator) + self.silentMachine(pending) + self.claimableOnly(pending)
-                + self.coresOfChip(pending)
+                + self.coresOfChip(pending) + self.missingPlugin
         case .insufficientCPU: self.containers(of: pending) { $0 == .cpu } + self.deferredResize(pending)
         case .insufficientMemory: self.containers(of: pending) { $0 == .memory } + self.deferredResize(pending)
         case .volumeInUse: self.claimsWithoutVolumes(pending)
@@ -73,6 +73,14 @@ extension ReasonText {
         let others = silent.count > 1 ? " and \(AmountText.count(silent.count - 1, "more node")) have" : " has"
         return "; \(first.name)\(others) accelerators, but no allocatable \(resource): "
             + "check the driver and the device plugin there"
+    }
+
+    /// A hint for a cluster in which nothing shows an accelerator: no resource, no label and no DRA driver.
+    private var missingPlugin: String {
+        guard self.silentNodes.isEmpty, self.nodeByDriver.isEmpty,
+            !self.largestAllocatable.keys.contains(where: \.isAccelerator)
+        else { return "" }
+        return "; if a node has such a device, check its driver and its device plugin"
     }
 
     /// A hint for a pod that requests one whole chip, if the best node also offers the cores of its chips.

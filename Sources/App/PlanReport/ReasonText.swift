@@ -235,13 +235,15 @@ struct ReasonText: Sendable {
         let requested = "insufficient \(shortfall.resource): requested \(text(shortfall.requested))"
         return largest > 0
             ? "\(requested), no node allocates more than \(text(largest))"
-            : "\(requested), no node has any\(self.otherAccelerators(than: shortfall.resource))"
+            : "\(requested), no node has any\(self.offeredResources(like: shortfall.resource))"
     }
 
-    /// A suffix that lists the accelerator resources that nodes offer, for a request that may have the wrong name.
-    private func otherAccelerators(than resource: ResourceName) -> String {
+    /// A suffix for a request that may have the wrong name. It lists the accelerators that nodes offer, and the other
+    /// resources of the request's vendor.
+    private func offeredResources(like resource: ResourceName) -> String {
         guard resource.isAccelerator || resource.rawValue.contains("/") else { return "" }
-        let offered = self.largestAllocatable.filter { $0.key.isAccelerator && $0.value > 0 }.keys.sorted()
+        let vendor = resource.rawValue.prefix { $0 != "/" } + "/"
+        let offered = self.largestAllocatable.keys.filter { $0.isAccelerator || $0.rawValue.hasPrefix(vendor) }.sorted()
         guard !offered.isEmpty else { return "" }
         return "; nodes offer " + offered.prefix(Self.namedResources).map(\.rawValue).joined(separator: ", ")
             + (offered.count > Self.namedResources ? ", …" : "")
