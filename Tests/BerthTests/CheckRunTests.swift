@@ -18,6 +18,7 @@ private struct SetUp: Sendable {
     /// Replaces text in `rbac.yaml`.
     var editOfRights = ("", "")
     var renewsLease = true
+    var hasGatedPod = false
     var hasWebhook = true
     var hasPolicy = false
     var selector = ""
@@ -98,6 +99,10 @@ private struct SetUp: Sendable {
             .merge, ["status": ["replicas": 2, "readyReplicas": .integer(Int64(self.readyCount))]])
         try await self.create(
             "coordination.k8s.io/v1/Lease", "berth-controller", in: home, "spec: {holderIdentity: b-1}")
+        if self.hasGatedPod {
+            let spec = "schedulingGates: [{name: berth.dev/placement}], \(SmallPlan.containers(gpus: 1))"
+            try await self.create("v1/Pod", "train", in: "ml", "spec: {\(spec)}")
+        }
         for (name, node) in [("n1", (offers: "nvidia.com/gpu: 8", labels: "rack: r1")), ("n2", self.secondNode)] {
             let labels = "labels: {nvidia.com/gpu.present: 'true', \(node.labels)}"
             try await self.create(SmallPlan.machine(node.offers, name: name, metadata: labels))
@@ -199,6 +204,9 @@ struct CheckRunTests {
         },
         Case("another gate", "gate GateNotAdded", "does not get a.b/c") { $0.configuration = "placementGate: a.b/c" },
         Case("a gate in a dry run", "gate GateInDryRun", "never removes") { $0.arguments = "--dry-run" },
+        Case("a pod that waits for a dry run", "gate GatedPodsInDryRun", "ml/train") {
+            ($0.arguments, $0.hasWebhook, $0.hasGatedPod) = ("--dry-run", false, true)
+        },
         Case("no device plugin", "devices DevicesNotOffered", "nvidia.com/gpu of node n2") {
             $0.secondNode.offers = ""
         },

@@ -2,6 +2,7 @@ import ClusterImport
 import ClusterReading
 import KubernetesAPI
 import KubernetesClient
+import PlanReport
 
 /// Tests whether a new GPU pod gets Berth's gate. The API server admits a trial pod in a dry run, and stores nothing.
 struct GateCheck {
@@ -31,6 +32,13 @@ struct GateCheck {
     let served: PlanningResources
 
     func outcome(_ client: KubernetesClient) async throws(KubernetesError) -> CheckResult.Outcome {
+        if self.installation.isDryRun, case let gated = try await self.gatedPods(client), let first = gated.min() {
+            let gate = self.installation.configuration.placementGate
+            return .init(
+                "GatedPodsInDryRun",
+                "a dry run never removes \(gate), which holds \(AmountText.count(gated.count, "pod")), such as \(first)",
+                remedy: "turn off --dry-run (chart: dryRun), or create the pods again without the gate")
+        }
         guard let rule = try await self.rule(client) else {
             return .passed("not added automatically: pods need it in their template (chart: packGPUs)")
         }
@@ -64,6 +72,14 @@ struct GateCheck {
                 "GateNotAdded", "\(subject) does not get \(gate), so Berth does not place it",
                 remedy: "\(cause); if that namespace is excluded, name another with --trial-namespace")
         }
+    }
+
+    /// The names of the pods that wait behind Berth's gate.
+    private func gatedPods(_ client: KubernetesClient) async throws(KubernetesError) -> [String] {
+        let gate = self.installation.configuration.placementGate
+        return try await client.list(.pods, ListSelection(fieldSelector: "status.phase=Pending")).objects
+            .filter { $0.value["spec"]?["schedulingGates"]?.elements.contains { $0["name"]?.string == gate } ?? false }
+            .map { "\($0.key.namespace)/\($0.key.name)" }
     }
 
     /// The installed rule that gates the most pods. Nil if gating is off.
