@@ -29,7 +29,7 @@ extension ControlLoop {
     /// - Parameter known: See `PodDecisions.abandon`.
     mutating func retryEviction(of pod: ObservedPod, _ reason: EvictionReason, knownMillis known: Instant) {
         let key = pod.state.key
-        switch self.evictions.retry(of: pod, reason, isWanted: self.stillWants(reason, for: [key]), self.view) {
+        switch self.evictions.retry(of: pod, reason, isWanted: self.stillWants([key: reason]), self.view) {
         case .now: self.decisions.retry(on: pod, of: nil, &self.outbox, self.now)
         case .later: self.decisions.postpone(key, until: self.now + self.configuration.refusalMillis)
         case .never(let keys):
@@ -96,11 +96,11 @@ extension ControlLoop {
         if case .moved = reason { self.moves.cancel(self.now) }
     }
 
-    /// Whether a pod is moved to a node that has gone, or is about to.
+    /// Whether a pod is moved to a node that is closed, has gone, or is about to.
     private func hasLostDestination(_ eviction: Eviction) -> Bool {
         eviction.keys.compactMap { self.pods[$0]?.state }.contains { pod in
             guard let node = self.holds.destination(of: pod, in: self.gangs.gang(of: pod)) else { return false }
-            return self.nodes[node]?.isDown != false || self.interrupted.notices[node] != nil
+            return self.nodes[node]?.isClosed != false || self.interrupted.notices[node] != nil
         }
     }
 
