@@ -98,4 +98,14 @@ struct ServicePlanTests {
             configuration: "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a]}]")
         #expect(plan.table.contains(message), "\(plan.table)")
     }
+
+    @Test("the plan keeps a bare pod of the extender off spot, as the controller does")
+    func extenderPod() {
+        let pod = Plan.pod("p", on: nil, gpus: 8, spec: "schedulerName: berth-extended,")
+            .replacing("uid: p,", with: "uid: p, creationTimestamp: '2020-01-01T00:00:00Z',")
+        let prices = "prices: [{instanceType: g5.48xlarge, capacityType: spot, usdPerHour: 6}]"
+        let plan = Plan(
+            [pod], configuration: "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a], \(prices)}]")
+        #expect(plan.purchaseCount == 1 && !plan.warnings.contains("WorkEndsOnSpot"), "\(plan.table)")
+    }
 }

@@ -277,7 +277,7 @@ package struct PlanRun: Sendable {
         /// See `strandedPods`.
         let stranded: [PodKey: ManifestObject]
         /// See `ControlLoopConfiguration.foreignPods`.
-        let foreign: Set<PodKey>
+        let foreign: [ObservedPod]
         /// The pods for which the controller can buy nothing else. It does not know the pools that a plan finds.
         var allowedOnSpot: Set<PodKey>
     }
@@ -293,7 +293,8 @@ package struct PlanRun: Sendable {
         configuration.purchaseDelayMillis = 0
         configuration.pinMillis = 0
         configuration.trustsClaims = true
-        configuration.foreignPods = facts.foreign
+        configuration.foreignPods = Set(facts.foreign.map(\.state.key))
+        configuration.extenderPods = Set(facts.foreign.filter(\.asksExtender).map(\.state.key))
         configuration.podsAllowedOnSpot = facts.allowedOnSpot
         configuration.leavesPodsToAutoscaler = false
         // The workload to explain may be the last of a long backlog.

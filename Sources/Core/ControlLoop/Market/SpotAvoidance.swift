@@ -34,7 +34,9 @@ struct SpotAvoidance: Sendable {
             for member in members {
                 let key = member.state.key
                 let isForeign =
-                    view.configuration.foreignPods?.contains(key)
+                    view.configuration.foreignPods.map {
+                        $0.contains(key) && !view.configuration.extenderPods.contains(key)
+                    }
                     ?? member.isForeign
                 let avoids = (avoidsSpot || self.anchors.contains(key)) && !isForeign && !self.excused.contains(key)
                 if avoids ? self.pods.insert(key).inserted : self.pods.remove(key) != nil { flipped.append(key) }
