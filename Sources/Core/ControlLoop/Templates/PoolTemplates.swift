@@ -163,6 +163,9 @@ struct PoolTemplates: Sendable {
         }
         if let like { offering.template.takeAmounts(of: like, pool, isCurrent: isCurrent) }
         let peers = self.seen.values.filter { $0.kind.pool == pool.name }
+        if let peer = peers.max(by: { $0.isOlder(than: $1) }), peer.template == self.text(of: pool.name) {
+            offering.template.declaredFeatures = peer.node.declaredFeatures
+        }
         if let twin = likes.filter({ offering.isOf($0.kind) }).max(by: { $0.isOlder(than: $1) }) {
             offering.template.takeLabels(of: twin, besides: peers)
             offering.template.takeTaints(twin.taints)
