@@ -15,4 +15,12 @@ struct MissingResourceTests {
         ])
         #expect(plan.table.contains("nodes offer a.io/vmemory\n"), "\(plan.table)")
     }
+
+    @Test("a pool that scales up from zero needs no hint")
+    func emptyPool() {
+        let plan = SmallPlan(
+            [SmallPlan.machine(""), SmallPlan.consumer("new", "nvidia.com/gpu: 1")],
+            configuration: "pools: [{name: gpu, instanceTypes: [g5.48xlarge], zones: [us-east-1a]}]")
+        #expect(plan.purchaseCount == 1 && !plan.table.contains("its device plugin"))
+    }
 }

@@ -179,9 +179,11 @@ extension PlanReport {
     private static func thousandths(_ value: Double) -> Double { (value * 1000).rounded() / 1000 }
 
     func message(for pending: PendingPod) -> String {
-        self.reasons.message(
+        let message = self.reasons.message(
             for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)),
             waitsForTurn: self.waitsForTurn(pending.pod))
+        let getsNode = self.newNodes[pending.pod] != nil || self.startingNodes[pending.pod] != nil
+        return getsNode || self.whyNotBought(pending) != nil ? message : message + self.reasons.missingPlugin(pending)
     }
 }
 

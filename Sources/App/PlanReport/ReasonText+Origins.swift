@@ -14,7 +14,7 @@ extension ReasonText {
         switch pending.reason {
         case .insufficientGPUs:
             self.containers(of: pending, \.isAccelerator) + self.silentMachine(pending) + self.claimableOnly(pending)
-                + self.coresOfChip(pending) + self.missingPlugin
+                + self.coresOfChip(pending)
         case .insufficientCPU: self.containers(of: pending) { $0 == .cpu } + self.deferredResize(pending)
         case .insufficientMemory: self.containers(of: pending) { $0 == .memory } + self.deferredResize(pending)
         case .volumeInUse: self.claimsWithoutVolumes(pending)
@@ -76,8 +76,8 @@ extension ReasonText {
     }
 
     /// A hint for a cluster in which nothing shows an accelerator: no resource, no label and no DRA driver.
-    private var missingPlugin: String {
-        guard self.silentNodes.isEmpty, self.nodeByDriver.isEmpty,
+    func missingPlugin(_ pending: PendingPod) -> String {
+        guard pending.reason == .insufficientGPUs, self.silentNodes.isEmpty, self.nodeByDriver.isEmpty,
             !self.largestAllocatable.keys.contains(where: \.isAccelerator)
         else { return "" }
         return "; if a node has such a device, check its driver and its device plugin"
