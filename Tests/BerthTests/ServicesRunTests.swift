@@ -105,6 +105,6 @@ struct ServicesRunTests {
     func limit(pool: String) throws {
         let output = try Replay(Self.header + "chat,8,0,60,3600", demand: "0,chat,3", pool: pool).response
             .standardOutput
-        #expect(output.contains("pays for fewer replicas") != pool.isEmpty, "\(output)")
+        #expect(output.contains("serve different loads") != pool.isEmpty, "\(output)")
     }
 }

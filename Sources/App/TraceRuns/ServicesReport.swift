@@ -17,8 +17,10 @@ struct ServicesReport {
         if let usd = self.withoutSpot?.usd, usd > 0 {
             cost += ", \(NumberText.percent(self.figures.usd / usd)) of the bill without spot"
         }
-        if let ready = self.withoutSpot?.total.readyShare, ready < self.figures.total.readyShare - 0.05 {
-            cost += ". That bill pays for fewer replicas, because a limit such as maxUSDPerHour allows fewer machines"
+        if let ready = self.withoutSpot?.total.readyShare, abs(ready - self.figures.total.readyShare) > 0.05 {
+            let shares = [self.figures.total.readyShare, ready].map { NumberText.percent($0) }
+            cost +=
+                ". The two serve different loads: \(shares[0]) and \(shares[1]) were ready. A limit such as maxUSDPerHour can cause that"
         }
         let replays = [("as configured", self.figures)] + (self.withoutSpot.map { [("without spot", $0)] } ?? [])
         let bills = replays.map { name, figures in
