@@ -183,7 +183,10 @@ extension PlanReport {
             for: self.readable(pending), in: pending.group.flatMap(self.placement(of:)),
             waitsForTurn: self.waitsForTurn(pending.pod))
         let getsNode = self.newNodes[pending.pod] != nil || self.startingNodes[pending.pod] != nil
-        return getsNode || self.whyNotBought(pending) != nil ? message : message + self.reasons.missingPlugin(pending)
+        guard !getsNode, case let hint = self.reasons.missingPlugin(pending), !hint.isEmpty,
+            self.whyNotBought(pending) == nil
+        else { return message }
+        return ReasonText.shortened(message + hint)
     }
 }
 
