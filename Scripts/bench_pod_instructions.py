@@ -31,7 +31,7 @@ def counting_program(berth: str, folder: pathlib.Path) -> str:
     subprocess.run(["strip", "--strip-debug", "-o", folder / "berth", berth], check=True)
     subprocess.run(["cc", "-shared", "-o", folder / "sigsuspend.so", "-xc", "-"], input=SIGSUSPEND.encode(), check=True)
     command = ["env", f"LD_PRELOAD={folder}/sigsuspend.so", "valgrind", "--tool=callgrind", "--fair-sched=yes",
-               "--instr-atstart=no", "--toggle-collect=*ControllerAAC9importNow*LLyyF",
+               "--instr-atstart=no", "--toggle-collect=*ControllerAAC9importNow*yyF",
                f"--callgrind-out-file={folder}/counts", f"{folder}/berth"]
     program = folder / "counted"
     program.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
