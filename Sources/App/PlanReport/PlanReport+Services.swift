@@ -30,6 +30,9 @@ extension PlanReport {
         }
     }
 
+    /// A smaller saving would be shown as 0.00.
+    private static let halfCentMicroUSD: Int64 = 5000
+
     static let serviceWarnings: (node: String, market: String, onlyReplica: String) = (
         "ServiceOnOneNode", "ServiceInOneSpotMarket", "OnlyReplicaStays"
     )
@@ -76,7 +79,8 @@ extension PlanReport {
         let only = self.warning(codes.onlyReplica, of: services) { service in
             guard service.replicaCount == 1, service.pods.contains(where: { $0.replica?.isSafeToEvict == false }),
                 case let nodes = Set(service.pods.compactMap(\.node)).compactMap(self.node),
-                case let saved = nodes.reduce(Int64(0), { $0.addingSaturated(saving($1)) }), saved >= 5000
+                case let saved = nodes.reduce(Int64(0), { $0.addingSaturated(saving($1)) }),
+                saved >= Self.halfCentMicroUSD
             else { return nil }
             return "a move would save up to \(PurchaseReport.text(saved)) USD per hour"
         } message: {

@@ -29,8 +29,7 @@ struct ObservedState: Sendable {
     private(set) var nominees: Set<PodKey> = []
     /// Pods that another scheduler may bind to any node at any moment.
     private(set) var rivals: Set<PodKey> = []
-    /// Those of them that cannot reserve nodes.
-    private(set) var foreigners: Set<PodKey> = []
+    private(set) var rivalsThatCannotReserve: Set<PodKey> = []
     /// Pods that are stalled, or that their controlling pod may be waiting for.
     private(set) var stalledOrAwaited: Set<PodKey> = []
 
@@ -99,9 +98,9 @@ struct ObservedState: Sendable {
         if waiting?.state.nominatedNode != nil { self.nominees.insert(key) } else { self.nominees.remove(key) }
         if waiting?.isRival == true { self.rivals.insert(key) } else { self.rivals.remove(key) }
         if let waiting, waiting.isRival, !waiting.mayReserve {
-            self.foreigners.insert(key)
+            self.rivalsThatCannotReserve.insert(key)
         } else {
-            self.foreigners.remove(key)
+            self.rivalsThatCannotReserve.remove(key)
         }
         if let state = new?.state, state.stall != nil || state.isControlledByPod {
             self.stalledOrAwaited.insert(key)

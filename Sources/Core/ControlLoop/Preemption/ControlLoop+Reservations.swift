@@ -11,7 +11,7 @@ extension ControlLoop {
     var foreignPods: Set<PodKey> {
         guard self.configuration.planner.queue.reserveAfterSeconds != nil else { return [] }
         if let pods = self.configuration.foreignPods { return pods }
-        return self.cluster.foreigners
+        return self.cluster.rivalsThatCannotReserve
 
     }
 

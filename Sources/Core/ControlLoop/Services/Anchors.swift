@@ -16,7 +16,7 @@ struct Anchors {
         case onSpot
     }
 
-    struct Anchor {
+    struct Candidate {
         let standing: Standing
         /// Sorted.
         let pods: [PodState]
@@ -38,7 +38,7 @@ struct Anchors {
     /// For each revision that needs an anchor, the replicas with the best standing, oldest first.
     ///
     /// - Complexity: O(*n* log *n*) for *n* pods of the service.
-    func candidates(of service: ServiceKey) -> [[Anchor]] {
+    func candidates(of service: ServiceKey) -> [[Candidate]] {
         let staying = self.view.cluster.pods(of: service).filter { !self.view.isLeaving($0) }
         guard staying.contains(where: \.state.usesDevices) else { return [] }
         var pods = staying.map(\.state).sorted { ($0.creationSeconds, $0.key) < ($1.creationSeconds, $1.key) }
@@ -50,7 +50,7 @@ struct Anchors {
             guard let first = replicas.first, self.rule.needsAnchor(first, whileReclaiming: self.markets) else {
                 return nil
             }
-            let all = replicas.map { Anchor(standing: $0.map(self.standing).max() ?? .onSpot, pods: $0) }
+            let all = replicas.map { Candidate(standing: $0.map(self.standing).max() ?? .onSpot, pods: $0) }
             let best = all.map(\.standing).min()
             return all.filter { $0.standing == best }
         }
@@ -70,12 +70,12 @@ struct Anchors {
                 if nodes.count == 1 { weights[node]?.needed += devices }
             }
         }
-        func rank(_ anchor: Anchor) -> (Int, Int, Int, Int, String) {
-            let node = anchor.pods[0].node
+        func rank(_ candidate: Candidate) -> (Int, Int, Int, Int, String) {
+            let node = candidate.pods[0].node
             let (needed, possible) = weights[node] ?? (0, 0)
             let isPaid = node.flatMap { self.view.nodes[$0] }?.isBoughtOnDemand ?? true
             return (
-                anchor.pods[0].replica?.isReady == true ? 0 : 1, isPaid ? 1 : 0, -needed, -possible,
+                candidate.pods[0].replica?.isReady == true ? 0 : 1, isPaid ? 1 : 0, -needed, -possible,
                 node?.rawValue ?? ""
             )
         }
