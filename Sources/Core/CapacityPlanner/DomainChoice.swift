@@ -22,8 +22,8 @@ struct DomainChoice {
         var offerings: [Int] = []
     }
 
-    /// A spread over hosts, or a preference for separate ones, buys no more machines than this. Many charts state one by
-    /// default, and each replica would otherwise get a machine with eight GPUs.
+    /// The most machines that are bought only to follow a spread or a preferred anti-affinity over hosts. Many charts have
+    /// such a rule by default. Without a limit, each replica could get a machine with eight GPUs.
     private static let hostLimit: Int = 4
     /// A preferred spread uses no domain whose cheapest machine costs more than so many of the cheapest of all.
     private static let priceLimit: Int64 = 5

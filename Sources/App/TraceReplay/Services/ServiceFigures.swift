@@ -7,7 +7,7 @@ package struct ServiceFigures: Sendable {
         fileprivate var seconds: (all: Double, dark: Double, darkByMove: Double) = (0, 0, 0)
         package fileprivate(set) var moveCount: Int = 0
 
-        /// Of the replica time that the load needed.
+        /// The share of the needed replica time that was ready.
         package var readyShare: Double {
             self.replicaSeconds.needed > 0 ? self.replicaSeconds.ready / self.replicaSeconds.needed : 1
         }
@@ -23,7 +23,7 @@ package struct ServiceFigures: Sendable {
     /// In the order of the services.
     package private(set) var byService: [Readiness]
     package private(set) var usd: Double = 0
-    /// Of the paid GPU time.
+    /// The share of the paid GPU time that was on spot.
     package private(set) var spotShare: Double = 0
     package let machineCount: Int
 

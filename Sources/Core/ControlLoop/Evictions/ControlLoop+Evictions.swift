@@ -96,7 +96,7 @@ extension ControlLoop {
         if case .moved = reason { self.moves.cancel(self.now) }
     }
 
-    /// Whether a pod is moved to a node that is closed, has gone, or is about to.
+    /// Whether a pod is moved to a node that is closed, is gone, or has an interruption notice.
     private func hasLostDestination(_ eviction: Eviction) -> Bool {
         eviction.keys.compactMap { self.pods[$0]?.state }.contains { pod in
             guard let node = self.holds.destination(of: pod, in: self.gangs.gang(of: pod)) else { return false }

@@ -33,8 +33,8 @@ extension ControlLoop {
         }
     }
 
-    /// Joins the evictions that have members of one gang. One preemptor may shrink it and the next take the rest, so a refusal
-    /// of either must stop both.
+    /// Joins the evictions of one plan that have members of the same gang. One preemptor may shrink the gang, and the next may
+    /// take the rest. If one eviction is refused, the other must stop too.
     private func joiningGangs(_ evictions: [Eviction]) -> [Eviction] {
         var (joined, indexByGang) = (evictions, [PodGroupKey: Int]())
         func gangs(of eviction: Eviction) -> [PodGroupKey] {
