@@ -57,6 +57,19 @@ struct EvictionStepTests {
         #expect(calls == ["try g-0", "try g-1"])
     }
 
+    @Test("the rest of a gang stays if a member that leaves for another preemptor cannot be evicted")
+    func shrunkBefore() {
+        var world = CapacityWorld(
+            nodes: [CapacityWorld.node("n1"), CapacityWorld.node("n2")],
+            pods: [0, 1].map { Moves.pod("g-\($0)", 4, on: "n1", group: "g") } + [
+                Moves.pod("g-2", 4, on: "n2", group: "g")
+            ],
+            groups: [Self.gang], pool: CapacityWorld.pool(maxNodes: 0), configuration: Self.configuration)
+        for name in ["first", "second"] { world.apply(.podChanged(Moves.pod(name, 8, on: nil) { $0.priority = 1 })) }
+        #expect(world.answerEvictions(["g-2": .rejected("webhook")]).contains("try g-2"))
+        #expect(world.answerEvictions().isEmpty)
+    }
+
     @Test("a call that is refused after another member has gone is repeated")
     func lateRefusal() {
         var world = Self.preemption()
@@ -161,4 +174,5 @@ extension CapacityWorld {
         self.apply(calls.map { .finished($0.id, results[$0.target.key.name] ?? .succeeded) })
         return calls.map { "\($0.isDryRun ? "try" : "evict") \($0.target.key.name)" }.sorted()
     }
+
 }

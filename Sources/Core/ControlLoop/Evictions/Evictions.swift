@@ -4,7 +4,8 @@ import SchedulingModel
 ///
 /// 1. `begin` checks the protections. From then on, plans count the pods as leaving.
 /// 2. Replicas that are moved wait for their turn.
-/// 3. Several pods are tried as dry runs. One refusal ends the eviction of all.
+/// 3. Several pods are tried as dry runs. One refusal ends the eviction of all. So does the refusal for a
+///    member of their gang that is being evicted for another reason, because that member would be left behind.
 /// 4. A job that is moved gets a checkpoint notice. The dry runs are repeated after it.
 /// 5. The protections are checked once more, and all calls are made at once.
 /// 6. If a call fails after other members have gone, it is repeated, so that no half of a gang is left.
@@ -38,7 +39,7 @@ struct Evictions: Sendable {
     /// An eviction whose calls have not been made.
     private struct Prepared {
         var pods: Eviction
-        /// The dry runs that have not passed.
+        /// The dry runs that have not passed, also those of other leaving members of the pods' gangs.
         var dryRuns: [PodKey: RetryState] = [:]
         var needsNotice: Bool
         var noticeEnd: Instant?
@@ -78,6 +79,7 @@ struct Evictions: Sendable {
 
     mutating func begin(_ evictions: [Eviction], _ view: ClusterView) -> [Step] {
         lazy var ledger = view.ledger()
+        var leaving = view.decisions.evictions
         return evictions.flatMap { proposed -> [Step] in
             let eviction = proposed.filter { view.pods[$0.key].map(view.isLeaving) == false }
             for key in eviction.keys { self.forget(key) }
@@ -88,7 +90,9 @@ struct Evictions: Sendable {
                 return Self.steps(eviction, view) { .decline($1) }
             }
             let queued = self.turns.add(from: eviction, view)
-            return Self.steps(queued, view, Step.assume) + self.prepare(eviction.filter { queued[$0.key] == nil }, view)
+            leaving.merge(eviction) { $1 }
+            return Self.steps(queued, view, Step.assume)
+                + self.prepare(eviction.filter { queued[$0.key] == nil }, besides: leaving, view)
         }
     }
 
@@ -96,7 +100,7 @@ struct Evictions: Sendable {
     mutating func advanceTurns(wanted: Set<Eviction>, _ view: ClusterView) -> [Step] {
         self.turns.advance(wanted: wanted, view).flatMap { pods, outcome -> [Step] in
             switch outcome {
-            case .goes: self.prepare(pods, view)
+            case .goes: self.prepare(pods, besides: view.decisions.evictions, view)
             case .stays: Self.drops(pods)
             case .timesOut, .neverReady:
                 Self.drops(outcome == .timesOut ? pods : [:]) + Self.steps(pods, view) { pod, _ in .reportStall(pod) }
@@ -105,11 +109,12 @@ struct Evictions: Sendable {
         }
     }
 
-    private mutating func prepare(_ eviction: Eviction, _ view: ClusterView) -> [Step] {
+    private mutating func prepare(_ eviction: Eviction, besides leaving: Eviction, _ view: ClusterView) -> [Step] {
         let needsNotice =
             eviction.values.contains(where: \.needsNotice)
             && Self.noticeMillis(for: view.stayingPods(eviction.keys)) > 0
-        let dryRuns = eviction.count > 1 || needsNotice ? Self.dryRuns(of: eviction, view) : [:]
+        let tried = view.extend(eviction, byGangMembersIn: leaving)
+        let dryRuns = tried.count > 1 || needsNotice ? Self.dryRuns(of: tried, view) : [:]
         guard needsNotice || !dryRuns.isEmpty else { return self.call(eviction, view) }
         self.prepared[self.number(eviction)] = Prepared(pods: eviction, dryRuns: dryRuns, needsNotice: needsNotice)
         return Self.steps(eviction, view, Step.assume)
@@ -132,8 +137,9 @@ struct Evictions: Sendable {
             self.prepared[number] = eviction
             return Self.steps(eviction.pods, view) { .notify($0, $1, by: end) }
         }
-        if eviction.noticeEnd.take() != nil, eviction.pods.count > 1 {
-            eviction.dryRuns = Self.dryRuns(of: eviction.pods, view)
+        if eviction.noticeEnd.take() != nil {
+            let tried = view.extend(eviction.pods, byGangMembersIn: view.decisions.evictions)
+            if tried.count > 1 { eviction.dryRuns = Self.dryRuns(of: tried, view) }
         }
         self.prepared[number] = eviction.dryRuns.isEmpty ? nil : eviction
         return eviction.dryRuns.isEmpty ? self.call(eviction.pods, view) : []
@@ -142,7 +148,9 @@ struct Evictions: Sendable {
     mutating func requestDryRuns(_ pods: PodTable, _ outbox: inout Outbox, _ now: Instant) {
         for (number, eviction) in self.prepared.sorted(by: { $0.key < $1.key }) {
             for key in eviction.dryRuns.filter({ $1.isFree(now) }).keys.sorted() {
-                guard let pod = pods[key], let reason = eviction.pods[key] else { continue }
+                guard let pod = pods[key],
+                    let reason = eviction.pods[key] ?? eviction.pods.min(by: { $0.key < $1.key })?.value
+                else { continue }
                 self.prepared[number]?.dryRuns[key]?.begin(outbox.ask(dryRunOf: .evict(pod.target, reason), now))
             }
         }
@@ -152,7 +160,8 @@ struct Evictions: Sendable {
         _ action: Action, _ result: ActionResult, retryLimit: Int, _ outbox: inout Outbox, _ now: Instant
     ) -> [Step] {
         let key = action.target.key
-        guard let number = self.numberByPod[key], let call = self.prepared[number]?.dryRuns[key], call.busy == action.id
+        guard let number = self.prepared.first(where: { $1.dryRuns[key]?.busy == action.id })?.key,
+            let call = self.prepared[number]?.dryRuns[key]
         else { return [] }
         switch result {
         case .succeeded, .notFound, .found: self.prepared[number]?.dryRuns[key] = nil
@@ -222,6 +231,9 @@ struct Evictions: Sendable {
     /// Notes that the pod was evicted, or has ended in another way.
     mutating func podLeft(_ key: PodKey) {
         self.turns.forget(key)
+        for (number, eviction) in self.prepared where eviction.dryRuns[key] != nil {
+            self.prepared[number]?.dryRuns[key] = nil
+        }
         guard !self.numberByPod.isEmpty, let number = self.numberByPod[key] else { return }
         self.called[number]?.hasLostMember = true
         self.forget(key)
@@ -316,6 +328,19 @@ extension EvictionReason {
 }
 
 extension ClusterView {
+    /// The eviction, and the members of its gangs that it counts on to leave. Pods of reclaimed nodes leave in any case.
+    fileprivate func extend(_ eviction: Eviction, byGangMembersIn leaving: Eviction) -> Eviction {
+        var all = eviction
+        let gangs = Set(eviction.keys.compactMap { self.pods[$0]?.state }.compactMap(self.gangs.gang))
+        for member in gangs.flatMap(self.gangs.groups).flatMap({ self.cluster.members(of: $0.key) }).map(\.state) {
+            guard all[member.key] == nil, !member.isTerminating, let reason = leaving[member.key],
+                self.cause(of: reason) != .reclaimedNode
+            else { continue }
+            all[member.key] = reason
+        }
+        return all
+    }
+
     /// Whether the pod's gang is known to have its minimum if these members stay after all.
     fileprivate func gangRuns(of pod: PodState, keeping kept: Eviction) -> Bool {
         guard let gang = self.gangs.gang(of: pod), self.groups[gang]?.isMinimumDeclared == true else { return false }

@@ -27,27 +27,10 @@ extension ControlLoop {
         let evictions = evicting.map { preemption in
             Eviction(preemption.victims.map { ($0, .preempted(for: preemption.reservations[0].pod)) }) { $1 }
         }
-        self.evict(self.joiningGangs(evictions))
+        self.evict(evictions)
         for preemption in evicting where !self.isBlind {
             self.preemptions.pause(preemption.reservations.map(\.pod), self.configuration, now)
         }
-    }
-
-    /// Joins the evictions of one plan that have members of the same gang. One preemptor may shrink the gang, and the next may
-    /// take the rest. If one eviction is refused, the other must stop too.
-    private func joiningGangs(_ evictions: [Eviction]) -> [Eviction] {
-        var (joined, indexByGang) = (evictions, [PodGroupKey: Int]())
-        func gangs(of eviction: Eviction) -> [PodGroupKey] {
-            eviction.keys.compactMap { self.pods[$0]?.state }.compactMap(self.gangs.gang)
-        }
-        for index in joined.indices {
-            for earlier in Set(gangs(of: joined[index]).compactMap { indexByGang[$0] }) {
-                let pods = exchange(&joined[earlier], with: [:])
-                joined[index].merge(pods) { $1 }
-            }
-            for gang in gangs(of: joined[index]) { indexByGang[gang] = index }
-        }
-        return joined.filter { !$0.isEmpty }
     }
 
     /// Whether Berth, rather than kube-scheduler, evicts the victims. kube-scheduler preempts for the single pods that
