@@ -137,6 +137,10 @@ extension Auditor {
             else {
                 continue
             }
+            // Until its start-up deadline, a node that has joined may still get the label.
+            for machine in claim.machines where assumptions.trust == .labels && world.nodesFallShort && !isLate {
+                nodes[NodeName(machine.id.rawValue)]?.labels[SimulatedWorkload.promisedLabel] = "yes"
+            }
             // A list may have told the replica that a machine is gone, before its claim says so.
             let machines = claim.machines.filter {
                 $0.phase == .expected && !known.endedMachines.contains($0.id)
