@@ -70,7 +70,8 @@ package struct PodShape: Codable, Hashable, Sendable {
         if selectors.count > 1 { rules.volumes = .nodes(Array(selectors.dropFirst())) }
         var pod = PodState(
             key: PodKey(namespace: self.namespace, name: name), labels: [Self.ownerLabel: self.owner],
-            priority: self.priority, requests: ResourceAmounts(stored: self.requests),
+            priority: self.priority,
+            requests: ResourceAmounts(stored: self.requests.filter { $0.key != ResourceName.pods.rawValue }),
             deviceRequests: self.devices.map(\.value), constraints: rules, mayPreempt: self.mayPreempt,
             isDaemonOrStaticPod: self.isDaemon)
         pod.runTime = RunTime(

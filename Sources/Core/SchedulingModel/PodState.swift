@@ -84,8 +84,21 @@ public struct PodState: Hashable, Sendable {
             sum + (request.alternatives.map { $0.count ?? 1 }.min() ?? 0)
         }
     }
-    /// The number of devices that the pod requests, by a resource name or through claims.
-    public var deviceCount: Int { self.deviceRequests.reduce(self.claimedDeviceCount) { $0 + $1.count } }
+    /// The number of devices that the pod requests, by a resource name or through claims. A ComputeDomain's channel beside
+    /// other devices is not counted.
+    public var deviceCount: Int { self.deviceRequests.reduce(self.claimedWorkDeviceCount) { $0 + $1.count } }
+    /// `claimedDeviceCount` without the channels, unless the pod has no other device.
+    package var claimedWorkDeviceCount: Int {
+        let claimed = self.claimedDeviceCount
+        let others = claimed == 0 ? 0 : max(0, claimed - self.channelCount)
+        return others == 0 && self.deviceRequests.isEmpty ? claimed : others
+    }
+    /// The number of ComputeDomain channels that the pod claims.
+    package var channelCount: Int {
+        (self.boxedConstraints?.value.deviceClaims ?? []).flatMap(\.requests).count {
+            $0.alternatives.first?.selection.deviceClass == DeviceSelection.channelClass
+        }
+    }
     /// Resources that the pod requests by name, and that a claim replaces on nodes without a device plugin for them.
     public var replacedResources: [ResourceName] {
         self.boxedConstraints?.value.deviceClaims.compactMap(\.replacedResource) ?? []

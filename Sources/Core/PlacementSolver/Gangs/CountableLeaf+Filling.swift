@@ -25,6 +25,7 @@ extension CountableLeaf {
     private func shares(of count: Int, nodes: [Int], capacity: [Int32], _ state: inout SolverState) -> [Share] {
         let tree = DomainTree(divisions: state.domainDivisions(), capacity: capacity)
         guard let choice = tree.choice(holding: count, among: nodes[...]) else { return [] }
+        if let even = self.evenShares(of: count, insteadOf: choice, nodes: nodes, tree, &state) { return even }
         let capacities = choice.leaves.map { $0.reduce(0) { $0 + Int(capacity[$1]) } }
         let last = capacities.indices.reversed().min { capacities[$0] < capacities[$1] }
         return choice.leaves.indices.flatMap { domain in
@@ -32,6 +33,35 @@ extension CountableLeaf {
             return self.divideAmongNodes(
                 capacities[domain] - spare, nodes: Array(choice.leaves[domain]), capacity: capacity, state)
         }
+    }
+
+    /// Equal parts in as many cliques as `choice` has. Nil if it has only one, or if such parts need more domains.
+    ///
+    /// Parallel layouts map their ranks to equal groups, and each group should stay on NVLink.
+    private func evenShares(
+        of count: Int, insteadOf choice: DomainTree.Choice, nodes: [Int], _ tree: DomainTree, _ state: inout SolverState
+    ) -> [Share]? {
+        guard choice.leaves.count > 1, let racks = state.racks, choice.leaves.joined().allSatisfy(racks.isInClique)
+        else { return nil }
+        let cliques = state.axisDomains(.nvlink)
+        let used = Set(choice.leaves.joined().map { cliques.domainByNode[$0] })
+        guard used.count > 1, count.isMultiple(of: used.count) else { return nil }
+        let part = count / used.count
+        var capacity = [Int32](repeating: 0, count: tree.capacity.count)
+        for clique in DomainTree.children(of: nodes[...], in: cliques)
+        where clique.reduce(0, { $0 + Int(tree.capacity[$1]) }) >= part {
+            for share in self.divideAmongNodes(part, nodes: Array(clique), capacity: tree.capacity, state) {
+                capacity[share.node] = Int32(share.count)
+            }
+        }
+        let even = DomainTree(divisions: tree.divisions, capacity: capacity)
+        let cost = tree.fewestDomains(holding: count, among: nodes[...])
+        for among in [nodes.filter { used.contains(cliques.domainByNode[$0]) }, nodes]
+        where even.fewestDomains(holding: count, among: among[...]) == cost {
+            guard let found = even.choice(holding: count, among: among[...]), found.capacity == count else { continue }
+            return found.leaves.joined().map { Share(node: $0, count: Int(capacity[$0])) }
+        }
+        return nil
     }
 
     private func divideAmongNodes(_ count: Int, nodes: [Int], capacity: [Int32], _ state: SolverState) -> [Share] {

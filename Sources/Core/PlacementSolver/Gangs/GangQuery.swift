@@ -7,6 +7,8 @@ public struct GangQuery: Sendable {
     /// The maximum number of trial placements in an exhaustive search. It runs only if the greedy search fails and the
     /// members differ. Placing a ring of different members may use twice as many.
     public var stepLimit = 20_000
+    /// The nodes that the members may use; nil for all.
+    package var nodes: NodeBitset?
 
     public init() {}
 }

@@ -175,9 +175,10 @@ extension SolverState {
         for mode in search.isElastic(top, self) ? [GangSearch.Mode.all, .atLeastMinimum] : [.all] {
             search.mode = mode
             let start = self.checkpoint
-            if search.place(top, in: self.everyNode, &self) {
-                if !self.cluster.riskTiers.isEmpty { search.lowerRisk(since: start, in: self.everyNode, &self) }
-                if !self.cluster.nodeEnds.isEmpty { search.avoidEndingNodes(since: start, &self) }
+            let allowed = query.nodes ?? self.everyNode
+            if search.place(top, in: allowed, &self) {
+                if !self.cluster.riskTiers.isEmpty { search.lowerRisk(since: start, in: allowed, &self) }
+                if !self.cluster.nodeEnds.isEmpty, query.nodes == nil { search.avoidEndingNodes(since: start, &self) }
                 let decided = self.podsPlaced(since: start)
                 return .satisfied(placed: self.counters.isEmpty ? RingOrder.straighten(decided, &self) : decided)
             }

@@ -1,6 +1,6 @@
 import SchedulingModel
 
-/// Keeps whole racks and blocks free in a cluster that has gangs.
+/// Keeps whole cliques free, and also whole racks and blocks in a cluster that has gangs.
 ///
 /// The fill plan knows no topology, and expects every node to fill. So it opens empty nodes anywhere.
 extension NodeSearch {
@@ -10,17 +10,21 @@ extension NodeSearch {
     /// Another node for a single pod that would open an empty one: a like node in use, or else a like empty node in the
     /// fullest rack. Nil if `found` should stand.
     ///
-    /// The fill plan still decides for the pods that are hard to pack: fractions, and those that strand devices.
+    /// Outside cliques, the fill plan still decides for the pods that are hard to pack: fractions, and those that strand devices.
     func nodeThatSparesRacks(
         insteadOf found: Candidate, in candidates: NodeBitset, _ state: inout SolverState
     ) -> Candidate? {
-        guard !state.groups.groups.isEmpty, state.groups.topGroupByPod[self.pod] < 0,
+        guard !state.groups.groups.isEmpty || state.cluster.hasNVLinkDomains, state.groups.topGroupByPod[self.pod] < 0,
             let racks = state.racks, racks.emptyNodes.contains(found.node), state.snapshot.pods[self.pod].usesDevices
         else { return nil }
+        let isInClique = racks.isInClique(found.node)
+        guard isInClique || !state.groups.groups.isEmpty else { return nil }
         if state.hasFillPlan {
-            guard state.fillPlan.isEstimate, !state.classes.rules[self.shape].isFraction else { return nil }
+            guard isInClique || state.fillPlan.isEstimate && !state.classes.rules[self.shape].isFraction else {
+                return nil
+            }
             if let used = self.usedNode(like: found.node, in: candidates, state) { return used }
-            if self.strandsDevices(at: found, state) { return nil }
+            if !isInClique, self.strandsDevices(at: found, state) { return nil }
         }
         let node = racks.emptyNodeInFullestRack {
             candidates.contains($0) && state.areAlike($0, found.node) && state.fit(self.pod, on: $0) != nil

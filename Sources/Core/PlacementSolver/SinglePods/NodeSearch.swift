@@ -157,7 +157,10 @@ struct NodeSearch {
         let orders = fitting.indices.map { index in
             let node = fitting[index].node
             let wastesWholeDevice = sharesByNature && !sharedNodes.contains(node)
-            return (-scores[index], wastesWholeDevice ? 1 : 0, sign * state.bystanderUnits(node: node), node)
+            let emptyInClique = state.racks?.isInClique(node) == true ? state.emptyNodeCount(inRackOf: node) : 0
+            return (
+                -scores[index], wastesWholeDevice ? 1 : 0, sign * state.bystanderUnits(node: node), emptyInClique, node
+            )
         }
         return orders.indices.min { orders[$0] < orders[$1] }.map { fitting[$0] }
     }

@@ -9,7 +9,7 @@ struct AxisDomains: Equatable {
     var unlabeledNodes: NodeBitset? { self.unlabeled.isEmpty ? nil : self.unlabeled }
     private var unlabeled: NodeBitset
     /// By domain.
-    private var nodeCounts: [Int]
+    private(set) var nodeCounts: [Int]
 
     /// - Complexity: O(*n*). Skips the lookup for a node in the same domain as the previous node.
     init(axis: TopologyAxis, nodes: [NodeState]) {
@@ -61,7 +61,7 @@ struct AxisDomains: Equatable {
     }
 
     /// A counting sort.
-    private static func grouping(
+    static func grouping(
         _ order: some Sequence<Int>, by groupByNode: [Int32], counts: [Int]
     ) -> (nodes: [Int], starts: [Int]) {
         let starts = counts.reduce(into: [0]) { $0.append($0[$0.count - 1] + $1) }

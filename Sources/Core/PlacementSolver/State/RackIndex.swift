@@ -1,5 +1,7 @@
-/// Orders racks by their number of empty nodes, which are the nodes whose devices are all idle. *Rack* stands for the
-/// narrowest topology domain, and *block* for the next wider one.
+import SchedulingModel
+
+/// Orders racks by their number of empty nodes, which are the nodes whose devices are all idle. *Rack* stands for a
+/// node's NVLink clique or else its narrowest topology domain, and *block* for the next wider one.
 ///
 /// `update` must follow every change of a node.
 struct RackIndex: Sendable {
@@ -8,6 +10,8 @@ struct RackIndex: Sendable {
     private static let examinedNodeLimit = 512
 
     fileprivate let rackByNode: [Int32]
+    /// The racks below this number are cliques.
+    private let cliqueCount: Int32
     private let blockByNode: [Int32]
     private let nodesByRack: (nodes: [Int], starts: [Int])
     private let everyRack: NodeBitset
@@ -22,23 +26,40 @@ struct RackIndex: Sendable {
     /// - Parameter divisions: Widest first.
     init?(_ divisions: [AxisDomains], emptyNodes: @autoclosure () -> NodeBitset) {
         let dividing = divisions.filter { $0.domains.count > 1 && $0.domains.count < $0.domainByNode.count }
-        guard let racks = dividing.last else { return nil }
-        let blocks = dividing.dropLast().last ?? racks
-        (self.rackByNode, self.blockByNode) = (racks.domainByNode, blocks.domainByNode)
-        self.nodesByRack = racks.groupedNodes
-        self.everyRack = NodeBitset(capacity: racks.domains.count) { _ in true }
+        let (cliques, levels) = (dividing.first { $0.axis == .nvlink }, dividing.filter { $0.axis != .nvlink })
+        guard let narrowest = levels.last ?? cliques else { return nil }
+        let blocks =
+            levels.last {
+                $0.domains.count < cliques?.domains.count ?? .max && (cliques != nil || $0.axis != narrowest.axis)
+            } ?? narrowest
+        let cliqueCount = Int32(cliques?.domains.count ?? 0)
+        let rackByNode =
+            cliques.map { cliques in
+                zip(cliques.domainByNode, narrowest.domainByNode).map {
+                    cliques.nodeCounts[Int($0)] > 1 ? $0 : cliqueCount + $1
+                }
+            } ?? narrowest.domainByNode
+        var sizes = [Int](repeating: 0, count: Int(cliqueCount) + narrowest.domains.count)
+        for rack in rackByNode { sizes[Int(rack)] += 1 }
+        (self.rackByNode, self.blockByNode, self.cliqueCount) = (rackByNode, blocks.domainByNode, cliqueCount)
+        self.nodesByRack = AxisDomains.grouping(rackByNode.indices, by: rackByNode, counts: sizes)
+        self.everyRack = NodeBitset(capacity: sizes.count) { _ in true }
         self.emptyNodes = emptyNodes()
-        self.emptyCountByRack = Array(repeating: 0, count: racks.domains.count)
+        self.emptyCountByRack = Array(repeating: 0, count: sizes.count)
         self.emptyCountByBlock = Array(repeating: 0, count: blocks.domains.count)
-        self.racks = FreeUnitIndex(nodeCount: racks.domains.count)
+        self.racks = FreeUnitIndex(nodeCount: sizes.count)
         self.emptyNodes.forEach { node in
-            self.emptyCountByRack[Int(racks.domainByNode[node])] += 1
+            self.emptyCountByRack[Int(rackByNode[node])] += 1
             self.emptyCountByBlock[Int(blocks.domainByNode[node])] += 1
         }
         for (rack, count) in self.emptyCountByRack.enumerated() where count > 0 {
             self.racks.update(node: rack, freeUnits: Int(count), level: 0)
         }
     }
+
+    func isInClique(_ node: Int) -> Bool { self.rackByNode[node] < self.cliqueCount }
+
+    fileprivate func emptyCount(inRackOf node: Int) -> Int { Int(self.emptyCountByRack[Int(self.rackByNode[node])]) }
 
     mutating func update(_ node: Int, isEmpty: Bool) {
         guard isEmpty != self.emptyNodes.contains(node) else { return }
@@ -82,6 +103,8 @@ extension SolverState {
 
     /// The number of each node's rack. Nil if no level divides the nodes into racks.
     package var rackByNode: [Int32]? { self.racks?.rackByNode }
+
+    package func emptyNodeCount(inRackOf node: Int) -> Int { self.racks?.emptyCount(inRackOf: node) ?? 0 }
 
     /// Whether the node has devices, and all are idle.
     func isEmpty(_ node: Int) -> Bool {

@@ -114,6 +114,8 @@ public struct SharedCounter: Hashable, Sendable {
 
 /// The devices that a claim accepts: those of a device class that meet further conditions.
 public struct DeviceSelection: Hashable, Comparable, Sendable {
+    package static let channelClass: String = "compute-domain-default-channel.nvidia.com"
+
     public var deviceClass: String
     /// CEL expressions, kept for messages. The inventories list the devices that match.
     public var conditions: [String]
