@@ -10,9 +10,11 @@ struct SmallPlan {
     let table: String
     private let document: SavedPlan.Document?
 
-    init(_ objects: [String], configuration: String? = nil) {
+    init(_ objects: [String], configuration: String? = nil, atSeconds: Int64 = 0) {
         func respond(_ request: PlanRun.Request) -> CommandResponse {
-            PlanRun(request: request).respond(
+            var request = request
+            request.atSeconds = atSeconds
+            return PlanRun(request: request).respond(
                 to: [Manifest.file(objects.joined(separator: "\n---\n"), name: "input.yaml")],
                 configuration: configuration.map { Manifest.file($0, name: "berth.yaml") })
         }

@@ -23,7 +23,7 @@ struct MovesForGangsTests {
     /// `small` on node `a` is all that keeps the gang from starting, and it fits beside `fixed` on node `b`.
     private static func world(movesPods: Bool = true, _ edit: (inout ObservedPod) -> Void = { _ in }) -> CapacityWorld {
         var configuration = CapacityWorld.configuration()
-        configuration.planner.queue.movesPods = movesPods
+        configuration.planner.queue.moves = movesPods ? .enabled : .withCheckpoints
         var (small, fixed) = (Self.pod("small", 2, on: "a"), Self.pod("fixed", 4, on: "b"))
         fixed.state.refusesDisruption = true
         edit(&small)

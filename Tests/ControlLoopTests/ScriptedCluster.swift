@@ -143,7 +143,7 @@ struct ScriptedCluster {
         var configuration = CapacityWorld.configuration(from: .controller)
         configuration.health.repairs = line.flag("repairs")
         configuration.health.maxSpares = try line.integer("max-spares")
-        configuration.planner.queue.movesPods = line.flag("moves")
+        if line.flag("moves") { configuration.planner.queue.moves = .enabled }
         configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
         configuration.storesHolds = true
         configuration.tokenPrefix = "p\(self.startCount)"

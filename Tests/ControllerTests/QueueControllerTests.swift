@@ -94,7 +94,7 @@ struct QueueControllerTests {
         }
         try await cluster.addGroup("g", minMember: 1)
         try await cluster.addPod("g-0", group: "g", scheduler: "berth")
-        try await cluster.withController(cluster.controller(configuration: Self.configuration { $0.movesPods = true }))
+        try await cluster.withController(cluster.controller(configuration: Self.configuration { $0.moves = .enabled }))
         {
             try await eventually("the pod is evicted") {
                 guard let pod = try? await cluster.pod("moved") else { return true }

@@ -9,7 +9,8 @@ import SchedulingModel
 /// failure.
 ///
 /// Arguments select the groups to run: `place`, `openb`, `snapshot`, `cycle`, `gang`, `refusal`, `plan`, `claims`,
-/// `purchase`, `extender`. These run only if named: `place-small`, `openb-hot` and `snapshot-hot` for counting
+/// `moves`, `purchase`, `extender`. These run only if named: `moves-3200`, `moves-32000`,
+/// `place-small`, `openb-hot` and `snapshot-hot` for counting
 /// instructions, and `memory` for the peak memory of a separate process.
 @main
 enum BerthBenchmarks {
@@ -29,6 +30,10 @@ enum BerthBenchmarks {
         if runs("gang") {
             Self.gang(members: 128, nodes: 12_800)
             Self.gangWithoutRoom(members: 4_096, nodes: 12_800)
+        }
+        if runs("moves") { MoveBenchmark.run(members: 128, nodes: 12_800) }
+        for nodes in [3_200, 32_000] where chosen.contains("moves-\(nodes)") {
+            MoveBenchmark.run(members: 128, nodes: nodes)
         }
         if runs("refusal") { RefusalBenchmark.run(members: 4_096, nodes: 12_800) }
         if runs("purchase") { Self.purchase(pods: 20_000, types: 400) }

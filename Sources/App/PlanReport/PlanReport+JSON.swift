@@ -29,7 +29,7 @@ extension PlanReport {
         if !self.plan.closedNodes.isEmpty {
             members.append(.init("closedNodes", .array(self.plan.closedNodes.map(Self.value(of:)))))
         }
-        members += self.healthMembers()
+        members += self.healthMembers() + self.moveMembers
         if !self.plan.preemptions.isEmpty {
             members.append(.init("preemptions", .array(self.plan.preemptions.map(self.value(of:)))))
         }
@@ -100,7 +100,7 @@ extension PlanReport {
             ] + (waits ? fitting : []))
     }
 
-    private static func value(of prediction: AllReducePrediction) -> ReportValue {
+    static func value(of prediction: AllReducePrediction) -> ReportValue {
         .object([
             .init("payloadBytes", .integer(prediction.payloadBytes)),
             .init("seconds", .number(prediction.seconds)),

@@ -45,6 +45,7 @@ extension PlanReport {
         if entry.pods.contains(where: { self.newNodes[$0] != nil || self.startingNodes[$0] != nil }) {
             return .unknown(.awaitsNewNode)
         }
+        if self.gangMoves.contains(where: { $0.gang == entry.group }) { return .unknown(.awaitsTermination) }
         guard [.unknown(.doesNotFit), .unknown(.heldForGood)].contains(entry.start),
             let unserved = entry.pods.first.flatMap({ self.purchases?.unserved($0) }),
             unserved.reason == .spendLimitReached || !unserved.fullPools.isEmpty

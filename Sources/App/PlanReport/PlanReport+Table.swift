@@ -9,7 +9,8 @@ extension PlanReport {
             [self.verdict(style)] + self.stalledGangLines(style),
             self.warningSection(style), self.queuedSection(style), self.gangSection(style),
             self.singlesSection(style), self.pendingSection(style), self.queueSection(style),
-            self.preemptionSection(style), self.purchases?.section(style) ?? [], self.checkpointSection(style),
+            self.moveSection(style), self.preemptionSection(style), self.purchases?.section(style) ?? [],
+            self.checkpointSection(style),
             self.healthSection(style),
             self.summarySection(style),
         ]

@@ -34,6 +34,8 @@ public struct PlanReport: Sendable {
     package var impairedGangs: [ImpairedGang] = []
     /// The pods and gangs that hold devices and do no work, the most devices first.
     package var idleHolders: [IdleHolder] = []
+    /// Running work that is moved for gangs.
+    package var gangMoves: [GangMove] = []
     /// The time of the plan, in seconds since 1970.
     package var atSeconds: Int64 = 0
     /// Whether the reader may list only the pods of the namespace that a text is about. See `confined`.

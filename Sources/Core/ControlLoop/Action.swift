@@ -85,7 +85,7 @@ public enum EvictionReason: Hashable, Sendable {
     case moved(for: PodGroupKey)
     /// The pod's gang has not started within `health.startTimeoutSeconds`. The whole gang queues again.
     case notStarted(PodGroupKey)
-    /// The pod, or another member of its gang, borrowed reserved capacity and has exceeded its estimated run time. The
+    /// The pod, or another member of its gang, borrowed reserved capacity and its loan has ended. The
     /// value is the first pod for which the capacity is reserved.
     case overran(for: PodKey)
     /// The pod, or another member of its gang, runs on this node, whose cheaper replacement has joined.

@@ -59,8 +59,14 @@ extension ControlLoop {
 
     private mutating func carryOut(_ outcome: PlanOutcome, _ now: Instant) {
         guard self.isLeader, case .accepted = outcome.verdict else { return }
-        self.place(outcome.plan)
-        self.preempt(outcome.plan, now)
+        var (plan, delayed) = (outcome.plan, [Assignment]())
+        if !self.moves.isIdle || !plan.spreadGangs.isEmpty {
+            if self.moves.review(plan, self.view) { self.outbox.requestCycle() }
+            delayed = self.moves.delay(&plan, self.view)
+            if !delayed.isEmpty { self.requestAnalysis() }
+        }
+        self.place(plan)
+        self.preempt(plan, delayed: delayed, now)
     }
 
     /// Audit records of the actions that this cycle has requested.

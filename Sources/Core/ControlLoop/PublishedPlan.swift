@@ -30,6 +30,8 @@ public struct PublishedPlan: Sendable {
     package var impairedGangs: [ImpairedGang] = []
     /// The pods and gangs that hold devices and do no work, the most devices first.
     package var idleHolders: [IdleHolder] = []
+    /// The moves that are in progress, or that a dry run would begin.
+    package var gangMoves: [GangMove] = []
     /// The replicas that stay off spot, because the market reclaims machines.
     package var anchors: Set<PodKey> = []
     /// Pods with a node in the snapshot that are not bound yet.

@@ -69,6 +69,11 @@ extension PlacementVerifier {
             .max()
         for pod in self.pods(reservation.borrowers) where !canPreempt(pod) {
             if let end = pod.runTime.expectedEnd(atSeconds: now), let lastEnd, end <= lastEnd { continue }
+            if pod.stopCost.checkpointSeconds != nil, !pod.isProtected, !pod.refusesDisruption,
+                pod.priority <= holder.priority
+            {
+                continue
+            }
             violations.append(Violation(.borrowerDelays(holder.key), pod: pod.key))
         }
         return violations

@@ -133,14 +133,16 @@ extension FixSearch {
     }
 
     /// A fix that moves other pods to other nodes so that the gang fits.
-    mutating func groupMove(_ top: Int) -> Fix? {
-        self.groupMove(top, under: self.rule(forGroup: top), from: self.nearNodes(forGroup: top))
+    mutating func groupMove(_ top: Int, among mayGo: (PodState) -> Bool) -> Fix? {
+        self.groupMove(top, under: self.rule(forGroup: top), from: self.nearNodes(forGroup: top), among: mayGo)
     }
 
-    private mutating func groupMove(_ top: Int, under rule: EvictionRule, from nodes: [Int]) -> Fix? {
+    private mutating func groupMove(
+        _ top: Int, under rule: EvictionRule, from nodes: [Int], among mayGo: (PodState) -> Bool = { _ in true }
+    ) -> Fix? {
         let ledger = self.ledger
         return rule.cheapestFix(in: self.snapshot) { rule in
-            self.groupMove(top, from: nodes) { rule.mayMove($0, ledger) }
+            self.groupMove(top, from: nodes) { rule.mayMove($0, ledger) && mayGo($0) }
         }
     }
 

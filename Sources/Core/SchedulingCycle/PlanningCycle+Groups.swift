@@ -20,7 +20,7 @@ extension PlanningCycle {
         return placements
     }
 
-    private mutating func placement(
+    mutating func placement(
         of top: Int, pods: [Int], _ known: inout AllReducePredictor?, _ ranks: inout MemberRanks
     ) -> GroupPlacement {
         let group = self.state.groups.groups[top]

@@ -90,7 +90,7 @@ struct PlanningCycle {
         if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
         self.extraMembers.removeAll()
         self.reserveForStandIns(downTo: priority)
-        let units = self.replacingStandIns(by: units)
+        let units = self.replacingStandIns(by: self.followingMoves(units))
         if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(units) }
         let waiting = self.preempting(self.borrowing(self.packed(units)))
         self.explainReservedCapacity(to: waiting)
@@ -193,6 +193,7 @@ struct PlanningCycle {
         var ranks = MemberRanks(self.state.groups)
         plan.assignments = self.assignments(&ranks)
         plan.groups = self.groupPlacements(&ranks)
+        plan.spreadGangs = self.spreadGangs()
         self.explainer.markClaimFixes(after: self.state)
         self.explainRollouts()
         let pending = self.explainer.pendingPods()

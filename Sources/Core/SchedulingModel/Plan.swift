@@ -22,6 +22,10 @@ public struct Plan: Hashable, Sendable {
     }
     /// Capacity that is kept for workloads that cannot use it yet, in the order of the decisions.
     package var reservations: [Reservation] = []
+    /// The gangs that this plan starts in more racks than they need. Empty if Berth moves no pods.
+    package var spreadGangs: [PodGroupKey] = []
+    /// The reserved places that Berth is clearing, by preemption or by moves. Their pods need no other nodes.
+    package var clearedPlaces: [Assignment] { self.reservations.filter(\.cause.isBeingCleared).flatMap(\.places) }
     /// The reservations that are not those of preemptors.
     package var queueReservations: [Reservation] { self.reservations.filter { $0.cause != .preemption } }
     /// The waiting workloads in the order in which they would start. Empty if the plan does not know the time.

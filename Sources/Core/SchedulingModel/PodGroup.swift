@@ -65,3 +65,8 @@ public struct PodGroup: Hashable, Sendable {
         self.problem = problem
     }
 }
+
+extension PodGroup {
+    /// An axis on which all members must be in one domain.
+    package var requiredAxis: TopologyAxis? { self.topology.first(where: \.isRequired)?.axis ?? self.exclusiveAxis }
+}

@@ -21,12 +21,12 @@ extension QueuePolicy {
         self.reserveAfterSeconds =
             fields.integer("reserveAfterSeconds", in: 0...Self.longestSeconds) ?? self.reserveAfterSeconds
         self.minRunSeconds = fields.integer("minRunSeconds", in: 0...Self.longestSeconds) ?? 0
-        self.movesPods = fields.choice("moves", as: Switch.self) == .enabled
+        if let moves = fields.choice("moves", as: Switch.self) { self.moves = moves == .enabled ? .enabled : .never }
         guard fields.choice("reservations", as: Switch.self) == .never else { return }
         self.reserveAfterSeconds = nil
-        if self.movesPods {
+        if self.moves == .enabled {
             fields.report("moves", expected: "never, because the freed nodes must be reserved for the gang")
-            self.movesPods = false
         }
+        self.moves = .never
     }
 }

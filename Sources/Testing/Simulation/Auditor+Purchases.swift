@@ -180,7 +180,7 @@ extension Auditor {
     ) -> [PodState] {
         let places = Dictionary(published.plan.assignments.map { ($0.pod, $0) }) { $1 }
         let preemptions = published.plan.preemptions
-        let rooms = Dictionary(preemptions.flatMap(\.reservations).map { ($0.pod, $0.node) }) { $1 }
+        let rooms = Dictionary(published.plan.clearedPlaces.map { ($0.pod, $0.node) }) { $1 }
         let victims = Set(preemptions.flatMap(\.victims))
         let blocked = Set(published.plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
         let reserved = published.plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes)

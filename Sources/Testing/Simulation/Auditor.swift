@@ -64,6 +64,7 @@ struct Auditor {
         }
         self.checkPreemptions(actions, of: replica, atMillis: now)
         self.checkMoves(actions, of: replica, atMillis: now)
+        self.checkGangMoves(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
         self.checkFaults(actions, of: replica, atMillis: now)
         if let placements = replica.loop.placements { self.checkStandIns(actions, in: placements, atMillis: now) }

@@ -31,7 +31,7 @@ extension ChaosWorld {
         configuration.planner.searchesFixes = self.searchesFixes
         configuration.planner.provesBound = self.searchesFixes
         if self.hasStreams { configuration.planner.queue.ownerLabel = "app" }
-        configuration.planner.queue.movesPods = self.options.hasEverything
+        if self.options.hasEverything { configuration.planner.queue.moves = .enabled }
         configuration.health.repairs = self.health.repairs
         configuration.health.startTimeoutSeconds = self.kubelets.startTimeoutSeconds
         configuration.nominatesReleases = self.nominatesReleases

@@ -37,6 +37,7 @@ extension PlanReport {
         }
         self.impairedGangs = published.impairedGangs
         self.idleHolders = published.idleHolders
+        self.gangMoves = published.gangMoves
         self.newNodes = published.newNodes
         self.atSeconds = published.wallSeconds
         self.warnings = self.healthWarnings + self.nodeEndWarnings

@@ -54,13 +54,14 @@ extension EvictionReason {
                 + "after a pause"
         case .preempted(let preemptor): "evicted for pod \(preemptor), which has a higher priority"
         case .overran(let holder):
-            "evicted for pod \(holder): its workload borrowed reserved capacity, and has exceeded its berth.dev/run-time"
+            "evicted for pod \(holder): its workload borrowed reserved capacity, which is needed now (see berth.dev/borrowed-until)"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
         case .replaced(let node): "node \(node) is replaced by a cheaper one, which is ready for the pod's successor"
         case .leavesSpot(let node):
             "the cloud reclaims spot machines like node \(node), so one replica of the service moves off spot"
-        case .moved(let gang): "moved so that gang \(gang) can start; the pod's replacement fits on another node"
+        case .moved(let gang):
+            "moved so that gang \(gang) can start on close nodes; a node is kept for the pod's replacement"
         case .gangMoves(let gang, let node):
             "\(cause(node)); gang \(gang) has pods there and starts again as a whole"
         }

@@ -175,7 +175,7 @@ class ListView {
         ),
       );
     }
-    refill(this.container, [...sections, this.#queue(page), this.#waiting(page), this.#starting(page), this.#inKueue(page)]);
+    refill(this.container, [...sections, moveSection(page.cluster.plan), this.#queue(page), this.#waiting(page), this.#starting(page), this.#inKueue(page)]);
   }
 
   #item({ key, icon, name, lines, isOpen, choose, detail, aside, look = '' }) {

@@ -46,3 +46,22 @@ function turnDetail(turn) {
   const [start, ...rest] = turnSentences(turn);
   return [element('p', {}, element('strong', {}, start)), element('p', {}, rest.join(' '))];
 }
+
+/** The most moved pods that are named for one gang. */
+const MOVES_NAMED = 8;
+
+/** Running work that Berth moves for gangs, and what each gang gains. */
+function moveSection({ moves = [] }) {
+  if (!moves.length) return null;
+  const entry = ({ group, pods, before, after }) =>
+    element(
+      'li',
+      { style: 'margin-bottom:8px' },
+      element('b', {}, `${count(pods.length, 'pod')} for ${group}`),
+      element('div', {}, `Without moves ${before.message}.`),
+      element('div', {}, `With moves ${after.message}.`),
+      pods.slice(0, MOVES_NAMED).map(({ pod, from, to }) => element('div', {}, `${pod}: ${from} → ${to}`)),
+      pods.length > MOVES_NAMED ? `and ${number(pods.length - MOVES_NAMED)} more` : null,
+    );
+  return element('section', {}, element('h2', {}, 'Moves'), element('ul', { class: 'changes' }, moves.map(entry)));
+}

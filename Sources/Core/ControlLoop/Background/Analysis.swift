@@ -93,6 +93,8 @@ extension ControlLoop {
         self.published?.wallSeconds = self.configuration.wallTime(at: analysis.time).seconds
         self.published?.impairedGangs = analysis.impairedGangs
         self.published?.anchors = analysis.anchors
+        let gangMoves = capacity.gangMove.map { [$0] } ?? self.moves.inProgress
+        self.published?.gangMoves = gangMoves
         let idle = analysis.idleHolders.remaining(after: analysis.outcome.plan, self.view)
         self.published?.idleHolders = idle
         if exchange(&self.idleHolders, with: analysis.idleHolders).pods != analysis.idleHolders.pods {

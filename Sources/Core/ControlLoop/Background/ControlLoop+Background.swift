@@ -10,6 +10,11 @@ extension ControlLoop {
     /// Whether no pod waits for the wanted analysis. The report, and the search for empty nodes, can wait longer.
     package var isAnalysisRoutine: Bool { !self.analyses.isPressing && self.published?.plan.pending.isEmpty == true }
 
+    /// Whether a workload could start now, and waits only for the analysis.
+    package var isAnalysisAwaited: Bool {
+        !self.moves.delayedGangs(self.now).isEmpty
+            || self.placementOutcome?.plan.reservations.contains { !$0.lateBorrowers.isEmpty } == true
+    }
     package var wantsFillPlan: Bool { self.placer.wantsFillPlan }
 
     /// Asks for an analysis because something that only its report shows has changed.

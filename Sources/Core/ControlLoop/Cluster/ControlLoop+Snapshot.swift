@@ -128,7 +128,7 @@ extension ControlLoop {
         facts.gatheringGroups = gathering
         facts.pods = self.pinned.podsToCompare(now).union(self.decisions.refusals.keys).union(self.preemptions.pods)
         facts.pods.formUnion(self.holds.nominations.nodes.keys)
-        if self.moves.deadline.map({ now < $0 }) == true { facts.pods.formUnion(self.moves.awaiting) }
+        if !self.moves.isIdle { facts.pods.formUnion(self.moves.awaiting) }
         facts.pods.formUnion(gathering.flatMap(self.cluster.members).map(\.state.key))
         facts.closedNodes = self.closedNodes()
         let view = self.view(at: now)

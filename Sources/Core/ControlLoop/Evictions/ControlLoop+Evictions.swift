@@ -77,9 +77,10 @@ extension ControlLoop {
 
     private mutating func noteEviction(of pod: PodState, _ reason: EvictionReason) {
         switch reason {
-        case .moved:
-            self.moves.noteEviction(of: pod, self.configuration, self.now)
-            self.moves.prolong(self.configuration, self.now)
+        case .moved(let waiting):
+            self.moves.noteEviction(of: pod, for: waiting, self.configuration, self.now)
+            guard let gang = self.gangs.gang(of: pod) else { return }
+            self.holds.noteRestart(of: gang, evicting: pod, self.configuration.wallTime(at: self.now))
         case .notStarted(let gang): self.startTimeouts.noteEviction(of: gang, self.now)
         case .gangIncomplete, .gangMoves, .replaced:
             guard let gang = self.gangs.gang(of: pod) else { return }
@@ -93,7 +94,7 @@ extension ControlLoop {
     /// Ends what was begun for an eviction that does not take place.
     mutating func noteFailure(of reason: EvictionReason) {
         if case .consolidated(let node) = reason { self.accept(.cancelEmptying(node)) }
-        if case .moved = reason { self.moves.cancel(self.now) }
+        if case .moved(let gang) = reason { self.moves.cancel(for: gang) }
     }
 
     /// Whether a pod is moved to a node that is closed, is gone, or has an interruption notice.
@@ -128,10 +129,7 @@ extension ControlLoop {
                     $0.mechanism == .scheduler && $0.state.group == nil && self.place(of: $0) == nil
                 } == true
         case .leavesSpot: return !self.launches.market.reclaiming.isEmpty
-        case .moved:
-            return self.moves.awaiting.contains {
-                self.pods[$0]?.state.schedulingPhase == .pending && self.moves.isAwaitingMoves($0, self.now)
-            }
+        case .moved(let gang): return self.moves.isMoving(for: gang, self.now)
         case .consolidated(let node): return if case .emptying? = self.scaleDowns[node] { true } else { false }
         case .interrupted(let node), .gangMoves(_, let node), .replaced(let node):
             return self.interrupted.notices[node] != nil

@@ -7,6 +7,8 @@ struct Predecessors: Sendable {
         /// See `PodState.preemptionCount`.
         var evictionCount: Int
         var lostRuns: StopCost.LostRuns
+        /// For the successor of a borrower, which returns to its place in the queue.
+        var waitingSinceSeconds: Int64?
     }
 
     private var byPod: [PodKey: Record] = [:]
@@ -20,6 +22,9 @@ struct Predecessors: Sendable {
     func apply(to pod: inout PodState) {
         guard let record = self.byPod[pod.key] else { return }
         pod.preemptionCount = record.evictionCount
+        if pod.node == nil, let since = record.waitingSinceSeconds {
+            pod.creationSeconds = min(since, pod.creationSeconds)
+        }
         if pod.stopCost.kind == .repeats { pod.stopCost.lostRuns = record.lostRuns }
     }
 
@@ -38,6 +43,9 @@ struct Predecessors: Sendable {
         self.apply(to: &state)
         let count = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds).recentPreemptions(of: state)
         var record = Record(evictionCount: count + (isEvicted ? 1 : 0), lostRuns: state.stopCost.lostRuns)
+        if state.suitsOpenLoan, state.runTime.borrowedUntilSeconds != nil {
+            record.waitingSinceSeconds = state.creationSeconds
+        }
         if losesRun {
             // Earlier interruptions may have replaced other members.
             for member in state.group.map(view.cluster.members) ?? [] where member.state.node != nil {

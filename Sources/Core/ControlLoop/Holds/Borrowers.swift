@@ -26,7 +26,7 @@ extension ControlLoop {
     /// Binds the released pods that the nominations of these places keep from their nodes.
     ///
     /// - Returns: The places to nominate. A node is left out while a pod that only kube-scheduler can bind is on its way
-    ///   there. Such a pod borrows nothing, but it may have been placed just before the reservation.
+    ///   there. The pod's own nomination keeps its part of the node meanwhile.
     mutating func admitBorrowers(on places: [Assignment], _ now: Instant) -> [Assignment] {
         guard !places.isEmpty else { return [] }
         let arriving = Set(places.map(\.node)).flatMap(self.pods(on:))
@@ -63,6 +63,12 @@ extension ControlLoop {
 }
 
 extension ObservedPod {
+    /// Whether Berth binds the pod itself, or lifts the nomination for a moment. It does the latter for a member of a
+    /// ComputeDomain, which usually takes all GPUs of its node, and so leaves none to other schedulers.
+    var canUseNominatedNodes: Bool {
+        !self.needsSchedulerToBind || self.state.channelCount > 0 && self.state.origins.unboundClaims.isEmpty
+    }
+
     /// Whether the pod's scheduler has to allocate its claims or provision its volumes.
     var needsSchedulerToBind: Bool {
         guard self.mechanism != .binding, self.state.boxedConstraints != nil else { return false }

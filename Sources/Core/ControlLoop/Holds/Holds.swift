@@ -74,7 +74,7 @@ struct Holds: Sendable {
         self.successors[standIn] = moved.isEmpty ? nil : moved
     }
 
-    private static func moved(_ pod: PodState, _ gang: PodGroupKey?) -> StandIn {
+    static func moved(_ pod: PodState, _ gang: PodGroupKey?) -> StandIn {
         StandIn(for: gang.map(StandIn.Workload.gang) ?? .controller(pod.controller), because: .moved)
     }
 

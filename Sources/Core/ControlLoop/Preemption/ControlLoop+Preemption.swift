@@ -10,7 +10,9 @@ package import SchedulingModel
 extension ControlLoop {
     /// Carries out the plan's preemptions: writes changed nominations, also those of its reservations, and evicts
     /// victims that are not already terminating or being evicted.
-    mutating func preempt(_ plan: Plan, _ now: Instant) {
+    ///
+    /// - Parameter delayed: Assignments that are not carried out yet, and whose nodes are kept.
+    mutating func preempt(_ plan: Plan, delayed: [Assignment], _ now: Instant) {
         let configuration = self.configuration
         // Needed without preemption, too: an abandoned release may have left nominations.
         guard
@@ -22,7 +24,8 @@ extension ControlLoop {
             on: plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.places), now)
         // kube-scheduler clears the nomination whenever it tries such a pod. The extender keeps the reservation without it.
         let once = Set(reserved.lazy.map(\.pod).filter { [pods = self.pods] in pods[$0]?.mechanism == .scheduler })
-        self.nominate(own.flatMap(\.reservations) + reserved + self.plannedForOthers(plan), writingOnce: once, now)
+        self.nominate(
+            own.flatMap(\.reservations) + reserved + delayed + self.plannedForOthers(plan), writingOnce: once, now)
         let evicting = own.filter { !$0.disruptions.isEmpty && !$0.reservations.isEmpty }
         let evictions = evicting.map { preemption in
             Eviction(preemption.victims.map { ($0, .preempted(for: preemption.reservations[0].pod)) }) { $1 }
@@ -139,9 +142,8 @@ extension ControlLoop {
         guard state.node == nil else { return state }
         if let node = self.holds.nominations[state.key] { state.nominatedNode = node }
         if self.awaitingNewNodes[state.key] != nil { state.queueStanding = .awaitsNewNode }
-        if self.moves.isAwaitingMoves(state.key, now) { state.queueStanding = .awaitsMoves }
-        let isForeign = self.configuration.foreignPods?.contains(state.key) ?? (pod.mechanism == .scheduler)
-        if isForeign || pod.needsSchedulerToBind { state.mayBorrow = false }
+        self.moves.apply(to: &state, now)
+        if self.configuration.isPlacedByOthers(pod) || !pod.canUseNominatedNodes { state.mayBorrow = false }
         if self.preemptions.isPaused(state.key, now) { state.mayPreempt = false }
         return state
     }

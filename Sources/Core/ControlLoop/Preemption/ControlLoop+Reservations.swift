@@ -61,7 +61,7 @@ extension ControlLoop {
         ]
         return ends.compactMap { seconds in
             seconds.map { self.configuration.instant(at: WallTime(seconds: $0)) }
-        } + [self.moves.deadline, self.newNodeGraceDeadline].compactMap(\.self)
+        } + self.moves.deadlines + [self.newNodeGraceDeadline].compactMap(\.self)
     }
 }
 
@@ -73,5 +73,12 @@ extension ObservedPod {
     /// the gangs for which it asks the extender: it preempts for single pods itself.
     package var mayReserve: Bool {
         self.mechanism != .scheduler || self.isPinnedByUs || self.asksExtender && self.state.group != nil
+    }
+}
+
+extension ControlLoopConfiguration {
+    /// Whether a kube-scheduler chooses the node of this waiting pod.
+    func isPlacedByOthers(_ pod: ObservedPod) -> Bool {
+        self.foreignPods?.contains(pod.state.key) ?? (pod.mechanism == .scheduler)
     }
 }

@@ -23,7 +23,8 @@ struct CapacitySurvey: Sendable {
         var replacements: Replacements
         var recovery: GangRecovery
         var startTimeouts: StartTimeouts
-        var moveTargets: [PodKey: NodeName]
+        /// The delayed gangs that no move helps.
+        var searchedGangs: [PodGroupKey]
     }
 
     /// The state on which all purchases and scale-downs of the survey rest.
@@ -53,6 +54,8 @@ struct CapacityDecision: Sendable {
     /// For those of these pods whose launch has begun, its token.
     var tokens: [PodKey: String] = [:]
     var keptNodes: [KeptNode] = []
+    /// In a dry run: what a leader would move.
+    var gangMove: GangMove?
     /// For each pod that waits for a node that has joined but is still starting, that node.
     var startingNodes: [PodKey: NodeName] = [:]
     /// Why the verifier rejected a trial, which is a bug in Berth. The survey ended there.

@@ -56,6 +56,14 @@ extension ClusterView {
             for node in Set(places.map(\.node)) { self.addWithPods(node, to: &grounds) }
             for pod in places.compactMap({ self.pods[$0.pod] }) { grounds.pods[pod.state.key] = self.facts(of: pod) }
             grounds.rules = [self.mayEvict(self.stayingPods(places.map(\.pod)), for: .move, self.ledger())]
+        case .makeRoom(let move):
+            let moved = self.stayingPods(move.steps.map(\.pod))
+            for node in Set(move.places.map(\.node) + move.steps.flatMap { [$0.from, $0.to] }) {
+                self.addWithPods(node, to: &grounds)
+            }
+            self.addMembers(
+                of: Set(self.gangs.groups(of: move.gang).map(\.key) + moved.compactMap(\.group)), to: &grounds)
+            grounds.rules = [self.isBlind, self.mayEvict(moved, for: .move, self.ledger())]
         case .answer: grounds.answers = self.interrupted.answers
         case .moveGang(let gang):
             grounds.answers[gang] = self.interrupted.answers[gang]
@@ -148,7 +156,7 @@ extension Proposal {
         case .buy(let purchase, _): purchase.pods
         case .confirmLaunch(_, let pods), .evict(_, _, let pods): pods
         case .buyReplacement, .dropLaunch, .retryUnusableOfferings, .noteIdle, .drain, .keep, .beginEmptying,
-            .cancelEmptying, .move, .replace, .postponeNotices, .answer, .moveGang, .moveOffSpot, .cleanUp:
+            .cancelEmptying, .move, .replace, .postponeNotices, .answer, .moveGang, .moveOffSpot, .makeRoom, .cleanUp:
             []
         }
     }

@@ -20,7 +20,8 @@ extension ControlLoop {
             guard hasSamePools, let pool = self.nodes[name].flatMap(self.view.claim)?.pool else { return false }
             return basis.leeways[pool].map { leeways[pool]?.covers($0) ?? false } ?? true
         }
-        self.moves.targets = memory.moveTargets
+        self.moves.endDelay(of: memory.searchedGangs)
+        if !memory.searchedGangs.isEmpty { self.outbox.requestCycle() }
         var isStale = false
         for step in survey.steps {
             var proposal = self.view.revised(step)
@@ -38,7 +39,7 @@ extension ControlLoop {
             case .move(let move): if !mayGiveUp(move.node) { proposal = nil }
             case .replace(let nodes, _): if !nodes.allSatisfy(mayGiveUp) { proposal = nil }
             case .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep, .cancelEmptying,
-                .postponeNotices, .answer, .moveGang, .moveOffSpot, .evict, .cleanUp:
+                .postponeNotices, .answer, .moveGang, .moveOffSpot, .makeRoom, .evict, .cleanUp:
                 break
             }
             if let proposal { self.accept(proposal) } else { isStale = true }
@@ -88,14 +89,15 @@ extension ControlLoop {
             self.holdPlaces(places, forPodsEvictedAt: self.now)
             self.evict([self.anchorMoves.begin(places, self.view)])
         case .cleanUp(let needs): self.cleanups.replace(by: needs, self.now)
-        case .evict(let reasons, _, _):
-            if case .moved(let gang)? = reasons.values.first, !self.isBlind {
-                self.moves.begin(for: gang, self.view)
-                let places = self.moves.targets.sorted { $0.key < $1.key }.map { Assignment(pod: $0, node: $1) }
-                self.holdPlaces(
-                    places, forPodsEvictedAt: self.now + Evictions.noticeMillis(for: self.stayingPods(reasons.keys)))
-            }
-            self.evict([reasons])
+        case .makeRoom(let move):
+            let pods = move.steps.map(\.pod)
+            self.moves.begin(move, self.view)
+            self.outbox.requestCycle()
+            self.holdPlaces(
+                move.steps.map { Assignment(pod: $0.pod, node: $0.to) },
+                forPodsEvictedAt: self.now + Evictions.noticeMillis(for: self.stayingPods(pods)))
+            self.evict([Eviction(pods.map { ($0, .moved(for: move.gang)) }) { $1 }])
+        case .evict(let reasons, _, _): self.evict([reasons])
         }
     }
 }

@@ -11,13 +11,23 @@ extension ControlLoop {
     /// - Complexity: Several plans for the whole cluster.
     func surveyCapacity(_ plan: Plan, _ snapshot: ClusterSnapshot, isNews: Bool, _ now: Instant) -> CapacitySurvey {
         let view = self.view(at: now)
-        guard self.isLeader else { return CapacitySurvey(decision: self.preview(plan, snapshot, view)) }
+        guard self.isLeader else {
+            var decision = self.preview(plan, snapshot, view)
+            if self.configuration.isDryRun {
+                decision.gangMove = self.moves.survey(plan, snapshot, bought: decision, view)
+            }
+            return CapacitySurvey(decision: decision)
+        }
+        var searchedGangs = self.moves.delayedGangs(now)
         var draft = Draft(loop: self)
         draft.loop.lastMillis = now
         var decision = CapacityDecision()
         do throws(RefusedPlan) {
             decision = try draft.survey(plan, snapshot, isNews: isNews)
-            draft.add(draft.loop.moves.survey(plan, snapshot, bought: decision, draft.view))
+            if let move = draft.loop.moves.survey(plan, snapshot, bought: decision, draft.view) {
+                draft.add([.makeRoom(move)])
+                searchedGangs = []
+            }
         } catch {
             decision.violations = error.violations
         }
@@ -31,7 +41,7 @@ extension ControlLoop {
             templates: draft.loop.templates, purchasing: draft.loop.purchasing, consolidation: draft.loop.consolidation,
             replacements: draft.loop.replacements, recovery: draft.loop.recovery,
             startTimeouts: draft.loop.startTimeouts,
-            moveTargets: draft.loop.moves.targets)
+            searchedGangs: searchedGangs)
         return CapacitySurvey(decision: decision, steps: draft.steps, lead: (basis, memory))
     }
 

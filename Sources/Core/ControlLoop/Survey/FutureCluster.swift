@@ -129,7 +129,7 @@ struct FutureCluster {
                     lost.contains($0.key) || hierarchy.gang(of: $0).map(moving.contains) == true
                 })
         return Self.pods(plan, snapshot, taken: taken, occupied: occupied).compactMap { state in
-            if blocked.contains(state.key) { return state.avoiding(reserved) }
+            if blocked.contains(state.key), state.node == nil { return state.avoiding(reserved) }
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
                 return nil
             }
@@ -157,7 +157,7 @@ struct FutureCluster {
         _ plan: Plan, _ snapshot: ClusterSnapshot, taken: Set<NodeName>, occupied: Set<NodeName> = []
     ) -> [PodState] {
         let places = Dictionary(plan.assignments.map { ($0.pod, $0) }) { $1 }
-        let reservations = plan.preemptions.flatMap(\.reservations).filter { !occupied.contains($0.node) }
+        let reservations = plan.clearedPlaces.filter { !occupied.contains($0.node) }
         let nodeByPod = Dictionary(reservations.map { ($0.pod, $0.node) }) { $1 }
         return snapshot.pods.compactMap { state in
             var pod = state
@@ -208,10 +208,4 @@ extension PodState {
         return (present, successor)
     }
 
-    /// Makes the pod pending, like the pod that its controller would create to replace it.
-    mutating func startAgain() {
-        self.schedulingPhase = .pending
-        self.dropDevices()
-        self.dropPin()
-    }
 }

@@ -55,6 +55,8 @@ enum Proposal: Sendable {
     ///   - groups: The leaf groups of the gang that is restarted; empty if none is.
     ///   - waiting: Pending pods that would get the freed capacity; empty if the eviction helps without any.
     case evict(Eviction, groups: [PodGroupKey], waiting: [PodKey])
+    /// Moves running work for a gang.
+    case makeRoom(GangMove)
     /// Replaces the pods that need a cleanup.
     case cleanUp([Cleanups.Need])
 
@@ -78,7 +80,7 @@ extension Proposal {
         switch self {
         case .drain, .beginEmptying, .move, .replace: true
         case .buy, .buyReplacement, .confirmLaunch, .dropLaunch, .retryUnusableOfferings, .noteIdle, .keep,
-            .cancelEmptying, .postponeNotices, .answer, .moveGang, .moveOffSpot, .evict, .cleanUp:
+            .cancelEmptying, .postponeNotices, .answer, .moveGang, .moveOffSpot, .makeRoom, .evict, .cleanUp:
             false
         }
     }

@@ -4,7 +4,7 @@ import SchedulingModel
 
 /// The verified decisions of one `PlanningCycle`, without reasons, reports or totals.
 struct PlacementRound {
-    /// Only `assignments`, `reservations` and `setAside` are filled in.
+    /// Only `assignments`, `reservations`, `spreadGangs` and `setAside` are filled in.
     private(set) var plan = Plan()
     /// The node that each pod got, or that is reserved for it.
     private(set) var nodes: [PodKey: NodeName] = [:]
@@ -52,6 +52,7 @@ struct PlacementRound {
             var ranks = MemberRanks(cycle.state.groups)
             var plan = Plan(assignments: cycle.assignments(&ranks))
             plan.reservations = cycle.heldReservations
+            plan.spreadGangs = cycle.spreadGangs()
             cycle.reservations.withdraw(from: &cycle.state)
             swap(&facts, &cycle.state)
             facts.rollback(to: start)

@@ -28,6 +28,7 @@ struct WorkloadForm: Hashable, Sendable {
     /// The number of binary digits of the longest stated run time; 0 if a pod states none. A short workload may borrow
     /// reserved nodes that a long one was refused. The analysis finds the few that this rounding hides.
     private let runTimeClass: Int
+    private let suitsOpenLoan: Bool
     /// The gang's only group, without its name.
     private var group: PodGroup?
     /// The workload itself, if the other properties do not describe it fully.
@@ -55,6 +56,7 @@ struct WorkloadForm: Hashable, Sendable {
         self.deviceRequests = areEqual ? first.deviceRequests : []
         self.mayPreempt = areEqual && first.mayPreempt
         self.standing = pods.first { $0.queueStanding != .waiting }?.queueStanding ?? .waiting
+        self.suitsOpenLoan = first.suitsOpenLoan && first.preemptionCount == 0
         let longest = pods.reduce(0) { max($0, $1.runTime.statedSeconds ?? .max) }
         self.runTimeClass = longest == .max ? 0 : longest.bitWidth - longest.leadingZeroBitCount
         guard isFlat, areEqual, !isSpecial, !first.looksAtOtherPods, groups.first?.exclusiveAxis == nil else {

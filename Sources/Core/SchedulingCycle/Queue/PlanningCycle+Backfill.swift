@@ -3,17 +3,55 @@ import SchedulingModel
 
 /// Lets workloads use reserved capacity if that cannot delay the workload for which it is reserved.
 extension PlanningCycle {
-    /// Places the units that end in time or can be preempted on reserved capacity. Returns the others.
+    private static let shortestOpenLoanSeconds: Int64 = 1800
+
+    /// Places the units on reserved capacity that end in time, can be preempted, or resume. Returns the others.
     mutating func borrowing(_ units: [DemandUnit]) -> [DemandUnit] {
         guard !self.holds.all.isEmpty, !units.isEmpty else { return units }
-        let open = self.holds.all.indices.filter { ![.moves, .preemption].contains(self.holds.all[$0].cause) }
+        let open = self.holds.all.indices.filter { !self.holds.all[$0].cause.isBeingCleared }
             .map { (hold: $0, rule: self.waitRule(for: self.holds.all[$0].unit)) }
-        var refusals: [[Int]: RefusedWorkloads] = [:]
+        let hasResuming = units.contains { self.snapshot.pods[$0.pods[0]].suitsOpenLoan }
+        let lasting = hasResuming ? open.filter { self.lasts(self.holds.all[$0.hold], $0.rule) } : []
+        var (refusals, openRefusals): ([[Int]: RefusedWorkloads], [[Int]: RefusedWorkloads]) = ([:], [:])
         return units.filter { unit in
-            let lenders = open.filter { self.mayBorrow(unit, from: self.holds.all[$0.hold], $0.rule) }.map(\.hold)
+            var lenders = open.filter { self.mayBorrow(unit, from: self.holds.all[$0.hold], $0.rule) }.map(\.hold)
+            if !lenders.isEmpty, self.borrow(for: unit, from: lenders, &refusals[lenders, default: RefusedWorkloads()])
+            {
+                return false
+            }
+            guard self.deservesOpenLoan(unit) else { return true }
+            lenders = lasting.filter { lender in unit.pods.allSatisfy { lender.rule.canRecall(self.snapshot.pods[$0]) }
+            }.map(\.hold)
             return lenders.isEmpty
-                || !self.borrow(for: unit, from: lenders, &refusals[lenders, default: RefusedWorkloads()])
+                || !self.borrow(
+                    for: unit, from: lenders, isOpen: true, &openRefusals[lenders, default: RefusedWorkloads()])
         }
+    }
+
+    /// Whether the hold's workload is not about to start, so that an open loan is worth a restart.
+    private func lasts(_ hold: NodeHolds.Hold, _ rule: WaitRule) -> Bool {
+        !hold.cause.isUrgent
+            && rule.blockers(among: hold.awaited.map { self.snapshot.pods[$0] }).contains {
+                $0.runTime.expectedEnd(atSeconds: self.rules.now) ?? .max > self.rules.now
+                    + Self.shortestOpenLoanSeconds
+            }
+    }
+
+    /// Whether the unit may use reserved nodes until they are needed. A job that was evicted before does not risk it again.
+    private func deservesOpenLoan(_ unit: DemandUnit) -> Bool {
+        let pods = self.snapshot.pods
+        guard self.rules.policy.moves != .never, !unit.isBegun,
+            unit.pods.allSatisfy({ pods[$0].suitsOpenLoan && pods[$0].mayBorrow && pods[$0].preemptionCount == 0 })
+        else { return false }
+        // A member that joins a running gang would take that gang with it.
+        if case .group(let top) = unit.subject, self.state.groups.pods(below: top).count > unit.pods.count {
+            return false
+        }
+        guard let retries = pods[unit.pods[0]].jobRetries, retries.evictionsLeft != nil else { return true }
+        let siblings = self.holds.all.flatMap { $0.awaited + $0.borrowers }.filter {
+            pods[$0].controller == pods[unit.pods[0]].controller
+        }
+        return JobLosses(leaving: []).endedJobs(byEvicting: (unit.pods + siblings).map { pods[$0] }).isEmpty
     }
 
     private func mayBorrow(_ unit: DemandUnit, from hold: NodeHolds.Hold, _ rule: WaitRule) -> Bool {
@@ -32,16 +70,21 @@ extension PlanningCycle {
         }
     }
 
+    /// - Parameter isOpen: Whether the loan may end at any time. A gang takes such a loan only on close nodes.
     /// - Returns: Whether all pods of the unit have a node now.
-    private mutating func borrow(for unit: DemandUnit, from lenders: [Int], _ refusals: inout RefusedWorkloads) -> Bool
-    {
+    private mutating func borrow(
+        for unit: DemandUnit, from lenders: [Int], isOpen: Bool = false, _ refusals: inout RefusedWorkloads
+    ) -> Bool {
         // A plan lists the members of a gang together, so skip a gang if this plan has placed some of them.
         guard unit.pods.allSatisfy({ self.state.node(of: $0) == nil }), !self.losesMembers(unit) else { return false }
         let lent = lenders.flatMap { self.holds.all[$0].pods }
         var placed: [Int] = []
         _ = refusals.attempt(unit, in: &self.state) {
             [reservations = self.reservations, query = self.gangQuery] state in
-            placed = reservations.lending(lent, in: &state) { unit.subject.place(on: &$0, query) }
+            placed = reservations.lending(lent, in: &state) { state in
+                let placed = unit.subject.place(on: &state, query)
+                return isOpen && state.isSpread(placed) ? [] : placed
+            }
             return !placed.isEmpty
         }
         guard !placed.isEmpty else { return false }
@@ -52,7 +95,10 @@ extension PlanningCycle {
             let nodes = Set(self.holds.all[hold].nodes)
             let borrowers = placed.filter { self.state.node(of: $0).map(nodes.contains) ?? false }
             self.holds.all[hold].borrowers += borrowers
-            guard let until = self.holds.all[hold].lendsUntilSeconds else { continue }
+            for pod in placed where isOpen && !borrowers.isEmpty {
+                self.holds.borrowedUntilSeconds[pod] = max(self.rules.now, self.snapshot.pods[pod].creationSeconds)
+            }
+            guard !isOpen, let until = self.holds.all[hold].lendsUntilSeconds else { continue }
             let rule = self.waitRule(for: self.holds.all[hold].unit)
             for pod in borrowers where !rule.canEvict(self.snapshot.pods[pod]) {
                 let runTime = self.snapshot.pods[pod].runTime

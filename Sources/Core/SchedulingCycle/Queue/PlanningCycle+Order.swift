@@ -36,14 +36,13 @@ extension PlanningCycle {
     /// Places small single pods outside the nodes that the overdue units have reserved. Returns the other units.
     ///
     /// Under overload the overdue workloads would take all capacity, until every small pod is overdue too. The reserved
-    /// nodes still drain, so the oldest workload starts no later than it was told. Once the workloads with a reservation
-    /// have waited twice too long, no pod passes, because each one also keeps a node from draining for the next.
+    /// nodes still drain, so the oldest workload starts no later than it was told.
     private mutating func placingSmall(_ units: [DemandUnit], aheadOf overdue: [DemandUnit]) -> [DemandUnit] {
         let pods = self.snapshot.pods
         let holders = overdue.filter { $0.isNominated || self.keptReservation(of: $0) != nil }
         // Affinity reaches beyond a node, so a pod on another node could still be in a holder's way.
         let hasAffinity = holders.flatMap(\.pods).contains { pods[$0].keepsOthersAway || pods[$0].followsOtherPods }
-        guard holders.contains(where: { !self.rules.isLongOverdue($0.ticket) }), !hasAffinity else { return units }
+        guard !holders.isEmpty, !hasAffinity else { return units }
         let small = units.filter { unit in
             guard case .pod(let pod) = unit.subject, unit.ticket.smallKind != nil else { return false }
             return !pods[pod].keepsOthersAway && !self.isForeign(unit)

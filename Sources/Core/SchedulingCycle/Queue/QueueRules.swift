@@ -24,11 +24,6 @@ package struct QueueRules: Sendable {
 
     func isOverdue(_ ticket: QueueTicket) -> Bool { self.overdueSeconds(of: ticket).map { $0 <= self.now } ?? false }
 
-    /// Whether the workload has waited twice as long as it should.
-    func isLongOverdue(_ ticket: QueueTicket) -> Bool {
-        self.overdueSeconds(of: ticket).map { $0.addingSaturated($0 - ticket.sinceSeconds) <= self.now } ?? false
-    }
-
     /// Whether the workload goes ahead of the order of its priority.
     func goesFirst(_ ticket: QueueTicket) -> Bool {
         self.isOverdue(ticket) || self.cause(for: ticket)?.isUrgent == true

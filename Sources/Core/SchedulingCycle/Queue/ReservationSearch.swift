@@ -81,14 +81,10 @@ struct ReservationSearch {
     private func closerFit(than fit: Fit, after ending: [Ending], _ state: inout SolverState) -> Fit? {
         let last = ending[fit.enough - 1].rank
         let noLater = ending.prefix { $0.rank.lacksDevices == 0 && $0.rank.seconds <= last.seconds }
-        guard fit.places.count > 1, noLater.count > fit.enough, let rackByNode = state.rackByNode else { return nil }
-        var sizes: [Int32: Int] = [:]
-        state.suitableNodes(of: fit.places[0].pod).forEach { sizes[rackByNode[$0], default: 0] += 1 }
-        let rackSize = sizes.values.max() ?? 1
-        func areClose(_ nodes: [Int]) -> Bool {
-            (Set(nodes.map { rackByNode[$0] }).count - 1) * rackSize < Set(nodes).count
-        }
-        return areClose(fit.places.map(\.node)) ? nil : self.firstFit(after: noLater, &state, where: areClose)
+        guard fit.places.count > 1, noLater.count > fit.enough, let racks = Racks(for: fit.places[0].pod, &state),
+            racks.areSpread(fit.places.map(\.node))
+        else { return nil }
+        return self.firstFit(after: noLater, &state) { !racks.areSpread($0) }
     }
 
     /// Removes the pods in their order until the workload gets nodes that suit. All changes are rolled back.
@@ -122,13 +118,18 @@ struct ReservationSearch {
     private struct Ending {
         let pod: Int
         let node: Int
-        /// Pods without devices come last, because they are seldom in the way. Then the time, then the nodes' order.
-        let rank: (lacksDevices: Int, seconds: Int64, isNew: Int, busyness: Int)
+        /// Pods without devices come last, because they are seldom in the way. Then the time, then the rack in which
+        /// the fewest pods must end, then the nodes' order.
+        let rank: (lacksDevices: Int, seconds: Int64, isNew: Int, rackUse: Int, busyness: Int)
     }
 
     private func endingPods(on nodes: [Int], _ state: SolverState) -> [Ending] {
         var (ending, test) = ([Ending](), EndingTest(reserved: self.reserved))
+        let top = state.groups.topGroupByPod[self.unit.pods[0]]
+        let needsDomain =
+            top >= 0 && state.groups.subtree(of: top).contains { state.groups.groups[$0].requiredAxis != nil }
         for node in nodes.sorted() {
+            let rackUse = needsDomain ? -state.emptyNodeCount(inRackOf: node) : 0
             let pods = state.pods(on: node).compactMap {
                 pod -> (pod: Int, size: Int, seconds: Int64, isStated: Bool)? in
                 self.wait(for: pod, state, &test).map {
@@ -148,7 +149,7 @@ struct ReservationSearch {
                 if isStated { stated = max(stated, seconds) } else { unknown = unknown.addingSaturated(seconds) }
                 let wait =
                     isNew == 1 ? stated.addingSaturated(unknown) : (stated - stated / 4).addingSaturated(unknown / 2)
-                ending.append(Ending(pod: pod, node: node, rank: (size == 0 ? 1 : 0, wait, isNew, busyness)))
+                ending.append(Ending(pod: pod, node: node, rank: (size == 0 ? 1 : 0, wait, isNew, rackUse, busyness)))
             }
         }
         return ending.sorted { $0.rank < $1.rank }

@@ -172,7 +172,9 @@ extension DemandUnit.Subject {
     func place(on state: inout SolverState, _ query: GangQuery = PreemptionSearch.query) -> [Int] {
         switch self {
         case .pod(let pod):
-            guard state.node(of: pod) == nil, let candidate = state.bestNode(for: pod) else { return [] }
+            guard state.node(of: pod) == nil, let candidate = state.bestNode(for: pod, in: query.nodes) else {
+                return []
+            }
             state.assume(pod, candidate)
             return [pod]
         case .group(let top):

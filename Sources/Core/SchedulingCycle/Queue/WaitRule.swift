@@ -7,21 +7,26 @@ struct WaitRule {
     var eviction: EvictionRule?
     private let recallsBorrowers: Bool
     private let priority: Int
+    /// Open loans are for pods that came after this time. The largest value if there are no such loans.
+    private let lendsFromSeconds: Int64
     private let budgets: [DisruptionBudget]
 
     init(for unit: DemandUnit, in snapshot: ClusterSnapshot, _ rules: QueueRules, preempts: Bool) {
         self.eviction = preempts ? EvictionRule(forGang: unit.pods, in: snapshot.pods, rules) : nil
         self.recallsBorrowers = preempts
         self.priority = unit.priority
+        self.lendsFromSeconds = rules.policy.moves == .never ? .max : unit.ticket.sinceSeconds
         self.budgets = snapshot.budgets
     }
 
     /// Whether the workload can evict the pod at any time after that pod has got a node.
     func canEvict(_ pod: PodState) -> Bool { self.eviction?.mayEvictAtAnyTime(pod, under: self.budgets) ?? false }
 
-    /// Whether Berth may evict the pod for the workload if it borrows capacity and exceeds its estimate.
+    /// Whether Berth may evict the pod for the workload if it borrows capacity, and the loan has ended.
     func canRecall(_ pod: PodState) -> Bool {
         self.recallsBorrowers && Int(pod.priority) <= self.priority && pod.stopCost.kind != .ends
+            && (!pod.suitsOpenLoan
+                || self.lendsFromSeconds < .max && pod.waitingSinceSeconds ?? .max >= self.lendsFromSeconds)
             && EvictionCause.lateBorrower.protection(of: pod, isYoung: false) == nil
             && !self.budgets.contains { $0.covers(pod) }
     }

@@ -11,6 +11,14 @@ package struct QueuePolicy: Hashable, Sendable {
         case size
     }
 
+    /// Which running work Berth moves for a gang, and whether it lends reserved nodes until they are needed.
+    package enum Moves: Hashable, Sendable {
+        case never
+        /// Only work with `berth.dev/checkpoint-every`.
+        case withCheckpoints
+        case enabled
+    }
+
     package var order = Order.size
     /// The pod label whose value is the owner. Pods without the label belong to their namespace.
     package var ownerLabel: String?
@@ -20,14 +28,14 @@ package struct QueuePolicy: Hashable, Sendable {
     package var reserveAfterSeconds: Int64?
     /// How long a pod runs before it may be preempted.
     package var minRunSeconds: Int64 = 0
-    /// Whether Berth moves running pods so that a waiting gang can start.
-    package var movesPods = false
+    package var moves = Moves.never
 
     package init() {}
 
     package static let standard: QueuePolicy = {
         var policy = QueuePolicy()
         policy.order = .fair
+        policy.moves = .withCheckpoints
         policy.reserveAfterSeconds = 16 * 3600
         return policy
     }()

@@ -25,6 +25,9 @@ package struct Reservation: Hashable, Sendable {
         /// The workload may not preempt. The reservation holds only against lower priorities.
         case priority = "Priority"
 
+        /// Whether Berth evicts the pods that the workload waits for.
+        package var isBeingCleared: Bool { self == .preemption || self == .moves }
+
         /// Continues "reserved for ml/trainer, which".
         package var explanation: String {
             switch self {
@@ -51,9 +54,9 @@ package struct Reservation: Hashable, Sendable {
     package var awaitedPods: [PodKey]
     /// The awaited pods that this plan preempts. See `Preemption.disruptions`.
     package var disruptions: [Disruption] = []
-    /// Pods that this plan places on the reserved capacity, because they end in time or can be preempted.
+    /// Pods that this plan places on the reserved capacity, because they end in time, can be preempted, or resume.
     package var borrowers: [PodKey] = []
-    /// Awaited pods that have borrowed capacity for longer than they stated, and that Berth may evict now. Empty while the
+    /// Awaited pods whose loan has ended, and that Berth may evict now. Empty while the
     /// workload also waits for other pods that it cannot preempt.
     package var lateBorrowers: [PodKey] = []
     /// The last stated end of an awaited pod, in seconds since 1970. A pod that ends by then delays nothing. Nil if no

@@ -12,7 +12,7 @@ package struct RunTime: Hashable, Sendable {
     package var stopSeconds: Int64?
     /// How long the pod's owner expects it to run.
     package var estimateSeconds: Int64?
-    /// The pod got reserved capacity because of its estimate. From this time on, Berth may evict it: see
+    /// The pod got reserved capacity because of its estimate or its checkpoints. From this time on, Berth may evict it: see
     /// `Reservation.lateBorrowers`.
     package var borrowedUntilSeconds: Int64?
     /// Whether the pod belongs to a service or a notebook, which runs until somebody stops it.
@@ -75,6 +75,12 @@ extension PodState {
     /// When a pod with a node began to run. If that was not recorded, its creation time.
     package var runningSinceSeconds: Int64 {
         self.runTime.startSeconds ?? self.runTime.boundSeconds ?? self.creationSeconds
+    }
+
+    /// Whether the pod has checkpoints and states no run time. It may then use reserved nodes until they are needed.
+    package var suitsOpenLoan: Bool {
+        self.stopCost.checkpointSeconds != nil && self.stopCost.kind == .resumes && self.runTime.statedSeconds == nil
+            && self.runTime.stopSeconds == nil
     }
 
     /// Whether the pod is expected to keep its capacity unless it is evicted.

@@ -10,4 +10,11 @@ extension PodState {
         get { self.storage.fields.succession }
         set { self.ownStorage().fields.succession = newValue }
     }
+
+    /// Makes the pod pending, like the pod that its controller would create to replace it.
+    package mutating func startAgain() {
+        self.schedulingPhase = .pending
+        self.dropDevices()
+        self.dropPin()
+    }
 }

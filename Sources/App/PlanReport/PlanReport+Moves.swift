@@ -1,0 +1,56 @@
+import SchedulingModel
+
+/// Formats the moves that make room for gangs.
+extension PlanReport {
+    private static let listedMoveLimit: Int = 16
+
+    func moveSection(_ style: TableStyle) -> [String] {
+        guard !self.gangMoves.isEmpty else { return [] }
+        return [style.heading("Moves")]
+            + self.gangMoves.flatMap { move in
+                var columns = AlignedColumns()
+                columns.add("without moves", self.outcome(move.before))
+                columns.add("with moves", self.outcome(move.after))
+                for step in move.steps.prefix(Self.listedMoveLimit) {
+                    columns.add("move", "\(step.pod) from \(step.from) to \(step.to)")
+                }
+                if case let rest = move.steps.count - Self.listedMoveLimit, rest > 0 {
+                    columns.add("", "and \(rest) more; see -o json")
+                }
+                return ["  Berth first moves \(AmountText.count(move.steps.count, "pod")) for gang \(move.gang)"]
+                    + columns.lines(indentation: 6)
+            }
+    }
+
+    private func outcome(_ placement: GroupPlacement?) -> String {
+        guard let placement else { return "it waits" }
+        let hops = placement.crossDomainHops > 0 ? AmountText.count(placement.crossDomainHops, "cross-domain hop") : nil
+        return "it starts "
+            + [self.place(of: placement), hops, placement.allReduce.map(Self.text(of:))].compactMap(\.self).joined(
+                separator: "; ")
+    }
+
+    var moveMembers: [ReportValue.Member] {
+        self.gangMoves.isEmpty ? [] : [.init("moves", .array(self.gangMoves.map(self.value(of:))))]
+    }
+
+    private func value(of move: GangMove) -> ReportValue {
+        func value(_ placement: GroupPlacement?) -> ReportValue {
+            .object([
+                .init("allReduce", placement?.allReduce.map(Self.value(of:)) ?? .null),
+                .init("message", .string(self.outcome(placement))),
+            ])
+        }
+        let steps = move.steps.map { step in
+            ReportValue.object([
+                .init("pod", .string(step.pod.description)), .init("from", .string(step.from.rawValue)),
+                .init("to", .string(step.to.rawValue)),
+            ])
+        }
+        return .object([
+            .init("group", .string(move.gang.description)),
+            .init("nodes", .strings(Set(move.places.map(\.node.rawValue)).sorted())),
+            .init("pods", .array(steps)), .init("before", value(move.before)), .init("after", value(move.after)),
+        ])
+    }
+}

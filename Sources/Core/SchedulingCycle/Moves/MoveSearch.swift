@@ -1,0 +1,266 @@
+import PlacementSolver
+package import SchedulingModel
+
+/// Searches for running jobs whose move lets a gang start, or start in the fewest racks.
+///
+/// The jobs leave the domains from which the fewest devices must go. Each is smaller than the gang or spread already, and
+/// together they are no larger. All must fit elsewhere at once, and a close gang stays close.
+package struct MoveSearch {
+    /// The gang for which room is made.
+    private struct Need {
+        let top: Int
+        /// The members without a node before the plan.
+        let pods: [Int]
+        /// The largest member.
+        let worker: Int
+        /// How many members with devices must get a node.
+        let workerCount: Int
+        let before: GroupPlacement?
+        /// The nodes that no other workload has reserved.
+        let open: NodeBitset
+        let racks: Racks?
+    }
+
+    /// The cluster after the plan.
+    private var state: SolverState
+    private let snapshot: ClusterSnapshot
+    private let plan: Plan
+    private let configuration: PlannerConfiguration
+    private let rules: QueueRules
+
+    /// A job that is expected to end within this time stays.
+    private static let lastSeconds: Int64 = 900
+
+    /// - Parameter plan: The plan for `snapshot`.
+    package init(
+        _ snapshot: ClusterSnapshot, after plan: Plan, _ configuration: PlannerConfiguration, atSeconds now: Int64
+    ) {
+        var pods = snapshot.pods
+        pods.bindStandIns(of: plan.reservations, in: snapshot)
+        for place in plan.assignments {
+            guard let pod = snapshot.podIndex(of: place.pod) else { continue }
+            pods[pod].schedulingPhase = .bound(place.node)
+            pods[pod].holdDevices(of: place)
+        }
+        var (after, changes) = (snapshot, SnapshotChanges())
+        changes.pods = zip(pods, snapshot.pods).filter { $1.node == nil && $0.node != nil }.map(\.0)
+        after.apply(changes)
+        (self.state, self.snapshot, self.plan) = (SolverState(after), snapshot, plan)
+        (self.configuration, self.rules) = (configuration, QueueRules(configuration, atSeconds: now))
+    }
+
+    /// - Parameter mayGo: Whether the pods of one job may be moved together.
+    /// - Complexity: A pass over the nodes and their pods, and one placement for each moved job.
+    package mutating func move(for gang: PodGroupKey, mayGo: ([PodState]) -> Bool) -> GangMove? {
+        guard let need = self.need(of: gang) else { return nil }
+        let (offers, jobs) = self.offers(for: need, mayGo: mayGo)
+        let sizes = jobs.map(self.thousandths(of:))
+        let outer = self.requiredAxis(of: need).map { self.state.domainNumbers($0) }
+        for parts in jobs.isEmpty ? [] : self.layouts(of: need) {
+            guard let clearing = Clearing(parts, within: outer, offers: offers, sizeByJob: sizes) else { continue }
+            let (chosen, suitable) = (Set(clearing.nodes), self.state.suitableNodes(of: need.worker))
+            let nodes = NodeBitset(capacity: self.state.nodeCount) {
+                suitable.contains($0) ? chosen.contains($0) : need.open.contains($0)
+            }
+            let moved = clearing.jobs.sorted().map { jobs[$0] }
+            if let move = self.trial(need, on: nodes, moving: moved, limit: self.thousandths(of: need.pods)) {
+                return move
+            }
+        }
+        return self.rules.policy.moves == .enabled && need.before == nil ? self.moveOfFix(for: need, mayGo: mayGo) : nil
+    }
+
+    /// The move that the fix `MovePods` names. It also finds a few pods that are in the way without holding whole devices.
+    private mutating func moveOfFix(for need: Need, mayGo: ([PodState]) -> Bool) -> GangMove? {
+        var search = FixSearch(state: self.state, rules: self.rules)
+        guard !search.wouldPlace(need.top),
+            case .movePods(let keys, _)? = search.groupMove(need.top, among: { mayGo([$0]) })
+        else { return nil }
+        return self.trial(
+            need, on: need.open, moving: keys.compactMap(self.snapshot.podIndex).map { [$0] }, limit: .max)
+    }
+
+    // MARK: What the gang needs
+
+    private mutating func need(of gang: PodGroupKey) -> Need? {
+        guard let top = self.snapshot.groupIndex(of: gang) else { return nil }
+        let (all, members) = (self.snapshot.pods, self.state.groups.pods(below: top))
+        let pods = members.filter { all[$0].schedulingPhase == .pending }
+        guard let worker = pods.max(by: { all[$0].deviceThousandths < all[$1].deviceThousandths }) else { return nil }
+        let workers = pods.filter { all[$0].deviceCount > 0 }
+        let placedCount = workers.count { self.state.node(of: $0) != nil }
+        let missingCount = self.state.groups.podMinimum(of: top) - members.count { all[$0].node != nil }
+        var open = self.state.everyNode
+        for held in self.plan.reservations where held.standIn == nil && held.group != gang {
+            for node in held.nodes.compactMap(self.snapshot.nodeIndex) { open.remove(node) }
+        }
+        return Need(
+            top: top, pods: pods, worker: worker,
+            workerCount: placedCount > 0 ? placedCount : max(0, missingCount - (pods.count - workers.count)),
+            before: placedCount > 0 ? self.plan.groups.first { $0.group == gang } : nil, open: open,
+            racks: Racks(for: worker, &self.state))
+    }
+
+    /// The axis on which all workers need one domain.
+    private func requiredAxis(of need: Need) -> TopologyAxis? {
+        let groups = self.state.groups
+        let own =
+            groups.segments(of: need.top).isEmpty ? groups.groups[groups.leafByPod[need.worker]].requiredAxis : nil
+        return own ?? groups.groups[need.top].requiredAxis
+    }
+
+    /// The ways to divide the workers, best first: their segments, equal parts in the fewest racks, or only what they require.
+    private mutating func layouts(of need: Need) -> [[Clearing.Part]] {
+        let (groups, pods) = (self.state.groups, self.snapshot.pods)
+        let segments = groups.segments(of: need.top).map { segment in
+            Clearing.Part(
+                podCount: groups.pods(below: segment).count { pods[$0].deviceCount > 0 && pods[$0].node == nil },
+                domainByNode: groups.groups[segment].requiredAxis.map { self.state.domainNumbers($0) })
+        }.filter { $0.podCount > 0 }
+        guard segments.isEmpty else { return [segments.sorted { $0.podCount > $1.podCount }] }
+        var layouts: [[Clearing.Part]] = []
+        if let racks = need.racks {
+            var mostDevices = 0
+            self.state.suitableNodes(of: need.worker).forEach {
+                mostDevices = max(mostDevices, self.state.deviceCounts(on: $0).all)
+            }
+            let perRack = racks.size * max(1, mostDevices / pods[need.worker].deviceCount)
+            let count = (need.workerCount + perRack - 1) / perRack
+            layouts.append(
+                (0..<count).reversed().map {
+                    Clearing.Part(podCount: (need.workerCount + $0) / count, domainByNode: racks.byNode)
+                })
+        }
+        guard need.before == nil else { return layouts }
+        return layouts + [
+            [
+                Clearing.Part(
+                    podCount: need.workerCount,
+                    domainByNode: self.requiredAxis(of: need).map { self.state.domainNumbers($0) })
+            ]
+        ]
+    }
+
+    // MARK: What may go
+
+    /// The places on each node, and the jobs that they name. Empty if the idle devices are too few for the gang.
+    private mutating func offers(
+        for need: Need, mayGo: ([PodState]) -> Bool
+    ) -> (offers: [Clearing.Offer], jobs: [[Int]]) {
+        let start = self.state.checkpoint
+        defer { self.state.rollback(to: start) }
+        for pod in need.pods { self.state.release(pod) }
+        let size = self.snapshot.pods[need.worker].deviceCount
+        var idleCount = 0
+        need.open.forEach { idleCount += self.state.deviceCounts(on: $0).idle }
+        guard size > 0, need.workerCount > 0, idleCount >= size * need.workerCount else { return ([], []) }
+        var (offers, jobs) = ([Clearing.Offer](), [[Int]]())
+        // -1 for a pod that stays.
+        var jobByPod = [Int?](repeating: nil, count: self.snapshot.pods.count)
+        var nodes = self.state.suitableNodes(of: need.worker)
+        nodes.formIntersection(need.open)
+        let limit = self.thousandths(of: need.pods)
+        nodes.forEach { node in
+            let (idle, all) = self.state.deviceCounts(on: node)
+            var (freed, movable) = (idle, [Int]())
+            for pod in self.state.pods(on: node) where self.snapshot.pods[pod].deviceCount > 0 {
+                if jobByPod[pod] == nil {
+                    let top = self.state.groups.topGroupByPod[pod]
+                    let job = top < 0 ? [pod] : self.state.groups.pods(below: top)
+                    let goes =
+                        self.isMovable(job, for: need, ofSize: limit) && mayGo(job.map { self.snapshot.pods[$0] })
+                    for member in job { jobByPod[member] = goes ? jobs.count : -1 }
+                    if goes { jobs.append(job) }
+                }
+                guard let job = jobByPod[pod], job >= 0 else { continue }
+                freed = min(all, freed + self.snapshot.pods[pod].deviceCount)
+                if !movable.contains(job) { movable.append(job) }
+            }
+            if idle >= size { offers.append(Clearing.Offer(node: node, podCount: idle / size, jobs: [])) }
+            if freed / size > idle / size {
+                offers.append(Clearing.Offer(node: node, podCount: freed / size - idle / size, jobs: movable))
+            }
+        }
+        return (offers, jobs)
+    }
+
+    private mutating func isMovable(_ job: [Int], for need: Need, ofSize limit: Int) -> Bool {
+        let (pods, rules) = (self.snapshot.pods, self.rules)
+        let runs = job.allSatisfy {
+            pods[$0].node != nil && pods[$0].priority <= pods[need.worker].priority
+                && !rules.isPreemptedRepeatedly(pods[$0])
+                && pods[$0].runTime.expectedEnd(atSeconds: rules.now) ?? .max > rules.now + Self.lastSeconds
+        }
+        let size = self.thousandths(of: job)
+        return runs && (size < limit || size == limit && self.state.isSpread(job, over: need.racks))
+    }
+
+    private func thousandths(of pods: [Int]) -> Int { pods.reduce(0) { $0 + self.snapshot.pods[$1].deviceThousandths } }
+
+    // MARK: The trial
+
+    /// Places the gang on these nodes, and the jobs that are then in its way elsewhere.
+    ///
+    /// - Parameter limit: The most thousandths of a device that may move.
+    private mutating func trial(_ need: Need, on nodes: NodeBitset, moving jobs: [[Int]], limit: Int) -> GangMove? {
+        guard !jobs.isEmpty else { return nil }
+        var changes = SnapshotChanges()
+        changes.pods = (need.pods + jobs.joined()).sorted().map { index in
+            var pod = self.snapshot.pods[index]
+            if pod.node != nil { pod.startAgain() }
+            pod.nominatedNode = nil
+            return pod
+        }
+        var state = self.state
+        state.update(changes)
+        state.nowSeconds = self.rules.now
+        var query = PreemptionSearch.query
+        query.nodes = nodes
+        let placed = DemandUnit.Subject.group(need.top).place(on: &state, query)
+        guard placed.count >= need.before?.placedCount ?? 1,
+            need.before == nil || !state.isSpread(placed, over: need.racks)
+        else { return nil }
+        let moved = jobs.sorted { self.thousandths(of: $0) > self.thousandths(of: $1) }.filter {
+            !self.restore($0, in: &state)
+        }
+        guard moved.count == jobs.count else { return self.trial(need, on: nodes, moving: moved, limit: limit) }
+        guard self.thousandths(of: Array(moved.joined())) <= limit, self.rehouse(moved, for: need, in: &state) else {
+            return nil
+        }
+        let steps = moved.joined().compactMap { pod -> GangMove.Step? in
+            guard let from = self.snapshot.pods[pod].node, let to = state.node(of: pod) else { return nil }
+            return GangMove.Step(self.snapshot.pods[pod].key, from: from, to: self.snapshot.nodes[to].name)
+        }
+        var (ranks, predictor) = (MemberRanks(state.groups), AllReducePredictor?.none)
+        let members = state.groups.pods(below: need.top)
+        var cycle = PlanningCycle(deciding: state, self.configuration, atSeconds: self.rules.now)
+        let after = cycle.placement(of: need.top, pods: members, &predictor, &ranks)
+        return GangMove(
+            steps: steps, places: placed.map { cycle.assignment(of: $0) }, before: need.before, after: after)
+    }
+
+    /// Puts the job back on its own nodes, if it still fits there.
+    private func restore(_ job: [Int], in state: inout SolverState) -> Bool {
+        let start = state.checkpoint
+        for pod in job {
+            guard let node = self.state.node(of: pod), let place = state.fit(pod, on: node) else {
+                state.rollback(to: start)
+                return false
+            }
+            state.assume(pod, place)
+        }
+        return true
+    }
+
+    /// Places the jobs again. The gangs that must stay close choose first.
+    private mutating func rehouse(_ jobs: [[Int]], for need: Need, in state: inout SolverState) -> Bool {
+        let staysClose = jobs.map { $0.count > 1 && !self.state.isSpread($0, over: need.racks) }
+        var query = PreemptionSearch.query
+        query.nodes = need.open
+        return (jobs.indices.filter { staysClose[$0] } + jobs.indices.filter { !staysClose[$0] }).allSatisfy { index in
+            let (job, top) = (jobs[index], state.groups.topGroupByPod[jobs[index][0]])
+            let placed = (job.count > 1 ? DemandUnit.Subject.group(top) : .pod(job[0])).place(on: &state, query)
+            return placed.count == job.count && !(staysClose[index] && state.isSpread(job, over: need.racks))
+        }
+    }
+}

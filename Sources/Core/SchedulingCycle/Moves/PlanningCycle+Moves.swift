@@ -1,0 +1,52 @@
+import PlacementSolver
+import SchedulingModel
+
+/// The part of a move that each cycle does. `MoveSearch` finds the moves.
+extension PlanningCycle {
+    /// See `Plan.spreadGangs`.
+    mutating func spreadGangs() -> [PodGroupKey] {
+        guard self.rules.policy.moves != .never, self.placedPods.count > 1 else { return [] }
+        let members = Dictionary(grouping: self.placedPods) { self.state.groups.topGroupByPod[$0] }
+        return members.keys.filter { top in
+            top >= 0 && !self.state.groups.groups[top].hasIndependentMembers
+                && self.state.groups.pods(below: top).allSatisfy { self.snapshot.pods[$0].node == nil }
+                && self.state.isSpread(members[top] ?? [])
+        }.map { self.state.groups.groups[$0].key }.sorted()
+    }
+
+    /// Gives the gangs for which pods are moved their nodes, before the successors of these pods can take them.
+    ///
+    /// - Returns: The other units, and the gangs whose nodes are lost.
+    mutating func followingMoves(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
+        guard units.contains(where: { $0.ticket.standing == .awaitsMoves }) else { return units }
+        return units.filter { self.rules.cause(for: $0.ticket) != .moves || !self.followMoves(for: $0) }[...]
+    }
+
+    /// Starts the gang if it gains nothing by waiting. Otherwise reserves the nodes to which it is nominated.
+    private mutating func followMoves(for unit: DemandUnit) -> Bool {
+        let pods = self.snapshot.pods
+        let places = unit.pods.compactMap { pod in
+            pods[pod].nominatedNode.flatMap(self.snapshot.nodeIndex).map { (pod: pod, node: $0) }
+        }
+        let leaving = Set(places.map(\.node)).sorted().flatMap { self.state.pods(on: $0) }.filter { pods[$0].isLeaving }
+        let start = self.state.checkpoint
+        let fitting = unit.subject.place(on: &self.state, self.gangQuery)
+        let gainsByWaiting = !leaving.isEmpty && (fitting.count < places.count || self.state.isSpread(fitting))
+        self.state.rollback(to: start)
+        guard gainsByWaiting else {
+            _ = self.placeAlone(unit)
+            return unit.pods.contains { self.state.node(of: $0) != nil }
+        }
+        guard self.hold(ReservationSearch.Result(places: places, awaited: leaving), for: unit, becauseOf: .moves) else {
+            return false
+        }
+        let detail = "Berth is moving other pods off the nodes that it has reserved for the gang"
+        self.explainer.note(
+            unit.pods, Diagnosis.Explanation(reason: .nodesReserved, evidence: Evidence(detail: detail)))
+        self.explainer.setFix(
+            .waitForTermination(
+                pods: leaving.map { pods[$0].key }.sorted(), nodes: Set(leaving.compactMap { pods[$0].node }).sorted()),
+            of: unit.pods)
+        return true
+    }
+}

@@ -1,0 +1,68 @@
+import Testing
+
+@Suite("Plans on NVLink cliques")
+struct CliqueTests {
+    /// Cliques of four nodes with that many free ones. Each other node has one Job.
+    private static func fleet(free: [Int], zones: Int = 1, annotations: String = "") -> [String] {
+        free.enumerated().flatMap { clique, count in
+            (0..<4).flatMap { number in
+                let name = "c\(clique)-\(number)"
+                let node = SmallPlan.node(
+                    name, labels: "nvidia.com/gpu.clique: c\(clique).1, topology.kubernetes.io/zone: z\(clique % zones)"
+                )
+                let pod = SmallPlan.object(
+                    "v1/Pod", "on-\(name)", isExported: true,
+                    metadata: "annotations: {\(annotations)}, \(SmallPlan.ownedBy("Trainer/\(name)"))",
+                    "schedulerName: berth, nodeName: \(name), \(SmallPlan.containers(gpus: 8))")
+                return number < count ? [node] : [node, pod]
+            }
+        }
+    }
+
+    private static func gang(of size: Int, annotations: String = "") -> String {
+        SmallPlan.object(
+            "batch/v1/Job", "train",
+            "completionMode: Indexed, completions: \(size), parallelism: \(size), template: {metadata: {annotations: {\(annotations)}}, "
+                + "spec: {restartPolicy: Never, \(SmallPlan.containers(gpus: 8))}}")
+    }
+
+    private static func counts(_ plan: SmallPlan) -> [Substring: Int] {
+        Dictionary(grouping: plan.placed.values) { $0.prefix(2) }.mapValues(\.count)
+    }
+
+    @Test("a single pod spares the whole clique", arguments: [1, 2])
+    func single(zones: Int) {
+        #expect(
+            Self.counts(
+                SmallPlan(Self.fleet(free: [4, 2, 0, 3], zones: zones) + [SmallPlan.pod("one", on: nil, gpus: 8)])) == [
+                    "c1": 1
+                ])
+    }
+
+    @Test(
+        "a gang over two cliques is split evenly where that fits",
+        arguments: [([4, 4], [3, 3]), ([4, 2, 4], [3, 3]), ([4, 2], [2, 4])])
+    func even(free: [Int], parts: [Int]) {
+        #expect(Self.counts(SmallPlan(Self.fleet(free: free) + [Self.gang(of: 6)])).values.sorted() == parts)
+    }
+
+    @Test(
+        "the plan shows the moves and the all-reduce time, if the jobs have checkpoints",
+        arguments: ["", "berth.dev/topology-required: nvlink"])
+    func moves(annotations: String) {
+        let objects =
+            Self.fleet(free: [3, 1], annotations: "berth.dev/checkpoint-every: 30m") + [
+                Self.gang(of: 4, annotations: annotations)
+            ]
+        let table = SmallPlan(objects, atSeconds: 1000).table
+        #expect(
+            table.contains("default/on-c0-3 from c0-3 to c1-0")
+                && table.contains("it starts in nvlink c0.1; all-reduce"), "\(table)")
+        #expect(
+            !SmallPlan(objects, configuration: "queue: {moves: never}", atSeconds: 1000).table.contains("with moves"))
+        #expect(
+            !SmallPlan(Self.fleet(free: [3, 1]) + [Self.gang(of: 4, annotations: annotations)], atSeconds: 1000).table
+                .contains(
+                    "with moves"))
+    }
+}
