@@ -1,6 +1,6 @@
 # The front door. `make` lists what there is; every target works from a clean clone, without a cluster.
 .DEFAULT_GOAL := help
-.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format api bench bench-latency bench-changes bench-jobs bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
+.PHONY: help setup build debug build-tests test test-core test-all-seeds fuzz fuzz-if-changed package lint format api bench bench-latency bench-changes bench-jobs bench-closeness bench-bill bench-services bench-spot bench-openb bench-openb-small bench-openb-batch bench-growth bench-extender bench-releases bench-instructions demo e2e e2e-nodes check clean
 
 SWIFT ?= swift
 # The first of the simulation seeds that `make check` runs: others every time, and printed.
@@ -71,6 +71,9 @@ bench-changes: build ## the controller's CPU time for a new pod or node, at 10,0
 
 bench-jobs: build ## replay the job lists in LISTS=folder and print the waits (ARGS: see the script)
 	@Scripts/bench_jobs.py .build/release/berth $(LISTS) $(ARGS)
+
+bench-closeness: build ## replay the job lists in LISTS=folder on racks and cliques, with and without moves (ARGS: see the script)
+	@Scripts/bench_closeness.py .build/release/berth $(LISTS) $(ARGS)
 
 bench-bill: build ## price the job lists in LISTS=folder on the spot traces in TRACES=folder
 	@Scripts/bench_bill.py .build/release/berth $(LISTS) $(TRACES)

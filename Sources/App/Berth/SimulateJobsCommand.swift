@@ -31,6 +31,13 @@ struct SimulateJobsCommand: ParsableCommand {
     @Option(help: "The number of nodes, up to 20000. Optional with pools.")
     var nodes: Int?
 
+    @Option(help: "The nodes with their racks or cliques: a table with node, domain and gpus.", completion: .file())
+    var nodeList: String?
+
+    @Option(
+        help: "A gang in more racks than it needs runs longer by this share. Default: 0.1 with --node-list, or else 0.")
+    var spreadSlowdown: Double?
+
     @Option(help: "The number of GPUs in each node, up to 64. Default: 8, or without --nodes the most of any pool.")
     var gpusPerNode: Int?
 
@@ -80,6 +87,14 @@ struct SimulateJobsCommand: ParsableCommand {
         guard (1...1_000_000).contains(self.servers ?? 1) else {
             throw ValidationError("--servers must be from 1 to 1000000.")
         }
+        guard (0...1).contains(self.spreadSlowdown ?? 0) else {
+            throw ValidationError("--spread-slowdown must be from 0 to 1, such as 0.1 for 10 %.")
+        }
+        if self.nodeList != nil,
+            try self.nodes != nil || self.gpusPerNode != nil || self.faults != nil || self.wait() != .none
+        {
+            throw ValidationError("With --node-list, leave out --nodes, --gpus-per-node, --faults and --topology-wait.")
+        }
         if try self.wait().percent > 0, !self.declaredRunTimes {
             throw ValidationError("--topology-wait with a percentage needs --declared-run-times.")
         }
@@ -104,6 +119,7 @@ struct SimulateJobsCommand: ParsableCommand {
         let progress = ProgressLine(afterSeconds: 1)
         var run = JobsRun(jobsFile: self.jobs, nodeCount: self.nodes)
         (run.gpusPerNode, run.spotFolder, run.ledgerFile) = (self.gpusPerNode, self.spot, self.ledger)
+        (run.nodeListFile, run.spreadSlowdown) = (self.nodeList, self.spreadSlowdown)
         run.configurationFile = self.config
         run.scheduleFile = self.schedule
         run.declaresRunTimes = self.declaredRunTimes

@@ -14,15 +14,16 @@ struct JobsReport {
     /// Nil if nodes are bought.
     private let use: ClusterUse?
     private let bill: BillReport?
-    /// Nil if nodes are bought.
+    /// Nil if nodes are bought or listed.
     private let baseline: BaselineReport?
+    var delays: DelayFigures?
     private let estimates: EstimateFigures?
     private let failures: FailuresReport?
     private let sizes: [Row]
     private let owners: [Row]
 
     init(_ outcomes: [JobOutcome], on cluster: JobCluster, bill: BillReport?, seed: UInt64) {
-        self.baseline = bill == nil ? BaselineReport(outcomes, on: cluster, seed: seed) : nil
+        self.baseline = bill == nil && cluster.nodeList == nil ? BaselineReport(outcomes, on: cluster, seed: seed) : nil
         self.bill = bill
         self.cluster = cluster
         self.total = JobFigures(outcomes)
@@ -38,6 +39,7 @@ struct JobsReport {
     var table: String {
         var lines = self.total.map { [self.verdict($0)] } ?? []
         if let failures { lines.append(failures.line) }
+        if let delays { lines += Self.lines(of: delays) }
         if let overall = self.use?.overall {
             let waiting = self.use?.whileJobsWait.map { ", and \(NumberText.percent($0)) while jobs waited" } ?? ""
             lines.append("GPUs in use until the last submission: \(NumberText.percent(overall))\(waiting).")
@@ -57,6 +59,18 @@ struct JobsReport {
             lines.append("  and \(self.owners.count - Self.shownOwners) more with shorter waits; -o json has all")
         }
         return lines.joined(separator: "\n") + "\n"
+    }
+
+    private static func lines(of delays: DelayFigures) -> [String] {
+        let large = delays.ofLargeGangsHours.map {
+            ", and \(NumberText.number($0, 2)) h for gangs of \(DelayFigures.largeGangNodeCount) nodes or more"
+        }
+        return [
+            "Delay per GPU: \(NumberText.number(delays.perGPUHours, 2)) h\(large ?? ""). Restarts in 100 jobs: \(NumberText.number(delays.restartsPer100Jobs, 1)).",
+            delays.closeShare.map {
+                "GPU time of gangs in the fewest racks, or within their segments: \(NumberText.percent($0))."
+            },
+        ].compactMap(\.self)
     }
 
     private func verdict(_ total: JobFigures) -> String {
@@ -88,8 +102,18 @@ struct JobsReport {
             .init("sizes", .object(self.sizes.map { .init($0.name, .object($0.figures.reportedWaits)) })),
             .init("owners", .object(self.owners.map { .init($0.name, .object($0.figures.reportedWaits)) })),
         ]
-        let more = self.bill?.members ?? self.baseline.map { [$0.member] } ?? []
+        var more = self.bill?.members ?? self.baseline.map { [$0.member] } ?? []
+        if let delays { more.append(.init("delays", Self.value(of: delays))) }
         return ReportValue.object(members + more + (self.failures.map { [$0.member] } ?? [])).text(lineDepth: 2) + "\n"
+    }
+
+    private static func value(of delays: DelayFigures) -> ReportValue {
+        .object([
+            .init("perGPUHours", .rounded(delays.perGPUHours)),
+            .init("largeGangHours", delays.ofLargeGangsHours.map(ReportValue.rounded) ?? .null),
+            .init("closePercent", Self.percent(delays.closeShare)),
+            .init("restartsPer100Jobs", .rounded(delays.restartsPer100Jobs)),
+        ])
     }
 
     private static func value(of estimates: EstimateFigures) -> ReportValue {

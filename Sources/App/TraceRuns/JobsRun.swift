@@ -13,6 +13,10 @@ package struct JobsRun {
     private let nodeCount: Int?
     /// Nil: those of the pools' largest machine, or else 8.
     package var gpusPerNode: Int?
+    /// The table of the nodes, in place of their number.
+    package var nodeListFile: String?
+    /// See `JobReplay.Setup`. Nil: a tenth with a list of nodes, and otherwise none.
+    package var spreadSlowdown: Double?
     /// The folder with the spot capacity of each zone.
     package var spotFolder: String?
     /// The file to which the bought machines and the jobs' runs are written.
@@ -38,16 +42,25 @@ package struct JobsRun {
         do {
             var warnings = ""
             let settings = try BerthConfiguration.read(at: self.configurationFile) { warnings += $0 }
-            let cluster = try self.cluster(settings, &warnings)
+            var cluster = try self.cluster(settings, &warnings)
             if let problem = self.usageProblem(cluster) { return .failed(.usage, ["error: \(problem)"]) }
             let text = try TraceFile.text(at: self.jobsFile)
             let list = try JobList(file: self.jobsFile, text: PhillyLog.table(text, of: self.jobsFile) ?? text)
+            let hasSegments = list.jobs.contains { $0.segmentSize > 0 }
+            if let nodeListFile {
+                var nodes = try NodeList(file: nodeListFile, text: TraceFile.text(at: nodeListFile))
+                nodes.areCliques = hasSegments
+                cluster = JobCluster(nodes)
+            } else if hasSegments {
+                warnings += "warning: segments need --node-list, and are ignored\n"
+            }
             var setup = JobReplay.Setup(
                 try self.runnableJobs(of: list, on: cluster, &warnings), on: cluster,
                 configuration: ControlLoopConfiguration(settings))
             setup.declaresRunTimes = self.declaresRunTimes
             setup.assumesCheckpoints = settings.capacity.assumesCheckpoints
             setup.topologyWait = self.topologyWait
+            setup.spreadSlowdown = self.spreadSlowdown ?? (self.nodeListFile == nil ? 0 : 0.1)
             if let spotFolder {
                 setup.spotCapacities = try SpotTraceFolder(path: spotFolder).capacities(of: cluster.spotZones)
             }
@@ -76,9 +89,12 @@ package struct JobsRun {
 
     private func usageProblem(_ cluster: JobCluster) -> String? {
         guard cluster.pools.isEmpty else {
+            if self.nodeListFile != nil || self.spreadSlowdown != nil {
+                return "--node-list and --spread-slowdown need a --config without pools"
+            }
             return self.topologyWait != .none ? "--topology-wait needs racks, and a replay with pools has none" : nil
         }
-        if self.nodeCount == nil { return "give --nodes, or a --config with pools" }
+        if self.nodeCount == nil, self.nodeListFile == nil { return "give --nodes, or a --config with pools" }
         return self.spotFolder == nil && self.ledgerFile == nil ? nil : "--spot and --ledger need a --config with pools"
     }
 
@@ -89,7 +105,7 @@ package struct JobsRun {
             }
             return self.output == .json ? report.json : report.table
         }
-        var inputs = [self.jobsFile, self.configurationFile].compactMap(\.self)
+        var inputs = [self.jobsFile, self.nodeListFile, self.configurationFile].compactMap(\.self)
         inputs += try self.spotFolder.map(InputFile.paths) ?? []
         for file in [self.scheduleFile, self.ledgerFile].compactMap(\.self) {
             try TraceFile.checkOutput(file, inputs: inputs)
@@ -97,14 +113,20 @@ package struct JobsRun {
         }
         let onDemand = BillWithoutSpot(setup)
         let (outcomes, machines) = try self.replay(setup)
-        if let scheduleFile { try TraceFile.write(Self.schedule(of: outcomes).utf8, to: scheduleFile) }
+        let showsRuns =
+            self.nodeListFile != nil || self.spreadSlowdown != nil || setup.jobs.contains { $0.isRestartable == true }
+        if let scheduleFile {
+            try TraceFile.write(
+                Self.schedule(of: outcomes, on: setup.cluster, hasAllRuns: showsRuns).utf8, to: scheduleFile)
+        }
         if let ledgerFile { try TraceFile.write(BillReport.ledger(of: outcomes, machines).utf8, to: ledgerFile) }
         let bill =
             setup.cluster.pools.isEmpty
             ? nil
             : BillReport(
                 bill: Bill(outcomes, machines: machines, on: setup.cluster), onDemand: onDemand.wait())
-        let report = JobsReport(outcomes, on: setup.cluster, bill: bill, seed: self.seed)
+        var report = JobsReport(outcomes, on: setup.cluster, bill: bill, seed: self.seed)
+        if showsRuns { report.delays = DelayFigures(outcomes, on: setup.cluster) }
         return self.output == .json ? report.json : report.table
     }
 
@@ -112,13 +134,17 @@ package struct JobsRun {
         of list: JobList, on cluster: JobCluster, _ warnings: inout String
     ) throws(InputError) -> [Job] {
         let most = cluster.largestJobGPUs
-        let jobs = list.jobs.filter { $0.gpus > 0 && $0.gpus <= most }
+        let jobs = list.jobs.filter { $0.gpus > 0 && $0.gpus <= most && cluster.hasDomains(for: $0) }
         let limit = cluster.pools.isEmpty ? "the cluster" : "the pools' maxNodes allow"
         let leftOut = [
             (list.textLineCount, "lines of text below a table"), (list.repeatedCount, "repeated rows"),
             (list.neverStartedCount, "jobs that never started"), (list.withoutEndCount, "jobs without an end"),
             (list.jobs.count { $0.gpus == 0 }, "jobs without GPUs"),
             (list.jobs.count { $0.gpus > most }, "jobs that are larger than \(limit)"),
+            (
+                list.jobs.count { $0.gpus > 0 && $0.gpus <= most && !cluster.hasDomains(for: $0) },
+                "jobs whose segments do not fit in the cliques"
+            ),
         ].filter { $0.0 > 0 }
         guard !jobs.isEmpty else {
             let reasons = leftOut.map { "; \($1): \($0)" }.joined()
@@ -157,13 +183,17 @@ package struct JobsRun {
         }
     }
 
-    /// A job that was started again is listed with its last start.
-    private static func schedule(of outcomes: [JobOutcome]) -> String {
-        let rows = outcomes.compactMap { outcome in
-            outcome.runs.last.map { run in
-                [outcome.job.name, String(run.startSeconds), run.nodes.map { String($0) }.joined(separator: " ")]
+    /// - Parameter hasAllRuns: If false, a job is listed with its last start, and without an end.
+    private static func schedule(of outcomes: [JobOutcome], on cluster: JobCluster, hasAllRuns: Bool) -> String {
+        let rows = outcomes.flatMap { outcome in
+            outcome.runs.suffix(hasAllRuns ? .max : 1).map { run in
+                let nodes = run.nodes.map { cluster.nodeList?.names[$0] ?? String($0) }
+                return [
+                    outcome.job.name, String(run.startSeconds), nodes.joined(separator: " "), String(run.endSeconds),
+                ]
             }
         }
-        return ([["job", "start", "nodes"]] + rows).map(CSVText.line).joined()
+        return ([["job", "start", "nodes", "end"]] + rows).map { CSVText.line($0.dropLast(hasAllRuns ? 0 : 1)) }
+            .joined()
     }
 }

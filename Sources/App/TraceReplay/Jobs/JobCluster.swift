@@ -12,12 +12,19 @@ package struct JobCluster: Sendable {
     /// Built for `zoneTopology`.
     package let pools: [NodePool]
     let resource: ResourceName
+    /// Nil if the nodes are only counted.
+    package private(set) var nodeList: NodeList?
 
     package init(nodeCount: Int, gpusPerNode: Int = 8, pools: [NodePool] = []) {
         self.nodeCount = nodeCount
         self.gpusPerNode = gpusPerNode
         self.pools = pools
         self.resource = Self.largestMachine(of: pools)?.resource ?? .nvidiaGPU
+    }
+
+    package init(_ nodes: NodeList) {
+        self.init(nodeCount: nodes.names.count, gpusPerNode: nodes.gpusPerNode)
+        self.nodeList = nodes
     }
 
     /// The accelerators of the offering that has the most. Jobs request that kind.
@@ -65,11 +72,16 @@ package struct JobCluster: Sendable {
     /// The topology of a cluster with pools. Its own nodes make one more zone.
     package static let zoneTopology = Topology(levels: [TopologyLevel(name: "zone", labelKey: Self.zoneLabel)])
 
-    var topology: Topology { self.pools.isEmpty ? Self.rackTopology : Self.zoneTopology }
+    var topology: Topology {
+        guard let nodeList else { return self.pools.isEmpty ? Self.rackTopology : Self.zoneTopology }
+        return Topology(levels: Array(Self.rackTopology.levels.suffix(nodeList.areCliques ? 0 : 1)))
+    }
 
     func node(_ index: Int, isFaulty: Bool = false) -> NodeState {
-        let (block, rack) = (Self.padded(index / Self.nodesPerBlock), Self.padded(index / Self.nodesPerRack))
-        let path = self.pools.isEmpty ? ["block-" + block, "rack-" + rack] : ["(own)"]
+        let (block, rack) = (Self.padded(index / Self.nodesPerBlock), Self.padded(self.rack(of: index)))
+        let path =
+            self.pools.isEmpty
+            ? Array(["block-" + block, "rack-" + rack].suffix(self.topology.levels.count)) : ["(own)"]
         let pool = DevicePool(
             resource: self.resource, kind: .exclusive, product: "GPU", deviceCount: self.gpusPerNode, chooser: .planner)
         var node = NodeState(
@@ -77,6 +89,7 @@ package struct JobCluster: Sendable {
             labels: Dictionary(uniqueKeysWithValues: zip(self.topology.levels.map(\.labelKey), path)),
             allocatable: ResourceAmounts([.pods: 110, self.resource: Int64(self.gpusPerNode)]), devicePools: [pool],
             topologyPath: path)
+        if self.nodeList?.areCliques == true { node.nvlinkDomain = rack }
         if isFaulty { node.healthFacts.reports = [HealthReport(.fault, signal: "Fault", text: "Fault=True")] }
         return node
     }
@@ -106,16 +119,19 @@ package struct JobCluster: Sendable {
         group?.topologyWait = wait
     }
 
-    /// Gives a job's pods what they need on bought nodes: one zone, the pools' tolerations, and an identity that
-    /// outlasts their restarts, as the pods of a Job have.
-    func prepareForPools(_ group: inout PodGroup?, _ pods: inout [PodState], named name: String) {
+    /// Gives a job an identity that outlasts its restarts, as a Job has.
+    static func identify(_ group: inout PodGroup?, _ pods: inout [PodState], as name: String) {
         group?.key = PodGroupKey(namespace: pods[0].key.namespace, name: name)
-        group?.topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
-        let tolerations = self.tolerations
         for rank in pods.indices {
             (pods[rank].group, pods[rank].controllerName, pods[rank].labels["job"]) = (group?.key, name, name)
-            if !tolerations.isEmpty { pods[rank].constraints.tolerations = tolerations }
         }
+    }
+
+    /// Gives a job's pods what they need on bought nodes: one zone, and the pools' tolerations.
+    func prepareForPools(_ group: inout PodGroup?, _ pods: inout [PodState]) {
+        group?.topology = [TopologyConstraint(axis: .level(0), isRequired: true)]
+        let tolerations = self.tolerations
+        for rank in pods.indices where !tolerations.isEmpty { pods[rank].constraints.tolerations = tolerations }
     }
 
     /// For the taints of the pools.

@@ -27,6 +27,8 @@ struct JobColumns {
     let hasResourceLists: Bool
     let checkpoint: String?
     let retries: String?
+    let segment: String?
+    let restartable: String?
 
     /// Whether the cells name at least two of submission, duration and GPUs.
     static func isHeader(_ cells: [String]) -> Bool {
@@ -57,6 +59,7 @@ struct JobColumns {
             find(["checkpoints", "checkpointevery", "checkpointinterval"]),
             find(["retries", "backofflimit", "maxretries"])
         )
+        (self.segment, self.restartable) = (find(["segment", "segmentsize"]), find(["restartable"]))
         guard self.hasIDs || !self.hasResourceLists else {
             throw table.missing("JobID", expected: "a header with JobID, which tells jobs from their steps")
         }

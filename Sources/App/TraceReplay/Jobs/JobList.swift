@@ -13,6 +13,10 @@ package struct Job: Hashable, Sendable {
     package var checkpointSeconds: Int64?
     /// How many pods the job may lose, like a Job's `backoffLimit`. Nil: any number.
     package var retries: Int?
+    /// How many consecutive members must be in one clique; 0 for none.
+    package var segmentSize = 0
+    /// Whether the job may be moved, and may borrow reserved nodes until they are needed. Nil if the list does not say.
+    package var isRestartable: Bool?
 
     package init(
         name: String, team: String = "", user: String = "", submitSeconds: Int64, durationSeconds: Int64, gpus: Int

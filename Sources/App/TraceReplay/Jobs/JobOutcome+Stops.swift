@@ -11,12 +11,14 @@ extension JobOutcome {
     func setStopCost(of pods: inout [PodState], named name: String, assumesCheckpoints: Bool) {
         let left = self.job.retries.map { $0 - self.lostPodCount }
         var cost = StopCost(self.job.checkpointSeconds == 0 && !assumesCheckpoints ? .noCheckpoints : .lostWorkHours)
-        if let seconds = self.job.checkpointSeconds, seconds > 0 {
+        let usual = self.job.isRestartable == true ? JobReplay.Checkpoints().intervalSeconds : nil
+        if let seconds = self.job.checkpointSeconds ?? usual, seconds > 0 {
             cost.ownCause = .checkpoints(seconds: Int32(clamping: seconds))
         }
         if left == 0 { cost.ownCause = .noRetries } else if left ?? .max < pods.count { cost.sharedCause = .noRetries }
         let retries = left.map { JobRetries(job: name, evictionsLeft: $0, lossCount: self.lostPodCount) }
         for rank in pods.indices { (pods[rank].stopCost, pods[rank].jobRetries) = (cost, retries) }
+        for rank in pods.indices where self.job.isRestartable == false { pods[rank].refusesDisruption = true }
     }
 
     /// - Returns: Whether the job goes on.

@@ -1,4 +1,5 @@
 package import ControlLoop
+import SchedulingCycle
 package import SchedulingModel
 
 extension JobReplay {
@@ -32,6 +33,8 @@ extension JobReplay {
         package var assumesCheckpoints = false
         /// How long each gang waits for one rack or block.
         package var topologyWait = TopologyWait.none
+        /// A gang in more racks than it needs runs longer by this share.
+        package var spreadSlowdown = 0.0
         /// Whether each large gang asks for one spare node.
         package var asksForSpares = false
         /// In any order. Those of one node do not overlap.
@@ -50,6 +53,11 @@ extension JobReplay {
             self.jobs = jobs
             self.cluster = cluster
             self.configuration = configuration
+            if configuration.planner.queue.moves == .withCheckpoints,
+                !jobs.contains(where: { $0.isRestartable == true })
+            {
+                self.configuration.planner.queue.moves = .never
+            }
         }
     }
 }

@@ -17,12 +17,18 @@ package struct JobReplay: LoopReplay {
     /// How long after the last job machines may go by themselves. The pools keep the others for good.
     private static let closingSeconds: Int64 = 3600
 
+    /// What a restart adds to the work of a job that is `restartable`, and states no interval for its checkpoints.
+    private static let restartSeconds: Int64 = 720
+
     /// The present pods of a job.
     private struct Attempt {
-        let group: PodGroupKey?
+        /// The top-level group is first.
+        let groups: [PodGroupKey]
         var pods: [ObservedPod]
         /// The length of the run, if nothing interrupts it.
         var seconds: Int64
+        /// The run takes this many times `seconds`.
+        var pace = 1.0
         /// Since when the other members have waited for the successor of a lost one.
         var stalledSinceSeconds: Int64?
         /// Whether the loop has told a pod to write a checkpoint.
@@ -34,6 +40,7 @@ package struct JobReplay: LoopReplay {
     private let assumesCheckpoints: Bool
     private let asksForSpares: Bool
     private let topologyWait: TopologyWait
+    private let spreadSlowdown: Double
     private let calmSecondsBetweenAnalyses: Int64
     /// Until when analyses follow each other at the usual pace.
     private var hurriesUntilSeconds = Int64.min
@@ -66,6 +73,7 @@ package struct JobReplay: LoopReplay {
         self.assumesCheckpoints = setup.assumesCheckpoints
         self.asksForSpares = setup.asksForSpares
         self.topologyWait = setup.topologyWait
+        self.spreadSlowdown = setup.spreadSlowdown
         self.calmSecondsBetweenAnalyses = setup.calmSecondsBetweenAnalyses
         self.checkpoints = setup.checkpoints
         self.loop = Self.loop(setup.configuration)
@@ -153,6 +161,7 @@ package struct JobReplay: LoopReplay {
             }
             self.show(self.cloud?.perform(action, atSeconds: self.now) ?? [])
         }
+        if self.loop.isAnalysisAwaited { self.nextAnalysisSeconds = min(self.nextAnalysisSeconds, self.now + 1) }
         self.noteEstimates()
     }
 
@@ -225,6 +234,9 @@ package struct JobReplay: LoopReplay {
             pod.state.nominatedNode = nil
             pod.state.runTime.startSeconds = Self.epochSeconds + self.now
             pod.state.holdDevices(of: assignment)
+            (pod.state.runTime.borrowedUntilSeconds, pod.followsMove) = (
+                assignment.borrowedUntilSeconds, assignment.followsMove
+            )
             self.update(job, rank: rank, to: pod, by: action)
             self.startIfBound(job)
         }
@@ -282,15 +294,15 @@ package struct JobReplay: LoopReplay {
     }
 
     private mutating func createPods(of job: Int, runningFor seconds: Int64) {
-        let (group, pods) = self.newWorkload(of: job, runningFor: seconds)
-        self.attempts[job] = Attempt(group: group?.key, pods: pods, seconds: seconds)
-        if let group { self.events.append(.groupChanged(group)) }
+        let (groups, pods) = self.newWorkload(of: job, runningFor: seconds)
+        self.attempts[job] = Attempt(groups: groups.map(\.key), pods: pods, seconds: seconds)
+        self.events += groups.map(Event.groupChanged)
         for pod in pods { self.show(new: pod, of: job) }
     }
 
     private mutating func newWorkload(
         of job: Int, runningFor seconds: Int64
-    ) -> (group: PodGroup?, pods: [ObservedPod]) {
+    ) -> (groups: [PodGroup], pods: [ObservedPod]) {
         self.version += 1
         let (name, created) = ("job-\(JobCluster.padded(job))-\(self.version)", Self.epochSeconds + self.now)
         var (group, states) =
@@ -307,7 +319,11 @@ package struct JobReplay: LoopReplay {
                 states[rank].runTime.estimateSeconds = work
             }
         }
-        if self.cloud != nil { self.cluster.prepareForPools(&group, &states, named: "job-\(JobCluster.padded(job))") }
+        if self.cloud != nil || self.outcomes[job].job.isRestartable != nil {
+            JobCluster.identify(&group, &states, as: "job-\(JobCluster.padded(job))")
+        }
+        if self.cloud != nil { self.cluster.prepareForPools(&group, &states) }
+        let segments = self.cluster.divide(&group, &states, of: self.outcomes[job].job)
         if self.script == nil {
             self.outcomes[job].setStopCost(
                 of: &states, named: "job-\(JobCluster.padded(job))", assumesCheckpoints: self.assumesCheckpoints)
@@ -317,7 +333,7 @@ package struct JobReplay: LoopReplay {
             if self.cloud != nil { pod.restartsWithGang = true }
             return pod
         }
-        return (group, pods)
+        return (group.map { [$0] + segments } ?? [], pods)
     }
 
     private mutating func show(new pod: ObservedPod, of job: Int) {
@@ -330,8 +346,13 @@ package struct JobReplay: LoopReplay {
         self.endStall(of: job)
         self.reviseSpares(of: job)
         self.script?.noteStart(of: job, pods: attempt.pods, atSeconds: self.now)
-        let end = self.now + attempt.seconds
+
         let nodes = attempt.pods.compactMap { $0.state.node.flatMap { self.nodeByName[$0] } }
+        let pace =
+            self.spreadSlowdown > 0 && self.cluster.isSpread(self.outcomes[job].job, on: nodes)
+            ? 1 + self.spreadSlowdown : 1
+        let end = self.now + Int64((Double(attempt.seconds) * pace).rounded(.up))
+        self.attempts[job]?.pace = pace
         self.outcomes[job].runs.append(JobOutcome.Run(startSeconds: self.now, endSeconds: end, nodes: nodes))
         if attempt.pods.contains(where: { $0.state.runTime.startSeconds != Self.epochSeconds + self.now }) {
             self.outcomes[job].hasStartedInPart = true
@@ -348,10 +369,10 @@ package struct JobReplay: LoopReplay {
 
     /// Ends the job's run, if it has begun. The next one repeats the work since the last checkpoint.
     private mutating func stopRun(of job: Int) {
-        guard let seconds = self.attempts[job]?.seconds,
+        guard let seconds = self.attempts[job]?.seconds, let pace = self.attempts[job]?.pace,
             let position = self.endings.firstIndex(where: { $0.job == job })
         else { return }
-        let left = self.endings.remove(at: position).seconds - self.now
+        let left = Int64((Double(self.endings.remove(at: position).seconds - self.now) / pace).rounded(.up))
         let last = self.outcomes[job].runs.count - 1
         self.outcomes[job].runs[last].endSeconds = self.now
         let interval = self.outcomes[job].job.checkpointSeconds
@@ -363,6 +384,10 @@ package struct JobReplay: LoopReplay {
             let saved = checkpoints.saved(
                 of: max(0, seconds - left - loaded), afterNotice: self.attempts[job]?.hasNotice == true)
             self.attempts[job]?.seconds = seconds - loaded - saved + checkpoints.loadSeconds
+            return
+        }
+        guard self.outcomes[job].job.isRestartable != true else {
+            self.attempts[job]?.seconds = left + Self.restartSeconds
             return
         }
         let costs = self.loop.configuration.interruptions
@@ -390,7 +415,7 @@ package struct JobReplay: LoopReplay {
         guard self.outcomes[job].survives(losing: 1, because: .interrupted) else { return self.deletePods(of: job) }
         self.delete(attempt.pods[rank], of: job)
         var pod = self.newWorkload(of: job, runningFor: attempt.seconds).pods[rank]
-        pod.state.group = attempt.group
+        pod.state.group = attempt.pods[rank].state.group
         self.attempts[job]?.pods[rank] = pod
         self.show(new: pod, of: job)
         // The other members have one retry fewer, too.
@@ -408,8 +433,8 @@ package struct JobReplay: LoopReplay {
         self.reviseSpares(of: job)
         guard let attempt = self.attempts.removeValue(forKey: job) else { return }
         for pod in attempt.pods { self.delete(pod, of: job) }
-        self.script?.noteEnd(of: attempt.group)
-        if let group = attempt.group { self.events.append(.groupRemoved(group)) }
+        self.script?.noteEnd(of: attempt.groups.first)
+        self.events += attempt.groups.reversed().map(Event.groupRemoved)
     }
 
     private mutating func delete(_ pod: ObservedPod, of job: Int) {

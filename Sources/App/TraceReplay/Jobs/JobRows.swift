@@ -66,7 +66,20 @@ struct JobRows {
         if let column = columns.retries, !Self.noValues.contains(self.text(column, row).lowercased()) {
             job.retries = try self.table.number(column, row: row)
         }
+        if let column = columns.segment, !Self.noValues.contains(self.text(column, row).lowercased()) {
+            job.segmentSize = try self.table.number(column, row: row)
+        }
+        if let column = columns.restartable { job.isRestartable = try self.flag(column, row) }
         return .job(job)
+    }
+
+    private func flag(_ column: String, _ row: Int) throws(TraceError) -> Bool {
+        switch self.text(column, row).lowercased() {
+        case "true", "yes": true
+        case "false", "no": false
+        case let text where Self.noValues.contains(text): false
+        default: try self.table.number(column, row: row, in: 0...1) == 1
+        }
     }
 
     private func text(_ column: String?, _ row: Int) -> String {
