@@ -24,6 +24,7 @@ extension GangSearch {
             }
             state.rollback(to: start)
         }
+        guard !able.isEmpty, !self.hasEqualSegments(group, &state) else { return false }
         for cell in able where state.stepsLeft > 0 {
             let nodes = cells.nodes(of: cell)
             if self.placeExhaustively(group, in: nodes, &state) {
@@ -33,6 +34,21 @@ extension GangSearch {
             state.rollback(to: start)
         }
         return false
+    }
+
+    /// Whether all subgroups must be placed, and have equally many equal pods and the same rules. The greedy search is then exact.
+    private func hasEqualSegments(_ group: Int, _ state: inout SolverState) -> Bool {
+        let (tree, children) = (state.groups, state.groups.childrenByGroup[group])
+        guard self.mode == .all, let first = children.first, let pattern = CountableLeaf(group: first, &state) else {
+            return false
+        }
+        return children.allSatisfy { child in
+            tree.groups[child].topology == tree.groups[first].topology && tree.groups[child].exclusiveAxis == nil
+                && state.boundCount(child) == 0
+                && CountableLeaf(group: child, &state).map {
+                    $0.shape == pattern.shape && $0.pods.count == pattern.pods.count
+                } == true
+        }
     }
 
     /// The cells whose free units may be enough for the demand. Fewest free units first if all members must fit,
