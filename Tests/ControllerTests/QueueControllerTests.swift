@@ -85,12 +85,13 @@ struct QueueControllerTests {
         let cluster = Cluster()
         try await cluster.addNode("n1")
         try await cluster.addNode("n2", gpus: 4)
+        let owners: JSONTree = [
+            ["apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u", "controller": .boolean(true)]
+        ]
         try await cluster.addPod("moved", gpus: 2, scheduler: "berth") { pod in
             pod[path: ["metadata", "annotations"]] = ["cluster-autoscaler.kubernetes.io/safe-to-evict": "true"]
             pod[path: ["spec", "nodeName"]] = "n1"
-            pod[path: ["metadata", "ownerReferences"]] = [
-                ["apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "r", "uid": "u", "controller": .boolean(true)]
-            ]
+            pod[path: ["metadata", "ownerReferences"]] = owners
         }
         try await cluster.addGroup("g", minMember: 1)
         try await cluster.addPod("g-0", group: "g", scheduler: "berth")
@@ -100,7 +101,9 @@ struct QueueControllerTests {
                 guard let pod = try? await cluster.pod("moved") else { return true }
                 return pod["metadata"]?["deletionTimestamp"] != nil
             }
-            try await cluster.addPod("successor", gpus: 2, gated: isGated, scheduler: isGated ? nil : "berth")
+            try await cluster.addPod("successor", gpus: 2, gated: isGated, scheduler: isGated ? nil : "berth") {
+                $0[path: ["metadata", "ownerReferences"]] = owners
+            }
             try await eventually("the successor is placed") {
                 try await (isGated ? cluster.pin(of: "successor") : cluster.node(of: "successor")) != nil
             }
