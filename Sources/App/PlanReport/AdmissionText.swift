@@ -22,6 +22,9 @@ struct AdmissionText {
         case .waits(let wait):
             (verdict, message) = (.waitsForQuota, self.text(of: wait))
             details = self.details(of: wait)
+            if let start = wait.startSeconds {
+                details.append(("start", "by \(WaitText.time(start))\(WaitText.estimateEnding)"))
+            }
             if let obstacle = wait.reclaimObstacle { details.append(("not reclaimed", Self.text(of: obstacle))) }
         }
         let own = [self.answer.kueueReason, self.answer.kueueMessage].compactMap(\.self)
@@ -158,6 +161,8 @@ struct AdmissionText {
         case .unsupportedSetting(let key): "Kueue's setting \(key) could change the answer, and Berth does not apply it"
         case .missingObjects(let kind): "the input lacks objects of the kind \(kind), which could change the answer"
         case .admissionCheck(let name): "the admission check \(name) has to pass too"
+        case .admissionGates(let names):
+            "Kueue admits it only after \(names) is removed from its annotation admission-gated-by"
         case .contestedQuota: "workloads that wait in other queues may get the quota of the victims first"
         case .searchLimit: "too many workloads wait, so not all were tried"
         }

@@ -32,6 +32,10 @@ extension PlanReport {
         return self.queued.map { answer in
             var answer = answer
             if self.isConfined { answer.hideOtherNamespaces() }
+            // A holder has run longer than it stated.
+            if case .waits(var wait) = answer.verdict, wait.startSeconds.take() ?? .max < self.atSeconds {
+                answer.verdict = .waits(wait)
+            }
             return AdmissionText(answer, pendingCount: answer.pods.count(where: pending.contains)).entry
         }
     }
@@ -163,7 +167,7 @@ extension PlanReport {
         return [
             .init("missing", .array(missing)), .init("holders", .array(holders)),
             .init("position", .integer(wait.aheadCount + 1)), .init("ahead", .strings(wait.ahead.map(\.description))),
-        ]
+        ] + (wait.startSeconds.map { [.init("startsBy", .string(WaitText.time($0)))] } ?? [])
     }
 
     private static func value(
@@ -190,5 +194,6 @@ extension PlanReport.QueuedEntry {
         self.verdict == other.verdict && self.message == other.message
             && self.answer.name.namespace == other.answer.name.namespace && self.answer.caveats == other.answer.caveats
             && self.answer.kueueMessage == other.answer.kueueMessage
+            && self.details.first { $0.label == "start" }?.text == other.details.first { $0.label == "start" }?.text
     }
 }

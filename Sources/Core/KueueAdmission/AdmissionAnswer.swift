@@ -63,6 +63,8 @@ package struct AdmissionAnswer: Hashable, Sendable {
         package var isBehindBlocker = false
         /// Nil unless the workload lacks quota that its queue has lent, and a rule limits taking it back.
         package var reclaimObstacle: ReclaimObstacle?
+        /// When stated run times have freed enough quota for it and those ahead, in seconds since 1970.
+        package var startSeconds: Int64?
     }
 
     /// Why Kueue does not preempt the workloads that have borrowed a queue's nominal quota.
@@ -176,6 +178,8 @@ package enum AdmissionCaveat: Hashable, Sendable {
     case missingObjects(kind: String)
     /// An admission check of another controller has to pass too.
     case admissionCheck(String)
+    /// Another controller has to remove these gates from the job first.
+    case admissionGates(String)
     /// The workload preempts and borrows, so waiting workloads of other queues may get the freed quota first.
     case contestedQuota
     case searchLimit

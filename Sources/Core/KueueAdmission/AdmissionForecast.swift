@@ -15,6 +15,8 @@ package struct AdmissionForecast {
     private var waiting: [Int: [Int]] = [:]
     private var obstacles: [Int: AdmissionObstacle] = [:]
 
+    /// The most workloads of one queue that get a start time.
+    private static let startLimit = 32
     /// The most holders, and the most workloads ahead, that an answer names.
     private static let nameLimit = 5
 
@@ -143,6 +145,7 @@ package struct AdmissionForecast {
             let indexes = all.filter { cycles.admissions[$0] == nil }
             var known: [[PodSet]: AdmissionAnswer.Verdict] = [:]
             var holders: [FlavorResource: [AdmissionAnswer.Holder]] = [:]
+            let starts = self.starts(of: indexes, in: queue, cycles.ledger)
             for (position, index) in indexes.enumerated() {
                 let podSets = self.workloads[index].podSets
                 var verdict = known[podSets] ?? self.lack(of: index, in: queue, cycles.ledger, &holders)
@@ -150,6 +153,7 @@ package struct AdmissionForecast {
                 if case .waits(var wait) = verdict {
                     wait.ahead = indexes.prefix(min(position, Self.nameLimit)).map { self.workloads[$0].name }
                     wait.aheadCount = position
+                    wait.startSeconds = starts[index]
                     let isBehind = position > 0 && self.rules(queue).isStrictFIFO
                     wait.blocker = (isBehind ? indexes.first : cycles.blockers[index]).map { self.workloads[$0].name }
                     wait.isBehindBlocker = isBehind
@@ -161,19 +165,44 @@ package struct AdmissionForecast {
         return answers
     }
 
+    /// When the first workloads of a queue get quota, in their order, as far as stated run times tell.
+    private func starts(of indexes: [Int], in queue: Int, _ before: QuotaLedger) -> [Int: Int64] {
+        var (ledger, starts, time) = (before, [Int: Int64](), Int64?.none)
+        // The next to end is last.
+        var ends = ledger.tree.queues(below: ledger.tree.root(of: queue)).flatMap { ledger.holders[$0] }.compactMap {
+            holder in
+            holder.holding.endSeconds.map { (seconds: $0, queue: holder.queue, usage: holder.holding.usage) }
+        }.sorted { $0.seconds > $1.seconds }
+        for index in indexes.prefix(ends.isEmpty ? 0 : Self.startLimit)
+        where self.nominate(index, in: queue, on: self.empty).isAdmissible {
+            var nomination = self.nominate(index, in: queue, on: ledger)
+            while !nomination.isAdmissible, let end = ends.popLast() {
+                ledger.tree.remove(end.usage, from: end.queue)
+                (time, nomination) = (end.seconds, self.nominate(index, in: queue, on: ledger))
+            }
+            guard nomination.isAdmissible else { break }
+            starts[index] = time
+            ledger.tree.add(nomination.usage, to: queue)
+            guard let time, let end = self.workloads[index].runSeconds.map(time.addingSaturated) else { continue }
+            ends.insert((end, queue, nomination.usage), at: ends.firstIndex { $0.seconds <= end } ?? ends.count)
+        }
+        return starts
+    }
+
+    private func nominate(_ index: Int, in queue: Int, on ledger: QuotaLedger) -> FlavorSearch.Nomination {
+        FlavorSearch(
+            system: self.system, ledger: ledger, workload: self.workloads[index], queue: queue,
+            rules: self.rules(queue), preempts: false
+        ).nominate()
+    }
+
     /// What the workload lacks now, or would lack even if no quota were used.
     private func lack(
         of index: Int, in queue: Int, _ ledger: QuotaLedger, _ known: inout [FlavorResource: [AdmissionAnswer.Holder]]
     ) -> AdmissionAnswer.Verdict {
-        func nominate(on ledger: QuotaLedger) -> FlavorSearch.Nomination {
-            FlavorSearch(
-                system: self.system, ledger: ledger, workload: self.workloads[index], queue: queue,
-                rules: self.rules(queue), preempts: false
-            ).nominate()
-        }
-        let ever = nominate(on: self.empty)
+        let ever = self.nominate(index, in: queue, on: self.empty)
         guard ever.isAdmissible else { return .blocked(.noFlavor(ever.rejections)) }
-        let now = nominate(on: ledger)
+        let now = self.nominate(index, in: queue, on: ledger)
         var wait = AdmissionAnswer.Wait(rejections: now.isAdmissible ? [] : now.rejections)
         var flavors: Set<String> = []
         let scarce = wait.rejections.compactMap { if case .shortage(let key, _, _) = $0 { key } else { nil } }

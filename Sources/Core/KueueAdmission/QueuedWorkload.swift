@@ -20,6 +20,8 @@ package struct QueuedWorkload: Sendable {
         package var sinceSeconds: Int64
         /// Whether the workload is evicted, and keeps its quota only until its pods have stopped.
         package var isEvicted = false
+        /// When its pods are expected to have ended.
+        package var endSeconds: Int64?
 
         package init(clusterQueue: String, usage: QuotaUsage, sinceSeconds: Int64) {
             self.clusterQueue = clusterQueue
@@ -34,6 +36,8 @@ package struct QueuedWorkload: Sendable {
     package var priority: Int32 = 0
     /// When the workload entered its queue, in seconds since 1970; the largest number if it does not exist yet.
     package var queuedSeconds = Int64.max
+    /// How long the workload states that it runs.
+    package var runSeconds: Int64?
     /// Breaks ties between victims.
     package var uid = ""
     package var state = State.undecided

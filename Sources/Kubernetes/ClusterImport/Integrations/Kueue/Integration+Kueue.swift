@@ -43,6 +43,7 @@ enum KueueKeys {
     static let queue = "kueue.x-k8s.io/queue-name"
     static let priorityClass = "kueue.x-k8s.io/priority-class"
     static let minParallelism = "kueue.x-k8s.io/job-min-parallelism"
+    static let admissionGates = "kueue.x-k8s.io/admission-gated-by"
     static let workload = "kueue.x-k8s.io/workload"
     static let totalCount = "kueue.x-k8s.io/pod-group-total-count"
     static let podIndex = "kueue.x-k8s.io/pod-group-pod-index"

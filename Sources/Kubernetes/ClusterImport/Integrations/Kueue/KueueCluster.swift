@@ -160,6 +160,9 @@ package struct KueueCluster {
         answer.workload = workload.metadata.uid == nil ? nil : workload.metadata.name
         answer.createdSeconds = workload.metadata.creationSeconds
         (answer.kueueReason, answer.kueueMessage) = workload.reason
+        if let gates = workload.metadata.annotations[KueueKeys.admissionGates]?.nonEmpty {
+            answer.caveats.append(.admissionGates(gates))
+        }
         if !workload.has("Admitted") { self.addChecks(to: &answer, of: workload.queued) }
         return answer
     }

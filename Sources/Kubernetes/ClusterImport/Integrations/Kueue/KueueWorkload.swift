@@ -37,6 +37,15 @@ struct KueueWorkload: ObjectReadable {
             self.templates.append(template)
             self.queued.podSets.append(Self.podSet(set, template, status))
         }
+        let times = self.templates.map {
+            RunTime(
+                limitSeconds: $0.spec.activeDeadlineSeconds,
+                estimateSeconds: $0.metadata.annotations[DeadlineAnnotations.runTime].flatMap(
+                    DeadlineAnnotations.seconds)
+            ).statedSeconds ?? .max
+        }
+        let longest = min(times.max() ?? .max, spec.integer("maximumExecutionTimeSeconds") ?? .max)
+        self.queued.runSeconds = longest < .max ? longest : nil
         if let status, let admission = status.object("admission") {
             self.readAdmission(admission, status)
         } else if spec.boolean("active") == false {
@@ -83,6 +92,9 @@ struct KueueWorkload: ObjectReadable {
             clusterQueue: admission.string("clusterQueue") ?? "", usage: [:],
             sinceSeconds: self.conditions["QuotaReserved"]?.seconds ?? .max)
         holding.isEvicted = self.has("Evicted")
+        if self.has("Admitted"), let since = self.conditions["Admitted"]?.seconds {
+            holding.endSeconds = self.queued.runSeconds.map(since.addingSaturated)
+        }
         let assignments = admission.objects("podSetAssignments")
         self.assignment = self.queued.podSets.map { set in
             let assigned = assignments.first(named: set.name)

@@ -22,6 +22,7 @@ struct QueuedJobs {
     private struct NewWorkload {
         var queued: QueuedWorkload
         var pods: [[Pod]] = []
+        var gates: String?
     }
 
     let kueue: KueueCluster?
@@ -115,8 +116,8 @@ struct QueuedJobs {
     func admit(in importer: IncrementalImporter) -> [AdmissionAnswer] {
         guard let kueue = self.kueue else { return [] }
         let (new, existing) = (self.newWorkloads(in: importer, kueue), kueue.workloads)
-        let forecast = AdmissionForecast(kueue.system, existing.map(\.queued) + new.map(\.queued)).answers()
         var pods = WorkloadPods(importer, kueue)
+        let forecast = AdmissionForecast(kueue.system, existing.map(pods.timed) + new.map(\.queued)).answers()
         let victims = Set(forecast.values.flatMap { $0.admission?.victims.map(\.index) ?? [] })
         for victim in victims { pods.remove(of: existing[victim]) }
         var answers: [AdmissionAnswer] = []
@@ -133,6 +134,7 @@ struct QueuedJobs {
             kueue.addChecks(to: &answer, of: workload.queued)
             if answer.gate != .none { pods.startTogether(answer.pods, as: answer.name.name) }
             let claimsDevices = workload.pods.contains { $0.first?.spec.resourceClaims.isEmpty == false }
+            if let gates = workload.gates { answer.caveats.append(.admissionGates(gates)) }
             answer.caveats += kueue.caveats(ofQueue: answer.clusterQueue, claimsDevices: claimsDevices)
             answers.append(answer)
         }
@@ -211,7 +213,11 @@ struct QueuedJobs {
         }
         let classed = pods.first { $0.wire?.spec.priorityClassName != nil } ?? pods.first
         workload.queued.priority = classed?.state?.priority ?? 0
-        if let priorityClass = job.object.label(KueueKeys.priorityClass) {
+        workload.queued.runSeconds = pods.first?.state?.runTime.statedSeconds
+        workload.gates = metadata?["annotations"]?[KueueKeys.admissionGates]?.string?.nonEmpty
+        if let priorityClass = job.object.label(KueueKeys.priorityClass)
+            ?? kueue.priorities["default"].map({ _ in "default" })
+        {
             workload.queued.priority = kueue.priorities[priorityClass] ?? 0
             if kueue.priorities[priorityClass] == nil {
                 workload.queued.state = .blocked(.missingPriorityClass(priorityClass))

@@ -52,6 +52,18 @@ struct WorkloadPods {
         return self.importer.pods[name.namespace]?.keys.contains { $0.hasPrefix("\(name.name)-") } ?? false
     }
 
+    /// The workload, with the end that its running pods and their job state.
+    func timed(_ workload: KueueWorkload) -> QueuedWorkload {
+        var queued = workload.queued
+        guard case .holding(var holding) = queued.state else { return queued }
+        let ends = self.pods(of: workload).compactMap { self.importer.pod($0).state?.runTime }.map {
+            $0.startSeconds.flatMap($0.expectedEnd) ?? .max
+        }
+        if let end = ends.max(), end < .max { holding.endSeconds = end }
+        queued.state = .holding(holding)
+        return queued
+    }
+
     func remove(of workload: KueueWorkload) {
         for key in self.pods(of: workload) { self.importer.imagine(nil, as: key) }
     }
