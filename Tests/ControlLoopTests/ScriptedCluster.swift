@@ -107,6 +107,11 @@ struct ScriptedCluster {
             name, count: try line.integer("gpus") ?? 8, on: try line.value("on"), group: try line.value("gang"))
         state.labels = ["app": try line.value("app") ?? name]
         state.controllerName = try line.value("app")
+        state.labels["team"] = try line.value("team")
+        if line.flag("checkpoints") { state.stopCost = StopCost(.checkpoints(seconds: 1800)) }
+        if line.flag("bare") { state.stopCost = StopCost(.noController) }
+        (state.refusesDisruption, state.stopCost.hasConsent) = (line.flag("protected"), line.flag("consents"))
+        if let queued = try line.integer("queued") { state.runTime.queuedSeconds = self.wallSeconds - Int64(queued) }
         state.priority = Int32(try line.integer("priority") ?? 0)
         if let waited = try line.integer("waited") { state.creationSeconds = self.wallSeconds - Int64(waited) }
         state.runTime.limitSeconds = try line.integer("limit").map(Int64.init)
@@ -145,6 +150,8 @@ struct ScriptedCluster {
         configuration.health.maxSpares = try line.integer("max-spares")
         if line.flag("moves") { configuration.planner.queue.moves = .enabled }
         configuration.planner.queue.minRunSeconds = Int64(try line.integer("min-run") ?? 0)
+        for team in ["a", "b", "c"] { configuration.planner.queue.guarantees[team] = try line.integer(team) }
+        configuration.planner.queue.ownerLabel = "team"
         configuration.storesHolds = true
         configuration.tokenPrefix = "p\(self.startCount)"
         self.loop = ControlLoop(configuration: configuration)

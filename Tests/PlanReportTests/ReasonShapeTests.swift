@@ -74,6 +74,7 @@ struct ReasonShapeTests {
             case .groupInvalid, .invalidRequest, .pinnedNodeUnavailable: ("not valid", nil)
             case .siblingsUnplaced: ("other members", nil)
             case .nodesReserved: ("reserved", nil)
+            case .aboveGuarantee: ("guarantee", nil)
             case .noNodes: ("no nodes", nil)
             case .searchLimitReached: ("reached its limit", nil)
             case .placementRefused: ("refused", nil)

@@ -1,5 +1,6 @@
 import ClusterImport
 import ControlLoop
+import KubernetesAPI
 import KubernetesClient
 import PlanReport
 import SchedulingModel
@@ -22,6 +23,8 @@ extension Controller {
             var report = PlanReport(published, settings: settings)
             (report.queued, report.savings) = (queued, savings)
             report.warnOfMissingGates(configuration) { cache.object(.pods, $0) }
+            report.reviewGuarantees(
+                namespaces: Set(cache.objects(ResourcePath(apiVersion: "v1", plural: "namespaces")).map(\.key.name)))
             return report
         }
         if self.options.isDryRun { report.packing = await self.packing(of: report) }
@@ -86,6 +89,13 @@ extension Metrics {
             longest[[pod.namespace]] = max(longest[[pod.namespace]] ?? 0, Double(now - since))
         }
         self.replace(.longestWait, by: longest)
+        let shares = plan.shares.flatMap {
+            [
+                ([$0.owner, "held"], $0.held), ([$0.owner, "guaranteed"], $0.guaranteed),
+                ([$0.owner, "borrowed"], $0.borrowed),
+            ]
+        }
+        self.replace(.ownerGPUs, by: Dictionary(uniqueKeysWithValues: shares).mapValues { Double($0) / 1000 })
         self.replace(.waiting, by: counts)
         self.set(
             .reservedNodes, to: Double(Set(plan.queueReservations.filter { $0.cause != .spare }.flatMap(\.nodes)).count)

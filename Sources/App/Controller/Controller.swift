@@ -539,6 +539,7 @@ public actor Controller {
             {
                 self.reporting.events.append(ClusterEvent(endingOnSpot: target, pod.stopCost, assignment.node))
             }
+            if assignment.isAboveGuarantee { self.reporting.events.append(ClusterEvent(aboveGuarantee: target)) }
             guard let created = self.loop.pod(action.target.key)?.state.creationSeconds, created > 0 else { return }
             self.metrics.observe(.placementTime, [action.kind.title], Double(max(0, Timestamp.seconds - created)))
         case .evict, .nominate, .read: break

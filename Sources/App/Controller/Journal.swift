@@ -66,7 +66,8 @@ public struct Journal: Sendable {
         case .evict(_, .gangBroken(let group)): line["brokenGang"] = .string(group.description)
         case .evict(_, .notStarted(let group)): line["unstartedGang"] = .string(group.description)
         case .evict(_, .preempted(let preemptor)): line["preemptor"] = .string("\(preemptor)")
-        case .evict(_, .overran(let holder)): line["lender"] = .string("\(holder)")
+        case .evict(_, .overran(let holder)), .evict(_, .aboveGuarantee(let holder)):
+            line["lender"] = .string("\(holder)")
         case .evict(_, .interrupted(let node)): line["interruptedNode"] = .string(node.rawValue)
         case .evict(_, .consolidated(let node)): line["emptiedNode"] = .string(node.rawValue)
         case .evict(_, .replaced(let node)):

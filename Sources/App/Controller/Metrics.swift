@@ -146,6 +146,9 @@ extension Metrics.Family {
     static let waiting = Self(
         "berth_queue_workloads", .gauge, labels: ["start"],
         "Waiting workloads by what is known about their start: latest, estimate, unknown")
+    static let ownerGPUs = Self(
+        "berth_owner_gpus", .gauge, labels: ["owner", "state"],
+        "With guarantees, the GPUs of each namespace by state: held, guaranteed, borrowed")
     static let reservedNodes = Self(
         "berth_reserved_nodes", .gauge, "Nodes with capacity that is reserved for a waiting workload")
     static let placementTime = Self(

@@ -243,6 +243,8 @@ package struct PlanRun: Sendable {
             report.warnings += doubts.map(PlanWarning.init)
             report.warnOfMissingGates(settings, in: objects)
             report.warnOfCopiedDevices()
+            report.reviewGuarantees(
+                namespaces: Set(objects.map { $0.kind == "Namespace" ? $0.key.name : $0.key.namespace }))
             self.progress("writing the plan")
             var response = self.response(with: report)
             if response.status != .badInput, doubts.contains(where: \.isLoss) { response.status = .incompleteInput }

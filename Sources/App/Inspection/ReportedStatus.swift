@@ -81,7 +81,12 @@ struct ReportedStatus {
     }
 
     private func sentences(about key: PodKey) -> [String] {
-        if let node = self.node(of: key) { return ["bound to \(node)"] }
+        if let node = self.node(of: key) {
+            return ["bound to \(node)"]
+                + [ManifestObject.workingCondition, ManifestObject.gangHealthyCondition].compactMap {
+                    self.message($0, of: key)
+                }
+        }
         return self.reported(on: key)?.sentences ?? [
             "pending, without a report from Berth",
             "The pod is new or not Berth's, or the controller is off or a dry run",

@@ -120,7 +120,7 @@ extension PlanReport {
         } else if let fix = pending.fix {
             lines += ["", "\(style.good("Fix")) (\(fix.kindName))"]
             lines.append("  \(self.reasons.fixMessage(pending) ?? "")")
-        } else if ![.nodesReserved, .startTimedOut].contains(pending.reason) {
+        } else if ![.nodesReserved, .aboveGuarantee, .startTimedOut].contains(pending.reason) {
             lines += ["", "No small change was found that would help"]
         }
         if let unserved = self.purchases?.unserved(pending.pod) {

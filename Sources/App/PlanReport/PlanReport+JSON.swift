@@ -29,7 +29,7 @@ extension PlanReport {
         if !self.plan.closedNodes.isEmpty {
             members.append(.init("closedNodes", .array(self.plan.closedNodes.map(Self.value(of:)))))
         }
-        members += self.healthMembers() + self.moveMembers
+        members += self.healthMembers() + self.moveMembers + self.shareMembers()
         if !self.plan.preemptions.isEmpty {
             members.append(.init("preemptions", .array(self.plan.preemptions.map(self.value(of:)))))
         }

@@ -23,12 +23,13 @@ extension PlanReport {
     }
 
     private static func value(of disruption: Disruption) -> ReportValue {
-        .object([
-            .init("kind", .string(disruption.kind.rawValue)),
-            .init("group", .optional(disruption.group?.description)),
-            .init("pods", .strings(disruption.pods.map(\.description))),
-            .init("priority", .integer(Int64(disruption.priority))),
-        ])
+        .object(
+            [
+                .init("kind", .string(disruption.kind.rawValue)),
+                .init("group", .optional(disruption.group?.description)),
+                .init("pods", .strings(disruption.pods.map(\.description))),
+                .init("priority", .integer(Int64(disruption.priority))),
+            ] + (disruption.isForGuarantee ? [.init("forGuarantee", .bool(true))] : []))
     }
 
     func preemptionSection(_ style: TableStyle) -> [String] {
@@ -40,6 +41,9 @@ extension PlanReport {
             let who = preemption.group.map { "gang \($0)" } ?? AmountText.list(pods)
             lines.append("  \(who)  capacity reserved on \(AmountText.list(nodes))")
             for disruption in preemption.disruptions { lines.append("      " + Self.text(of: disruption)) }
+            if preemption.disruptions.first?.isForGuarantee == true {
+                lines.append("      takes back its guarantee, after a wait of five minutes and a checkpoint notice")
+            }
             if case let cost = self.reasons.stopCost(of: preemption.victims), !cost.isEmpty {
                 lines.append("      " + cost.trimmingPrefix("; "))
             }

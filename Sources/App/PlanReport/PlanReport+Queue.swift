@@ -126,11 +126,21 @@ extension PlanReport {
     /// The message of the pod's condition, with times that stay true. It begins with the queue if the pod waits for
     /// its turn, and otherwise with the reason.
     package func conditionMessage(for pending: PendingPod) -> String {
-        let reason = self.sentence(for: pending)
-        guard let entry = self.queueEntry(of: pending.pod), entry.position != nil,
+        let share = self.queueEntry(of: pending.pod).flatMap { self.shareText(of: $0.owner) }
+        let reason = self.sentence(for: pending) + (share.map { ". Guaranteed GPUs: \($0)" } ?? "")
+        guard let entry = self.queueEntry(of: pending.pod), entry.position != nil || self.neverStarts(entry, pending),
             self.start(of: entry) != .unknown(.awaitsNewNode)
         else { return reason }
         return self.turn(of: entry, atSeconds: nil).message(reason: reason, leads: self.waitsForTurn(pending.pod))
+    }
+
+    /// Whether the workload cannot start as it is, although its reason sounds like a wait.
+    private func neverStarts(_ entry: QueueEntry, _ pending: PendingPod) -> Bool {
+        let start = self.start(of: entry)
+        return start == .unknown(.exceedsShare)
+            || start == .unknown(.doesNotFit)
+                && (Self.isHelpedByFreeGPUs(pending.reason) || pending.reason == .topologyDomainTooSmall)
+                && (self.purchases == nil || self.purchases?.unserved(pending.pod) != nil)
     }
 
     /// `position 2, behind a/x; starts in about 3h, within 9h (estimate)`.
@@ -145,7 +155,7 @@ extension PlanReport {
     func queueLines(for pod: PodKey) -> [String] {
         guard let entry = self.queueEntry(of: pod) else { return [] }
         var columns = self.turn(of: entry, atSeconds: self.atSeconds).columns(atSeconds: self.atSeconds)
-        columns.add("owner", entry.owner)
+        columns.add("owner", self.shareText(of: entry.owner) ?? entry.owner)
         return columns.lines(indentation: 2)
     }
 
@@ -178,7 +188,7 @@ extension PlanReport {
         return style.text(ofSections: { style in
             [
                 self.warningSection(style), rows.isEmpty && report.queued.isEmpty ? [nothing] : rows,
-                report.queuedSection(style),
+                self.shareSection(style, in: namespace), report.queuedSection(style),
             ]
         })
     }
@@ -215,7 +225,9 @@ extension PlanReport {
             .init("warnings", .array(self.warnings.map(\.value))),
             .init("queue", .array(self.queueEntries(in: namespace).map(self.value(of:)))),
         ]
-        return ReportValue.object(members + self.showingQueued(in: namespace).queuedMembers).text(lineDepth: 2) + "\n"
+        return ReportValue.object(
+            members + self.shareMembers(in: namespace) + self.showingQueued(in: namespace).queuedMembers
+        ).text(lineDepth: 2) + "\n"
     }
 
     var queueMembers: [ReportValue.Member] {

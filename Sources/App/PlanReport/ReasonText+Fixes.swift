@@ -163,6 +163,7 @@ extension ReasonText {
         case .podAntiAffinityViolated: "relax the pod anti-affinity"
         case .domainOccupied: "remove the exclusive topology"
         case .nodesReserved: "state a run time that ends before the reservation does"
+        case .aboveGuarantee: "let it borrow with the pod annotation \(StopCost.consentKey): \"true\""
         case .insufficientGPUs, .insufficientGPUMemory, .unsuitableGPUs, .insufficientCPU, .insufficientMemory,
             .insufficientResource, .tooManyPods, .tooManyVolumes, .volumeInUse, .topologyDomainTooSmall, .tooFewMembers,
             .groupInvalid, .siblingsUnplaced, .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached,

@@ -191,6 +191,7 @@ struct ReasonText: Sendable {
             return evidence.detail ?? "its declaration is not valid"
         case .startTimedOut: return evidence.detail ?? "its gang did not start in time, and waits for its next try"
         case .siblingsUnplaced: return self.siblings(evidence, gang)
+        case .aboveGuarantee: return evidence.detail ?? "its owner has used up its guarantee"
         case .nodesReserved: return evidence.detail ?? "the free capacity is reserved for another workload"
         case .noNodes: return evidence.detail ?? "the input has no nodes"
         case .searchLimitReached:
@@ -426,6 +427,7 @@ struct ReasonText: Sendable {
         case .invalidRequest: "invalid request"
         case .pinnedNodeUnavailable: "pinned node unavailable"
         case .nodesReserved: "nodes reserved"
+        case .aboveGuarantee: "above the guarantee"
         case .noNodes: "no nodes"
         case .searchLimitReached: "search limit reached"
         case .placementRefused: "placement refused"
@@ -449,6 +451,7 @@ extension ReasonCode {
             .deviceSelectorUndecided, .nodeUnhealthy, .kubeletRefused, .numaMisaligned:
             true
         case .topologyDomainTooSmall, .domainOccupied, .tooFewMembers, .groupInvalid, .siblingsUnplaced, .nodesReserved,
+            .aboveGuarantee,
             .invalidRequest, .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .placementRefused, .startTimedOut:
             false
         }

@@ -48,9 +48,9 @@ package struct TurnText: Hashable, Sendable {
             }
         }
         let place = found[.position]?.split(separator: Self.behind, maxSplits: 1) ?? []
-        guard let position = place.first.flatMap({ Int($0) }), let start = found[.start] else { return (nil, others) }
+        guard let start = found[.start] else { return (nil, others) }
         let turn = TurnText(
-            position: position, ahead: place.dropFirst().first.map(String.init),
+            position: place.first.flatMap { Int($0) }, ahead: place.dropFirst().first.map(String.init),
             waitingSinceSeconds: found[.since].flatMap(seconds), reserved: found[.reserved],
             start: WaitText.relative(start, atSeconds: now, seconds: seconds))
         return (turn, others)

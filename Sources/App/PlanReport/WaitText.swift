@@ -60,6 +60,8 @@ enum WaitText {
         case .doesNotFit: "it would not start even if all running pods ended"
         case .heldForGood: "services, notebooks or idle pods hold the capacity that it needs"
         case .limitReached: "it needs new nodes, and a limit on spending or on a pool holds them back"
+        case .awaitsOwnShare: "it waits for other work of its owner to end"
+        case .exceedsShare: "it can never fit in its owner's share"
         case .awaitsNewNode: "it waits for a new node"
         case .awaitsTermination: "it waits for pods to terminate"
         case .noRunTimes: "no running pod has a start time or a run time"

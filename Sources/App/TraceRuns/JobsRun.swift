@@ -3,6 +3,7 @@ import ClusterImport
 package import CommandIO
 import ControlLoop
 import LoopImport
+import SchedulingCycle
 package import SchedulingModel
 import TraceReplay
 
@@ -114,7 +115,8 @@ package struct JobsRun {
         let onDemand = BillWithoutSpot(setup)
         let (outcomes, machines) = try self.replay(setup)
         let showsRuns =
-            self.nodeListFile != nil || self.spreadSlowdown != nil || setup.jobs.contains { $0.isRestartable == true }
+            self.nodeListFile != nil || self.spreadSlowdown != nil
+            || !setup.configuration.planner.queue.guarantees.isEmpty || setup.jobs.contains { $0.isRestartable == true }
         if let scheduleFile {
             try TraceFile.write(
                 Self.schedule(of: outcomes, on: setup.cluster, hasAllRuns: showsRuns).utf8, to: scheduleFile)
@@ -175,6 +177,11 @@ package struct JobsRun {
             }
             return (outcomes, replay.machines)
         } catch {
+            if case .neverStarts(let job) = error, !setup.configuration.planner.queue.guarantees.isEmpty {
+                throw InputError(
+                    path: self.configurationFile ?? "", found: "that job \(job) never starts",
+                    expected: "a guarantee that holds each job that cannot be stopped")
+            }
             guard case .neverStarts(let job) = error, !setup.cluster.pools.isEmpty else { throw error }
             throw InputError(
                 path: self.configurationFile ?? "", found: "no nodes for job \(job) within 30 days",

@@ -106,7 +106,8 @@ struct CapacityDemand {
         switch reason {
         case .volumeUnavailable, .volumeInUse, .tooFewMembers, .groupInvalid, .invalidRequest, .pinnedNodeUnavailable,
             .incompleteDevicePool, .deviceSelectorFailed, .tooManyDevices, .claimMissing, .claimBeingDeleted,
-            .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .placementRefused, .startTimedOut:
+            .deviceClassMissing, .claimAllocatedElsewhere, .deviceSelectorUndecided, .aboveGuarantee, .placementRefused,
+            .startTimedOut:
             false
         case .nodesReserved: true
         case .nodeUnschedulable, .nodeNotReady, .untoleratedTaint, .nodeAffinityMismatch, .hostPortConflict,

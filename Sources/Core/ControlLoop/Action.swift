@@ -92,6 +92,8 @@ public enum EvictionReason: Hashable, Sendable {
     case replaced(NodeName)
     /// The market reclaims machines, and all replicas of the pod's service run on spot. The successor gets another node.
     case leavesSpot(NodeName)
+    /// The pod's owner holds more than its guarantee. The value is the first pod of a workload that is within its own.
+    case aboveGuarantee(for: PodKey)
 }
 
 extension EvictionReason {
@@ -100,7 +102,7 @@ extension EvictionReason {
         switch self {
         case .interrupted, .gangMoves, .replaced: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .consolidated, .moved,
-            .notStarted, .overran, .leavesSpot:
+            .notStarted, .overran, .leavesSpot, .aboveGuarantee:
             false
         }
     }

@@ -45,7 +45,11 @@ extension PlacementVerifier {
         for pod in states {
             let isFree = pod.node != nil && !pod.isTerminating && !pod.isDaemonOrStaticPod && !pod.isProtected
             if !isFree { violations.append(Violation(.victimUntouchable, pod: pod.key)) }
-            if pod.priority >= lowest {
+            let mayEnd = pod.stopCost.ownCause.kind == .ends || pod.refusesDisruption
+            if disruption.isForGuarantee, mayEnd, !pod.stopCost.hasConsent {
+                violations.append(Violation(.victimUntouchable, pod: pod.key))
+            }
+            if pod.priority > lowest || pod.priority == lowest && !disruption.isForGuarantee {
                 violations.append(
                     Violation(.victimNotLower(priority: pod.priority, preemptor: lowest), pod: pod.key))
             }

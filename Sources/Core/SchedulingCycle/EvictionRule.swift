@@ -7,6 +7,8 @@ import SchedulingModel
 struct EvictionRule {
     /// Whether Berth may evict by itself. If not, a fix can still name the pods to evict by hand.
     let mayPreempt: Bool
+    /// Set if the workload takes back its guarantee. The victims must be borrowers, and may have its own priority.
+    var excess: ExcessLedger?
     /// The most expensive stop that a fix may propose.
     private var dearestStop = StopCost.Kind.ends
     private let lowestPriority: Int32
@@ -31,7 +33,9 @@ struct EvictionRule {
     }
 
     /// Whether a victim may have this priority. It must be lower than that of every pending pod.
-    func outranks(_ priority: Int32) -> Bool { priority < self.lowestPriority }
+    func outranks(_ priority: Int32) -> Bool {
+        priority < self.lowestPriority || priority == self.lowestPriority && self.excess != nil
+    }
 
     /// Whether the pod may be evicted now, for any workload of a higher priority.
     static func isPossibleVictim(_ pod: PodState, _ rules: QueueRules) -> Bool {

@@ -81,7 +81,7 @@ struct FixSearch {
         case .volumeUnavailable, .invalidRequest, .groupInvalid, .claimMissing, .deviceClassMissing,
             .deviceSelectorFailed:
             return .correctObject
-        case .nodesReserved: return nil
+        case .nodesReserved, .aboveGuarantee: return nil
         case .tooManyDevices: return self.fewerDevices(pod) ?? .correctObject
         case .pinnedNodeUnavailable, .noNodes, .searchLimitReached, .topologyDomainTooSmall, .domainOccupied,
             .tooFewMembers, .siblingsUnplaced, .deviceConstraintUnsatisfied,

@@ -24,6 +24,7 @@ struct PlanningCycle {
     private(set) var lowestPendingPriority = Int.max
     var preemption: PreemptionRecord
     var preemptionLimitReached = false
+    var guarantees = GuaranteeRecord()
     var extraMembers = ExtraMembers()
     /// The state in which a gang with the key last found no room.
     private var refusedGangs: [GangKey: SolverState.Checkpoint] = [:]
@@ -90,7 +91,7 @@ struct PlanningCycle {
         if self.reservations.reserve(ahead: priority, in: &self.state) { self.fillPlanIsDue = true }
         self.extraMembers.removeAll()
         self.reserveForStandIns(downTo: priority)
-        let units = self.replacingStandIns(by: self.followingMoves(units))
+        let units = self.servingGuarantees(self.replacingStandIns(by: self.followingMoves(units)))
         if self.rules.reserves || self.rules.policy.order != .size { return self.placedInOrder(units) }
         let waiting = self.preempting(self.borrowing(self.packed(units)))
         self.explainReservedCapacity(to: waiting)
@@ -194,6 +195,9 @@ struct PlanningCycle {
         plan.assignments = self.assignments(&ranks)
         plan.groups = self.groupPlacements(&ranks)
         plan.spreadGangs = self.spreadGangs()
+        if !self.rules.policy.guarantees.isEmpty {
+            plan.shares = OwnerShares(self.rules.policy, of: self.snapshot.pods).all
+        }
         self.explainer.markClaimFixes(after: self.state)
         self.explainRollouts()
         let pending = self.explainer.pendingPods()
@@ -207,7 +211,9 @@ struct PlanningCycle {
 
     /// In the order of the decisions.
     func assignments(_ ranks: inout MemberRanks) -> [Assignment] {
-        self.placedPods.map { self.assignment(of: $0, rank: ranks.rank(of: $0, in: self.snapshot)) }
+        var assignments = self.placedPods.map { self.assignment(of: $0, rank: ranks.rank(of: $0, in: self.snapshot)) }
+        self.markBorrowers(among: &assignments)
+        return assignments
     }
 
     /// The pod's node and devices in this plan.

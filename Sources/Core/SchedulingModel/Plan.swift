@@ -26,6 +26,8 @@ public struct Plan: Hashable, Sendable {
     package var spreadGangs: [PodGroupKey] = []
     /// The reserved places that Berth is clearing, by preemption or by moves. Their pods need no other nodes.
     package var clearedPlaces: [Assignment] { self.reservations.filter(\.cause.isBeingCleared).flatMap(\.places) }
+    /// The owners that have a guarantee or hold devices before this plan, by name. Empty without guarantees.
+    package var shares: [GuaranteedShare] = []
     /// The reservations that are not those of preemptors.
     package var queueReservations: [Reservation] { self.reservations.filter { $0.cause != .preemption } }
     /// The waiting workloads in the order in which they would start. Empty if the plan does not know the time.
@@ -71,6 +73,8 @@ public struct Assignment: Hashable, Sendable {
     public var rank: Int?
     /// Whether the pod may be the successor of a pod that Berth has moved. The control loop sets this when it acts.
     package var followsMove = false
+    /// Whether the pod takes its owner above its guarantee, and may be stopped for that of another.
+    package var isAboveGuarantee = false
     /// See `RunTime.borrowedUntilSeconds`.
     package var borrowedUntilSeconds: Int64?
 

@@ -59,6 +59,8 @@ public enum ReasonCode: String, Hashable, Sendable, CaseIterable {
     case pinnedNodeUnavailable = "PinnedNodeUnavailable"
     /// The workload would fit, but the capacity is reserved for a workload that is ahead of it.
     case nodesReserved = "NodesReserved"
+    /// The workload would need another owner's guarantee, and Berth could not stop it to give that back.
+    case aboveGuarantee = "AboveGuarantee"
     case noNodes = "NoNodes"
     case searchLimitReached = "SearchLimitReached"
     /// The verifier refused what the planner had decided for the pod or its gang. That is a bug in Berth.

@@ -11,7 +11,8 @@ extension QueuePolicy {
     init(reading fields: ObjectReader) {
         self = .standard
         fields.refuseFields(besides: [
-            "order", "ownerLabel", "weights", "reservations", "reserveAfterSeconds", "minRunSeconds", "moves",
+            "order", "ownerLabel", "weights", "guarantees", "reservations", "reserveAfterSeconds", "minRunSeconds",
+            "moves",
         ])
         self.order = fields.choice("order", as: Order.self) ?? self.order
         if fields.has("ownerLabel") { self.ownerLabel = fields.requiredString("ownerLabel") }
@@ -21,6 +22,7 @@ extension QueuePolicy {
         self.reserveAfterSeconds =
             fields.integer("reserveAfterSeconds", in: 0...Self.longestSeconds) ?? self.reserveAfterSeconds
         self.minRunSeconds = fields.integer("minRunSeconds", in: 0...Self.longestSeconds) ?? 0
+        self.readGuarantees(fields)
         if let moves = fields.choice("moves", as: Switch.self) { self.moves = moves == .enabled ? .enabled : .never }
         guard fields.choice("reservations", as: Switch.self) == .never else { return }
         self.reserveAfterSeconds = nil
@@ -28,5 +30,18 @@ extension QueuePolicy {
             fields.report("moves", expected: "never, because the freed nodes must be reserved for the gang")
         }
         self.moves = .never
+    }
+
+    private mutating func readGuarantees(_ fields: ObjectReader) {
+        guard let guarantees = fields.object("guarantees") else { return }
+        for (namespace, _) in guarantees.value.members {
+            self.guarantees[namespace] = guarantees.integer(namespace, in: 0...10_000_000).map(Int.init)
+        }
+        guard !self.guarantees.isEmpty else { return }
+        if self.ownerLabel.take() != nil {
+            fields.report("ownerLabel", expected: "none beside guarantees, because any user can set a label")
+        }
+        if self.order != .fair { fields.report("order", expected: "fair, which guarantees need") }
+        self.order = .fair
     }
 }

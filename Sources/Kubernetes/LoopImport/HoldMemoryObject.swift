@@ -58,7 +58,8 @@ package enum HoldMemoryObject {
 
     private static func successor(_ json: JSONTree) -> HoldMemory.Successor? {
         guard let namespace = json["namespace"]?.string, let name = (json["gang"] ?? json["controller"])?.string,
-            let cause = json["cause"]?.string.flatMap(Reservation.Cause.init), [.moved, .lostMember].contains(cause),
+            let cause = json["cause"]?.string.flatMap(Reservation.Cause.init),
+            [.moved, .lostMember, .requeued].contains(cause),
             let node = json["node"]?.string, let end = json["until"]?.integer
         else { return nil }
         let workload: StandIn.Workload =

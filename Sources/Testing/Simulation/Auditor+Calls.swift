@@ -39,7 +39,7 @@ extension Auditor {
                 else { continue }
                 self.report("\(target.key) is evicted with its gang, which is whole, at \(now)")
             case .preempted, .interrupted, .consolidated, .gangMoves, .moved, .notStarted, .overran, .replaced,
-                .leavesSpot:
+                .leavesSpot, .aboveGuarantee:
                 break
             }
         }

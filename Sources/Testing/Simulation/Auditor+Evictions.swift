@@ -50,6 +50,11 @@ extension Auditor {
         case .gangIncomplete, .notStarted:
             self.checkWork(of: pod, reason, world)
             self.checkGang(of: pod, world)
+        case .aboveGuarantee:
+            self.checkGang(of: pod, world)
+            guard !pod.state.stopCost.hasConsent else { return }
+            self.checkMark(of: pod, reason, world)
+            self.checkWork(of: pod, reason, world)
         case .preempted, .gangBroken: self.checkGang(of: pod, world)
         case .pinnedWithoutRoom: self.checkWork(of: pod, reason, world)
         // Such a pod can never run, so an unknown owner gets the chance to replace it.

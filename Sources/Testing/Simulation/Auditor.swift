@@ -30,6 +30,7 @@ struct Auditor {
     /// Since when each stalled gang has been missing from the leader's plan.
     var unreportedSince: [PodGroupKey: Int64] = [:]
     var departures: Departures = Departures()
+    var reclaims: Reclaims = Reclaims()
     /// The gangs that an eviction has left below their minimum.
     var tears: [PodGroupKey: Tear] = [:]
     var healthCounts = HealthCounts()
@@ -65,6 +66,7 @@ struct Auditor {
         self.checkPreemptions(actions, of: replica, atMillis: now)
         self.checkMoves(actions, of: replica, atMillis: now)
         self.checkGangMoves(actions, of: replica, atMillis: now)
+        self.checkGuarantees(actions, of: replica, atMillis: now)
         self.checkHolds(actions, of: replica, atMillis: now)
         self.checkFaults(actions, of: replica, atMillis: now)
         if let placements = replica.loop.placements { self.checkStandIns(actions, in: placements, atMillis: now) }

@@ -69,6 +69,7 @@ extension ChaosWorld {
         }
         workload.refusesDisruption = self.generator.once(in: 5)
         workload.job = SimulatedJob.any(&self.generator)
+        workload.consentsToStop = self.options.hasTeams
         let isService = !isGang && workload.job == nil && self.generator.once(in: 2)
         workload.work =
             isService ? .replica : self.generator.pick([.checkpoints(seconds: 60), .safeToEvict, .noCheckpoints])

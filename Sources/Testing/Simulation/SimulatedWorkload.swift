@@ -48,6 +48,7 @@ struct SimulatedWorkload {
     var runSeconds: Int64?
     /// Whether `runSeconds` is a limit that Berth can read.
     var statesRunTime = false
+    var consentsToStop = false
 
     var group: PodGroupKey? { self.minMember.map { _ in PodGroupKey(namespace: "ml", name: self.name) } }
 
@@ -55,6 +56,12 @@ struct SimulatedWorkload {
 
     /// The value that the import would give the pods.
     var stopCost: StopCost {
+        var cost = self.costWithoutConsent
+        cost.hasConsent = self.consentsToStop
+        return cost
+    }
+
+    private var costWithoutConsent: StopCost {
         if self.job?.isKnown == false { return StopCost(.unknownOwner(kind: "Workflow")) }
         let left = self.job?.retries(of: self.name)?.evictionsLeft ?? .max
         var cost = StopCost(left == 0 ? .noRetries : self.work)

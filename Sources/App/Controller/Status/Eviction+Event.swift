@@ -16,6 +16,16 @@ extension ClusterEvent {
             isWarning: true, action: "Evicting")
     }
 
+    /// The event for a pod that starts on borrowed GPUs.
+    init(aboveGuarantee target: PodTarget) {
+        self.init(
+            apiVersion: "v1", kind: "Pod", namespace: target.key.namespace, name: target.key.name, uid: target.uid,
+            reason: "BorrowsGPUs",
+            note:
+                "the namespace now holds more GPUs than its guarantee, so this or other work of it may be stopped when another team needs its own",
+            isWarning: false, action: "Scheduling")
+    }
+
     /// The warning for a pod that Berth has placed on a spot node although a stop ends its work.
     init(endingOnSpot target: PodTarget, _ cost: StopCost, _ node: NodeName) {
         self.init(
@@ -55,6 +65,8 @@ extension EvictionReason {
         case .preempted(let preemptor): "evicted for pod \(preemptor), which has a higher priority"
         case .overran(let holder):
             "evicted for pod \(holder): its workload borrowed reserved capacity, which is needed now (see berth.dev/borrowed-until)"
+        case .aboveGuarantee(let holder):
+            "its namespace holds more GPUs than its guarantee, and namespace \(holder.namespace) needs its own back"
         case .interrupted(let node): cause(node)
         case .consolidated(let node): "node \(node) is scaled down: its pods fit on other nodes at a lower price"
         case .replaced(let node): "node \(node) is replaced by a cheaper one, which is ready for the pod's successor"

@@ -26,6 +26,7 @@ const REASONS = {
   SiblingsUnplaced: 'Waits for the rest of its gang',
   InvalidRequest: 'Its request is not valid',
   NodesReserved: 'The free GPUs are reserved',
+  AboveGuarantee: 'Its team has too little guarantee left',
 };
 const NODES_BY_REASON = {
   InsufficientGPUs: 'with too few free GPUs',
@@ -175,7 +176,7 @@ class ListView {
         ),
       );
     }
-    refill(this.container, [...sections, moveSection(page.cluster.plan), this.#queue(page), this.#waiting(page), this.#starting(page), this.#inKueue(page)]);
+    refill(this.container, [...sections, shareSection(page.cluster.plan), moveSection(page.cluster.plan), this.#queue(page), this.#waiting(page), this.#starting(page), this.#inKueue(page)]);
   }
 
   #item({ key, icon, name, lines, isOpen, choose, detail, aside, look = '' }) {
@@ -215,6 +216,7 @@ class ListView {
             { style: 'margin-bottom:8px' },
             element('b', {}, `${entry.namespace}/${entry.name}`),
             ` in ${entry.localQueue}. ${inWords(entry.verdict)}: ${entry.message}.`,
+            entry.startsBy ? ` Starts by ${clock(Date.parse(entry.startsBy) / 1000)} (estimate).` : null,
             entry.kueueMessage ? ` Kueue says: ${entry.kueueMessage}.` : null,
             entry.uncertain.map(text => ` Uncertain: ${text}.`),
           ),

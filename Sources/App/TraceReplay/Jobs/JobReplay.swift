@@ -319,7 +319,8 @@ package struct JobReplay: LoopReplay {
                 states[rank].runTime.estimateSeconds = work
             }
         }
-        if self.cloud != nil || self.outcomes[job].job.isRestartable != nil {
+        let hasGuarantees = self.script == nil && !self.loop.configuration.planner.queue.guarantees.isEmpty
+        if self.cloud != nil || hasGuarantees || self.outcomes[job].job.isRestartable != nil {
             JobCluster.identify(&group, &states, as: "job-\(JobCluster.padded(job))")
         }
         if self.cloud != nil { self.cluster.prepareForPools(&group, &states) }

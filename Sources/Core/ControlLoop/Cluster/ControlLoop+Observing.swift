@@ -54,6 +54,7 @@ extension ControlLoop {
             self.holds.notePlacement(of: pod.state, in: self.gangs.gang(of: pod.state), on: node)
         }
         if known?.uid != pod.uid, !pod.isLateMember { self.predecessors.noteNew(pod.state, now) }
+        if known?.uid != pod.uid, pod.state.runTime.queuedSeconds != nil { self.holds.noteReturn(of: pod.state) }
         if known == nil { self.impairedGangs.recallLoss(from: pod, now) }
         self.noteIfRival(pod, known: known?.uid == pod.uid ? known : nil, now)
         self.cluster.take(pod, now)
@@ -102,6 +103,12 @@ extension ControlLoop {
         if let node = pod.state.node, let gang = self.gangs.gang(of: pod.state), !pod.isLateMember {
             self.impairedGangs.podRemoved(pod.state, from: self.nodes[node], self.now)
             self.holds.noteLoss(of: pod, from: gang, self.now)
+        }
+        if pod.state.node == nil, pod.state.runTime.queuedSeconds != nil, self.holds.nominations[key] != nil,
+            pod.state.standIn == nil
+        {
+            let gang = self.gangs.gang(of: pod.state)
+            self.holds.noteRequeue(of: (gang.map(self.stayingMembers) ?? [pod]).map(\.state), in: gang, self.now)
         }
         self.lateMembers.noteChange(in: pod.state.group)
         if !pod.state.isTerminating { self.noteStop(of: pod) }

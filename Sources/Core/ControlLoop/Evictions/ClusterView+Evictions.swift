@@ -34,6 +34,7 @@ extension ClusterView {
             self.interrupted.notices[node].map { self.cause(of: $0, on: node) } ?? .reclaimedNode
         case .preempted: .preemption
         case .overran: .lateBorrower
+        case .aboveGuarantee: .guarantee
         case .consolidated, .replaced, .moved, .leavesSpot: .move
         case .gangIncomplete, .notStarted, .pinnedWithoutRoom: .restart
         case .pinnedToLostNode: .lostPin

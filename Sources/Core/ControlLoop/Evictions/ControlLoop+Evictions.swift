@@ -1,3 +1,4 @@
+import SchedulingCycle
 public import SchedulingModel
 
 /// Carries out the steps of `Evictions`, and tells it whether the parts still want an eviction.
@@ -86,7 +87,7 @@ extension ControlLoop {
             guard let gang = self.gangs.gang(of: pod) else { return }
             self.holds.noteRestart(of: gang, evicting: pod, self.configuration.wallTime(at: self.now))
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangBroken, .preempted, .interrupted, .consolidated, .overran,
-            .leavesSpot:
+            .leavesSpot, .aboveGuarantee:
             break
         }
     }
@@ -128,12 +129,26 @@ extension ControlLoop {
                 || self.pods[holder].map {
                     $0.mechanism == .scheduler && $0.state.group == nil && self.place(of: $0) == nil
                 } == true
+        case .aboveGuarantee(let holder): return self.holds.nominations[holder] != nil && self.areAboveGuarantees(keys)
         case .leavesSpot: return !self.launches.market.reclaiming.isEmpty
         case .moved(let gang): return self.moves.isMoving(for: gang, self.now)
         case .consolidated(let node): return if case .emptying? = self.scaleDowns[node] { true } else { false }
         case .interrupted(let node), .gangMoves(_, let node), .replaced(let node):
             return self.interrupted.notices[node] != nil
         }
+    }
+
+    /// Whether the pods' owners still hold more than their guarantees. Other work of theirs may have ended during the notice.
+    ///
+    /// - Complexity: O(pods).
+    private func areAboveGuarantees(_ keys: [PodKey]) -> Bool {
+        let policy = self.configuration.planner.queue
+        var held = Dictionary(keys.compactMap { self.pods[$0].map { (policy.owner(of: $0.state), 0) } }) { $1 }
+        for pod in self.pods.values
+        where !pod.state.isTerminating && held[policy.owner(of: pod.state)] != nil && self.place(of: pod) != nil {
+            held[policy.owner(of: pod.state)]? += pod.state.deviceThousandths
+        }
+        return held.allSatisfy { $1 > 1000 * policy.guarantees[$0, default: 0] }
     }
 
     /// The members that are bound to an existing node and not terminating, including those that Berth is about to evict.

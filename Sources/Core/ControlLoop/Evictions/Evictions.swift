@@ -299,7 +299,7 @@ struct Evictions: Sendable {
     /// - Parameter eviction: Its pods already count as leaving.
     private static func isStillAllowed(_ eviction: Eviction, _ view: ClusterView) -> Bool {
         var ledger = view.ledger(besides: eviction)
-        let chosen = eviction.filter { [.preemption, .lateBorrower, .move].contains(view.cause(of: $1)) }
+        let chosen = eviction.filter { [.preemption, .guarantee, .lateBorrower, .move].contains(view.cause(of: $1)) }
         return self.admit(eviction, &ledger, view) && !view.wouldSplitGroup(chosen)
     }
 
@@ -319,7 +319,7 @@ extension EvictionReason {
     /// Whether `Evictions` gives the checkpoint notice. For the other moves, the node has had one.
     fileprivate var needsNotice: Bool {
         switch self {
-        case .consolidated, .moved, .overran, .leavesSpot: true
+        case .consolidated, .moved, .overran, .leavesSpot, .aboveGuarantee: true
         case .pinnedToLostNode, .pinnedWithoutRoom, .gangIncomplete, .gangBroken, .preempted, .interrupted, .gangMoves,
             .notStarted, .replaced:
             false

@@ -43,8 +43,9 @@ struct Predecessors: Sendable {
         self.apply(to: &state)
         let count = QueueRules(view.configuration.planner, atSeconds: view.wallSeconds).recentPreemptions(of: state)
         var record = Record(evictionCount: count + (isEvicted ? 1 : 0), lostRuns: state.stopCost.lostRuns)
-        if state.suitsOpenLoan, state.runTime.borrowedUntilSeconds != nil {
-            record.waitingSinceSeconds = state.creationSeconds
+        let isForGuarantee = if case .aboveGuarantee? = reason { true } else { false }
+        if isForGuarantee || state.suitsOpenLoan && state.runTime.borrowedUntilSeconds != nil {
+            record.waitingSinceSeconds = self.byPod[state.key]?.waitingSinceSeconds ?? state.creationSeconds
         }
         if losesRun {
             // Earlier interruptions may have replaced other members.

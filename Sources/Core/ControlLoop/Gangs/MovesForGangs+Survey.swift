@@ -78,8 +78,9 @@ extension MovesForGangs {
         let causes = Dictionary(plan.reservations.map { ($0.group, $0.cause) }) { $1 }
         var (gangs, seen) = ([(PodGroupKey, QueueEntry?)](), Set<[AnyHashable]>())
         for entry in plan.queue where gangs.count < Self.gangLimit {
-            guard let gang = entry.group, let placement = placements[gang], entry.start != .unknown(.doesNotFit),
-                entry.start != .unknown(.awaitsTermination), !self.isPaused(gang, view.now),
+            guard let gang = entry.group, let placement = placements[gang],
+                ![.doesNotFit, .awaitsTermination, .awaitsOwnShare, .exceedsShare].map(ExpectedStart.unknown).contains(
+                    entry.start), !self.isPaused(gang, view.now),
                 let first = view.pods[entry.pods[0]]?.state,
                 view.configuration.planner.queue.moves == .enabled
                     || entry.deviceCount / entry.pods.count * (placement.minPods - placement.placedCount) <= idleCount,

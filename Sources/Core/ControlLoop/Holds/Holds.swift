@@ -28,6 +28,8 @@ struct Holds: Sendable {
 
     /// How long a controller may take to replace a pod, after a Job's back-off.
     private static let successorMillis: Int64 = 120_000
+    /// Kueue's longest pause before it admits a workload again, by default, and some time for the pods.
+    private static let requeueMillis: Int64 = 3_900_000
     /// How long a gang has to take its nodes after the last one has joined.
     private static let launchMillis: Int64 = 30_000
     /// How long a restarted gang may have no pods, at least.
@@ -46,6 +48,23 @@ struct Holds: Sendable {
         guard let node = pod.state.node, pod.isRecreated, pod.wasPlacedByUs, pod.state.usesDevices else { return }
         self.successors[StandIn(for: .gang(gang), because: .lostMember), default: []].append(
             Successor(pod: pod.state, node: node, end: now + Self.successorMillis))
+    }
+
+    /// Keeps the reservation of a waiting pod that Kueue deletes, and those of the other members of its gang.
+    ///
+    /// - Parameter members: The gang's pods, or the pod alone.
+    mutating func noteRequeue(of members: [PodState], in gang: PodGroupKey?, _ now: Instant) {
+        guard let standIn = members.first.map({ StandIn(for: $0, in: gang, because: .requeued) }),
+            gang == nil || self.successors[standIn] == nil
+        else { return }
+        self.successors[standIn, default: []] += members.sorted { $0.key < $1.key }.compactMap { pod in
+            self.nominations[pod.key].map { Successor(pod: pod, node: $0, end: now + Self.requeueMillis) }
+        }
+    }
+
+    /// Ends the hold for a single pod that Kueue has admitted again. It has its job's age, and reserves for itself.
+    mutating func noteReturn(of pod: PodState) {
+        _ = self.successors[StandIn(for: pod, in: nil, because: .requeued)]?.popLast()
     }
 
     /// - Parameter created: When the successor can first be created.
@@ -75,7 +94,7 @@ struct Holds: Sendable {
     }
 
     static func moved(_ pod: PodState, _ gang: PodGroupKey?) -> StandIn {
-        StandIn(for: gang.map(StandIn.Workload.gang) ?? .controller(pod.controller), because: .moved)
+        StandIn(for: pod, in: gang, because: .moved)
     }
 
     /// Call it for each member that Berth evicts in order to start the gang again.
@@ -119,7 +138,9 @@ struct Holds: Sendable {
             self.successors[standIn] = stored.map {
                 Successor(
                     pod: $0.pod(configuration.planner.queue), node: $0.node,
-                    end: min(latest, configuration.instant(at: WallTime(seconds: $0.endSeconds))))
+                    end: min(
+                        standIn.cause == .requeued ? now + Self.requeueMillis : latest,
+                        configuration.instant(at: WallTime(seconds: $0.endSeconds))))
             }
         }
     }
@@ -159,7 +180,11 @@ struct Holds: Sendable {
             }
         }
         for (standIn, successors) in self.successors {
-            let isNeeded = standIn.cause == .moved || standIn.workload.gang.map(view.isBelowMinimum) == true
+            let gang = standIn.workload.gang
+            let isNeeded =
+                standIn.cause == .requeued
+                ? gang.map(view.stayingMembers)?.count ?? 0 < successors.count
+                : standIn.cause == .moved || gang.map(view.isBelowMinimum) == true
             let left = isNeeded ? successors.filter { $0.end > view.now } : []
             self.successors[standIn] = left.isEmpty ? nil : left
         }

@@ -28,7 +28,10 @@ extension ControlLoop {
             own.flatMap(\.reservations) + reserved + delayed + self.plannedForOthers(plan), writingOnce: once, now)
         let evicting = own.filter { !$0.disruptions.isEmpty && !$0.reservations.isEmpty }
         let evictions = evicting.map { preemption in
-            Eviction(preemption.victims.map { ($0, .preempted(for: preemption.reservations[0].pod)) }) { $1 }
+            let first = preemption.reservations[0].pod
+            let reason: EvictionReason =
+                preemption.disruptions[0].isForGuarantee ? .aboveGuarantee(for: first) : .preempted(for: first)
+            return Eviction(preemption.victims.map { ($0, reason) }) { $1 }
         }
         self.evict(evictions)
         for preemption in evicting where !self.isBlind {

@@ -9,7 +9,10 @@ import SchedulingModel
 extension ControlLoop {
     /// The waiting pods that cannot reserve nodes.
     var foreignPods: Set<PodKey> {
-        guard self.configuration.planner.queue.reserveAfterSeconds != nil else { return [] }
+        guard
+            self.configuration.planner.queue.reserveAfterSeconds != nil
+                || !self.configuration.planner.queue.guarantees.isEmpty
+        else { return [] }
         if let pods = self.configuration.foreignPods { return pods }
         return self.cluster.rivalsThatCannotReserve
 

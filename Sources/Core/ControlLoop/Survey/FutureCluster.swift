@@ -118,6 +118,7 @@ struct FutureCluster {
         let hierarchy = GroupHierarchy(snapshot.groups)
         let lost = Set(snapshot.pods.filter { $0.node.map(taken.contains) ?? false }.map(\.key))
         let victims = Set(plan.preemptions.flatMap(\.victims))
+        let aboveGuarantee = Set(plan.pending.filter { $0.reason == .aboveGuarantee }.map(\.pod))
         let occupied = Set(staying.compactMap { view.pods[$0]?.state.node })
         let blocked = Set(plan.pending.filter { $0.reason == .nodesReserved }.map(\.pod))
         let reserved = plan.queueReservations.filter { $0.standIn == nil }.flatMap(\.nodes)
@@ -133,7 +134,7 @@ struct FutureCluster {
             if state.node != nil, state.isTerminating, !state.isTerminationOverdue, !staying.contains(state.key) {
                 return nil
             }
-            if victims.contains(state.key) { return nil }
+            if victims.contains(state.key) || aboveGuarantee.contains(state.key) { return nil }
             let isMoving =
                 state.node != nil && !state.isDaemonOrStaticPod
                 && (hierarchy.gang(of: state).map(moving.contains) ?? false)

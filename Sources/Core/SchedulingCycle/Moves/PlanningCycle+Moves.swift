@@ -25,9 +25,7 @@ extension PlanningCycle {
     /// Starts the gang if it gains nothing by waiting. Otherwise reserves the nodes to which it is nominated.
     private mutating func followMoves(for unit: DemandUnit) -> Bool {
         let pods = self.snapshot.pods
-        let places = unit.pods.compactMap { pod in
-            pods[pod].nominatedNode.flatMap(self.snapshot.nodeIndex).map { (pod: pod, node: $0) }
-        }
+        let places = self.nominatedPlaces(of: unit)
         let leaving = Set(places.map(\.node)).sorted().flatMap { self.state.pods(on: $0) }.filter { pods[$0].isLeaving }
         let start = self.state.checkpoint
         let fitting = unit.subject.place(on: &self.state, self.gangQuery)

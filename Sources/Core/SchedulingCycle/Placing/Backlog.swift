@@ -149,9 +149,21 @@ struct Backlog: Sendable {
         return taken
     }
 
-    /// The next time at which the oldest workload of a form has waited too long.
+    /// Removes and returns the oldest workloads of each form that may evict borrowers now.
+    mutating func takeGuaranteed(_ shares: OwnerShares, _ rules: QueueRules) -> [Workload] {
+        guard !rules.policy.guarantees.isEmpty else { return [] }
+        let taken = self.queues.values.flatMap { queue in
+            zip(1...Self.candidateLimit, queue.byAge).prefix { count, entry in
+                rules.reclaimSeconds(of: entry.ticket) ?? .max <= rules.now
+                    && shares.guarantees(count * entry.ticket.thousandths, to: entry.ticket.owner)
+            }
+        }.map(\.1.workload)
+        for workload in taken { self.remove(workload) }
+        return taken
+    }
+
+    /// The next time at which the oldest workload of a form gains a right by waiting.
     func nextOverdueSeconds(_ rules: QueueRules) -> Int64? {
-        self.queues.values.lazy.compactMap { ($0.byAge.first?.ticket).flatMap(rules.overdueSeconds(of:)) }
-            .filter { $0 > rules.now }.min()
+        self.queues.values.lazy.compactMap { ($0.byAge.first?.ticket).flatMap(rules.nextReviewSeconds(of:)) }.min()
     }
 }

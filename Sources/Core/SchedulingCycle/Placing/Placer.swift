@@ -116,7 +116,7 @@ package struct Placer: Sendable {
             // The labels of a node say which pods share a domain with it, and a gang may have lost a member with its node.
             if let old, old.labels != new?.labels || old.isSpot != new?.isSpot { self.gain.noteEverywhere() }
         }
-        if !changes.nodes.isEmpty { self.keeper.noteNewNodes() }
+        if !changes.nodes.isEmpty { self.keeper.wantCandidates() }
         if changes.topology != nil { self.gain.noteEverywhere() }
     }
 
@@ -289,13 +289,14 @@ package struct Placer: Sendable {
     private mutating func takeDue(_ rules: QueueRules) -> (taken: [Workload], priorityLeft: Int32?) {
         defer { self.gain = CapacityGain() }
         if !self.gain.nodes.isEmpty || self.gain.isEverywhere { self.keeper.note(self.gain.nodes) }
+        if !rules.policy.guarantees.isEmpty, !self.gain.nodes.isEmpty { self.keeper.wantCandidates() }
         var due: (taken: [Workload], priorityLeft: Int32?) = ([], nil)
         if self.backlog.hasDueWorkloads || !self.gain.isEmpty && !self.backlog.isEmpty {
             var free = FreeAmounts(self.state)
             self.backlog.makeDue(self.gain.helped(among: self.backlog.forms, in: self.state, &free))
             due = self.backlog.takeDue(podLimit: Self.retriedPodLimit, self.shares, rules) { free.workloadCount($0) }
         }
-        due.taken += self.keeper.takeCandidates(from: &self.backlog, rules)
+        due.taken += self.keeper.takeCandidates(from: &self.backlog, self.shares, rules)
         return due
     }
 
@@ -335,7 +336,8 @@ package struct Placer: Sendable {
             let ticket = QueueTicket(pending, self.configuration.queue)
             self.keeper.noteWaiting(ticket, rules)
             self.backlog.add(
-                workload, as: WorkloadForm(workload, pending: pending, isSpecial: isSpecial, self.directory),
+                workload,
+                as: WorkloadForm(workload, pending: pending, isSpecial: isSpecial, self.directory, rules.policy),
                 with: ticket)
         }
     }

@@ -17,8 +17,8 @@ struct ReservationKeeper: Sendable {
         self.wantsCandidates = true
     }
 
-    /// Notes that nodes have joined or changed, so a workload that had too few may now be able to reserve.
-    mutating func noteNewNodes() { self.wantsCandidates = true }
+    /// Notes that nodes have joined or changed, or that an owner may have fallen below its guarantee.
+    mutating func wantCandidates() { self.wantsCandidates = true }
 
     /// Notes that the pod, or another member of its gang, has changed or deserves a trial.
     ///
@@ -31,15 +31,16 @@ struct ReservationKeeper: Sendable {
     }
 
     mutating func noteWaiting(_ ticket: QueueTicket, _ rules: QueueRules) {
-        guard let time = rules.overdueSeconds(of: ticket), time > rules.now else { return }
+        guard let time = rules.nextReviewSeconds(of: ticket) else { return }
         self.nextOverdueSeconds = min(time, self.nextOverdueSeconds ?? time)
     }
 
     /// The workloads of the backlog that the next round must try for a reservation.
-    mutating func takeCandidates(from backlog: inout Backlog, _ rules: QueueRules) -> [Workload] {
+    mutating func takeCandidates(from backlog: inout Backlog, _ shares: OwnerShares, _ rules: QueueRules) -> [Workload]
+    {
         guard self.wantsCandidates || self.nextOverdueSeconds.map({ $0 <= rules.now }) ?? false else { return [] }
         self.wantsCandidates = false
-        let candidates = backlog.takeReservationCandidates(rules)
+        let candidates = backlog.takeReservationCandidates(rules) + backlog.takeGuaranteed(shares, rules)
         self.nextOverdueSeconds = backlog.nextOverdueSeconds(rules)
         return candidates
     }

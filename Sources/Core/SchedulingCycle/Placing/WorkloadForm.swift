@@ -29,6 +29,9 @@ struct WorkloadForm: Hashable, Sendable {
     /// reserved nodes that a long one was refused. The analysis finds the few that this rounding hides.
     private let runTimeClass: Int
     private let suitsOpenLoan: Bool
+    /// With guarantees, equal workloads of different owners have different rights. Nil without any.
+    private let owner: String?
+    private let yieldsToGuarantees: Bool
     /// The gang's only group, without its name.
     private var group: PodGroup?
     /// The workload itself, if the other properties do not describe it fully.
@@ -38,8 +41,13 @@ struct WorkloadForm: Hashable, Sendable {
     ///   - pods: The pending pods; must not be empty.
     ///   - isSpecial: Whether its refusal says nothing about equal workloads, for example because the anti-affinity of
     ///     another pod may match its labels.
-    init(_ workload: Workload, pending pods: [PodState], isSpecial: Bool, _ directory: WorkloadDirectory) {
+    init(
+        _ workload: Workload, pending pods: [PodState], isSpecial: Bool, _ directory: WorkloadDirectory,
+        _ policy: QueuePolicy
+    ) {
         let first = pods[0]
+        self.owner = policy.guarantees.isEmpty ? nil : policy.owner(of: first)
+        self.yieldsToGuarantees = self.owner != nil && first.yieldsToGuarantees
         var groups: [PodGroup] = []
         if case .gang(let gang) = workload { groups = directory.gangs.groups(of: gang) }
         let isFlat = groups.count <= 1 && !groups.contains { directory.hasBoundMembers($0.key) }

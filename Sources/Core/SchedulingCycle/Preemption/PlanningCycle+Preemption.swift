@@ -90,7 +90,7 @@ extension PlanningCycle {
         return true
     }
 
-    private mutating func search(for subject: DemandUnit.Subject, under rule: EvictionRule) -> PreemptionSearch {
+    mutating func search(for subject: DemandUnit.Subject, under rule: EvictionRule) -> PreemptionSearch {
         if case .pod = subject, self.preemption.bounds == nil {
             self.preemption.bounds = self.memory.victimBounds.ranks(in: self.state, atSeconds: self.rules.now)
         }
@@ -101,7 +101,7 @@ extension PlanningCycle {
     }
 
     /// Nil if no allowed evictions are enough.
-    private mutating func victims(_ search: PreemptionSearch) -> [VictimUnit]? {
+    mutating func victims(_ search: PreemptionSearch) -> [VictimUnit]? {
         let result = self.run(search)
         if result.limitReached { self.preemptionLimitReached = true }
         return result.victims
@@ -134,7 +134,9 @@ extension PlanningCycle {
     }
 
     /// Records the evictions, and reserves the capacity that they free for the unit.
-    private mutating func preempt(_ victims: [VictimUnit], for unit: DemandUnit) {
+    mutating func preempt(_ victims: [VictimUnit], for unit: DemandUnit, isForGuarantee: Bool = false) {
+        var disruptions = self.disruptions(victims)
+        for index in disruptions.indices { disruptions[index].isForGuarantee = isForGuarantee }
         let evicted = victims.flatMap(\.pods)
         let reserved = self.reservations.reserve(for: unit.subject, evicting: evicted, in: &self.state)
         self.fillPlanIsDue = true
@@ -146,7 +148,7 @@ extension PlanningCycle {
             NodeHolds.Hold(
                 unit: unit, cause: .preemption, standIn: nil, pods: reserved,
                 nodes: reserved.compactMap(self.state.node(of:)), awaited: evicted, lendsUntilSeconds: nil,
-                disruptions: self.disruptions(victims)))
+                disruptions: disruptions))
         guard !victims.isEmpty else { return }
         self.preemption.hasVictims = true
         let pods = evicted.map { self.snapshot.pods[$0] }

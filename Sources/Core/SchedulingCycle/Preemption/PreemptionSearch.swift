@@ -93,7 +93,10 @@ struct PreemptionSearch {
         if hasManyVictims { run.look(in: RegionSearch.Region(units: all), &state) }
         // Single nodes must not crowd out the racks.
         let hosts: [TopologyAxis] = unitsByNode.count { !$0.isEmpty } <= Self.regionLimit / 2 ? [.host] : []
-        for axis in hosts + levels where regionsLeft > 0 {
+        // An owner's excess may be too small for victims in several cliques.
+        let cliques: [TopologyAxis] =
+            self.rule.excess != nil && state.snapshot.nodes.contains { $0.nvlinkDomain != nil } ? [.nvlink] : []
+        for axis in hosts + cliques + levels where regionsLeft > 0 {
             let domains = state.domainNumbers(axis)
             var unitsByDomain = [[VictimUnit]](repeating: [], count: domains.count)
             for (node, units) in unitsByNode.enumerated() { unitsByDomain[Int(domains[node])] += units }

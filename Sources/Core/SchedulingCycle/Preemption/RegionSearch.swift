@@ -124,16 +124,21 @@ struct RegionSearch {
     }
 
     private func areWithinBudgets(_ units: [VictimUnit]) -> Bool {
-        self.search.ledger.budgets.isEmpty || self.search.ledger.budgetsAllow(self.search.victims.pods(of: units))
+        guard self.search.rule.excess == nil else { return self.withinBudgets(units).count == units.count }
+        return self.search.ledger.budgets.isEmpty
+            || self.search.ledger.budgetsAllow(self.search.victims.pods(of: units))
     }
 
-    /// As many units as the disruption budgets allow, in their order.
+    /// As many units as the disruption budgets and the owners' guarantees allow, in their order.
     private func withinBudgets(_ units: [VictimUnit]) -> [VictimUnit] {
-        if self.search.ledger.budgets.isEmpty { return units }
-        var ledger = self.search.ledger
+        if self.search.ledger.budgets.isEmpty, self.search.rule.excess == nil { return units }
+        var (ledger, excess) = (self.search.ledger, self.search.rule.excess)
+        let gangs = Set(units.lazy.filter { $0.kind == .gang }.map(\.group))
         return units.filter { unit in
             let pods = self.search.victims.pods(of: [unit])
-            guard ledger.budgetsAllow(pods) else { return false }
+            guard excess == nil ? ledger.budgetsAllow(pods) : ledger.obstacle(to: pods, for: .guarantee) == nil,
+                excess?.spend(pods, of: gangs.contains(unit.group) ? unit.group : nil) != false
+            else { return false }
             ledger.spend(pods)
             return true
         }

@@ -57,6 +57,7 @@ final class VictimUnits {
         }
         return self.unitsByNode[node, default: []].filter { unit in
             rule.outranks(unit.protectingPriority)
+                && rule.excess?.covers(self.pods(of: self.completed([unit]))) != false
                 && !(unit.group >= 0 ? self.goneGroups.contains(unit.group) : self.gonePods.contains(unit.pods[0]))
         }
     }

@@ -11,6 +11,7 @@ extension PlanningCycle {
     /// 1. Gangs that have lost members are placed or reserve nodes. Pods with a nominated node follow.
     /// 2. If one of the next has reserved nodes already, small pods take their share of the other nodes.
     /// 3. Workloads that have waited too long follow, oldest first. The first three that do not fit reserve nodes.
+    ///    Those beyond their owners' fair shares let the work pass that other owners are owed.
     /// 4. The others take turns.
     /// 5. Those that still wait may borrow reserved nodes, preempt, or reserve nodes against lower priorities.
     mutating func placedInOrder(_ units: ArraySlice<DemandUnit>) -> [DemandUnit] {
@@ -20,17 +21,58 @@ extension PlanningCycle {
             if rests { resting.append(unit) }
             return !rests
         }
-        let order = QueueOrder(active, self.rules, isForeign: self.isForeign)
+        let order = self.order(of: active)
         let incomplete = self.placeOverdue(order.resuming).refused
         var waiting = self.packed(order.promised[...])
-        var others = self.placingSmall(order.others, aheadOf: order.overdue)
-        let (refused, passed) = self.placeOverdue(order.overdue)
+        var others = self.placingSmall(order.owed + order.others, aheadOf: order.overdue + order.surplus)
+        let kept = self.keepNodes(ofOldestIn: order)
+        var (refused, passed) = self.placeOverdue(order.overdue)
+        if !order.surplus.isEmpty {
+            let owed = Set(order.owed.map(\.subject))
+            waiting += self.placedInTurn(others.filter { owed.contains($0.subject) })
+            others.removeAll { owed.contains($0.subject) }
+            self.release(kept: kept)
+            let later = self.placeOverdue(order.surplus)
+            (refused, passed) = (refused + later.refused, passed + later.passed)
+        }
         if !passed.isEmpty { others = (others + passed).sorted { $0.precedes($1) } }
         waiting += self.placedInTurn(others)
         waiting = self.borrowing(incomplete + refused) + self.preempting(self.borrowing(waiting))
         self.explainReservedCapacity(to: waiting)
         self.reserveAgainstLowerPriorities(resting + waiting)
         return waiting
+    }
+
+    mutating func order(of units: some Sequence<DemandUnit>) -> QueueOrder {
+        var order = QueueOrder(units, self.rules, isForeign: self.isForeign)
+        guard self.rules.policy.order == .fair, !order.overdue.isEmpty, case let shares = self.currentShares(),
+            shares.waitingCountByOwner.count > 1
+        else { return order }
+        order.limitBacklogs(by: shares, of: 1000 * self.state.deviceCounts().all)
+        return order
+    }
+
+    /// Books the reserved nodes of the oldest workload if others go ahead of it, so that no workload waits for ever.
+    ///
+    /// - Returns: The booked pods.
+    private mutating func keepNodes(ofOldestIn order: QueueOrder) -> [Int] {
+        guard let oldest = order.surplus.first(where: \.isNominated), !order.overdue.isEmpty || !order.owed.isEmpty,
+            !order.overdue.contains(where: { $0.isNominated && $0.ticket.sinceSeconds < oldest.ticket.sinceSeconds })
+        else { return [] }
+        let places = self.nominatedPlaces(of: oldest)
+        let residents = Set(places.map(\.node)).sorted().flatMap { self.state.pods(on: $0) }.filter {
+            self.snapshot.pods[$0].node != nil
+        }
+        guard self.reservations.reserve(places, awaiting: residents, in: &self.state) else { return [] }
+        self.fillPlanIsDue = true
+        return places.map(\.pod)
+    }
+
+    private mutating func release(kept pods: [Int]) {
+        guard !pods.isEmpty else { return }
+        self.reservations.cancel(pods, in: &self.state)
+        self.explainer.forgetRefusals()
+        self.holds.hopeless = RefusedWorkloads()
     }
 
     /// Places small single pods outside the nodes that the overdue units have reserved. Returns the other units.
@@ -51,7 +93,7 @@ extension PlanningCycle {
         let reserved = Set(holders.flatMap(self.reservedNodes))
         let open = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
         var refusals = RefusedWorkloads()
-        var shares = self.shares(for: small, countingSmall: true)
+        var shares = self.currentShares()
         shares.offerSmall(small) { unit in
             let isPlaced = refusals.attempt(unit, in: &self.state) { state in
                 guard let candidate = state.bestNode(for: unit.pods[0], in: open) else { return false }
@@ -117,15 +159,33 @@ extension PlanningCycle {
         return passed
     }
 
-    /// The owners' shares with the pods that this plan has placed. Empty if they cannot change the units' order.
-    mutating func shares(for units: [DemandUnit], countingSmall: Bool = false) -> OwnerShares {
-        let (policy, owner) = (self.rules.policy, units.first?.ticket.owner)
-        guard countingSmall || units.contains(where: { $0.ticket.owner != owner || $0.ticket.smallKind == .brief })
-        else { return OwnerShares(policy) }
-        var shares = self.memory.shares ?? OwnerShares(policy, of: self.snapshot.pods)
+    /// `currentShares`, or empty ones if they cannot change the units' order.
+    mutating func shares(for units: [DemandUnit]) -> OwnerShares {
+        let matter = units.contains { $0.ticket.owner != units[0].ticket.owner || $0.ticket.smallKind == .brief }
+        return matter ? self.currentShares() : OwnerShares(self.rules.policy)
+    }
+
+    /// The owners' shares with the pods that this plan has placed.
+    mutating func currentShares() -> OwnerShares {
+        var shares = self.memory.shares ?? OwnerShares(self.rules.policy, of: self.snapshot.pods)
         self.memory.shares = shares
         for pod in self.placedPods { shares.count(placed: self.snapshot.pods[pod], sign: 1) }
         return shares
+    }
+
+    /// Places all pods of the unit on these nodes, or none.
+    mutating func placeWhole(_ unit: DemandUnit, on nodes: NodeBitset) -> Bool {
+        var (query, start) = (self.gangQuery, self.state.checkpoint)
+        query.nodes = nodes
+        let placed = self.losesMembers(unit) ? [] : unit.subject.place(on: &self.state, query)
+        guard placed.count == unit.pods.count else {
+            self.state.rollback(to: start)
+            return false
+        }
+        self.placedPods += placed
+        self.explainer.forget(placed)
+        self.fillPlanIsDue = true
+        return true
     }
 
     /// Places the unit on the best nodes, without a fill plan for it. Returns whether all of its pods have a node.

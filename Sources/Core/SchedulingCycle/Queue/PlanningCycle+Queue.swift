@@ -19,9 +19,10 @@ extension PlanningCycle {
         self.findObstacles(&waiting)
         plan.queue = waiting.map(self.entry)
         self.addStarts(of: waiting, to: &plan.queue)
-        var times = waiting.compactMap { self.rules.overdueSeconds(of: $0.unit.ticket) }
+        var times = waiting.compactMap { self.rules.nextReviewSeconds(of: $0.unit.ticket) }
         if self.rules.policy.minRunSeconds > 0, let top = waiting.first?.unit.priority {
-            times += self.snapshot.pods.filter { $0.isEvictable && $0.priority < top }.compactMap(
+            let isShared = !self.rules.policy.guarantees.isEmpty
+            times += self.snapshot.pods.filter { $0.isEvictable && ($0.priority < top || isShared) }.compactMap(
                 self.rules.endOfProtection)
         }
         times += self.holds.all.flatMap(\.awaited).compactMap { self.snapshot.pods[$0].runTime.borrowedUntilSeconds }
@@ -41,13 +42,20 @@ extension PlanningCycle {
             func preempts(_ unit: DemandUnit) -> Bool {
                 unit.pods.contains { preempting.contains(self.snapshot.pods[$0].key) }
             }
-            let order = QueueOrder(units, self.rules, isForeign: self.isForeign)
-            let all = order.turns(self.rules.policy.order == .size ? nil : self.shares(for: order.others))
+            let order = self.order(of: units)
+            let all = order.turns(self.rules.policy.order == .size ? nil : self.shares(for: order.owed + order.others))
             // Capacity that this plan has reserved comes before the turn of any workload that has none.
-            let ranks = all.map { preempts($0) ? 0 : holders.contains($0.subject) ? 1 : 2 }
+            var shares = self.rules.policy.guarantees.isEmpty ? nil : self.currentShares()
+            let ranks = all.map { unit -> Int in
+                let isGuaranteed = shares?.guarantees(unit.ticket.thousandths, to: unit.ticket.owner) == true
+                if isGuaranteed { shares?.add(unit.ticket.thousandths, to: unit.ticket.owner) }
+                return preempts(unit) ? 0 : isGuaranteed ? 1 : holders.contains(unit.subject) ? 2 : 3
+            }
             let turns = zip(all, ranks).sorted { $0.1 < $1.1 }.map(\.0)
             let obstacles = turns.map { unit -> ExpectedStart.Obstacle? in
-                preempts(unit) ? .awaitsTermination : unit.ticket.standing == .awaitsNewNode ? .awaitsNewNode : nil
+                preempts(unit)
+                    ? .awaitsTermination
+                    : unit.ticket.standing == .awaitsNewNode ? .awaitsNewNode : self.guarantees.refused[unit.subject]
             }
             for (unit, obstacle) in zip(turns, obstacles) {
                 ordered.append(
@@ -59,7 +67,7 @@ extension PlanningCycle {
 
     /// Finds the workloads that do not fit after all pods have ended that can, and those that fit on no empty nodes.
     private mutating func findObstacles(_ waiting: inout [Waiting]) {
-        let holders = Set(self.holds.all.map(\.unit.subject))
+        let holders = Set(self.holds.all.map(\.unit.subject) + self.guarantees.reclaimSeconds.keys)
         var open = waiting.indices.filter { waiting[$0].obstacle == nil && !holders.contains(waiting[$0].unit.subject) }
         guard !open.isEmpty else { return }
         var state = self.state

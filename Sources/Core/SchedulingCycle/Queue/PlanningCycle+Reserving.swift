@@ -88,6 +88,12 @@ extension PlanningCycle {
         return ((self.keptReservation(of: unit)?.nodes ?? []) + nominated).compactMap(self.snapshot.nodeIndex)
     }
 
+    func nominatedPlaces(of unit: DemandUnit) -> [(pod: Int, node: Int)] {
+        unit.pods.compactMap { pod in
+            self.snapshot.pods[pod].nominatedNode.flatMap(self.snapshot.nodeIndex).map { (pod, $0) }
+        }
+    }
+
     func keptReservation(of unit: DemandUnit) -> Reservation? {
         self.memory.reservations.first { reservation in
             (reservation.places.first?.pod).flatMap(self.snapshot.podIndex).map(unit.pods.contains) ?? false

@@ -102,8 +102,10 @@ extension PlanningCycle {
                 if pod.isLeaving { return (0, index) }
                 guard !reserved.contains(index), self.workload(of: index) != standIn.workload else { return nil }
                 if rule.canEvict(pod) { return (pod.deviceCount > 0 ? 1 : 3, index) }
-                // Only a spare is worth the wait for a running pod.
-                guard standIn.cause == .spare, test.willEnd(index, in: self.state) else { return nil }
+                // Only these are worth the wait for a running pod.
+                guard standIn.cause == .spare || standIn.cause == .requeued, test.willEnd(index, in: self.state) else {
+                    return nil
+                }
                 return (pod.deviceCount > 0 ? 2 : 3, index)
             }.sorted { $0.rank < $1.rank }.reversed().map(\.pod)
         }

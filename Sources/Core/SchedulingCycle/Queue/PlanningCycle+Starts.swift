@@ -26,6 +26,7 @@ extension PlanningCycle {
             let scale = isShared ? Double(nodeCount) / Double(nodes.count) : 1
             var schedule =
                 isShared ? nil : StatedSchedule(on: nodes, of: self.state, held: held, atSeconds: self.rules.now)
+            var onNodes = isShared ? nil : NodeEstimate(on: nodes, of: self.state, atSeconds: self.rules.now)
             var smallDevices = 0.0
             for position in workloads {
                 guard let ahead = places.ahead[position] else { continue }
@@ -39,11 +40,17 @@ extension PlanningCycle {
                         passes: passesOthers)
                     let waitEnd = self.topologyWait(of: waiting[position], behind: ahead.devices, in: self.state, &idle)
                     start = (last?.delay ?? start).notBefore(waitEnd ?? Delay())
-                    if var guess = waitEnd ?? estimate?.start(needing: scale * (ahead.devices + devices(position))) {
+                    let fit =
+                        onNodes?.start(ofPodCount: count, thousandths: size, within: self.lastingAxis(of: unit))
+                        ?? Delay()
+                    if var guess = waitEnd
+                        ?? estimate?.start(needing: scale * (ahead.devices + devices(position)), notBefore: fit)
+                    {
                         if passesOthers, waitEnd == nil {
                             // Small workloads pass the others most of the time.
                             smallDevices += devices(position)
-                            guess.likely = estimate?.start(needing: scale * smallDevices).likely ?? guess.likely
+                            guess.likely =
+                                estimate?.start(needing: scale * smallDevices, notBefore: fit).likely ?? guess.likely
                         }
                         self.report(guess, after: last, of: unit, to: &queue[position])
                     }
@@ -76,7 +83,9 @@ extension PlanningCycle {
         if let pod = last?.pod, last?.delay.likely ?? 0 >= guess.likely {
             entry.awaitedPod = self.snapshot.pods[pod].key
         }
-        if let seconds = self.endOfProbation(thatStarts: unit), seconds < delay.latest {
+        // Borrowers get a notice of 90 seconds, and need some time to stop.
+        let reclaimed = self.guarantees.reclaimSeconds[unit.subject].map { Double($0 - self.rules.now + 120) }
+        if let seconds = reclaimed ?? self.endOfProbation(thatStarts: unit), seconds < delay.latest {
             (delay, entry.awaitedPod) = (Delay(likely: min(delay.likely, seconds), latest: seconds), nil)
         }
         self.report(delay, to: &entry)
@@ -128,7 +137,9 @@ extension PlanningCycle {
         self.report(delay, to: &entry)
         let limits = awaited.compactMap { $0.runTime.latestEnd(atSeconds: now) }
         // Workloads of its own priority may still pass one that reserves only against lower priorities.
-        if hold.cause != .priority, !hold.mayBeDisplaced, limits.count == awaited.count, let last = limits.max() {
+        if hold.cause != .priority, !hold.mayBeDisplaced, self.rules.policy.guarantees.isEmpty,
+            limits.count == awaited.count, let last = limits.max()
+        {
             (entry.start, entry.likelySeconds) = (.latest(seconds: last), entry.likelySeconds.map { min($0, last) })
             delay.latest = Double(last - now)
         }

@@ -8,6 +8,10 @@ struct QueueOrder {
     private(set) var promised: [DemandUnit] = []
     /// Gangs that run in part, gangs for which pods are moved, then workloads that have waited too long. Oldest first.
     private(set) var overdue: [DemandUnit] = []
+    /// Workloads that keep their owners within their fair shares, if `surplus` has any. They take turns.
+    private(set) var owed: [DemandUnit] = []
+    /// Overdue workloads whose owners have their fair shares without them, oldest first.
+    private(set) var surplus: [DemandUnit] = []
     /// In the order of packing. `OwnerShares` gives them their turns.
     private(set) var others: [DemandUnit] = []
 
@@ -33,16 +37,47 @@ struct QueueOrder {
         self.overdue.sort { rank($0) < rank($1) }
     }
 
+    /// Puts the overdue workloads beyond their owners' fair shares behind the work that other owners are owed.
+    ///
+    /// - Parameter total: The cluster's devices, in thousandths.
+    mutating func limitBacklogs(by before: OwnerShares, of total: Int) {
+        let fair = before.fairShares(of: total)
+        var (shares, first, surplus) = (before, [DemandUnit](), [DemandUnit]())
+        for unit in self.overdue {
+            let owner = unit.ticket.owner
+            if unit.isBegun || unit.ticket.standing == .awaitsMoves || shares.held(by: owner) < max(1, fair[owner] ?? 0)
+            {
+                shares.add(unit.ticket.thousandths, to: owner)
+                first.append(unit)
+            } else {
+                surplus.append(unit)
+            }
+        }
+        guard !surplus.isEmpty else { return }
+        var owed: Set<DemandUnit.Subject> = []
+        before.offer(self.others) { unit in
+            let (owner, size) = (unit.ticket.owner, unit.ticket.thousandths)
+            guard size > 0, shares.held(by: owner) + size <= fair[owner] ?? 0 else { return false }
+            shares.add(size, to: owner)
+            return owed.insert(unit.subject).inserted
+        }
+        (self.overdue, self.surplus, self.owed) = (first, surplus, self.others.filter { owed.contains($0.subject) })
+        self.others.removeAll { owed.contains($0.subject) }
+    }
+
     /// All workloads in the order in which they start if each one fits.
     ///
     /// - Parameter shares: Nil if the others take no turns.
     func turns(_ shares: OwnerShares?) -> [DemandUnit] {
         var turns = self.resuming + self.promised + self.overdue
         guard let shares else { return turns + self.others }
-        shares.takeTurns(self.others) { unit in
+        func append(_ unit: DemandUnit) -> Bool {
             turns.append(unit)
             return true
         }
+        shares.takeTurns(self.owed, starts: append)
+        turns += self.surplus
+        shares.takeTurns(self.others, starts: append)
         return turns
     }
 }

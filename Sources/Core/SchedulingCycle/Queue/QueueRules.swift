@@ -22,6 +22,24 @@ package struct QueueRules: Sendable {
         return self.policy.reserveAfterSeconds.map(ticket.sinceSeconds.addingSaturated)
     }
 
+    /// When the workload may evict borrowers, if it is within its owner's guarantee then. Nil if it never may.
+    ///
+    /// Many jobs are short, so a wait of five minutes often saves an eviction.
+    func reclaimSeconds(of ticket: QueueTicket) -> Int64? {
+        guard !self.policy.guarantees.isEmpty, self.preempts, ticket.mayPreempt, ticket.standing != .awaitsNewNode,
+            ticket.thousandths > 0, self.policy.guarantees[ticket.owner] != nil
+        else { return nil }
+        // A dry run shows what a workload that is not submitted yet would do.
+        return ticket.sinceSeconds == .max
+            ? 0 : ticket.sinceSeconds.addingSaturated(min(300, self.policy.reserveAfterSeconds ?? .max))
+    }
+
+    /// The next time at which the workload gains a right by waiting.
+    func nextReviewSeconds(of ticket: QueueTicket) -> Int64? {
+        if let time = self.reclaimSeconds(of: ticket), time > self.now { return time }
+        return self.overdueSeconds(of: ticket).flatMap { $0 > self.now ? $0 : nil }
+    }
+
     func isOverdue(_ ticket: QueueTicket) -> Bool { self.overdueSeconds(of: ticket).map { $0 <= self.now } ?? false }
 
     /// Whether the workload goes ahead of the order of its priority.

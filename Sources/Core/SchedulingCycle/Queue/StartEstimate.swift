@@ -5,14 +5,23 @@ import SchedulingModel
 /// A pod that states its run time ends then. Any other pod is taken to have even odds of running as long again as it
 /// has so far, which is roughly what production traces show.
 struct StartEstimate {
-    private struct Running {
+    struct Running {
         let devices: Double
         /// Nil if no run time is stated.
         let secondsLeft: Double?
         let ageSeconds: Double
 
+        init(_ pod: PodState, atSeconds now: Int64) {
+            self.devices = Double(pod.deviceThousandths) / 1000
+            self.secondsLeft = (pod.isLeaving ? now : pod.runTime.expectedEnd(atSeconds: now)).map { Double($0 - now) }
+            self.ageSeconds = Double(pod.secondsRun(atSeconds: now) ?? 0)
+        }
+
+        /// The pod has ended by then with a chance of at least one in two.
+        var likelySeconds: Double { self.secondsLeft ?? self.ageSeconds + 600 }
+
         func chanceOfEnding(within seconds: Double) -> Double {
-            self.secondsLeft.map { $0 <= seconds ? 1 : 0 } ?? seconds / (seconds + self.ageSeconds + 600)
+            self.secondsLeft.map { $0 <= seconds ? 1 : 0 } ?? seconds / (seconds + self.likelySeconds)
         }
     }
 
@@ -26,26 +35,20 @@ struct StartEstimate {
     private let limit: (seconds: Int64, devices: Double)?
 
     /// From 30 seconds to about a year.
-    private static let horizons = Array(sequence(first: 30.0) { $0 < 3e7 ? $0 * 1.5 : nil })
+    static let horizons = Array(sequence(first: 30.0) { $0 < 3e7 ? $0 * 1.5 : nil })
 
     /// Nil if nothing is known about the run time of any pod.
     init?(_ pods: [PodState], idleDeviceCount: Int = 0, atSeconds now: Int64) {
         guard pods.contains(where: { $0.runningSinceSeconds > 0 || $0.runTime.isStated || $0.node == nil }) else {
             return nil
         }
-        let running = pods.map { pod in
-            let end = pod.isLeaving ? now : pod.runTime.expectedEnd(atSeconds: now)
-            let hasRun = pod.node != nil && pod.runningSinceSeconds > 0
-            return Running(
-                devices: Double(pod.deviceThousandths) / 1000, secondsLeft: end.map { Double($0 - now) },
-                ageSeconds: hasRun ? Double(max(0, now - pod.runningSinceSeconds)) : 0)
-        }
+        let running = pods.map { Running($0, atSeconds: now) }
         self.pods = running
         self.now = now
         self.freed = Self.horizons.map { seconds in
-            running.reduce(0) { $0 + $1.devices * $1.chanceOfEnding(within: seconds) }
+            running.reduce(Double(idleDeviceCount)) { $0 + $1.devices * $1.chanceOfEnding(within: seconds) }
         }
-        self.turnover = running.reduce(0) { $0 + $1.devices } / 2
+        self.turnover = running.reduce(Double(idleDeviceCount)) { $0 + $1.devices } / 2
         let ends = pods.compactMap { $0.isLeaving ? now : $0.runTime.latestEnd(atSeconds: now) }
         let devices = running.reduce(Double(idleDeviceCount)) { $0 + $1.devices }
         self.limit = ends.count == pods.count ? ends.max().map { ($0, devices) } : nil
@@ -55,11 +58,13 @@ struct StartEstimate {
     ///
     /// Smaller workloads pass larger ones, later arrivals overtake and earlier ones are cancelled, so the real wait spreads
     /// widely. The two factors are those of the job lists.
-    func start(needing devices: Double) -> Delay {
+    ///
+    /// - Parameter fit: When enough nodes have room for the workload alone.
+    func start(needing devices: Double, notBefore fit: Delay) -> Delay {
         let needed = min(devices, self.turnover)
         let horizon = Self.horizons[min(self.freed.partitionPoint { $0 < needed }, Self.horizons.count - 1)]
         let seconds = horizon * max(1, devices / max(self.turnover, 0.001))
-        return self.limiting(Delay(likely: seconds / 8, latest: 1.5 * seconds), needing: devices)
+        return self.limiting(Delay(likely: seconds / 8, latest: 1.5 * seconds).notBefore(fit), needing: devices)
     }
 
     /// The start of a workload that waits for all of the pods.

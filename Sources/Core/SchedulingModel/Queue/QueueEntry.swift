@@ -49,6 +49,10 @@ package enum ExpectedStart: Hashable, Sendable {
         case doesNotFit = "DoesNotFit"
         /// The capacity that it needs belongs to pods that do not end by themselves.
         case heldForGood = "HeldForGood"
+        /// It may not borrow, and starts when other work of its owner ends.
+        case awaitsOwnShare = "AwaitsOwnShare"
+        /// It may not borrow, and is larger than its owner's share.
+        case exceedsShare = "ExceedsShare"
         /// It needs new nodes, which a limit on spending or on a pool's size forbids for now.
         case limitReached = "LimitReached"
         /// It starts when a new node is ready.

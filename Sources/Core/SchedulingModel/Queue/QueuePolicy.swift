@@ -24,6 +24,8 @@ package struct QueuePolicy: Hashable, Sendable {
     package var ownerLabel: String?
     /// An owner of weight 2 is level with an owner of weight 1 if it holds twice as many devices. The default is 1.
     package var weights: [String: Double] = [:]
+    /// The devices that each owner gets back from others when it needs them. An owner without an entry has none.
+    package var guarantees: [String: Int] = [:]
     /// How long a workload waits before it goes ahead of the order and reserves nodes. Nil: no workload reserves.
     package var reserveAfterSeconds: Int64?
     /// How long a pod runs before it may be preempted.
@@ -77,6 +79,7 @@ extension PodState {
 
     /// Since when a pending pod has waited, in seconds since 1970. Nil if that is unknown.
     package var waitingSinceSeconds: Int64? {
-        self.creationSeconds > 0 && self.queueStanding != .notCreated ? self.creationSeconds : nil
+        self.creationSeconds > 0 && self.queueStanding != .notCreated
+            ? min(self.creationSeconds, self.runTime.queuedSeconds ?? .max) : nil
     }
 }

@@ -18,6 +18,8 @@ package struct Reservation: Hashable, Sendable {
         case moves = "Moves"
         /// Berth has moved a pod of the workload, and expects its successor.
         case moved = "Moved"
+        /// Kueue has deleted the pods of a workload with a reservation, and will create them again.
+        case requeued = "Requeued"
         /// The running gang has asked for spares.
         case spare = "Spare"
         /// The workload has waited for `QueuePolicy.reserveAfterSeconds`.
@@ -38,6 +40,7 @@ package struct Reservation: Hashable, Sendable {
             case .newNodes: "waits for the other nodes that were bought for it"
             case .moves: "waits for other pods to move"
             case .moved: "has a pod that Berth is moving there"
+            case .requeued: "waits for Kueue to admit it again"
             case .spare: "keeps it as a spare"
             case .longWait: "has waited too long"
             case .priority: "has a higher priority"

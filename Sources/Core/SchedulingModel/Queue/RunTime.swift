@@ -15,6 +15,8 @@ package struct RunTime: Hashable, Sendable {
     /// The pod got reserved capacity because of its estimate or its checkpoints. From this time on, Berth may evict it: see
     /// `Reservation.lateBorrowers`.
     package var borrowedUntilSeconds: Int64?
+    /// When the pod's job entered Kueue's queue. Kueue deletes the pods of a job that does not start, and creates them again.
+    package var queuedSeconds: Int64?
     /// Whether the pod belongs to a service or a notebook, which runs until somebody stops it.
     package var isService = false
     /// Whether the pod does no work, so that only a limit ends it. Only the control loop sets this.
@@ -57,6 +59,7 @@ package struct RunTime: Hashable, Sendable {
         self.limitSeconds = Self.earlier(self.limitSeconds, other.limitSeconds)
         self.stopSeconds = Self.earlier(self.stopSeconds, other.stopSeconds)
         self.estimateSeconds = self.estimateSeconds ?? other.estimateSeconds
+        self.queuedSeconds = self.queuedSeconds ?? other.queuedSeconds
         self.isService = self.isService || other.isService
     }
 

@@ -33,6 +33,11 @@ package struct StandIn: Hashable, Sendable {
     package let workload: Workload
     package let cause: Reservation.Cause
 
+    /// For the pod's gang, or else its controller.
+    package init(for pod: PodState, in gang: PodGroupKey?, because cause: Reservation.Cause) {
+        self.init(for: gang.map(Workload.gang) ?? .controller(pod.controller), because: cause)
+    }
+
     package init(for workload: Workload, because cause: Reservation.Cause) {
         self.workload = workload
         self.cause = cause

@@ -28,7 +28,11 @@ package struct EvictionLedger: Sendable {
                 self.minRunSeconds > 0 && pod.runningSinceSeconds.addingSaturated(self.minRunSeconds) > self.nowSeconds
             if let protection = cause.protection(of: pod, isYoung: isYoung) { return protection }
         }
-        if cause.respects.contains(.retries), !self.jobLosses.endedJobs(byEvicting: pods).isEmpty { return .retries }
+        if cause.respects.contains(.retries),
+            !self.jobLosses.endedJobs(byEvicting: pods.lazy.filter { cause.applying(to: $0) == cause }).isEmpty
+        {
+            return .retries
+        }
         return cause.respects.contains(.budget) && !self.budgetsAllow(pods) ? .budget : nil
     }
 

@@ -31,6 +31,8 @@ package enum EvictionCause: CaseIterable, Sendable {
     case retiredNode
     case preemption
     case lateBorrower
+    /// An owner takes back its guarantee. A pod that consents is protected only as from preemption.
+    case guarantee
     /// Berth saves money, or frees nodes for a gang.
     case move
     /// A gang or a released pod holds capacity and cannot run.
@@ -50,6 +52,7 @@ package enum EvictionCause: CaseIterable, Sendable {
         case .retiredNode: [.doNotDisrupt, .notPreemptible, .noSuccessor, .endsWork, .retries, .budget]
         case .preemption: [.notPreemptible, .minimumRun, .budget]
         case .lateBorrower: [.doNotDisrupt, .notPreemptible, .noSuccessor, .endsWork, .retries, .budget]
+        case .guarantee: [.doNotDisrupt, .notPreemptible, .minimumRun, .noSuccessor, .endsWork, .retries, .budget]
         case .move: Protection.allCases
         case .restart: [.noSuccessor, .endsWork, .retries, .budget]
         case .lostPin: [.noSuccessor, .retries]
@@ -58,11 +61,15 @@ package enum EvictionCause: CaseIterable, Sendable {
         }
     }
 
+    func applying(to pod: PodState) -> EvictionCause {
+        self == .guarantee && pod.stopCost.hasConsent ? .preemption : self
+    }
+
     /// The first protection that holds whichever other pods are evicted. `EvictionLedger` counts the rest.
     ///
     /// - Parameter isYoung: Whether the pod has not had its minimum run time.
     package func protection(of pod: PodState, isYoung: Bool) -> Protection? {
-        self.respects.first { protection in
+        self.applying(to: pod).respects.first { protection in
             switch protection {
             case .doNotDisrupt: pod.refusesDisruption
             case .notPreemptible: pod.isProtected || pod.isDaemonOrStaticPod

@@ -66,6 +66,9 @@ package struct StopCost: Hashable, Sendable {
         }
     }
 
+    /// The annotation that sets `hasConsent`.
+    package static let consentKey: String = "berth.dev/may-be-stopped"
+
     /// The cause for this pod alone.
     package var ownCause: Cause
     /// Set if the stop of the pod's gang, or of its Job's pods on one node, costs more than that of the pod.
@@ -74,6 +77,9 @@ package struct StopCost: Hashable, Sendable {
     package var lostRuns: LostRuns = LostRuns()
     /// Whether the pod of a job has an `emptyDir` on disk, and does not say that it is safe to evict.
     package var hasLocalData: Bool = false
+
+    /// Whether the pod may be stopped for another owner's guarantee, whatever that costs.
+    package var hasConsent: Bool = false
 
     package init(_ cause: Cause) { self.ownCause = cause }
 

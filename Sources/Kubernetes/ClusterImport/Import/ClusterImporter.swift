@@ -94,6 +94,7 @@ public struct ClusterImporter: Sendable {
                 known: jobs.explained(inventory.objects), others: jobs.explained(inventory.others),
                 hooks: inventory.laterHooks, running: running
             ).doubts
+        if self.configuration.queue.guarantees.isEmpty { doubts += importer.matchingGuarantees(for: inventory.others) }
         return doubts + importer.unplannedPods() + importer.unmetExpectations(besides: inventory.others)
     }
 }

@@ -35,7 +35,7 @@ extension IncrementalImporter {
         let message =
             "the plan ignores the limits and the order of the queue\(queues.count == 1 ? "" : "s") "
             + "\(InputDoubt.list(queues.sorted())), so \(InputDoubt.count(queued.count, "pod")) may wait longer than it "
-            + "says; Berth applies only ResourceQuotas and Kueue's quotas"
+            + "says; Berth applies only its guarantees, ResourceQuotas and Kueue's quotas"
         return [InputDoubt(.unappliedQueues, message, objects: Self.titles(queued))]
     }
 

@@ -37,6 +37,8 @@ public struct InputDoubt: Hashable, Sendable {
         case unplannedPods = "UnplannedPods"
         /// Pods are planned without the limits of their queue of Volcano or KAI.
         case unappliedQueues = "UnappliedQueues"
+        /// The input has queues of Volcano or KAI, which `queue.guarantees` could replace.
+        case matchingGuarantees = "MatchingGuarantees"
         /// Pods declare a part of a GPU, but nothing will give them the card.
         case unservedShares = "UnservedShares"
         /// Only some pods of a launch of SkyPilot get a node.

@@ -2,8 +2,12 @@ import SchedulingModel
 
 /// The devices that each owner holds, and the fair order that follows from them.
 struct OwnerShares: Sendable {
-    private let policy: QueuePolicy
-    private var thousandthsByOwner: [String: Int] = [:]
+    let policy: QueuePolicy
+    private(set) var thousandthsByOwner: [String: Int] = [:]
+    /// The part that Berth cannot take back. Only counted if there are guarantees.
+    private(set) var firmThousandthsByOwner: [String: Int] = [:]
+    /// The number of each owner's pods that wait for devices.
+    private(set) var waitingCountByOwner: [String: Int] = [:]
     private var small = SmallShares()
 
     init(_ policy: QueuePolicy, of pods: [PodState] = []) {
@@ -13,21 +17,29 @@ struct OwnerShares: Sendable {
 
     /// Adds or removes a pod. Only a spare counts, and a pod that has a node and is not terminating.
     mutating func count(_ pod: PodState, sign: Int) {
-        if pod.node != nil && !pod.isTerminating || pod.standIn?.cause == .spare { self.count(placed: pod, sign: sign) }
+        if pod.node != nil && !pod.isTerminating || pod.standIn?.cause == .spare {
+            self.count(placed: pod, sign: sign)
+        } else if pod.node == nil, pod.schedulingPhase == .pending, pod.usesDevices {
+            self.waitingCountByOwner.add(sign, to: self.policy.owner(of: pod))
+        }
     }
 
     /// Adds or removes a pod, whether or not it has a node yet.
     mutating func count(placed pod: PodState, sign: Int) {
         guard self.policy.order == .fair else { return }
-        self.add(sign * pod.deviceThousandths, to: self.policy.owner(of: pod))
+        self.add(
+            sign * pod.deviceThousandths, to: self.policy.owner(of: pod),
+            isFirm: !self.policy.guarantees.isEmpty && !pod.yieldsToGuarantees)
         self.small.count(pod, sign: sign)
     }
 
-    private mutating func add(_ thousandths: Int, to owner: String) {
+    mutating func add(_ thousandths: Int, to owner: String, isFirm: Bool = false) {
         guard thousandths != 0 else { return }
-        let sum = self.thousandthsByOwner[owner, default: 0] + thousandths
-        self.thousandthsByOwner[owner] = sum == 0 ? nil : sum
+        self.thousandthsByOwner.add(thousandths, to: owner)
+        if isFirm { self.firmThousandthsByOwner.add(thousandths, to: owner) }
     }
+
+    func held(by owner: String) -> Int { self.thousandthsByOwner[owner] ?? 0 }
 
     /// One owner's remaining workloads.
     private struct Line<Item> {
@@ -97,9 +109,16 @@ struct OwnerShares: Sendable {
     }
 
     /// `takeTurns` for units in any order. Units with equal tickets keep their order.
-    private func offer(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
+    func offer(_ units: [DemandUnit], starts: (DemandUnit) -> Bool) {
         let lines = Dictionary(grouping: units, by: \.ticket.owner).values
         self.takeTurns(lines.map { $0.sorted { $0.ticket.precedes($1.ticket) } }, ticket: \.ticket, starts: starts)
+    }
+}
+
+extension [String: Int] {
+    fileprivate mutating func add(_ amount: Int, to key: String) {
+        let sum = self[key, default: 0] + amount
+        self[key] = sum == 0 ? nil : sum
     }
 }
 

@@ -1,0 +1,48 @@
+import SchedulingModel
+
+/// Counts victims against what their owners hold above their guarantees.
+///
+/// The last victim may take its owner below the guarantee. Otherwise one gang on the whole cluster could never be evicted. Each
+/// eviction lowers the sum of the excesses, so owners cannot evict each other in turn.
+struct ExcessLedger {
+    private struct Account {
+        let excess: Int
+        var taken: Int = 0
+        var largest: Int = 0
+    }
+
+    private let policy: QueuePolicy
+    private var accounts: [String: Account] = [:]
+    private var takenByGang: [Int: Int] = [:]
+
+    init(_ shares: OwnerShares) {
+        self.policy = shares.policy
+        for share in shares.all where share.borrowed > 0 {
+            self.accounts[share.owner] = Account(excess: share.borrowed)
+        }
+    }
+
+    var isEmpty: Bool { self.accounts.isEmpty }
+
+    /// Whether these pods of one workload hold borrowed devices, and may be stopped.
+    func covers(_ pods: [PodState]) -> Bool {
+        pods.contains(where: \.usesDevices)
+            && pods.allSatisfy { $0.yieldsToGuarantees && self.accounts[self.policy.owner(of: $0)] != nil }
+    }
+
+    /// Counts the pods of one unit, unless their owner would lose more than it must.
+    ///
+    /// - Parameter gang: Their gang if it is evicted as a whole.
+    mutating func spend(_ pods: [PodState], of gang: Int? = nil) -> Bool {
+        guard let owner = pods.first.map(self.policy.owner(of:)), var account = self.accounts[owner] else {
+            return false
+        }
+        let size = pods.reduce(0) { $0 + $1.deviceThousandths }
+        let whole = size + (gang.flatMap { self.takenByGang[$0] } ?? 0)
+        (account.taken, account.largest) = (account.taken + size, max(account.largest, whole))
+        guard account.taken - account.largest < account.excess else { return false }
+        self.accounts[owner] = account
+        if let gang { self.takenByGang[gang] = whole }
+        return true
+    }
+}

@@ -1,0 +1,40 @@
+import SchedulingModel
+
+/// What owners hold, beside what is due to them. Amounts are thousandths of a device.
+extension OwnerShares {
+    func guarantee(of owner: String) -> Int { 1000 * self.policy.guarantees[owner, default: 0] }
+
+    /// Whether the owner stays within its guarantee if it gets this much more.
+    func guarantees(_ thousandths: Int, to owner: String) -> Bool {
+        thousandths > 0 && self.held(by: owner) + thousandths <= self.guarantee(of: owner)
+    }
+
+    /// What is guaranteed to nobody.
+    func unguaranteed(of total: Int) -> Int { max(0, total - 1000 * self.policy.guarantees.values.reduce(0, +)) }
+
+    /// Whether the owner can hold this much more for good, and all others can still get their guarantees back.
+    func spares(_ thousandths: Int, for owner: String, of total: Int) -> Bool {
+        let taken = self.firmThousandthsByOwner.reduce(0) {
+            $0 + ($1.key == owner ? 0 : max(0, $1.value - self.guarantee(of: $1.key)))
+        }
+        return self.held(by: owner) + thousandths <= self.guarantee(of: owner)
+            + max(0, self.unguaranteed(of: total) - taken)
+    }
+
+    /// Each owner's part of the cluster, by the weights of those that hold devices or wait for some.
+    func fairShares(of total: Int) -> [String: Int] {
+        let owners = Set(self.thousandthsByOwner.keys).union(self.waitingCountByOwner.keys).sorted()
+        let sum = owners.reduce(0) { $0 + (self.policy.weights[$1] ?? 1) }
+        return Dictionary(
+            uniqueKeysWithValues: owners.map {
+                ($0, Int(((self.policy.weights[$0] ?? 1) / sum * Double(total)).rounded()))
+            })
+    }
+
+    /// See `Plan.shares`.
+    var all: [GuaranteedShare] {
+        Set(self.thousandthsByOwner.keys).union(self.policy.guarantees.keys).sorted().map {
+            GuaranteedShare(owner: $0, held: self.held(by: $0), guaranteed: self.guarantee(of: $0))
+        }
+    }
+}

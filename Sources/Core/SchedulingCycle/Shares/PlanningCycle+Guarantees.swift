@@ -1,0 +1,160 @@
+import PlacementSolver
+import SchedulingModel
+
+/// What one plan has decided about guarantees.
+struct GuaranteeRecord {
+    /// The workloads that have got capacity within their owners' guarantees.
+    var served: Set<DemandUnit.Subject> = []
+    /// The workloads that may not borrow.
+    var refused: [DemandUnit.Subject: ExpectedStart.Obstacle] = [:]
+    /// The workloads that will evict borrowers at these times, unless they have started by then.
+    var reclaimSeconds: [DemandUnit.Subject: Int64] = [:]
+    /// Workloads for which the borrowers are too few.
+    var hopeless: Set<WorkloadKey> = []
+}
+
+/// Gives owners their guarantees, and lends these only to work that can give them back.
+extension PlanningCycle {
+    /// Places the units that stay within their guarantees, or finds them victims.
+    ///
+    /// - Returns: The units that go on to the queue's order.
+    mutating func servingGuarantees(_ units: ArraySlice<DemandUnit>) -> ArraySlice<DemandUnit> {
+        guard !self.rules.policy.guarantees.isEmpty else { return units }
+        // A gang that has lost members goes first in any case.
+        let isResuming = { [rules = self.rules] (unit: DemandUnit) in
+            unit.isBegun && rules.cause(for: unit.ticket) == .lostMember
+        }
+        let own = units.filter { $0.ticket.thousandths > 0 && !self.isForeign($0) }
+        let resuming = own.filter(isResuming)
+        let incomplete = self.placeOverdue(resuming).refused
+        self.guarantees.served.formUnion(Set(resuming.map(\.subject)).subtracting(incomplete.map(\.subject)))
+        let reserved = Set(own.flatMap(self.reservedNodes))
+        let unreserved = NodeBitset(capacity: self.state.nodeCount) { !reserved.contains($0) }
+        var shares = self.sharesAfterPreemption()
+        // Those that have victims already keep their place.
+        for stage in [own.filter(\.isNominated), own.filter { !$0.isNominated }] {
+            let before = shares
+            before.offer(stage.filter { !isResuming($0) }) { unit in
+                guard shares.guarantees(self.leastThousandths(of: unit), to: unit.ticket.owner),
+                    self.serve(guaranteed: unit, first: reserved.isEmpty || unit.isNominated ? nil : unreserved, shares)
+                else { return false }
+                self.guarantees.served.insert(unit.subject)
+                shares = self.sharesAfterPreemption()
+                return true
+            }
+        }
+        self.refuseLoans(
+            to: own.filter {
+                !$0.isBegun && !self.guarantees.served.contains($0.subject) && !self.mayBorrowGuarantee($0)
+            }, shares)
+        return units.filter {
+            !self.guarantees.served.contains($0.subject) && self.guarantees.refused[$0.subject] == nil
+        }[...]
+    }
+
+    /// - Parameter nodes: These are tried first, so that reservations give way only if they must.
+    private mutating func serve(guaranteed unit: DemandUnit, first nodes: NodeBitset?, _ shares: OwnerShares) -> Bool {
+        if let nodes, self.placeWhole(unit, on: nodes) { return true }
+        if self.placeAlone(unit) || unit.pods.contains(where: { self.state.node(of: $0) != nil }) { return true }
+        return self.preempting([unit]).isEmpty || self.reclaim(for: unit, from: ExcessLedger(shares))
+    }
+
+    /// Evicts the cheapest borrowers whose capacity lets the unit start.
+    private mutating func reclaim(for unit: DemandUnit, from excess: ExcessLedger) -> Bool {
+        guard let time = self.rules.reclaimSeconds(of: unit.ticket),
+            time <= self.rules.now || self.configuration.explains, !excess.isEmpty,
+            self.preemption.steps.allowance(for: unit.subject) > 0,
+            !self.isAlreadySatisfied(unit), case let key = WorkloadKey(unit, &self.state),
+            key.map(self.guarantees.hopeless.contains) != true
+        else { return false }
+        var rule = EvictionRule(forGang: unit.pods, in: self.snapshot.pods, self.rules)
+        rule.excess = excess
+        let fits = self.reservations.looking(at: &self.state) { PreemptionSearch.fits(unit.subject, on: &$0) }
+        guard let victims = fits ? [] : self.victims(self.search(for: unit.subject, under: rule)) else {
+            if let key { self.guarantees.hopeless.insert(key) }
+            return false
+        }
+        guard time <= self.rules.now else {
+            self.guarantees.reclaimSeconds[unit.subject] = time
+            return false
+        }
+        self.preempt(victims, for: unit, isForGuarantee: true)
+        return true
+    }
+
+    /// Keeps these units, which Berth could not stop, off the guarantees of others.
+    private mutating func refuseLoans(to units: [DemandUnit], _ before: OwnerShares) {
+        guard !units.isEmpty else { return }
+        let total = 1000 * self.state.deviceCounts().all
+        var (shares, refusals) = (before, RefusedWorkloads())
+        before.offer(units) { unit in
+            let (size, owner) = (unit.ticket.thousandths, unit.ticket.owner)
+            guard shares.spares(size, for: owner, of: total) else {
+                let most = shares.guarantee(of: owner) + shares.unguaranteed(of: total)
+                self.guarantees.refused[unit.subject] = size > most ? .exceedsShare : .awaitsOwnShare
+                let detail =
+                    "Berth may not stop this work, so it borrows no other team's guarantee; "
+                    + (size > most
+                        ? "it needs \((size + 999) / 1000) GPUs, and can never fit in the \(most / 1000) that \(owner) may use"
+                        : "it waits for the share of \(owner)")
+                    + "; to borrow, annotate its pods with \(StopCost.consentKey): \"true\""
+                self.explainer.note(
+                    unit.pods, Diagnosis.Explanation(reason: .aboveGuarantee, evidence: Evidence(detail: detail)))
+                return false
+            }
+            // A workload that does not fit must not keep the others waiting.
+            guard
+                unit.isNominated
+                    || refusals.attempt(unit, in: &self.state, { PreemptionSearch.fits(unit.subject, on: &$0) })
+            else { return false }
+            shares.add(size, to: owner, isFirm: true)
+            return true
+        }
+    }
+
+    private func mayBorrowGuarantee(_ unit: DemandUnit) -> Bool {
+        let pods = unit.pods.map { self.snapshot.pods[$0] }
+        return pods.allSatisfy { pod in
+            pod.yieldsToGuarantees && (pod.stopCost.hasConsent || !self.snapshot.budgets.contains { $0.covers(pod) })
+        }
+    }
+
+    /// An elastic gang is due its minimum, and borrows for the rest if it may.
+    private func leastThousandths(of unit: DemandUnit) -> Int {
+        guard case .group(let top) = unit.subject, case let minimum = self.state.groups.podMinimum(of: top),
+            minimum < unit.pods.count, self.mayBorrowGuarantee(unit)
+        else { return unit.ticket.thousandths }
+        return unit.pods.map { self.snapshot.pods[$0].deviceThousandths }.sorted().suffix(minimum).reduce(0, +)
+    }
+
+    /// The shares once this plan's victims are gone, and the pods that wait only for that have started.
+    private mutating func sharesAfterPreemption() -> OwnerShares {
+        var shares = self.currentShares()
+        let holds = self.holds.all.filter(\.cause.isBeingCleared)
+        for pod in holds.flatMap(\.pods) { shares.count(placed: self.snapshot.pods[pod], sign: 1) }
+        for pod in holds.flatMap(\.awaited) { shares.count(self.snapshot.pods[pod], sign: -1) }
+        return shares
+    }
+
+    /// Sets `isAboveGuarantee`.
+    ///
+    /// - Parameter assignments: Those of `placedPods`.
+    func markBorrowers(among assignments: inout [Assignment]) {
+        guard !self.rules.policy.guarantees.isEmpty, !assignments.isEmpty else { return }
+        var shares = self.memory.shares ?? OwnerShares(self.rules.policy, of: self.snapshot.pods)
+        var gangs: Set<Int> = []
+        for (index, pod) in self.placedPods.enumerated() {
+            let state = self.snapshot.pods[pod]
+            defer { shares.count(placed: state, sign: 1) }
+            guard state.usesDevices, state.yieldsToGuarantees,
+                !shares.guarantees(state.deviceThousandths, to: self.rules.policy.owner(of: state))
+            else { continue }
+            assignments[index].isAboveGuarantee = true
+            gangs.insert(self.state.groups.topGroupByPod[pod])
+        }
+        gangs.remove(-1)
+        for (index, pod) in self.placedPods.enumerated() where gangs.contains(self.state.groups.topGroupByPod[pod]) {
+            assignments[index].isAboveGuarantee = true
+        }
+    }
+}
